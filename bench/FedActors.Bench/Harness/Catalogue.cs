@@ -62,6 +62,7 @@ internal static class Catalogue
             StrategyBench.Rounds, StrategyBench.Centres) { QuickParts = 5 },
         new("heart", "heart disease in four hospitals: accuracy compared with published "
             + "results", HeartBench.Published, HeartBench.AsFound),
+        new("promises", "the common checks of every kind of model, with many random seeds", PromisesBench.Run),
         new("quality-linear", "default linear and softmax models on fresh rows, compared with scikit-learn", QualityBench.Linear),
         new("quality-mlp", "default dense networks on fresh rows, compared with PyTorch", QualityBench.Dense),
         new("quality-trees", "default boosted trees on fresh rows, compared with XGBoost", QualityBench.Trees),

@@ -14,7 +14,7 @@ internal sealed record KnownGap(string Check, string Subject, int Seed, string R
     {
         Assert.True(reason is not null, $"The check passes, so delete its line from {KnownGaps.FileName}. {detail}");
         Assert.True(reason == Reason, $"The check fails for the reason {reason}, but its known gap is {Reason}. {detail}");
-        Assert.Skip($"known gap: {Description}");
+        Assert.Skip($"known gap: {Description}\n{detail}");
     }
 }
 
@@ -28,9 +28,9 @@ internal static class KnownGaps
 
     /// <exception cref="FormatException">A line is incomplete.</exception>
     public static KnownGap[] Parse(IEnumerable<string> lines) =>
-        [.. lines.Select(line => line.Trim()).Where(line => line is [not '#', ..]).Select(ParseLine)];
+        [.. lines.Select(line => line.Trim()).Where(line => line is [not '#', ..]).SelectMany(ParseLine)];
 
-    private static KnownGap ParseLine(string line)
+    private static IEnumerable<KnownGap> ParseLine(string line)
     {
         string[] fields = line.Split('|', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (fields.Length != 5 || !int.TryParse(fields[2], CultureInfo.InvariantCulture, out int seed))
@@ -38,6 +38,6 @@ internal static class KnownGaps
             throw new FormatException($"{FileName}: expected \"check | subject | seed | reason | sentence\", but found: {line}");
         }
 
-        return new KnownGap(fields[0], fields[1], seed, fields[3], fields[4]);
+        return fields[1].Split(',').Select(subject => new KnownGap(fields[0], subject.Trim(), seed, fields[3], fields[4]));
     }
 }

@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using FedActors.Cli.Failures;
-using Shared;
 
-namespace FedActors.EndToEnd.Tests;
+namespace FedActors.Promises.Tests;
 
 /// <summary>Tests the demo as a user starts it, both to completion and killed midway.</summary>
 public sealed class DemoTests : IDisposable
@@ -24,16 +23,16 @@ public sealed class DemoTests : IDisposable
         Assert.Equal((0, ""), (demo.AwaitExit(), demo.Errors));
         string output = demo.Output;
 
-        string shown = File.ReadAllText(Path.Combine(Cluster.Root, "README.md")).Split("```text varies\n")[1].Split("```")[0];
+        string shown = File.ReadAllText(Repository.Locate("README.md")).Split("```text varies\n")[1].Split("```")[0];
         Assert.Empty(new ShownOutput(shown, FiguresVary: true).LinesMissingFrom(output));
         Assert.Contains("The federation says 8", output, StringComparison.Ordinal);
         Assert.DoesNotContain('\u001b', output);
 
         // `predict` confirms the table's figure from the files alone.
         string accuracy = Regex.Match(output, @"the federation .* (\S+ %)").Groups[1].Value;
-        (_, string scored, string notes) = OperatorCommand.In(
-            _directory, ["predict", "--model", "runs/demo", "--data", "runs/demo/images/test", "--to", "read.csv"]);
-        Assert.Contains($"accuracy {accuracy}", scored + notes, StringComparison.Ordinal);
+        string run = Path.Combine(_directory, "runs/demo");
+        var scored = Command.Run("predict", "--model", run, "--data", $"{run}/images/test", "--to", Scratch.CreatePath("read.csv"));
+        Assert.Contains($"accuracy {accuracy}", scored.Output + scored.Errors, StringComparison.Ordinal);
         string report = File.ReadAllText(Path.Combine(_directory, "runs/demo/report/index.html"));
         Assert.Matches("(?s)id=\"timeline\".*island.*What happened", report);
         Assert.Empty(Leftovers());
@@ -73,7 +72,7 @@ public sealed class DemoTests : IDisposable
         IReadOnlyList<int> children = ChildrenOf(demo, 5);
         demo.Kill();
         Assert.All(children,
-            child => StandingCluster.Until($"process {child} to end with the demo", () => CommandOf(child) == ""));
+            child => WaitFor($"process {child} to end with the demo", () => CommandOf(child) == ""));
     }
 
     private WatchedProcess Start() =>
@@ -91,6 +90,16 @@ public sealed class DemoTests : IDisposable
             .Where(command => command.Contains(_directory, StringComparison.Ordinal)),
     ];
 
+    private static void WaitFor(string subject, Func<bool> isDone)
+    {
+        var waited = Stopwatch.StartNew();
+        while (!isDone())
+        {
+            Assert.True(waited.Elapsed < WatchedProcess.Patience, $"Waited in vain for {subject}.");
+            Thread.Sleep(50);
+        }
+    }
+
     private static string AwaitDashboard(WatchedProcess demo) =>
         demo.AwaitLine("the dashboard's link", line => line.StartsWith("Dashboard: ", StringComparison.Ordinal));
 
@@ -98,7 +107,7 @@ public sealed class DemoTests : IDisposable
     private static int[] ChildrenOf(WatchedProcess process, int least)
     {
         int[] children = [];
-        StandingCluster.Until("the children", () => (children = Children(process.Id)).Length >= least || process.HasExited);
+        WaitFor("the children", () => (children = Children(process.Id)).Length >= least || process.HasExited);
         Assert.InRange(children.Length, least, 6);
         return children;
     }

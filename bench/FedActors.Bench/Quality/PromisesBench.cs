@@ -1,0 +1,55 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using FedActors.Bench.Harness;
+using FedActors.Bench.Rounds;
+
+namespace FedActors.Bench.Quality;
+
+/// <summary>Runs the common checks with many more random seeds than the tests draw.</summary>
+internal static class PromisesBench
+{
+    private const string Variable = "FEDACTORS_CHECKS";
+    private const string Short = "awkward,score,several-faults/linear/1-20";
+
+    // The slower a kind trains, the fewer seeds it gets.
+    private const string Full = "several-faults/linear/13-300 all/linear,glm,cox/1-12 "
+        + "all/dense,trees,auto,forecast,private/2-7 all/cnn,loop,script/2-3";
+
+    public static void Run(BenchReport report)
+    {
+        string usual = report.IsQuick ? Short : Full;
+        foreach (string draws in (Environment.GetEnvironmentVariable(Variable) ?? usual).Split(' '))
+        {
+            report.Progress($"checking {draws}");
+            Check(report, draws);
+        }
+    }
+
+    /// <summary>Each failure appears on standard error, with the command that repeats it.</summary>
+    private static void Check(BenchReport report, string draws)
+    {
+        var start = new ProcessStartInfo(Repository.Find("fedactors"), ["test", "CommonCheck"])
+        {
+            RedirectStandardOutput = true,
+            Environment = { [Variable] = draws },
+        };
+        using Process tests = Process.Start(start)!;
+        string output = tests.StandardOutput.ReadToEnd();
+        double? Read(string pattern) => int.TryParse(Regex.Match(output, pattern).Groups[1].Value, out int count) ? count : null;
+        double gaps = Read(@"known gaps.*: (\d+)") ?? 0;
+        double? passed = Read(@"(?m)^(\d+) passed, "), failed = Read(@", (\d+) failed, "), skipped = Read(@", (\d+) skipped\n");
+        if (skipped > gaps)
+        {
+            report.Skip($"{draws}: {skipped - gaps} draws", "libtorch or PyTorch is missing; ./fedactors test --all installs them");
+        }
+
+        if (passed + failed + gaps == 0)
+        {
+            return;
+        }
+
+        report.Ours($"{draws}: passed", passed, "draws");
+        report.Ours($"{draws}: known gaps", gaps, "draws");
+        report.Ours($"{draws}: other failures", failed, "draws", atMost: 0);
+    }
+}

@@ -1,0 +1,45 @@
+using FedActors.Analyses.Catalogue;
+using FedActors.Configuration.Options;
+
+namespace FedActors.Promises.Tests;
+
+/// <summary>The product's kinds, the checks, the known gaps and the manual agree.</summary>
+public sealed class CapabilityTests
+{
+    private const string Start = "<!-- Generated from the checks and tests/gaps.txt; see CONTRIBUTING.md. -->\n\n";
+    private const string End = "\n<!-- End of the generated part. -->";
+
+    [Fact]
+    public void Every_value_of_model_kind_belongs_to_a_checked_kind() =>
+        Assert.Equal(Enum.GetValues<ModelKind>().Except([ModelKind.None]), Kind.All.SelectMany(kind => kind.Models).Order());
+
+    [Fact]
+    public void Every_method_that_gives_a_model_belongs_to_a_checked_kind() => Assert.Equal(
+        ["count-people", "describe", "kaplan-meier"],
+        MethodCatalogue.BuiltIn.Methods.Select(method => method.Kind).Except(Kind.All.Select(kind => kind.Method)).Order());
+
+    // AutomaticWorldTests runs the gaps of chaos.
+    [Fact]
+    public void Every_gap_is_run_exactly_once()
+    {
+        KnownGap[] unused = [.. KnownGaps.All.Except(Cell.Applicable.SelectMany(cell => cell.Gaps))];
+
+        Assert.All(unused, gap => Assert.Equal(("chaos", "automatic"), (gap.Check, gap.Subject)));
+        Assert.Distinct(KnownGaps.All.Select(gap => (gap.Check, gap.Subject, gap.Seed)));
+    }
+
+    [Fact]
+    public void The_manual_has_the_generated_table()
+    {
+        string path = Repository.Locate("docs/reference/capabilities.md");
+        string[] parts = File.ReadAllText(path).Split([Start, End], StringSplitOptions.None);
+        string expected = parts[0] + Start + CapabilityTable.Write() + End + parts[2];
+        if (Environment.GetEnvironmentVariable("FEDACTORS_WRITE_CAPABILITIES") == "1")
+        {
+            File.WriteAllText(path, expected);
+        }
+
+        Assert.True(
+            expected == File.ReadAllText(path), "Update the table: FEDACTORS_WRITE_CAPABILITIES=1 ./fedactors test Capability");
+    }
+}

@@ -1,0 +1,79 @@
+namespace FedActors.Promises.Tests.Checks;
+
+/// <summary>A promise, written once for all kinds of model.</summary>
+/// <param name="Title">The promise in the manual's table.</param>
+/// <param name="Run">
+/// Takes a kind and a random seed, and throws <see cref="BrokenPromiseException"/> if the promise is broken.
+/// </param>
+internal sealed record Check(string Name, string Title, Action<Kind, int> Run, params Exemption[] Exemptions)
+{
+    public static IReadOnlyList<(string Subject, Check[] Checks)> BySubject { get; } =
+    [
+        ("Tables",
+        [
+            new("ordinary", "Is close to a pooled fit on ordinary data", TableChecks.LearnsOrdinaryRows),
+            new("awkward", "The same on awkward data", TableChecks.LearnsAwkwardRows) { TriesEveryShape = true },
+            new("program-rows", "The same on a program's arrays and one-hot vectors", TableChecks.LearnsFromPrograms,
+                Exemption.NoColumns, Exemption.NamedColumns),
+        ]),
+        ("Scores",
+        [
+            new("score", "Its stated score holds on fresh rows", ScoreChecks.ScoreHolds, Exemption.NoTestRows)
+            {
+                TriesEveryShape = true,
+            },
+            new("own-metric", "A TorchSharp loop's own metric is right", ScoreChecks.OwnMetricHolds, Exemption.NoLoop),
+            new("same-test-rows", "Has the test rows of the other kinds", ScoreChecks.TestRowsAreShared,
+                Exemption.NoColumns, Exemption.NoTestRows, Exemption.OwnSplit),
+            new("stable-test-rows", "Keeps its test rows when the data change", ScoreChecks.TestRowsStay,
+                Exemption.NoTestRows, Exemption.OwnSplit),
+        ]),
+        ("Findings",
+        [
+            new("leakage", "Names a leaking column", FindingChecks.NamesLeakage, Exemption.NoColumns),
+            new("reversed-label", "Names a site with a reversed label", FindingChecks.NamesReversedLabel, Exemption.NoClasses),
+            new("other-unit", "Names a site with another unit", FindingChecks.NamesOtherUnit, Exemption.NoColumns),
+        ]),
+        ("Changing sites",
+        [
+            new("straggler", "Survives a straggler", AttendanceChecks.Survives(FaultKind.Straggler)),
+            new("dropout", "Survives a dropout", AttendanceChecks.Survives(FaultKind.Dropout), Exemption.FixedSites),
+            new("newcomer", "Learns from a newcomer", AttendanceChecks.Survives(FaultKind.Newcomer), Exemption.FixedSites),
+            new("absent-site", "Starts without a site that never comes", AttendanceChecks.StartsWithoutSite,
+                Exemption.FixedSites),
+            new("turns", "Trains if the sites are never all online", AttendanceChecks.Survives(FaultKind.Turns),
+                Exemption.FixedSites),
+            new("failover", "Survives a killed leader", AttendanceChecks.Survives(FaultKind.KilledLeader)),
+            new("several-faults", "Survives two or three faults together", AttendanceChecks.SurvivesSeveral,
+                Exemption.FixedSites),
+        ]),
+        ("Rehearsal",
+        [
+            new("events", "The simulator shows these events", RehearsalChecks.ShowsEvents),
+            new("same-method", "The simulator trains as a cluster does", RehearsalChecks.MatchesCluster),
+        ]),
+        ("Disclosure",
+        [
+            new("extreme", "Hides a person's extreme value", DisclosureChecks.HidesExtreme, Exemption.NoColumns),
+            new("rare-words", "Hides a rare category and a rare word", DisclosureChecks.HidesRareWords),
+            new("codes", "Hides people's codes", DisclosureChecks.HidesCodes),
+        ]),
+        ("Uses",
+        [
+            new("predict", "Predicts the same from the command and from C#", UseChecks.PredictsAlike),
+            new("own-type", "Scores the C# type with a vector that it was trained on", UseChecks.ScoresItsOwnType,
+                Exemption.NoColumns, Exemption.NamedColumns),
+            new("shift", "Warns of new rows in another unit", UseChecks.WarnsOfShift, Exemption.NoColumns, Exemption.OwnLevel),
+            new("explain", "Explains a prediction", UseChecks.Explains, Exemption.TorchNetwork),
+            new("export", "Exports to ONNX", UseChecks.Exports, Exemption.TorchNetwork, Exemption.NeedsHistory),
+            new("rescore", "Can be scored at the sites later", UseChecks.IsScoredAtSites),
+        ]),
+    ];
+
+    public static IEnumerable<Check> All => BySubject.SelectMany(each => each.Checks);
+
+    /// <summary>Whether every test run draws each awkward shape once.</summary>
+    public bool TriesEveryShape { get; init; }
+
+    public Exemption? FindExemption(Kind kind) => Array.Find(Exemptions, exemption => exemption.Covers(kind));
+}

@@ -1,0 +1,66 @@
+namespace FedActors.Promises.Tests.Checks;
+
+/// <summary>Leakage, a reversed label and another unit are named, and the advice works.</summary>
+internal static class FindingChecks
+{
+    /// <summary>Converts creatinine from mg/dl to µmol/l.</summary>
+    private const double UnitFactor = 88.4;
+
+    private const string Leak = nameof(Row.Aftercare);
+
+    public static void NamesLeakage(Kind kind, int seed)
+    {
+        Random random = Draws.Start(seed, "leak");
+        double Reveal(Row row) => Math.Round((row.Amount ?? (row.Outcome == "yes" ? 50 : 0)) + (10 * random.NextNormal()));
+        Problem clean = kind.Draw(Shape.Ordinary, seed);
+        Problem leaking = clean.ChangeSites("leaking", site => site.Change(row => row with { Aftercare = Reveal(row) }));
+        leaking = leaking with { Columns = [.. clean.Columns, Leak] };
+        RequireNamed(Trial.Run(kind, leaking, kind.BriefRounds), Leak);
+
+        var advised = Trial.Run(kind, leaking.Ignore(Leak), kind.BriefRounds);
+        bool isMended = advised.FindNaming(Leak) is null && !advised.Result.Model.Columns.Contains(Leak);
+        Promise.Require(isMended, Reason.AdviceFails, $"{advised}: the column is still used or named.");
+    }
+
+    public static void NamesReversedLabel(Kind kind, int seed)
+    {
+        Problem clean = kind.Draw(Shape.Ordinary, seed);
+        string[] classes = clean.Classes;
+        Row Reverse(Row row) =>
+            row with { Outcome = classes.FirstOrDefault(name => name != row.Outcome, ""), Died = 1 - row.Died };
+
+        // A site must have enough test rows to be clearly worse than guessing.
+        Problem larger = clean.ChangeSites("more rows", site => site with { Rows = [.. site.Rows, .. site.Fresh.Take(200)] });
+        RequireSiteNamed(kind, larger, seed, "reversed", Reverse);
+    }
+
+    public static void NamesOtherUnit(Kind kind, int seed)
+    {
+        Problem clean = kind.Draw(Shape.Ordinary, seed);
+        RequireSiteNamed(kind, clean, seed, "another unit", row => ConvertUnit(clean, row), NameConverted(clean));
+    }
+
+    /// <summary>A series has no other number than its label.</summary>
+    public static string NameConverted(Problem problem) => problem.Forecast is null ? nameof(Row.Creatinine) : problem.Label;
+
+    public static Row ConvertUnit(Problem problem, Row row) => problem.Forecast is null
+        ? row with { Creatinine = Math.Round(UnitFactor * row.Creatinine) }
+        : row with { Amount = UnitFactor * row.Amount };
+
+    /// <summary>The advice is to correct the table, so the clean table must not give the finding.</summary>
+    private static void RequireSiteNamed(
+        Kind kind, Problem clean, int seed, string fault, Func<Row, Row> spoil, params string[] columns)
+    {
+        string culprit = Draws.Start(seed, fault).Choose(Problem.SiteNames);
+        Problem faulty = clean.ChangeSites($"{fault} at {culprit}", site => site.Name == culprit ? site.Change(spoil) : site);
+        RequireNamed(Trial.Run(kind, faulty, kind.BriefRounds), [culprit, .. columns]);
+
+        var corrected = Trial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+        RunFinding? alarm = corrected.FindNaming([culprit, .. columns]);
+        Promise.Require(alarm is null, Reason.FalseAlarm, $"{corrected}: {alarm?.Message}");
+    }
+
+    private static void RequireNamed(Trial trial, params string[] names) =>
+        Promise.Require(
+            trial.FindNaming(names) is not null, Reason.NotNamed, $"{trial}: no finding names {string.Join(" and ", names)}.");
+}

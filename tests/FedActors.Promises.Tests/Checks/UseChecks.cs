@@ -1,0 +1,120 @@
+using System.Text.Json.Nodes;
+using Microsoft.ML.OnnxRuntime;
+using Microsoft.ML.OnnxRuntime.Tensors;
+
+namespace FedActors.Promises.Tests.Checks;
+
+/// <summary>What a user can do with the saved model.</summary>
+internal static class UseChecks
+{
+    // Most models compute in float32.
+    private const double Rounding = 1e-4;
+
+    private static readonly Memo<PredictionFile> Predicted = new();
+
+    public static void PredictsAlike(Kind kind, int seed)
+    {
+        Trial trial = Train(kind, seed);
+        RequireEqual("predict", Predict(kind, trial).Predictions, trial.Predictions);
+    }
+
+    public static void ScoresItsOwnType(Kind kind, int seed)
+    {
+        Problem problem = kind.Draw(Shape.Ordinary, seed);
+        FederatedModel model =
+            kind.AttachCode(Trial.Run(kind, problem.SupplyAs(Source.VectorView), kind.TakesRounds ? 2 : null).Result.Model);
+        double[][] expected = Kind.ReadAnswers(model, problem, model.PredictAll(SiteSources.Flatten(problem)));
+        try
+        {
+            RequireEqual("a vector", Kind.ReadAnswers(model, problem, model.PredictAll(problem.Fresh.Select(VectorRow.Convert))),
+                expected);
+        }
+        catch (InvalidModelException error)
+        {
+            throw new BrokenPromiseException(Reason.Refused, error.Message);
+        }
+    }
+
+    public static void WarnsOfShift(Kind kind, int seed)
+    {
+        Trial trial = Train(kind, seed);
+        Problem shifted =
+            trial.Problem.ChangeSites("shifted", site => site.Change(row => FindingChecks.ConvertUnit(trial.Problem, row)));
+        string column = FindingChecks.NameConverted(shifted);
+        bool Names(PredictionFile file) => file.Messages.Any(line => line.Contains(column, StringComparison.Ordinal));
+        Promise.Require(
+            Names(new PredictionFile(kind, trial.ModelFile, shifted)), Reason.NotNamed, $"predict does not name {column}.");
+        Promise.Require(
+            !Names(Predict(kind, trial)), Reason.FalseAlarm, $"predict names {column}, although nothing has changed.");
+    }
+
+    /// <summary>The parts of an explanation add up to the prediction, or to its log odds.</summary>
+    public static void Explains(Kind kind, int seed)
+    {
+        Trial trial = Train(kind, seed);
+        var file = new PredictionFile(kind, trial.ModelFile, trial.Problem, "--explain");
+        double[][] parts =
+            file.Read(file.Header.Where(name => name == "bias" || name.StartsWith("SHAP(", StringComparison.Ordinal)));
+        double[] Link(double sum) =>
+            trial.Problem.Target == Target.Class ? [1 / (1 + Math.Exp(sum)), 1 / (1 + Math.Exp(-sum))] : [sum];
+        RequireEqual("the explanation", [.. parts.Select(row => Link(row.Sum()))], trial.Predictions);
+    }
+
+    public static void Exports(Kind kind, int seed)
+    {
+        Trial trial = Train(kind, seed);
+        string file = Scratch.CreatePath("model.onnx");
+        Command.Run("model", "export", "--model", trial.ModelFile, "--to", file).RequireSuccess(Reason.Refused);
+
+        Row[] rows = trial.Problem.Fresh;
+        using var session = new InferenceSession(file);
+        using var outputs =
+            session.Run([.. session.InputMetadata.Select(input => Feed(input.Key, input.Value.ElementType, rows))]);
+        NamedOnnxValue scores = trial.Problem.Target == Target.Class ? outputs[^1] : outputs[0];
+        double[] values = [.. ((System.Collections.IEnumerable)scores.Value).Cast<object>().Select(Convert.ToDouble)];
+        RequireEqual("ONNX Runtime", [.. values.Chunk(values.Length / rows.Length)], trial.Predictions);
+    }
+
+    /// <summary>The tables have not changed, so the model gets the score of its own run again.</summary>
+    public static void IsScoredAtSites(Kind kind, int seed)
+    {
+        var trial = ClusterTrial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+        static double[] ListScores(JsonNode results) =>
+            [.. results["summary"]?["scores"]?.AsArray().Select(score => (double)score!["estimate"]!) ?? []];
+        double[] scores = ListScores(trial.ScoreAtSites());
+        Promise.Require(scores is not [], Reason.NoScore, "The run of no rounds has no score.");
+        if (ListScores(trial.Results) is [_, ..] earlier)
+        {
+            RequireEqual("the run of no rounds", [scores], [earlier]);
+        }
+    }
+
+    private static Trial Train(Kind kind, int seed) => Trial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+
+    private static PredictionFile Predict(Kind kind, Trial trial) =>
+        Predicted.Get(trial.ModelFile, () => new PredictionFile(kind, trial.ModelFile, trial.Problem));
+
+    private static NamedOnnxValue Feed(string column, Type type, Row[] rows)
+    {
+        NamedOnnxValue Create<T>(Func<object?, T> convert) => NamedOnnxValue.CreateFromTensor(
+            column, new DenseTensor<T>(rows.Select(row => convert(row.Read(column))).ToArray(), [rows.Length, 1]));
+        return Type.GetTypeCode(type) switch
+        {
+            TypeCode.Single => Create(Convert.ToSingle),
+            TypeCode.Double => Create(Convert.ToDouble),
+            _ => Create(Convert.ToString),
+        };
+    }
+
+    private static void RequireEqual(string source, double[][] found, double[][] expected)
+    {
+        (double[] ours, double[] theirs) = ([.. found.SelectMany(row => row)], [.. expected.SelectMany(row => row)]);
+        Promise.Require(ours.Length == theirs.Length, Reason.WrongOutput,
+            $"{source} gives {ours.Length} numbers instead of {theirs.Length}.");
+        foreach ((double value, double wanted) in ours.Zip(theirs))
+        {
+            bool isEqual = Math.Abs(value - wanted) <= Rounding * Math.Max(1, Math.Abs(wanted));
+            Promise.Require(isEqual, Reason.WrongOutput, $"{source} gives {value} instead of {wanted}.");
+        }
+    }
+}

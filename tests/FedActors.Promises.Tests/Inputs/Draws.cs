@@ -1,0 +1,21 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace FedActors.Promises.Tests.Inputs;
+
+internal static class Draws
+{
+    /// <summary>The seed is hashed, because generators with consecutive seeds give correlated numbers.</summary>
+    public static Random Start(int seed, string purpose) =>
+        new(BitConverter.ToInt32(SHA256.HashData(Encoding.UTF8.GetBytes($"{purpose} {seed}"))));
+
+    /// <summary>The seeds from 1 on take the choices in turn, so that few seeds cover all of them.</summary>
+    public static T TakeInTurn<T>(int seed, params IReadOnlyList<T> choices) => choices[(seed - 1) % choices.Count];
+
+    public static T Choose<T>(this Random random, params IReadOnlyList<T> choices) => choices[random.Next(choices.Count)];
+
+    public static double NextNormal(this Random random) =>
+        Math.Sqrt(-2 * Math.Log(1 - random.NextDouble())) * Math.Cos(Math.Tau * random.NextDouble());
+
+    public static T[] Repeat<T>(int count, Func<T> draw) => [.. Enumerable.Range(0, count).Select(_ => draw())];
+}

@@ -1,0 +1,40 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace FedActors.Promises.Tests.Running;
+
+/// <summary>Why a check has failed. A known gap names one of these.</summary>
+internal enum Reason
+{
+    NoModel,
+    PoorModel,
+    ClassLost,
+    NewcomerIgnored,
+    NoScore,
+    WrongScore,
+    OtherTestRows,
+    NotNamed,
+    FalseAlarm,
+    AdviceFails,
+    NotShown,
+    OtherMethod,
+    Disclosed,
+    Refused,
+    WrongOutput,
+}
+
+/// <summary>FedActors has broken a promise. Any other exception is a fault of the check, and can never be a known gap.</summary>
+internal sealed class BrokenPromiseException(Reason reason, string message) : Exception(message)
+{
+    public Reason Reason => reason;
+}
+
+internal static class Promise
+{
+    public static void Require([DoesNotReturnIf(false)] bool holds, Reason reason, string otherwise)
+    {
+        if (!holds)
+        {
+            throw new BrokenPromiseException(reason, otherwise);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Promises.Tests.Running;
+
+/// <summary>
+/// A run from <c>init</c> on a real cluster, for what only a node does. Checks that ask for the same run share it.
+/// </summary>
+internal sealed class ClusterTrial
+{
+    private const string RunName = "first";
+    private const int SiteCount = 3;
+
+    private static readonly Memo<ClusterTrial> Done = new();
+
+    private readonly string _folder = Scratch.CreatePath(RunName);
+
+    /// <param name="absent">The number of further sites, whose nodes never start.</param>
+    private ClusterTrial(Kind kind, Problem problem, string[] settings, int absent = 0)
+    {
+        Problem = problem with { Sites = problem.Sites[..SiteCount] };
+        IEnumerable<string> sites =
+            problem.Sites.Take(SiteCount + absent).Select(site => $"{site.Name}={Scratch.Write(problem, site.Rows)}");
+
+        // Automatic pacing follows the clock, so the model would depend on the machine's load.
+        string[] pacing = kind.Method is null ? ["--set", "run.deadline=10m"] : [];
+        Command.Run(["init", "--to", _folder, "--port", $"{FreePorts.Take()}", .. sites, .. kind.ListOptions(problem), .. pacing,
+            .. settings])
+            .RequireSuccess(Reason.NoModel);
+    }
+
+    public Problem Problem { get; }
+
+    /// <summary>The folder with all that the operator has fetched, and the seed node's log.</summary>
+    public string Received => $"{_folder}/received";
+
+    public string ModelFile => $"{Received}/model.safetensors";
+
+    public JsonNode Results => JsonNode.Parse(File.ReadAllText($"{Received}/results.json"))!;
+
+    /// <summary>The folder with the report of <c>simulate</c> on the same federation.</summary>
+    public string Rehearsal => field ??= Rehearse();
+
+    /// <param name="settings">Further options of <c>init</c>.</param>
+    public static ClusterTrial Run(Kind kind, Problem problem, params string[] settings) =>
+        Done.Get($"{kind.Name} on {problem.Name}", () => new ClusterTrial(kind, problem, settings).Train());
+
+    /// <summary>The run would wait two weeks for its fourth site, so it is told to wait only briefly.</summary>
+    public static ClusterTrial RunWithAbsentSite(Kind kind, Problem problem) =>
+        new ClusterTrial(kind, problem, ["--set", "run.wait-max=10s"], absent: 1).Train();
+
+    /// <summary>Starts the cluster again, and returns the results of a run that only scores the saved model.</summary>
+    public JsonNode ScoreAtSites()
+    {
+        using HostedCluster cluster = Start();
+        string[] settings = ["--set", "name=scores", "--set", "run.rounds=0", "--set", $"model.from=\"{ModelFile}\""];
+        cluster.Ask(["start", $"{_folder}/run.conf", .. settings]).RequireSuccess(Reason.Refused);
+        return JsonNode.Parse(
+            cluster.Ask("results", "--run", "scores", "--wait", "--json").RequireSuccess(Reason.NoScore).Output)!;
+    }
+
+    public override string ToString() =>
+        $"a cluster on {Problem.Name} ({Results["rounds"]} rounds; {Results["summary"]?.ToJsonString()})";
+
+    private HostedCluster Start() => new(_folder, Problem.Sites.Select(site => site.Name));
+
+    private ClusterTrial Train()
+    {
+        Directory.CreateDirectory(Received);
+        using HostedCluster cluster = Start();
+        Command Fetch(params string[] arguments)
+        {
+            Command command = cluster.Ask([.. arguments, "--run", RunName, "--json"]);
+            File.WriteAllText($"{Received}/{command.Name}.json", command.Output);
+            File.WriteAllText($"{Received}/{command.Name}.txt", command.Errors);
+            return command;
+        }
+
+        // A partial result has a model, although its commands fail.
+        Command results = Fetch("results", "--wait", "--to", Received);
+        Fetch("model", "export", "--to", ModelFile);
+        Promise.Require(File.Exists(ModelFile), Reason.NoModel, $"a cluster on {Problem.Name}: {results.Errors}");
+        Fetch("status").RequireSuccess(Reason.NoModel);
+
+        // Not every kind has these.
+        Fetch("rounds");
+        Fetch("sites");
+        Fetch("data", "statistics");
+        File.Copy(cluster.SeedLog, $"{Received}/seed.log");
+        return this;
+    }
+
+    private string Rehearse()
+    {
+        string report = $"{_folder}/rehearsal";
+        Command simulated = Command.Run("simulate", _folder, "--report", report, "--json").RequireSuccess(Reason.Refused);
+        File.WriteAllText($"{report}/output.json", simulated.Output);
+        return report;
+    }
+}

@@ -1,0 +1,69 @@
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Daemon;
+using FedActors.Daemon.Logging;
+using FedActors.Node.Hosting;
+using FedActors.Seed.Hosting;
+
+namespace FedActors.Promises.Tests.Running;
+
+/// <summary>Runs the seed node and the nodes of a folder from <c>init</c> in this process.</summary>
+internal sealed class HostedCluster : IDisposable
+{
+    private static readonly TimeSpan LifeMax = TimeSpan.FromMinutes(10);
+
+    private readonly List<(StopRequest Stop, Task Ended)> _hosts = [];
+    private readonly string _folder;
+    private readonly Timer _watchdog;
+
+    public HostedCluster(string folder, IEnumerable<string> sites)
+    {
+        _folder = folder;
+        SeedOptions seed = SeedProgram.Read($"{folder}/kits/seed-1/seed.conf", ["seed-node.log.format=json"]);
+        Start(SeedLog, seed.Log, (log, stop) => SeedProgram.Serve(seed, log, stop));
+        bool IsServing() => File.ReadAllText(SeedLog).Contains("\"event\":\"serving\"", StringComparison.Ordinal);
+        Assert.True(
+            SpinWait.SpinUntil(IsServing, WatchedProcess.Patience), $"The seed node does not serve: {_hosts[0].Ended.Exception}");
+        foreach (string site in sites)
+        {
+            NodeOptions node = NodeProgram.Read($"{folder}/kits/{site}/node.conf", [], false);
+            Start($"{folder}/{site}.log", node.Log, (log, stop) => NodeProgram.TakePart(node, log, stop));
+        }
+
+        // A command that waits for a stuck run fails once the seed node is gone.
+        _watchdog = new Timer(_ => Stop(_hosts[0].Stop), null, LifeMax, Timeout.InfiniteTimeSpan);
+    }
+
+    public string SeedLog => $"{_folder}/seed.jsonl";
+
+    /// <summary>Runs a command with the operator's kit.</summary>
+    public Command Ask(params string[] arguments) => Command.Run([.. arguments, "--kit", $"{_folder}/kits/operator"]);
+
+    public void Dispose()
+    {
+        _watchdog.Dispose();
+        _hosts[1..].ForEach(node => Stop(node.Stop));
+        foreach ((StopRequest stop, Task ended) in Enumerable.Reverse(_hosts))
+        {
+            Stop(stop);
+            Assert.True(ended.Wait(WatchedProcess.Patience), "A host of the cluster does not stop.");
+            stop.Dispose();
+        }
+    }
+
+    private static void Stop(StopRequest host) => host.Ask("the check has ended", HostExit.Done);
+
+    private void Start(string logFile, LogOptions options, Func<HostLog, StopRequest, HostExit> serve)
+    {
+        var stop = new StopRequest();
+        var lines = new StreamWriter(logFile) { AutoFlush = true };
+        void Run()
+        {
+            using StreamWriter file = lines;
+            using var log = new HostLog(options, file, TimeProvider.System);
+            serve(log, stop);
+        }
+
+        _hosts.Add((stop, Task.Factory.StartNew(Run, default, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+    }
+}
