@@ -99,14 +99,14 @@ build() {
     flock -n 8 || { printf 'fedactors: waiting for the build that another command has started\n' >&2; flock 8; }
     is_stale "$stamp" || { exec 8>&-; return 0; }
   fi
-  # Checks slow the build down. The quick tests skip the analyzers, and a first build also skips the analysis of null values.
+  # Checks slow the build down. The default tests skip the analyzers, and a first build also skips the analysis of null values.
   case "$1" in
     solution|all-*) ;;
-    quick-*) options=(-p:RunAnalyzers=false) ;;
     *) [[ -f "$stamp" ]] || options=(-p:RunAnalyzers=false -p:Features=run-nullable-analysis=never) ;;
   esac
+  [[ "$1" != quick-* || ! -f "$stamp" ]] || options=(-p:RunAnalyzers=false)
   # Only later builds and packages need XML documentation. Once it exists, omitting it would recompile.
-  if [[ "$1" =~ ^(cli|demo|bench)$ && ${#options[@]} != 0 && ! -f "$documentation" ]]; then
+  if [[ "$1" =~ ^(cli|demo|bench|quick-.*)$ && ${#options[@]} != 0 && ! -f "$documentation" ]]; then
     options+=(-p:GenerateDocumentationFile=false)
   fi
   # Decided under the lock, because the build that this one has waited for may have precompiled.
