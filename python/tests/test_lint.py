@@ -19,6 +19,6 @@ class LintTests(unittest.TestCase):
 
     def require_success(self, folder: Path, tool: str, *arguments: str) -> None:
         if importlib.util.find_spec(tool) is None:
-            self.skipTest(f"{sys.executable} has no {tool}; ./fedactors test installs it if micromamba is on the PATH.")
+            self.skipTest(f"{sys.executable} has no {tool}; ./fedactors test --all installs it if micromamba is on the PATH.")
         done = subprocess.run([sys.executable, "-m", tool, *arguments], cwd=folder, capture_output=True, text=True)
         self.assertEqual(0, done.returncode, f"\n{done.stdout}{done.stderr}")

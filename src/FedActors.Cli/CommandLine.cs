@@ -92,7 +92,7 @@ internal static class CommandLine
         new("Approve and audit",
             ProjectCommand.Build(), SiteCommand.Build(), AuditCommand.Build(), ReceiptCommand.Build(), VerifyCommand.Build()),
         new("Develop FedActors (run ./fedactors in a clone of the repository)",
-            AbsentCommands.BuildForLauncher("test", "Build everything and run the tests."),
+            AbsentCommands.BuildForLauncher("test", "Run the default tests, or named groups of tests."),
             AbsentCommands.BuildForLauncher("bench", "Run benchmarks, and compare the results with those of other tools."),
             AbsentCommands.BuildForLauncher("pack", "Build the NuGet packages and the Python wheel."),
             AbsentCommands.BuildForLauncher("build-trainer", "Install libtorch in the clone's build output in advance."),

@@ -30,6 +30,8 @@ public sealed class LauncherTests : IDisposable
         chmod +x "$5/bin/python"
         """;
 
+    private const string Groups = "[groups]\ndefault Quick tests\nslow Long tests\nlint Linters\n";
+
     private readonly WorkDirectory _directory = new();
 
     private bool _installs;
@@ -45,11 +47,12 @@ public sealed class LauncherTests : IDisposable
 
         foreach (string file in (string[])[
             "fedactors", ".ci/run", "python/tests/run.py", "python/tests/packages.txt",
-            "scripts/build.sh", "scripts/install-test-tools", "scripts/test"])
+            "scripts/build.sh", "scripts/install-test-tools", "scripts/test", "scripts/test-groups.sh", "scripts/test-job.sh"])
         {
             File.Copy(Path.Combine(Root, file), _directory[file]);
         }
 
+        File.WriteAllText(_directory["tests/groups.txt"], Groups);
         AddProgram("dotnet", StandIn);
         AddProgram("micromamba", Installer);
         AddProgram("apt-get", "#!/usr/bin/env bash\n");
@@ -70,18 +73,85 @@ public sealed class LauncherTests : IDisposable
     [Fact]
     public void Quick_tests_leave_out_what_is_listed_as_slow_and_install_nothing()
     {
-        _installs = true;
-        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
-        AddProject("Two.Tests", 0, passed: 4, failed: 0, skipped: 0);
-        AddProject("Three.Tests", 0, passed: 5, failed: 0, skipped: 0);
-        File.WriteAllText(_directory["tests/slow.txt"], "[One.Tests]\n# Why.\nLongTests\nMixedTests.A_long\n\n[Three.Tests]\nall\n");
+        AddGroupedProjects();
         CliOutcome tested = Launch("fedactors", "test", "--quick", "Sum");
         Assert.Equal(0, tested.Code);
         Assert.StartsWith("7 passed, 0 failed, ", LastLine(tested));
-        Assert.Equal(["--filter-class *Sum* --filter-not-class *.LongTests --filter-not-method *.MixedTests.A_long*"], FiltersOf("One.Tests"));
+        Assert.Equal(["--filter-class *Sum* --filter-not-method *.LongTests.* --filter-not-method *.MixedTests.A_long*"], FiltersOf("One.Tests"));
         Assert.Equal(["--filter-class *Sum*"], FiltersOf("Two.Tests"));
         Assert.DoesNotContain("Three", SolutionFilter());
         Assert.False(File.Exists(_directory["bin/installs"]));
+    }
+
+    [Fact]
+    public void The_default_tests_install_nothing_and_say_what_they_leave_out()
+    {
+        AddGroupedProjects();
+        CliOutcome tested = Launch("fedactors", "test");
+        Assert.StartsWith("7 passed, 0 failed, ", LastLine(tested));
+        Assert.Matches(@"left out.*--group NAME.*\n +slow +Long tests\n +lint +Linters\n", tested.Output);
+        Assert.False(File.Exists(_directory["bin/installs"]));
+    }
+
+    [Fact]
+    public void A_group_runs_only_its_own_tests_and_all_groups_need_no_filter()
+    {
+        AddGroupedProjects();
+        Assert.Equal("8 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test", "--group", "slow")));
+        CliOutcome all = Launch("fedactors", "test", "--all");
+        Assert.Equal("14 passed, 0 failed, 0 skipped", LastLine(all));
+        Assert.DoesNotContain("left out", all.Output);
+        Assert.Equal(["--filter-method *.LongTests.* --filter-method *.MixedTests.A_long*", ""], FiltersOf("One.Tests"));
+    }
+
+    [Fact]
+    public void A_name_searches_all_groups()
+    {
+        AddGroupedProjects();
+        Assert.Equal("12 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test", "Sum")));
+    }
+
+    [Theory]
+    [InlineData("no test group 'fast'. The groups are: default slow lint", "--group", "slow,fast")]
+    [InlineData("--group needs a name", "--group")]
+    [InlineData("cannot be combined", "--group=slow", "--filter-method", "*sum*")]
+    public void A_bad_choice_of_groups_is_refused_before_the_build(string message, params string[] arguments)
+    {
+        AddGroupedProjects();
+        CliOutcome refused = Launch("fedactors", ["test", .. arguments]);
+        Assert.Equal(2, refused.Code);
+        Assert.Contains(message, refused.Errors);
+        Assert.False(File.Exists(_directory["bin/builds"]));
+    }
+
+    [Fact]
+    public void A_filter_that_selects_nothing_fails_but_one_that_selects_a_skipped_test_reports_it()
+    {
+        const int NoTestHasRun = 8;
+        AddProject("One.Tests", NoTestHasRun, passed: 0, failed: 0, skipped: 0);
+        AddProject("Two.Tests", NoTestHasRun, passed: 0, failed: 0, skipped: 1);
+        (CliOutcome none, CliOutcome skipped) = (Launch("fedactors", "test", "One"), Launch("fedactors", "test", "Two"));
+        Assert.Equal((1, true), (none.Code, none.Errors.Contains("no test is selected")));
+        Assert.Equal((0, "0 passed, 0 failed, 1 skipped"), (skipped.Code, LastLine(skipped)));
+    }
+
+    [Fact]
+    public void The_slowest_classes_the_reasons_of_skips_and_the_number_of_gaps_are_printed()
+    {
+        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 2);
+        File.AppendAllText(_directory["artifacts/bin/One.Tests/release/summary"], """
+            passed One.QuickTests.First (2s 100ms)
+            passed One.SlowTests.First(rate: 0.5) (1m 02s 000ms)
+            passed One.SlowTests.Second (3.0s)
+            skipped One.ToolTests.First (1ms)
+              nginx is missing
+            skipped One.GapTests.First (1ms)
+              known gap: it waits
+
+            """);
+        string output = Launch("fedactors", "test").Output;
+        Assert.Matches(@"slowest classes.*\n +65 s  One.SlowTests\n +2 s  One.QuickTests\n", output);
+        Assert.Matches(@"skipped One.ToolTests.First\n +nginx is missing\n.*known gaps.*: 1\n", output);
     }
 
     [Theory]
@@ -134,14 +204,27 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal(42, Launch("python/tests/absolute", command).Code);
     }
 
+    [Theory]
+    [InlineData("demo")]
+    [InlineData("test")]
+    public void No_command_of_the_tour_builds_again(string first)
+    {
+        AddProject("FedActors.Cli", 0, passed: 0, failed: 0, skipped: 0);
+        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
+        Launch("fedactors", first);
+        Array.ForEach(["demo", "predict", "init", "seed", "node", "status", "simulate", "up"], command => Launch("fedactors", command));
+        Assert.Equal(["false"], File.ReadAllLines(_directory["bin/precompiles"]));
+    }
+
     [Fact]
-    public void The_first_demo_does_not_wait_for_precompilation_and_the_next_command_announces_it()
+    public void The_first_demo_does_not_wait_for_precompilation_and_the_next_necessary_build_announces_it()
     {
         AddProject("FedActors.Cli", 0, passed: 0, failed: 0, skipped: 0);
         Launch("fedactors", "--help");
         Launch("fedactors", "demo");
         Assert.Equal(["false"], File.ReadAllLines(_directory["bin/precompiles"]));
 
+        File.WriteAllText(_directory["src/Changed.cs"], "");
         Assert.Contains("precompiling", Launch("fedactors", "status").Errors);
         Assert.Equal("", Launch("fedactors", "status").Errors);
         Assert.Equal("", Launch("fedactors", "demo").Errors);
@@ -194,7 +277,7 @@ public sealed class LauncherTests : IDisposable
         CliOutcome checkedIn = Launch(".ci/run");
         Assert.Equal((0, "5 passed, 0 failed, 0 skipped"), (checkedIn.Code, LastLine(checkedIn)));
         string[] commands = [.. File.ReadAllLines(Path.Combine(Root, ".ci/run")).Where(line => line.Length > 0 && line[0] != '#')];
-        Assert.Equal("exec ./fedactors test \"$@\"", commands[^1]);
+        Assert.Equal("exec ./fedactors test --all \"$@\"", commands[^1]);
         Assert.All(commands[..^1], line => Assert.Matches("^(set|cd|export) ", line));
     }
 
@@ -212,11 +295,11 @@ public sealed class LauncherTests : IDisposable
     {
         _installs = true;
         AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
-        Assert.Equal("5 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test")));
-        Assert.Equal("5 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test")));
+        Assert.Equal("5 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test", "--all")));
+        Assert.Equal("5 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test", "--all")));
         Assert.Contains(_directory["cache/fedactors"], Assert.Single(File.ReadAllLines(_directory["bin/installs"])));
         File.AppendAllText(_directory["python/tests/packages.txt"], "another=1.0\n");
-        Launch("fedactors", "test");
+        Launch("fedactors", "test", "--all");
         Assert.Equal(2, File.ReadAllLines(_directory["bin/installs"]).Length);
     }
 
@@ -234,12 +317,22 @@ public sealed class LauncherTests : IDisposable
             class BadTests(unittest.TestCase):
                 def test_fails(self): self.fail("wrong sum")
             """);
-        CliOutcome tested = Launch("fedactors", "test");
+        CliOutcome tested = Launch("fedactors", "test", "--all");
         Assert.SkipWhen(tested.Output.Contains("there is no python3"), "There is no python3 here.");
         Assert.Equal((1, "1 passed, 2 failed, 1 skipped"), (tested.Code, LastLine(tested)));
         Assert.All(["needs a package", "wrong sum"], text => Assert.Contains(text, tested.Output));
         Assert.Contains("no network", tested.Errors);
         Assert.Equal("1 passed, 0 failed, 1 skipped", LastLine(Launch("fedactors", "test", "Good")));
+    }
+
+    private void AddGroupedProjects()
+    {
+        _installs = true;
+        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
+        AddProject("Two.Tests", 0, passed: 4, failed: 0, skipped: 0);
+        AddProject("Three.Tests", 0, passed: 5, failed: 0, skipped: 0);
+        File.AppendAllText(
+            _directory["tests/groups.txt"], "[One.Tests]\n# Why.\nslow LongTests\nslow MixedTests.A_long\n\n[Three.Tests]\nslow all\n");
     }
 
     private string SolutionFilter() => File.ReadAllText(Assert.Single(Directory.GetFiles(_directory["artifacts"], "*.slnf")));

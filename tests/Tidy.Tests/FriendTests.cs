@@ -45,7 +45,7 @@ public sealed class FriendTests : IDisposable
         DateTime built = File.GetLastWriteTimeUtc(AssemblyOf(friend));
         Assert.SkipWhen(
             files.Any(file => File.GetLastWriteTimeUtc(Path.Combine(SourceTree.Root, file.Path)) > built),
-            $"{friend} is not built from its current sources; ./fedactors test builds everything.");
+            $"{friend} is not built from its current sources; ./fedactors test --all builds everything.");
         return _assemblies.UsesInternals(friend, owner, files.Select(file => file.Text));
     }
 

@@ -39,7 +39,7 @@ public sealed class HostAssumptionTests : IDisposable
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
         string[] files = [.. ProjectArrows.Files.Values.Select(Path.GetFileNameWithoutExtension)
             .Select(project => Path.Combine(SourceTree.Root, "artifacts", "obj", project!, configuration, $"{project}.dll"))];
-        Assert.SkipUnless(files.All(File.Exists), "Not all source projects are built; ./fedactors test builds everything.");
+        Assert.SkipUnless(files.All(File.Exists), "Not all source projects are built; ./fedactors test --all builds everything.");
         Array.ForEach(files, file => _resolver.AddSearchDirectory(Path.GetDirectoryName(file)));
         return files.SelectMany(file => Read(file).GetTypes());
     }

@@ -44,7 +44,7 @@ public sealed partial class PostgresServer : IDisposable
 
     /// <summary>A sentence that explains why PostgreSQL is unavailable, or null if it is available.</summary>
     public static string? Missing { get; } = FindBinaries() is null
-        ? "PostgreSQL is not installed here: apt-get install postgresql (or ./fedactors test as root) brings it."
+        ? "PostgreSQL is not installed here: apt-get install postgresql (or ./fedactors test --all as root) brings it."
         : null;
 
     /// <summary>The loopback port.</summary>

@@ -153,7 +153,7 @@ public sealed class OdbcSourceTests : SqliteSourceTests
     public OdbcSourceTests() => Assert.SkipUnless(
         File.Exists("/etc/odbcinst.ini") && File.ReadAllText("/etc/odbcinst.ini").Contains("[SQLite3]", StringComparison.Ordinal)
             && System.Runtime.InteropServices.NativeLibrary.TryLoad("libodbc.so.2", out _),
-        "ODBC for SQLite is not installed here: apt-get install libsqliteodbc libodbc2 (or ./fedactors test as root) brings it.");
+        "ODBC for SQLite is not installed here: apt-get install libsqliteodbc libodbc2 (or ./fedactors test --all as root) brings it.");
 
     protected override string Connection => $"driver = odbc, connection = \"Driver=SQLite3;Database={Folder["wards.db"]}\"";
 }

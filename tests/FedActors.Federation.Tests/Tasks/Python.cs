@@ -18,7 +18,7 @@ internal static class Python
     {
         string? found = Found.GetOrAdd(module, name => new Lazy<string?>(() => Commands.FirstOrDefault(command => Imports(command, name)))).Value;
         string fix = module == "flwr" ? "install it, and name that Python in FEDACTORS_PYTHON"
-            : "./fedactors test installs it if micromamba is on the PATH";
+            : "./fedactors test --all installs it if micromamba is on the PATH";
         Assert.SkipWhen(found is null, $"No Python here can import {module}; {fix}.");
         return found!;
     }
