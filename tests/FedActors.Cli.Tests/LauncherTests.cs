@@ -170,6 +170,7 @@ public sealed class LauncherTests : IDisposable
 
         Assert.Equal("3 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test", "One")));
         Assert.Equal(1, Launch("fedactors", "test", "Absent").Code);
+        Assert.Equal(1, Launch("fedactors", "test", "One", "Absent").Code);
         Assert.Equal(2, File.ReadAllLines(_directory["bin/builds"]).Count(line => line == "begins"));
     }
 

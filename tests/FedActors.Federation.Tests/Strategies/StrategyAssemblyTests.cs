@@ -76,7 +76,7 @@ public sealed class StrategyAssemblyTests
 
     [Theory]
     [InlineData("nowhere.dll", "the file does not exist")]
-    [InlineData("FedActors.Core.xml", "cannot be loaded as an assembly")]
+    [InlineData("FedActors.Federation.Tests.deps.json", "cannot be loaded as an assembly")]
     [InlineData("FedActors.Core.dll", "contains no strategy")]
     public void What_is_no_assembly_of_strategies_is_refused_at_its_place(string file, string reason)
     {
