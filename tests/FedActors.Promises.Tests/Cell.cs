@@ -14,15 +14,8 @@ internal sealed record Cell(Check Check, Kind Kind)
 
     public KnownGap[] Gaps => [.. KnownGaps.All.Where(gap => gap.Check == Check.Name && gap.Subject == Kind.Name)];
 
-    /// <summary>The seeds of every test run: those of the shapes and the gaps, or else the first.</summary>
-    public IEnumerable<int> UsualSeeds
-    {
-        get
-        {
-            int shapes = Check.TriesEveryShape && Kind is not TorchKind ? Kind.Shapes.Length - 1 : 0;
-            return Enumerable.Range(1, shapes).Union(Gaps.Select(gap => gap.Seed)).DefaultIfEmpty(1);
-        }
-    }
+    /// <summary>The seeds of every test run: the first ones, and those of the gaps.</summary>
+    public IEnumerable<int> UsualSeeds => Enumerable.Range(1, Check.CountSeeds(Kind)).Union(Gaps.Select(gap => gap.Seed));
 
     public static Cell Find(string check, string kind) =>
         Applicable.Single(cell => cell.Check.Name == check && cell.Kind.Name == kind);

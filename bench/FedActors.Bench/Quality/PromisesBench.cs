@@ -13,7 +13,8 @@ internal static class PromisesBench
 
     // The slower a kind trains, the fewer seeds it gets.
     private const string Full = "several-faults/linear/13-300 all/linear,glm,cox/1-12 "
-        + "all/dense,trees,auto,forecast,private/2-7 all/cnn,loop,script/2-3";
+        + "awkward,score,several-faults/dense,trees,auto,forecast,private/9-32 all/dense,trees,auto,forecast,private/2-4 "
+        + "awkward,score,several-faults/cnn,loop,script/2-8";
 
     public static void Run(BenchReport report)
     {

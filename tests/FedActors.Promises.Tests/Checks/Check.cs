@@ -12,7 +12,7 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
         ("Tables",
         [
             new("ordinary", "Is close to a pooled fit on ordinary data", TableChecks.LearnsOrdinaryRows),
-            new("awkward", "The same on awkward data", TableChecks.LearnsAwkwardRows) { TriesEveryShape = true },
+            new("awkward", "The same on awkward data", TableChecks.LearnsAwkwardRows) { CountSeeds = CountShapes },
             new("program-rows", "The same on a program's arrays and one-hot vectors", TableChecks.LearnsFromPrograms,
                 Exemption.NoColumns, Exemption.NamedColumns),
         ]),
@@ -20,7 +20,7 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
         [
             new("score", "Its stated score holds on fresh rows", ScoreChecks.ScoreHolds, Exemption.NoTestRows)
             {
-                TriesEveryShape = true,
+                CountSeeds = CountShapes,
             },
             new("own-metric", "A TorchSharp loop's own metric is right", ScoreChecks.OwnMetricHolds, Exemption.NoLoop),
             new("same-test-rows", "Has the test rows of the other kinds", ScoreChecks.TestRowsAreShared,
@@ -45,7 +45,7 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
                 Exemption.FixedSites),
             new("failover", "Survives a killed leader", AttendanceChecks.Survives(FaultKind.KilledLeader)),
             new("several-faults", "Survives two or three faults together", AttendanceChecks.SurvivesSeveral,
-                Exemption.FixedSites),
+                Exemption.FixedSites) { CountSeeds = kind => kind == Kind.Linear ? 6 : 1 },
         ]),
         ("Rehearsal",
         [
@@ -72,8 +72,10 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
 
     public static IEnumerable<Check> All => BySubject.SelectMany(each => each.Checks);
 
-    /// <summary>Whether every test run draws each awkward shape once.</summary>
-    public bool TriesEveryShape { get; init; }
+    /// <summary>Returns the number of seeds that every test run draws.</summary>
+    public Func<Kind, int> CountSeeds { get; init; } = _ => 1;
 
     public Exemption? FindExemption(Kind kind) => Array.Find(Exemptions, exemption => exemption.Covers(kind));
+
+    private static int CountShapes(Kind kind) => kind is TorchKind ? 1 : kind.Shapes.Length - 1;
 }

@@ -22,7 +22,32 @@ internal static class RehearsalChecks
             page.Contains("id=\"timeline\"", StringComparison.Ordinal), Reason.NotShown, "The report has no timeline.");
     }
 
-    public static void MatchesCluster(Kind kind, int seed)
+    public static void MatchesCluster(Kind kind, int seed) =>
+        Draws.TakeInTurn<Action<Kind, int>>(seed, CompareWithAllSites, CompareWithAbsentSite)(kind, (seed + 1) / 2);
+
+    private static void CompareWithAbsentSite(Kind kind, int seed)
+    {
+        static bool GivesModel(Action run)
+        {
+            try
+            {
+                run();
+                return true;
+            }
+            catch (BrokenPromiseException broken) when (broken.Reason == Reason.NoModel)
+            {
+                return false;
+            }
+        }
+
+        Problem problem = kind.Draw(Shape.Ordinary, seed);
+        var absence = new Fault(FaultKind.NeverComes, Problem.SiteNames[^1], Round: 1);
+        bool real = GivesModel(() => ClusterTrial.RunWithAbsentSite(kind, problem));
+        bool simulated = GivesModel(() => Trial.Run(kind, problem, kind.BriefRounds, absence));
+        Promise.Require(real == simulated, Reason.OtherMethod, $"Only the {(real ? "cluster" : "simulator")} gives a model.");
+    }
+
+    private static void CompareWithAllSites(Kind kind, int seed)
     {
         var trial = ClusterTrial.Run(kind, kind.Draw(Shape.Ordinary, seed));
         TableChecks.RequireGood(kind, trial);

@@ -23,9 +23,9 @@ internal sealed class ClusterTrial
 
         // Automatic pacing follows the clock, so the model would depend on the machine's load.
         string[] pacing = kind.Method is null ? ["--set", "run.deadline=10m"] : [];
-        Command.Run(["init", "--to", _folder, "--port", $"{FreePorts.Take()}", .. sites, .. kind.ListOptions(problem), .. pacing,
-            .. settings])
-            .RequireSuccess(Reason.NoModel);
+        string[] options = [.. kind.ListOptions(problem), .. pacing, .. settings];
+        Command.Run(["init", "--to", _folder, "--port", $"{FreePorts.Take()}", .. sites, .. options])
+            .RequireSuccess(Reason.Refused);
     }
 
     public Problem Problem { get; }
@@ -45,8 +45,9 @@ internal sealed class ClusterTrial
         Done.Get($"{kind.Name} on {problem.Name}", () => new ClusterTrial(kind, problem, settings).Train());
 
     /// <summary>The run would wait two weeks for its fourth site, so it is told to wait only briefly.</summary>
-    public static ClusterTrial RunWithAbsentSite(Kind kind, Problem problem) =>
-        new ClusterTrial(kind, problem, ["--set", "run.wait-max=10s"], absent: 1).Train();
+    public static ClusterTrial RunWithAbsentSite(Kind kind, Problem problem) => Done.Get(
+        $"{kind.Name} on {problem.Name} with an absent site",
+        () => new ClusterTrial(kind, problem, ["--set", "run.wait-max=10s"], absent: 1).Train());
 
     /// <summary>Starts the cluster again, and returns the results of a run that only scores the saved model.</summary>
     public JsonNode ScoreAtSites()
