@@ -46,13 +46,19 @@ show_failures() {
   { grep -q '^failed ' "$1" && grep -q '^Test run summary' "$1"; } || tail -n "$2" "$1"
 }
 
-# show_skips OUTPUT: prints each skipped test with its reason. Known gaps are only counted, because their file has the reasons.
+# show_skips OUTPUT: counts the skipped tests by class and reason. The file of known gaps has the reasons of those.
 show_skips() {
   awk '
-    /^(passed|failed|skipped) |^Test run summary/ { show = 0 }
-    /^skipped / { sub(/ \([0-9a-z ]+\)$/, ""); name = $0; getline; show = !/^ *known gap: /; gaps += !show; if (show) print "  " name }
-    show { print "  " $0 }
-    END { if (gaps) print "  skipped as known gaps, which tests/gaps.txt lists: " gaps }' "$1"
+    /^skipped / {
+      class = $2; sub(/[(<].*/, "", class); sub(/\.[^.]*$/, "", class)
+      getline reason; sub(/^ +/, "", reason)
+      if (reason ~ /^known gap: /) gaps++
+      else if (!counts[class ": " reason]++) order[++kinds] = class ": " reason
+    }
+    END {
+      for (i = 1; i <= kinds; i++) print "  skipped " counts[order[i]] " in " order[i]
+      if (gaps) print "  skipped as known gaps, which tests/gaps.txt lists: " gaps
+    }' "$1"
 }
 
 # show_slowest_classes COUNT LOG...: adds up the durations of each class's tests, such as "(1m 02s 345ms)" or "(2.5s)".

@@ -151,7 +151,7 @@ public sealed class LauncherTests : IDisposable
             """);
         string output = Launch("fedactors", "test").Output;
         Assert.Matches(@"slowest classes.*\n +65 s  One.SlowTests\n +2 s  One.QuickTests\n", output);
-        Assert.Matches(@"skipped One.ToolTests.First\n +nginx is missing\n.*known gaps.*: 1\n", output);
+        Assert.Matches(@"skipped 1 in One.ToolTests: nginx is missing\n.*known gaps.*: 1\n", output);
     }
 
     [Theory]
