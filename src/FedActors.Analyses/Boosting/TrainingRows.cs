@@ -3,9 +3,8 @@ using FedActors.Analyses.TreeModels;
 namespace FedActors.Analyses.Boosting;
 
 /// <summary>
-/// Divides a site's rows into training and test rows. A hash of a row's values and the random seed decides whether the row is
-/// held out, so the choice does not depend on the row's site or position. Identical rows, and the rows of one
-/// <c>data.csv.group</c>, stay together. With <c>data.time-column</c>, the site holds out its latest rows instead.
+/// Gives a fitter its training and validation rows. The test rows are those of <see cref="HoldOut"/>, or the latest ones with
+/// <c>data.time-column</c>. Without <see cref="Study.SharesHoldOut"/>, they are drawn like a fold, as in earlier releases.
 /// </summary>
 internal sealed class TrainingRows
 {
@@ -22,14 +21,24 @@ internal sealed class TrainingRows
             return;
         }
 
-        ulong[] contents = ContentsOf(problem, data);
-        ulong[] keys = NumberRepeats(contents, out int repeated);
-        SamplingKeys = options.RowShare < 1 ? keys : null;
-        if (options.TestShare > 0)
+        SamplingKeys = options.RowShare < 1 ? NumberRepeats(ContentsOf(problem, data)) : null;
+        if (options.TestShare == 0)
         {
-            (Training, HeldOut) = Divide(problem, Training, options.TestShare, data, contents, problem.Study.Seed + 2);
-            (Scored, Repeated) = (MayScore(problem, data, HeldOut) ? HeldOut : [], repeated);
+            return;
         }
+
+        if (problem.Study.SharesHoldOut && data.Sides is { } sides)
+        {
+            (HeldOut, Training) = HoldOut.Divide(sides);
+        }
+        else
+        {
+            ulong[] keys = KeysOf(problem, data);
+            (Training, HeldOut) = Divide(problem, Training, options.TestShare, data, keys, problem.Study.Seed + 2);
+            Repeated = keys.Length - keys.ToHashSet().Count;
+        }
+
+        Scored = MayScore(problem, data, HeldOut) ? HeldOut : [];
     }
 
     private TrainingRows(TreeProblem problem, ISiteData data, TrainingRows all, int fold)
@@ -40,12 +49,12 @@ internal sealed class TrainingRows
             return;
         }
 
-        ulong[] contents = ContentsOf(problem, data);
+        ulong[] keys = KeysOf(problem, data);
 
         // A small site holds out more to reach its threshold. That costs little, because the final model uses these rows too.
         foreach (double share in ValidationShares)
         {
-            (int[] rest, int[] held) = Divide(problem, Training, share, data, contents, problem.Study.Seed + 5, fold);
+            (int[] rest, int[] held) = Divide(problem, Training, share, data, keys, problem.Study.Seed + 5, fold);
             if (MayScore(problem, data, held) && (data.IsMasked || MayScore(problem, data, rest)))
             {
                 (Training, HeldOut, Scored) = (rest, held, held);
@@ -61,7 +70,7 @@ internal sealed class TrainingRows
     /// <summary>The held-out rows, or none if the site's policy or disclosure threshold does not allow test scores.</summary>
     public int[] Scored { get; } = [];
 
-    /// <summary>The number of rows that duplicate an earlier row; 0 if no rows are held out.</summary>
+    /// <summary>The number of rows that share the side of an earlier row because they equal it.</summary>
     public int Repeated { get; }
 
     /// <summary>A distinct hash for each row, or null without row sampling.</summary>
@@ -89,6 +98,13 @@ internal sealed class TrainingRows
         data.Permits(SitePermissions.TestScores) && data.People.Subset(rows) is var people && people.All >= data.CellMin
         && (data.IsMasked || problem.Classes == 0 || data.CellMin == 1
             || people.CountBy(at => data[problem.Label.Name][rows[at]]).All(level => level.Value >= data.CellMin));
+
+    /// <summary>Rows with equal keys stay together. Earlier releases gave identical rows equal keys.</summary>
+    private static ulong[] KeysOf(TreeProblem problem, ISiteData data) => data.Cached((nameof(KeysOf), problem.Label.Name), () =>
+    {
+        ulong[] contents = ContentsOf(problem, data);
+        return problem.Study.SharesHoldOut ? NumberRepeats(contents) : contents;
+    });
 
     private static ulong[] ContentsOf(TreeProblem problem, ISiteData data) =>
         FoldDraw.ContentsOf(problem.Study with { Columns = [problem.Label, .. problem.Features] }, data);
@@ -124,12 +140,10 @@ internal sealed class TrainingRows
         return Array.ConvertAll(groups, group => (RowFingerprints.Mix(units[group] + salt) - start) >> 11 < limit);
     }
 
-    private static ulong[] NumberRepeats(ulong[] contents, out int repeated)
+    private static ulong[] NumberRepeats(ulong[] contents)
     {
         var seen = new Dictionary<ulong, uint>(contents.Length);
-        ulong[] keys = Array.ConvertAll(
+        return Array.ConvertAll(
             contents, content => RowFingerprints.Mix(content + CollectionsMarshal.GetValueRefOrAddDefault(seen, content, out _)++));
-        repeated = contents.Length - seen.Count;
-        return keys;
     }
 }

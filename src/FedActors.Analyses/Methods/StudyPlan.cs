@@ -50,6 +50,10 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public IReadOnlyDictionary<string, IReadOnlyList<string>>? Intervals { get; init; }
 
+    /// <summary>Whether the run asks for <see cref="SplitKind.Shared"/>. Only the seed node needs it.</summary>
+    [JsonIgnore]
+    public bool SharesHoldOut { get; init; }
+
     /// <summary>Whether a method is selected by <c>model.kind</c> instead of <c>analysis.kind</c>.</summary>
     public static bool IsModelKind(string? kind) => kind is TreesKind or AutoKind or PrivateModelKind;
 

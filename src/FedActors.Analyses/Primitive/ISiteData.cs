@@ -33,6 +33,9 @@ public interface ISiteData
     /// <summary>Each row's value in <c>data.time-column</c>; null if held-out rows are chosen at random.</summary>
     internal double[]? Times => null;
 
+    /// <summary>Each row's side in the <see cref="HoldOut"/>; null if the site has drawn none.</summary>
+    internal Side[]? Sides => null;
+
     /// <summary>The threads that may be used to compute an answer.</summary>
     internal IRangeRunner Threads => InlineRangeRunner.Instance;
 

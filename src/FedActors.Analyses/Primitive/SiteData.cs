@@ -12,6 +12,8 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
 
     public double[]? Times { get; init; }
 
+    public Side[]? Sides { get; init; }
+
     public int Site { get; init; }
 
     public int CellMin { get; init; } = 1;
@@ -58,6 +60,7 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
             CountsOverAllSites = CountsOverAllSites, AllowsTrees = AllowsTrees,
             Texts = Texts?.ToDictionary(column => column.Key, column => Array.ConvertAll(chosen, row => column.Value[row])),
             Times = Times is { } times ? Array.ConvertAll(chosen, row => times[row]) : null,
+            Sides = Sides is { } sides ? Array.ConvertAll(chosen, row => sides[row]) : null,
         };
     }
 

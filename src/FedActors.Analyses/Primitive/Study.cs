@@ -68,6 +68,14 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool ChecksOutcomes { get; init; }
 
+    /// <summary>Whether the test rows are those of <see cref="HoldOut"/>, and not those of earlier releases.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool SharesHoldOut { get; init; }
+
+    /// <summary>What the model's file records of its test rows; null for nothing.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal SplitRecord? Split { get; init; }
+
     /// <summary>The findings on the sites' columns; null if there are none, and in queries.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Finding>? Findings { get; init; }
@@ -116,6 +124,8 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// </summary>
     public StudyColumn? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
         ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
+
+    internal Study AddFindings(Finding[] more) => more is [] ? this : this with { Findings = [.. Findings ?? [], .. more] };
 
     /// <summary>Returns the statement of the guarantee, or null if results are exact.</summary>
     internal string? DescribePrivacy() => Privacy?.Describe(Sites.Count);

@@ -61,6 +61,7 @@ internal sealed class CodedRows
             AllowsTrees = site.AllowsTrees,
             Texts = texts.ToDictionary(column => column.Key, column => Array.ConvertAll(rows, row => column.Value[row])),
             Times = table.Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
+            Sides = table.Sides is { } sides ? Array.ConvertAll(rows, row => sides[row]) : null,
         };
     }
 

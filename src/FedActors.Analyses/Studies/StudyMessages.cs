@@ -11,6 +11,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public byte[][]? Pages { get; init; }
 
+    /// <summary><see cref="Study.SharesHoldOut"/> when the run began. A resumed run must not change its test rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SharesHoldOut { get; init; }
+
     /// <summary>The provisional counts, while sites decide whether to hold back rows; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Participants? Counted { get; init; }

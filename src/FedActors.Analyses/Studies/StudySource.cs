@@ -11,12 +11,12 @@ internal sealed class StudySource : IStudySource
 
     private readonly StudyPlan _plan;
     private readonly Study _study;
-    private readonly JsonElement _studyJson;
     private readonly Computation[] _computations;
     private readonly int[] _roundsMax;
     private readonly Screening _screening;
     private readonly PageStore _pages = new();
     private Step? _lastStep;
+    private JsonElement? _studyJson;
 
     /// <exception cref="AnalysisFailedException">The settings of an analysis do not match the study's columns.</exception>
     /// <param name="inputs">The binary inputs that the settings refer to by digest, such as a model to continue from.</param>
@@ -28,13 +28,13 @@ internal sealed class StudySource : IStudySource
         }
 
         (_plan, _study) = (plan, study);
-        _studyJson = JsonSerializer.SerializeToElement(study with { Findings = null }, ResultJson.Default.Study);
         _computations = Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, study with { Pages = _pages }));
         _roundsMax = Each(i => StudyNeeds.MethodOf(plan.Analyses[i], methods).RoundsMax);
         _screening = new(study.Derived, StudyNeeds.Of(plan, methods).Expressions);
     }
 
-    public byte[] Start() => Write(new StudyState(0, null, []) { Screening = _screening.Start(_study) });
+    public byte[] Start() =>
+        Write(new StudyState(0, null, []) { Screening = _screening.Start(_study), SharesHoldOut = _study.SharesHoldOut });
 
     public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;
 
@@ -50,7 +50,7 @@ internal sealed class StudySource : IStudySource
 
         StudyState next = step.State.Participants is null
             ? ParticipantCount.Advance(_study, step.State, sums, () => Each(i => _computations[i].Start()))
-                with { Screening = step.State.Screening }
+                with { Screening = step.State.Screening, SharesHoldOut = step.State.SharesHoldOut }
             : step.State.Screening is { IsOpen: true } known
             ? step.State with { Screening = _screening.Update(known, sums, _study.CellMin) }
             : step.State with { Rounds = step.State.Rounds + 1, Analyses = Advance(step, sums) };
@@ -107,7 +107,17 @@ internal sealed class StudySource : IStudySource
                 : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(
-            new StudyResult(_study, last.Participants!, results), ResultJson.Default.StudyResult);
+            new StudyResult(AsBegun(last), last.Participants!, results), ResultJson.Default.StudyResult);
+    }
+
+    /// <summary>A run in one process agrees on its study again when it is resumed, perhaps under a later release.</summary>
+    private Study AsBegun(StudyState state) =>
+        state.SharesHoldOut == _study.SharesHoldOut ? _study : _study with { SharesHoldOut = state.SharesHoldOut, Split = null };
+
+    private JsonElement WriteStudy(StudyState state)
+    {
+        JsonElement Serialise() => JsonSerializer.SerializeToElement(AsBegun(state) with { Findings = null }, ResultJson.Default.Study);
+        return state.SharesHoldOut == _study.SharesHoldOut ? _studyJson ??= Serialise() : Serialise();
     }
 
     private static bool IsWritable(AnalysisResult result)
@@ -204,7 +214,7 @@ internal sealed class StudySource : IStudySource
     private Query QueryOf(StudyState now, JsonElement?[] queries, SumLayout layout, string purpose)
     {
         Participants? counts = now.Participants ?? now.Counted;
-        var query = new StudyQuery(_studyJson, queries, counts?.Analysed, counts?.Incomplete) { Screening = now.Screening };
+        var query = new StudyQuery(WriteStudy(now), queries, counts?.Analysed, counts?.Incomplete) { Screening = now.Screening };
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
         return new(body, layout.Length) { Purpose = purpose, IsInSeries = layout.HasHistograms };
     }

@@ -73,6 +73,15 @@ internal sealed class StudyTable
     /// <summary>Each row's value in <c>data.time-column</c>; null if held-out rows are chosen at random.</summary>
     public double[]? Times { get; private init; }
 
+    /// <summary>Each row's side in the <see cref="HoldOut"/>; null for an analysis, and for a split by time.</summary>
+    public Side[]? Sides { get; private set; }
+
+    /// <inheritdoc cref="SiteRows.TestsOnCopies"/>
+    public bool TestsOnCopies { get; private init; }
+
+    /// <summary><see cref="Fingerprints"/> with those of the incomplete rows.</summary>
+    public ulong[] AllFingerprints => _fingerprints.Value;
+
     /// <summary>The number of each row's series; null if the table is one series, or if the run reads no past.</summary>
     public double[]? Series { get; private init; }
 
@@ -109,6 +118,7 @@ internal sealed class StudyTable
         (ValueColumn[] texts, IReadOnlyList<(string Name, string Reason)> skipped) =
             needs.PlansFeatures ? PlannedColumns.ReadTexts(table, choice.Skipped, permissions) : ([], choice.Skipped);
         bool[] isRequired = [.. chosen.Select(each => each.IsRequired), .. new bool[texts.Length]];
+        bool drawsSides = needs.UsesFeatures && rows.TimeColumn is null;
         StudyTable read = new([.. columns, .. texts], isRequired, table.Lines, groups,
             new(() => plan.CountsPeople ? rows.FingerprintsOfPeople() : rows.Fingerprints), TermsOf(table, needs))
         {
@@ -118,10 +128,25 @@ internal sealed class StudyTable
                 : null,
             Times = rows.TimesOf(table.Lines), SeriesColumn = rows.SeriesColumn,
             RowsPerPerson = plan.CountsPeople ? 1 : rows.RowsPerPerson,
+            Sides = drawsSides ? rows.DrawSides(key is { NamesSites: true } ? key.Name : null) : null,
+            TestsOnCopies = drawsSides && rows.TestsOnCopies,
         };
 
         // A table that a key divides among sites needs all its rows until it is divided.
         return plan.CountsPeople && key is null ? read.OnePerPerson() : read;
+    }
+
+    /// <summary>Returns the table with the sides that a node has settled against its earlier runs.</summary>
+    public StudyTable WithSides(Side[] sides)
+    {
+        if (sides.AsSpan().SequenceEqual(Sides))
+        {
+            return this;
+        }
+
+        var copy = (StudyTable)MemberwiseClone();
+        copy.Sides = sides;
+        return copy;
     }
 
     public StudyTable OnePerPerson() =>
@@ -173,6 +198,7 @@ internal sealed class StudyTable
         Options = Options, Skipped = Skipped, TestShare = TestShare, RowsPerPerson = RowsPerPerson, SeriesColumn = SeriesColumn,
         Times = Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
         Series = Series is { } series ? Array.ConvertAll(rows, row => series[row]) : null,
+        Sides = Sides is { } sides ? Array.ConvertAll(rows, row => sides[row]) : null, TestsOnCopies = TestsOnCopies,
     };
 
     private static double[][] TermsOf(Table table, AnalysisNeeds needs)

@@ -239,6 +239,12 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
 
         RunRefusal? refusal = ofRows ?? (guardsRows ? GuardDifferences(options, filter, data) : null) ?? GuardExpressions(data)
             ?? _project?.Accept(request!, guardsRows ? data.Fingerprints : null);
+        if (refusal is null && data.Rows is { Data.Split: SplitKind.Shared, TimeColumn: null } rows)
+        {
+            rows.SettledSides = new HoldOutReview(site.Ledgers, options, _project is { IsExact: true }, log)
+                .Settle(rows.Fingerprints, rows.DrawSides(), rows.Data.TestShare);
+        }
+
         return new(run, description, options)
         {
             Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true,

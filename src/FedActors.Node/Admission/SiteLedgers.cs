@@ -44,6 +44,8 @@ internal sealed class SiteLedgers(ILogger log)
     public StudyHistory Studies(NodeOptions options) =>
         Open(options, () => new StudyHistory(options.State, Rows(options), options.Rules.CellMin));
 
+    public HoldOutHistory HoldOuts(NodeOptions options) => Open(options, () => new HoldOutHistory(options.State, Rows(options)));
+
     public SignedRuns Signed(NodeOptions options) => Open(options, () => new SignedRuns(options.State));
 
     public ConditionHistory Conditions(NodeOptions options) =>

@@ -101,11 +101,22 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
         }
 
         ulong[] own = used.Table.Fingerprints;
-        var rows = new AdmittedRows(used.Table,
+        var rows = new AdmittedRows(isCount ? used.Table : SettleSides(study, used.Table),
             NeedsTotal: isCount && (query.Analysed is not null || _history.NeedsTotal(entry, own)),
             HidesOwnFigures: CountsOverAllSites && own.Length > 0 && !_rows.IsSafeAlone(own, used.Filter));
         _admitted = (isCount, query.Analysed, rows);
         return rows;
+    }
+
+    private StudyTable SettleSides(Study study, StudyTable table)
+    {
+        if (!study.SharesHoldOut || table.Sides is not { } drawn)
+        {
+            return table;
+        }
+
+        var review = new HoldOutReview(ledgers, part.Options, Entry.IsExact, log);
+        return table.WithSides(review.Settle(table.AllFingerprints, drawn, table.TestShare));
     }
 
     /// <summary>Returns the rows of the run's latest answer, which may have been given before the node restarted.</summary>

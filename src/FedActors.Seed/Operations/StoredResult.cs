@@ -106,7 +106,11 @@ internal sealed class StoredResult
             GroupSize = checks.GroupSize ?? 1,
             IsInTimeOrder = _options!.Data.TimeColumn is not null,
             Classes = Classes,
-            OnData = [.. RefusedWords.Load(Store, _run).Select(site => site.Refusal!), .. checks.FindOtherUnits(_card.Schema)],
+            OnData =
+            [
+                .. RefusedWords.Load(Store, _run).Select(site => site.Refusal!), .. checks.FindOtherUnits(_card.Schema),
+                .. checks.OnSplit ?? [], .. RunSplit.ForRounds(_options).FindSeenRows(),
+            ],
             NameSite = site => sites.Rows.FirstOrDefault(row => row.Centre == site)?.Name ?? $"site {site}",
         };
     }

@@ -213,6 +213,12 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         string? series = SiteTable.SeriesWarning(sites.Select(site => site.Table));
         SeriesWarnings.Save(run.Store, run.Name, series);
         var checks = SiteChecks.Collect(sites);
+        if (run.Options.Data is { Split: SplitKind.Shared, TimeColumn: null })
+        {
+            var split = new SplitAgreement([.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))]);
+            checks = checks with { OnSplit = split.CheckRounds() };
+        }
+
         checks.Save(run.Store, run.Name);
         IEnumerable<string> units = checks.FindOtherUnits(schema).Select(finding => finding.Describe());
         foreach (string note in draft.Notes.Concat(unknown).Concat(units).Append(series).OfType<string>())

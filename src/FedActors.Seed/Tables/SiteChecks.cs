@@ -12,6 +12,10 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? GroupSize { get; init; }
 
+    /// <summary>The findings on the shared hold-out; null if the run has another split.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Finding[]? OnSplit { get; init; }
+
     public static SiteChecks Load(FederationStore store, string run) =>
         store.HasDocuments && store.Documents.Find(Kind, run) is { } json
             ? JsonSerializer.Deserialize(json, SiteChecksJson.Default.SiteChecks)! : new([], []);

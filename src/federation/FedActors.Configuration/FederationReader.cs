@@ -108,7 +108,7 @@ internal static class FederationReader
                 ? options with { Study = plan with { Intervals = DerivedColumn.IntervalsOf(derived) } } : options;
             new FileRules(rules, root, options, isNode).AddStudy();
             FileRules.Require(root, rules);
-            return StudyRun.Of(root, options);
+            return RunSplit.NoteEarlier(StudyRun.Of(root, options));
         }
 
         // A node's configuration may include the run file, but the node always receives its analysis and tree settings from the
@@ -119,7 +119,7 @@ internal static class FederationReader
             Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null, Local = usual.Run.Local },
         };
         options = options with { Study = null, PersonPrivacy = null, Validation = isNode ? null : options.Validation };
-        options = isNode ? options : WithCohort(root, StartedFrom(options));
+        options = isNode ? options : WithCohort(root, RunSplit.NoteEarlier(StartedFrom(options)));
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;
         options = options.Run.RoundsMax == 0 ? EvaluationRun.Of(options, isNode) : options;
         options = AutomaticRun.Of(root, options, isNode);

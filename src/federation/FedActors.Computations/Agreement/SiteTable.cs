@@ -63,6 +63,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? GroupName { get; init; }
 
+    /// <summary>Null from earlier releases, and for a run that cannot use the shared hold-out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SiteHoldOut? HoldOut { get; init; }
+
     /// <summary>Whether the node knows the check for a reversed outcome. Nodes of earlier releases do not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksOutcomes { get; init; }
@@ -123,6 +127,9 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         RowsPerPerson = cellMin > 1 && rows.People.Repeat ? rows.RowsPerPerson : null,
         GroupSize = rows.People.Repeat && rows.People.All >= cellMin ? rows.People.RowsTypical : null,
         SeriesColumn = rows.People.All >= cellMin ? rows.SeriesColumn : null,
+        HoldOut = rows.Data.Split == SplitKind.Shared
+            ? new(IsNeeded: false, HasCopies: rows.People.All >= cellMin && rows.TestsOnCopies)
+            : null,
     };
 
     /// <summary>Returns the magnitudes that <see cref="UnitCheck"/> compares. A study has its label among the columns.</summary>

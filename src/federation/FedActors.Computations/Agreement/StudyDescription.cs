@@ -30,6 +30,7 @@ internal static class StudyDescription
         GrowsTrial = table.Options.Label is not null,
         HasDependentRows = table.Options.Label is null ? null : table.Groups is not null || table.Times is not null,
         GroupName = table.Series is null ? null : table.Options.Group,
+        HoldOut = table.Options.Label is null ? null : SiteHoldOut.Describe(table, cellMin),
     };
 
     /// <summary>

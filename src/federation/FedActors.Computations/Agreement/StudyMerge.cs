@@ -97,7 +97,7 @@ internal sealed class StudyMerge
             _notes.Add(series);
         }
 
-        return new Study(columns, names)
+        var study = new Study(columns, names)
         {
             CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0,
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
@@ -109,6 +109,7 @@ internal sealed class StudyMerge
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
             LacksTrial = _plan.ChoosesTrees && _sites.Any(each => !each.Table.GrowsTrial),
         };
+        return new SplitAgreement(_sites).Apply(_plan, study);
     }
 
     private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);

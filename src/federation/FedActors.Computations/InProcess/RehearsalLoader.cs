@@ -82,6 +82,7 @@ internal static class RehearsalLoader
         {
             Schema = sites[0].Schema,
             Names = names,
+            CopiedTables = [.. names.Where((_, site) => sites[site].CopiedTables.Count > 0)],
             SeriesColumn = sites.Select(site => site.SeriesColumn).FirstOrDefault(column => column is not null),
             TestKeys = [.. test.SelectMany((rows, site) => Enumerable.Repeat(names[site], rows.Count))],
             Groups = hasGroups ? [.. sites.Select(site => site.Groups?[0] ?? Number(site.Train[0]))] : null,

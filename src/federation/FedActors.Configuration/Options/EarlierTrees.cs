@@ -31,7 +31,8 @@ internal static class EarlierTrees
     /// <param name="checkpoint">A checkpoint of the run. It contains the earlier trees, so their file is not needed.</param>
     public static StudySource SourceFor(this FederationOptions options, Study study, byte[]? checkpoint = null)
     {
-        study = study with { Derived = options.Data.Request.Derive };
+        var split = RunSplit.ForStudy(options, study);
+        study = study.AddFindings(split.FindSeenRows()) with { Derived = options.Data.Request.Derive, Split = split.Recorded };
         if (options.Model.From is not { } from)
         {
             return new StudySource(options.Study!, options.Methods, study);

@@ -3,6 +3,8 @@ namespace FedActors.Configuration.Options;
 /// <summary>The configuration of a federated run, validated and completed with defaults.</summary>
 internal sealed record FederationOptions
 {
+    public const ulong SeedDefault = 1;
+
     /// <summary>
     /// The trainer kinds of external processes. Runs with <c>model.settings</c> require <see cref="ScriptKind"/>, which
     /// excludes nodes from earlier releases because they would ignore those settings.
@@ -25,7 +27,7 @@ internal sealed record FederationOptions
     /// <summary>Whether this process reads each site's own data in place of the site's node.</summary>
     internal bool ReadsSiteData => Rehearsed.Count > 0 && Data.Source == DataSource.Declared;
 
-    public ulong Seed { get; init; } = 1;
+    public ulong Seed { get; init; } = SeedDefault;
 
     public required RunOptions Run { get; init; }
 

@@ -63,6 +63,9 @@ internal sealed record ModelOptions
     /// <summary>The <see cref="InputShape"/> for which the initial model was made, as text; null if it is unknown.</summary>
     public string? MadeFor { get; init; }
 
+    /// <summary>The <see cref="SplitRecord"/> of the model in <see cref="From"/>; null if it was not trained on tables.</summary>
+    public string? FromSplit { get; init; }
+
     /// <summary>In settings that reuse an earlier run's packed code, the digest of those with which it was prepared.</summary>
     public string? PreparedWith { get; init; }
 

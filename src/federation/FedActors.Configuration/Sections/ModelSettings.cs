@@ -131,6 +131,9 @@ internal static class ModelSettings
         .Set("made-for", TextOrNull, o => o.MadeFor,
             "Written by \"fedactors start\": the inputs and outputs for which it has made the initial model.")
             .CountsNever().OmittedIfUsual().In(Stored)
+        .Set("from-split", TextOrNull, o => o.FromSplit,
+            "Written to the store: the settings that chose the test rows of the model in model.from.")
+            .CountsNever().OmittedIfUsual().In(Stored)
         .Set("prepared-with", TextOrNull, o => o.PreparedWith,
             "Written by the dashboard: a digest of the settings for which the reused code was prepared.")
             .CountsNever().OmittedIfUsual().In(Stored)

@@ -53,10 +53,11 @@ internal static class RequestSettings
             + "replace a column, to convert its unit or codes. See docs/models/rows-and-columns.md.")
             .In(Tables)
         .Set("split", OneOf<SplitKind>(), o => o.Split,
-            "How rows, images and texts are split into training and test sets. stable: an example stays in its set when other "
-            + "examples are added. shuffled: all examples are shuffled once, as in earlier releases. A resumed run keeps its "
-            + "original split.")
-            .CountsNever().In(Split)
+            "How examples are split into training and test sets. shared: every kind of model gets the same test rows of a table, "
+            + "whatever the random seed; init, start and Job choose this. stable: an example stays in its set when others are "
+            + "added, but trees have other test rows than networks. shuffled: all examples are shuffled once. A resumed run "
+            + "keeps its split. See docs/models/tables.md.")
+            .CountsNever().In(Split | SentToSites)
         .Set("sent-defaults", Texts, o => o.SentDefaults,
             "Written to the store: records which of data.csv.regression and data.csv.test-share the run file explicitly sets "
             + "to the default value, so that the value is still sent to the sites.")

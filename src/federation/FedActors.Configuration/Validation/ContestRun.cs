@@ -25,7 +25,7 @@ internal static class ContestRun
         {
             IsAutomatic = true,
             Model = study.Model with { Kind = ModelKind.Auto, Auto = stated.Model.Auto },
-            Data = stated.Data with { Split = default },
+            Data = TreeRun.KeepSharedSplit(stated.Data),
         };
         try
         {
@@ -59,7 +59,9 @@ internal static class ContestRun
         ];
         var values = new SortedDictionary<string, IReadOnlyList<string>>(
             settings.Where(each => each.Values.Count > 0).ToDictionary(), StringComparer.Ordinal);
-        return new StudyPlan(
-            [new AnalysisSpec(StudyPlan.AutoKind, StudyPlan.AutoKind, values)]) { Levels = TreeRun.LevelsOf(options) };
+        return new StudyPlan([new AnalysisSpec(StudyPlan.AutoKind, StudyPlan.AutoKind, values)])
+        {
+            Levels = TreeRun.LevelsOf(options), SharesHoldOut = options.Data.Split == SplitKind.Shared,
+        };
     }
 }

@@ -138,6 +138,11 @@ internal static class StudyRun
             return null;
         }
 
+        if (path == "data.split" && plan is { SharesHoldOut: true, Privacy: null })
+        {
+            return null;
+        }
+
         if (plan.TrainsModel)
         {
             return plan.Analyses[0].Kind switch

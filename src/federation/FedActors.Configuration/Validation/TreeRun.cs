@@ -34,8 +34,9 @@ internal static class TreeRun
             {
                 Kind = ModelKind.Trees, Trees = stated.Model.Trees, TreeLevels = stated.Model.TreeLevels,
                 From = stated.Model.From is { } from ? EarlierTrees.Identify(from) : null,
+                FromSplit = stated.Model.FromSplit,
             },
-            Data = stated.Data with { Split = default },
+            Data = KeepSharedSplit(stated.Data),
             Run = study.Run with { Local = study.Run.Local with { ClassWeights = stated.Run.Local.ClassWeights } },
         };
         StudyPlan plan = PlanOf(options);
@@ -84,8 +85,8 @@ internal static class TreeRun
             ["training", "learning-rate"] => "Set model.trees.learning-rate.",
             [.., "missing-values"] => "Trees handle missing values themselves: each split learns which branch to send them to.",
             [.., "standardise"] => "Trees do not depend on the scale of a column.",
-            ["data", "split"] or ["partition", "test-share"] =>
-                "Test rows are chosen by their contents and the random seed; set the test fraction in data.test-share.",
+            ["data", "split"] => "Only data.split = shared applies to trees.",
+            ["partition", "test-share"] => "Set the test fraction in data.test-share.",
             _ => "Trees are grown from exact sums over all sites in every round. Their settings are in model.trees.",
         };
     }
@@ -94,6 +95,10 @@ internal static class TreeRun
     public static DataRequest RequestOf(DataOptions data) => data.IsTable
         ? new DataRequest { Label = data.Label, Regression = data.IsRegression, TestShare = data.TestShare }
         : data.RequestForSites;
+
+    /// <summary>The other splits apply only to training in rounds.</summary>
+    public static DataOptions KeepSharedSplit(DataOptions data) =>
+        data.Split == SplitKind.Shared ? data : data with { Split = default };
 
     /// <summary>Returns a value in the form of an analysis's setting.</summary>
     public static IReadOnlyList<string> One(object? value) => value switch
@@ -124,7 +129,7 @@ internal static class TreeRun
                 .ToDictionary(), StringComparer.Ordinal);
         return new StudyPlan([new AnalysisSpec(StudyPlan.TreesKind, StudyPlan.TreesKind, values)])
         {
-            Validation = options.Validation, Levels = LevelsOf(options),
+            Validation = options.Validation, Levels = LevelsOf(options), SharesHoldOut = options.Data.Split == SplitKind.Shared,
         };
     }
 

@@ -162,6 +162,9 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; init; }
 
+    /// <summary>The sites or files for which <see cref="SiteRows.TestsOnCopies"/> holds.</summary>
+    public IReadOnlyList<string> CopiedTables { get; init; } = [];
+
     /// <summary>The <c>data.csv.group</c> value of each site's training examples; null if that setting is not used.</summary>
     public IReadOnlyList<int[]>? Groups { get; init; }
 
@@ -181,6 +184,9 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     public Finding[] FindOtherUnits() => Schema is not { } schema || Names is not { Count: > 1 } ? [] : UnitCheck.Find(
         Names.Zip(Train, (name, rows) => (name, UnitCheck.MeasureMagnitudes(schema, rows))),
         schema.Columns.Select(each => each.Name));
+
+    public Finding[] CheckData(FederationOptions run) =>
+        [.. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables), .. RunSplit.ForRounds(run).FindSeenRows()];
 
     /// <summary>Returns the examples that a site has held out or, if there are none, its part of the pooled ones.</summary>
     public (ExampleSet Rows, int[]? Groups) OwnTestOf(int site)

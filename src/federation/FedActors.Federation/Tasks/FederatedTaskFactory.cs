@@ -97,7 +97,7 @@ internal static class FederatedTaskFactory
             IsInTimeOrder = options.Data.TimeColumn is not null,
             Picture = examples.Picture(),
             DataLines = [.. examples.Notes, .. ValidationSplit.NotesOn(options, examples)],
-            DataFindings = examples.FindOtherUnits(),
+            DataFindings = examples.CheckData(options),
             Comparisons = options.SyntheticTraining ? null : new NetworkComparisons(options, examples),
             Table = options.Data.IsTable || (options.ReadsSiteData && examples.Train[0].Picture is null)
                 ? new TableExamples(spec, examples) : null,
@@ -244,6 +244,9 @@ internal static class FederatedTaskFactory
                 }
                 : ModelArchitecture.Of(ModelSpecs.Of(options.Model, features: 1, outputs: 2, isClassification)),
             Schema = options.Data.SchemaInForce,
+            Split = options.Data.IsTable || options.Data.SchemaInForce is { Picture: null }
+                ? RunSplit.ForRounds(options).Recorded
+                : null,
         };
     }
 

@@ -86,7 +86,7 @@ internal static class ProcessTask
                 SeriesColumn = examples?.SeriesColumn,
                 GroupSize = examples?.GroupSize ?? 1,
                 IsInTimeOrder = centres.IsInTimeOrder,
-                DataFindings = examples?.FindOtherUnits() ?? [],
+                DataFindings = examples?.CheckData(options) ?? [],
                 Comparisons = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
                 Part = part,
                 Rest = rest,

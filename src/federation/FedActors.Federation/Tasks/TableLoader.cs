@@ -29,9 +29,13 @@ internal static class TableLoader
             : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
         TimeSplit? time = selected.TimesOf(rows.Lines) is { } times ? new(times, selected.PeopleOf([.. rows.Lines])) : null;
-        (int[] test, int[] train) = time is not null ? Latest(rows, time, csv.TestShare, options.Partition.Kind)
-            : options.Data.Split == SplitKind.Shuffled ? Shuffled(rows, csv.TestShare, options.Seed)
-            : TestSplit.Sides(selected.AreTestRows(rows.Lines, csv.TestShare, options.Seed));
+        (int[] test, int[] train) = options.Data.Split switch
+        {
+            _ when time is not null => Latest(rows, time, csv.TestShare, options.Partition.Kind),
+            SplitKind.Shared => HoldOut.Divide(FindSides(options, selected, rows)),
+            SplitKind.Shuffled => Shuffled(rows, csv.TestShare, options.Seed),
+            _ => TestSplit.Sides(selected.AreTestRows(rows.Lines, csv.TestShare, options.Seed)),
+        };
         (int[][] trained, int[][] kept) = Divide(rows, train, divide);
         for (int site = 0; time is not null && site < trained.Length; site++)
         {
@@ -61,6 +65,9 @@ internal static class TableLoader
             Names = rows.Keys is { } keys && trained.Select(held => held.Select(row => keys[row]).Distinct().ToArray()).ToArray() is var own
                 && own.All(site => site.Length == 1) && own.DistinctBy(site => site[0]).Count() == own.Length ? [.. own.Select(site => site[0])] : null,
             SeriesColumn = selected.SeriesColumn,
+            CopiedTables = options.Data.Split == SplitKind.Shared && selected.TestsOnCopies
+                ? [Path.GetFileName(table.Profile.Source)]
+                : [],
             Notes =
             [
                 .. TableSummary.Of(table.Profile, schema, rows), .. opened?.Notes ?? [],
@@ -69,6 +76,14 @@ internal static class TableLoader
                 .. selected.SeriesColumn is { } series ? [$"warning: {TimeSeries.Warning(series)}"] : (string[])[],
             ],
         };
+    }
+
+    private static Side[] FindSides(FederationOptions options, SiteRows selected, TableRows rows)
+    {
+        bool namesSites =
+            options.Partition.Kind == PartitionKind.Natural && rows.Keys?.Distinct().Count() == options.Data.Centres;
+        Side[] sides = selected.SettledSides ?? selected.DrawSides(namesSites ? selected.Table.Options.Key : null);
+        return [.. rows.Lines.Select(line => sides[Array.BinarySearch(selected.Table.Lines, line)])];
     }
 
     /// <summary>Holds out the latest rows. If a key column names the sites, each holds out its own, as on a cluster.</summary>

@@ -106,6 +106,7 @@ internal sealed record DataOptions
             Ignored = [.. request.Ignored.Concat(csv.Table.Ignored).DistinctBy(Wording.Key)],
             TestShare = request.TestShare ?? (IsSet("test-share", csv.TestShare != CsvOptions.TestShareDefault) ? csv.TestShare : null),
             Shuffled = Split == SplitKind.Shuffled ? true : null,
+            SharesHoldOut = Split == SplitKind.Shared,
         };
     }
 

@@ -12,16 +12,19 @@ internal static class RowFingerprints
     /// Index columns, ignored columns and empty cells are excluded from the hash, because they affect no result and may change
     /// in every row when the table is exported again.
     /// </remarks>
-    public static ulong[] Of(Table table) =>
-        Of(table.Layout.Names.Index().Where(name => table.Profile.Find(name.Item) is not null), table.Options, table.EachRow());
+    public static ulong[] Of(Table table) => Number(HashContents(table));
 
-    /// <summary>Returns the fingerprints of rows with the given columns.</summary>
-    public static ulong[] Of(IEnumerable<(int Index, string Item)> names, TableOptions options, IEnumerable<CellRows> rows)
+    /// <summary>Returns a hash of each row, which identical rows share.</summary>
+    public static ulong[] HashContents(Table table) => HashContents(
+        table.Layout.Names.Index().Where(name => table.Profile.Find(name.Item) is not null), table.Options, table.EachRow());
+
+    /// <summary>Returns the hashes of rows with the given columns.</summary>
+    public static ulong[] HashContents(IEnumerable<(int Index, string Item)> names, TableOptions options, IEnumerable<CellRows> rows)
     {
         (int Place, ulong Name)[] columns = [.. names
             .Where(name => !RowIndex.IsIndexName(name.Item) && !DataRequest.Names(options.Ignored, name.Item))
             .Select(name => (name.Index, Hash(Wording.Key(name.Item))))];
-        ulong[] contents = [.. rows.Select(row =>
+        return [.. rows.Select(row =>
         {
             ulong content = 0;
             foreach ((int place, ulong name) in columns)
@@ -34,13 +37,13 @@ internal static class RowFingerprints
 
             return content;
         })];
-        var occurrences = new Dictionary<ulong, int>(contents.Length);
-        foreach (ref ulong content in contents.AsSpan())
-        {
-            content = Numbered(content, occurrences);
-        }
+    }
 
-        return contents;
+    /// <summary>Gives each occurrence of a hash a value of its own.</summary>
+    public static ulong[] Number(ulong[] contents)
+    {
+        var occurrences = new Dictionary<ulong, int>(contents.Length);
+        return Array.ConvertAll(contents, content => Numbered(content, occurrences));
     }
 
     /// <summary>Returns fingerprints computed from the features, for examples that are not table rows.</summary>

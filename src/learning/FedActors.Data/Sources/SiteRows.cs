@@ -48,6 +48,12 @@ internal sealed class SiteRows : IDisposable
     /// <summary>The warning that groups defeat the time split, or null. It is also one of the <see cref="Notes"/>.</summary>
     public string? OverlapWarning { get; private set; }
 
+    /// <summary>The sides that a node has settled against its earlier runs; null if they are as drawn.</summary>
+    public Side[]? SettledSides { get; set; }
+
+    /// <summary>Whether the source looks appended to itself, so that test rows have copies among the training rows.</summary>
+    public bool TestsOnCopies => Data.TestShare > 0 && TimeColumn is null && _source.HasCopies;
+
     /// <summary>The people behind the selected rows.</summary>
     public People People => field ??= PeopleOf(Table.Lines);
 
@@ -137,6 +143,14 @@ internal sealed class SiteRows : IDisposable
     /// Returns whether each line is a test row. The split depends only on the source, not on the filter or the label.
     /// </summary>
     public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed) => _source.AreTestRows(lines, share, seed);
+
+    /// <summary>Returns the side of each selected row in the <see cref="HoldOut"/>.</summary>
+    /// <inheritdoc cref="HoldOut.Draw"/>
+    public Side[] DrawSides(string? siteColumn = null)
+    {
+        Side[] all = HoldOut.Draw(_source, Data.TestShare, siteColumn);
+        return all.Length == Table.Lines.Length ? all : Array.ConvertAll(Table.Lines, line => all[_source.RowOf(line)]);
+    }
 
     /// <summary>Returns each line's value in <see cref="TimeColumn"/>, or null if there is no such column.</summary>
     public double[]? TimesOf(IEnumerable<long> lines)
@@ -262,7 +276,7 @@ internal sealed class SiteRows : IDisposable
                 && (!DataRequest.Names(table.Options.Ignored, name)
                     || (DataRequest.Names(named, name) && DataRequest.Names(table.Options.Unused, name)));
             var rows = new SiteRows(source, ownsSource: true, table,
-                data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes)
+                data with { Csv = csv, Split = request.Split ?? data.Split }, notes)
             {
                 Offered = offered, Derived = derived, TimeColumn = time, _whole = whole,
                 _series = needsLabel && time is null && csv.TestShare > 0 ? new(() => TimeSeries.Find(whole, MayRead)) : null,

@@ -4,11 +4,11 @@ namespace FedActors.Data.Sources;
 internal sealed class SourceRows : IDisposable
 {
     private readonly SourceSnapshot? _snapshot;
-    private readonly bool _hasLastingOrder;
 
     // The same rows under other options, whose fingerprints and people these share.
     private readonly SourceRows? _scanned;
     private Task<ulong[]>? _early;
+    private bool? _hasCopies;
 
     private SourceRows(DataOptions source, string? directory, TableOptions options, bool isCopied, bool isReadNext)
     {
@@ -17,7 +17,7 @@ internal sealed class SourceRows : IDisposable
         string path = isSql ? supplied?.Name ?? SqlSource.Name : source.Csv.PathIn(directory);
 
         // Only a single file has a stable row order. In a folder, a new file may sort anywhere among the existing ones.
-        _hasLastingOrder = supplied?.HasLastingOrder ?? (!isSql && !Directory.Exists(path));
+        HasLastingOrder = supplied?.HasLastingOrder ?? (!isSql && !Directory.Exists(path));
         (SnapshotFile Rows, StoredType[] Types) result = isSql ? supplied?.Read() ?? SqlSource.Read(source.Sql) : default;
         _snapshot = isSql ? new(_ => result.Rows) : isCopied ? new(SnapshotFile.CopyOf) : null;
         try
@@ -28,7 +28,7 @@ internal sealed class SourceRows : IDisposable
                 with { OpenFile = _snapshot is null ? null : _snapshot.Open };
 #pragma warning disable RS0030 // The fingerprints depend only on the rows, so computing them on another thread does not affect the result.
             Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
-                ? Task.Run(() => RowFingerprints.Of(layout.Names.Index(), options, rows)) : null);
+                ? Task.Run(() => RowFingerprints.HashContents(layout.Names.Index(), options, rows)) : null);
 #pragma warning restore RS0030
         }
         catch
@@ -38,9 +38,12 @@ internal sealed class SourceRows : IDisposable
         }
     }
 
-    private SourceRows(Table cached, SourceRows? scanned = null) => (Table, _scanned, _hasLastingOrder) = (cached, scanned, true);
+    private SourceRows(Table cached, SourceRows? scanned = null) => (Table, _scanned, HasLastingOrder) = (cached, scanned, true);
 
     public Table Table { get; }
+
+    /// <summary>Whether a row keeps its position when others are added.</summary>
+    public bool HasLastingOrder { get; }
 
     /// <summary>A hash of each row's <c>data.csv.group</c>, or its fingerprint if it has none; null without groups.</summary>
     public ulong[]? Persons => field ??= GroupOfRows() is not { } groups ? null : _scanned?.Persons
@@ -50,9 +53,13 @@ internal sealed class SourceRows : IDisposable
         field ??= _scanned is not null ? _scanned.People
         : Persons is { } persons ? People.Of(persons) : People.OnePerRow(Table.Lines.Length);
 
-    public ulong[] Fingerprints => field ??= _scanned is not null ? _scanned.Fingerprints
-        : _early?.GetAwaiter().GetResult() is { } early && early.Length == Table.Lines.Length
-        ? early : RowFingerprints.Of(Table);
+    public ulong[] Fingerprints => field ??= _scanned?.Fingerprints ?? RowFingerprints.Number(Contents);
+
+    /// <summary>Whether copies of a row can land on both sides of the hold-out. Those of a known person stay together.</summary>
+    public bool HasCopies => _hasCopies ??= _scanned?.HasCopies ?? (Persons is null && RepeatedRows.AreCopies(Contents));
+
+    private ulong[] Contents => field ??= _early?.GetAwaiter().GetResult() is { } early && early.Length == Table.Lines.Length
+        ? early : RowFingerprints.HashContents(Table);
 
     /// <summary>
     /// Takes a snapshot, for a site that reads the rows several times during a run and must see the same rows each time.
@@ -109,9 +116,21 @@ internal sealed class SourceRows : IDisposable
             return new bool[lines.Count];
         }
 
-        bool[] isTest = _hasLastingOrder ? ByPosition(share, seed)
+        bool[] isTest = HasLastingOrder ? ByPosition(share, seed)
             : [.. (Persons ?? Fingerprints).Select(content => TestSplit.ByContent(content, share, seed))];
         return [.. lines.Select(line => isTest[RowOf(line)])];
+    }
+
+    /// <summary>Numbers the values of a column in the order of their first appearance, and returns each row's number.</summary>
+    public IReadOnlyList<int> NumberValues(string column)
+    {
+        GroupColumn values = OpenColumn(column);
+        foreach (CellRows row in Table.EachRow())
+        {
+            values.Add(row);
+        }
+
+        return values.OfRows;
     }
 
     public void Dispose()
@@ -126,7 +145,7 @@ internal sealed class SourceRows : IDisposable
     private static TableOptions OptionsOf(DataOptions source) =>
         source.Csv.Table.Label is null ? source.Csv.Table with { Label = source.Label, IsRegression = source.IsRegression } : source.Csv.Table;
 
-    private int RowOf(long line) => Array.BinarySearch(Table.Lines, line) is >= 0 and var row ? row
+    public int RowOf(long line) => Array.BinarySearch(Table.Lines, line) is >= 0 and var row ? row
         : throw new MalformedInputException(Table.Profile.Source,
             "the file changed while it was being read. Try again when the file is completely written.");
 
@@ -139,7 +158,8 @@ internal sealed class SourceRows : IDisposable
         return People.Repeat ? [.. Table.Lines.Select((_, row) => isTest[People[row]])] : isTest;
     }
 
-    private GroupColumn? GroupOfRows() => Table.Options.Group is { } group
-        ? new GroupColumn(Table.PlaceOf(SchemaFit.Require(Table.Profile, group).Name)!.Value, new Cells(Table.Options.MissingWords))
-        : null;
+    private GroupColumn? GroupOfRows() => Table.Options.Group is { } group ? OpenColumn(group) : null;
+
+    private GroupColumn OpenColumn(string name) =>
+        new(Table.PlaceOf(SchemaFit.Require(Table.Profile, name).Name)!.Value, new Cells(Table.Options.MissingWords));
 }

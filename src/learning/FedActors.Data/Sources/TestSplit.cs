@@ -8,6 +8,9 @@ internal enum SplitKind
 
     /// <summary>All examples are shuffled once, as in runs of earlier releases.</summary>
     Shuffled,
+
+    /// <summary>Every kind of model gets the rows of <see cref="HoldOut"/>. Images and texts are split as with Stable.</summary>
+    Shared,
 }
 
 /// <summary>

@@ -9,6 +9,7 @@ internal sealed record ModelCard
 {
     private const string CodeNote = "code", PartialNote = "partial", PrivacyNote = "privacy", SettingsNote = "fedactors.settings";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
+    private const string SplitNote = "fedactors.split";
 
     public string? RunId { get; init; }
 
@@ -36,6 +37,9 @@ internal sealed record ModelCard
     /// </summary>
     public Schema? Schema { get; init; }
 
+    /// <summary>How the model's test rows were chosen; null if it may have learnt from any row.</summary>
+    public SplitRecord? Split { get; init; }
+
     public IReadOnlyDictionary<string, string> ToNotes()
     {
         (string Name, string? Value)[] notes =
@@ -46,6 +50,7 @@ internal sealed record ModelCard
             (PartialNote, Partial),
             (PrivacyNote, Privacy),
             (SettingsNote, Settings),
+            (SplitNote, Split?.Settings),
             (ArchitectureNote, Architecture?.ToJson()),
             (SchemaNote, Schema is null ? null : SchemaJson.Write(Schema)),
         ];
@@ -62,6 +67,7 @@ internal sealed record ModelCard
         Partial = notes.GetValueOrDefault(PartialNote),
         Privacy = notes.GetValueOrDefault(PrivacyNote),
         Settings = notes.TryGetValue(SettingsNote, out string? settings) ? RequireObject(settings, source) : null,
+        Split = notes.TryGetValue(SplitNote, out string? split) ? new SplitRecord(split) : null,
         Round = int.TryParse(notes.GetValueOrDefault(RoundNote), CultureInfo.InvariantCulture, out int round) ? round : null,
         Architecture = notes.TryGetValue(ArchitectureNote, out string? architecture) ? ModelArchitecture.Read(architecture, source) : null,
         Schema = notes.TryGetValue(SchemaNote, out string? schema) ? SchemaJson.Read(schema, source) : null,
@@ -98,7 +104,7 @@ internal sealed record ModelCard
     /// Whether a metadata entry is machine-readable JSON that belongs to the model card, as opposed to text for users.
     /// </summary>
     public static bool IsOnCard(string note) =>
-        note is ArchitectureNote or SchemaNote or SettingsNote || TensorRoles.IsNote(note);
+        note is ArchitectureNote or SchemaNote or SettingsNote or SplitNote || TensorRoles.IsNote(note);
 
     /// <summary>Atomically copies a model file, replacing its metadata with this model card.</summary>
     /// <param name="model">A safetensors file.</param>

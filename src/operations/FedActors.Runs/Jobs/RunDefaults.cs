@@ -48,6 +48,11 @@ internal static class RunDefaults
         }
 
         settings.AddRange(ChooseLearningRate(tried, isGenerated));
+        if (TrainsOnTables(tried))
+        {
+            settings.Add("data.split=shared");
+        }
+
         if (tried is { Study: null, Run.AllowsAutomaticCompression: true } && !root.HasValue("compression"))
         {
             settings.Add("compression.automatic=true");
@@ -106,6 +111,14 @@ internal static class RunDefaults
         }
 
         return settings;
+    }
+
+    /// <summary>A private run's split is part of its guarantee, so such a run does not count.</summary>
+    private static bool TrainsOnTables(FederationOptions run)
+    {
+        bool isPrivate = run is not { PersonPrivacy: null, Run: { Privacy: null, Local.ExamplePrivacy: null } };
+        bool readsTables = run.Data.IsTable || run is { Data.Source: DataSource.Declared, Model.IsBuiltInNetwork: false };
+        return readsTables && !isPrivate && run.Study is null or { TrainsModel: true };
     }
 
     /// <summary>At the default rate of 0.1, the first steps of these overshoot, and a short run does not recover.</summary>

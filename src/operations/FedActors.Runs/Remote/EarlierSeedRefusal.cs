@@ -18,7 +18,12 @@ internal abstract partial record EarlierSeedRefusal
         }
 
         Match unknown = UnknownSettingSentence().Match(problem.Detail);
-        return unknown.Success ? new UnknownSetting(unknown.Groups["path"].Value) : null;
+        if (unknown.Success)
+        {
+            return new UnknownSetting(unknown.Groups["path"].Value);
+        }
+
+        return SplitSentence().IsMatch(problem.Detail) ? new SharedSplit() : null;
     }
 
     [GeneratedRegex(@"(?<path>[a-z0-9.-]+): found an unknown setting")]
@@ -26,6 +31,12 @@ internal abstract partial record EarlierSeedRefusal
 
     [GeneratedRegex(@"run\.wait-max: ")]
     private static partial Regex WaitSentence();
+
+    [GeneratedRegex(@"data\.split: ")]
+    private static partial Regex SplitSentence();
+
+    /// <summary>The seed node does not know <c>data.split = shared</c>.</summary>
+    public sealed record SharedSplit : EarlierSeedRefusal;
 
     /// <summary>The seed node does not know <c>run.wait-max = auto</c>.</summary>
     public sealed record AutomaticWait : EarlierSeedRefusal;

@@ -7,7 +7,8 @@ internal static class RunSubmission
 {
     // Settings that can be omitted when submitting to a seed node from an earlier release. Such a node supports only one
     // train/test split method and one set of defaults, and lets each site use its own code.
-    private static readonly string[] Dispensable = ["data.split", "data.sent-defaults", "training.table-defaults", "model.code"];
+    private static readonly string[] Dispensable =
+        ["data.split", "data.sent-defaults", "training.table-defaults", "model.code", "model.from-split"];
 
     // Settings whose omission changes the run, but does not make it wrong.
     private static readonly Dictionary<string, string> Consequences = new()
@@ -37,6 +38,10 @@ internal static class RunSubmission
                             "the seed node runs an earlier release without run.wait-max = auto, so waits have no limit.");
                         return Send(
                             RemoveWaits(run), messages, send, withoutCode is null ? null : () => RemoveWaits(withoutCode()));
+                    case EarlierSeedRefusal.SharedSplit when (string?)settings["data"]?["split"] == "shared":
+                        messages.Warn("the seed node runs an earlier release, so each kind of model has its own test rows.");
+                        settings["data"]!["split"] = "stable";
+                        break;
                     case EarlierSeedRefusal.UnknownSetting { Path: "model.named-code" } when withoutCode is not null:
                         messages.Warn("the seed node runs an earlier release, so each site trains with its own code, which may "
                             + $"not be {run.Model.Code!.Name}. Upgrade the seed nodes to have the code compared.");

@@ -26,6 +26,9 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// <summary>Opens the history in a data set's state directory.</summary>
     public static RowHistory In(string state, int cellMin) => new(Path.Combine(state, "answered-rows"), cellMin);
 
+    /// <summary>Opens a separate history of the same people.</summary>
+    public RowHistory OpenAnother(string folder) => new(folder, cellMin) { Owners = Owners };
+
     /// <summary>Records the person of each row of a table with groups. Call it before checking a run on that table.</summary>
     public void Identify(IEnumerable<(ulong Row, ulong Person)> rows)
     {

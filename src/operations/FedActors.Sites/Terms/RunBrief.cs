@@ -9,6 +9,10 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>The run's requests and guarantees to sites; null if the seed node is of an earlier release.</summary>
     public RunDescription? Description { get; init; }
 
+    /// <inheritdoc cref="DataRequest.SharesHoldOut"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SharesHoldOut { get => field || Description?.Data?.SharesHoldOut == true; init; }
+
     /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
     public Schema? Schema { get; init; }
 

@@ -1,0 +1,41 @@
+namespace FedActors.Core.Findings;
+
+// Findings on whether the test rows are new to the model. They are raised when the sites have described their tables.
+[JsonDerivedType(typeof(CopiedRows), "copied-rows")]
+[JsonDerivedType(typeof(EarlierSplit), "earlier-split")]
+[JsonDerivedType(typeof(SeenRows), "seen-rows")]
+internal partial record Finding
+{
+    /// <param name="Tables">The sites, or the one file of a run in one process.</param>
+    public sealed record CopiedRows(IReadOnlyList<string> Tables) : Finding
+    {
+        public static Finding[] Find(IReadOnlyList<string> tables) => tables is [] ? [] : [new CopiedRows(tables)];
+
+        public override string Describe() =>
+            $"many rows of {string.Join(", ", Tables)} are duplicates, as if a table had been appended twice, so the scores can "
+            + "be too optimistic. Remove the copies, or set data.csv.group to the column that identifies a person.";
+    }
+
+    /// <summary>Nodes of an earlier release keep the run from the shared hold-out, although its tables need it.</summary>
+    public sealed record EarlierSplit(IReadOnlyList<string> Sites) : Finding
+    {
+        public static Finding[] Find(IReadOnlyList<string> sites) => sites is [] ? [] : [new EarlierSplit(sites)];
+
+        public override string Describe() =>
+            $"the test rows are chosen as in an earlier release, which runs at {string.Join(", ", Sites)}. With groups or many "
+            + "identical rows, that can harm the model, its scores and later scores. Upgrade all nodes, and train again.";
+    }
+
+    /// <summary>The model in <c>model.from</c> had other test rows than this run.</summary>
+    /// <param name="Settings">The settings that give its test rows; null if it records none.</param>
+    public sealed record SeenRows(string? Settings) : Finding
+    {
+        public override string Describe()
+        {
+            string advice = Settings is null
+                ? "It records no test rows, so trust only scores on rows or sites that are newer than it; data.where selects rows."
+                : $"To use its own test rows, set {Settings}.";
+            return $"the model in model.from may have been trained on these test rows, so the scores can be too optimistic. {advice}";
+        }
+    }
+}

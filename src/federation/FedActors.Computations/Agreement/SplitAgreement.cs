@@ -1,0 +1,66 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>What a node that knows the <see cref="HoldOut"/> says about its table.</summary>
+/// <param name="IsNeeded">Whether groups or frequent identical rows make the earlier split of studies wrong.</param>
+/// <param name="HasCopies">See <see cref="SiteRows.TestsOnCopies"/>.</param>
+internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies)
+{
+    public static SiteHoldOut Describe(StudyTable table, int cellMin)
+    {
+        if (table.Sides is null)
+        {
+            return new(IsNeeded: false, HasCopies: false);
+        }
+
+        // Few people and nobody must give the same description.
+        bool mayTell = table.People.All >= cellMin;
+        bool hasEqualPeople = mayTell && !table.TestsOnCopies && RepeatedRows.AreFrequent(HashRows(table));
+        return new(table.Groups is not null || hasEqualPeople, mayTell && table.TestsOnCopies);
+    }
+
+    private static ulong[] HashRows(StudyTable table)
+    {
+        var hashes = new ulong[table.Rows];
+        foreach (double[] values in table.Columns.Select(column => column.Values))
+        {
+            for (int at = 0; at < hashes.Length; at++)
+            {
+                hashes[at] = RowFingerprints.Mix(hashes[at] + BitConverter.DoubleToUInt64Bits(values[table.CompleteRows[at]]) + 1);
+            }
+        }
+
+        return hashes;
+    }
+}
+
+/// <summary>Decides from the sites' descriptions which test rows a run gets, and finds what makes them unreliable.</summary>
+internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table)> sites)
+{
+    /// <summary>A study that trains a model shares the hold-out if it asks for that or needs it, and if all nodes know it.</summary>
+    public Study Apply(StudyPlan plan, Study study)
+    {
+        if (!plan.TrainsModel)
+        {
+            return study;
+        }
+
+        bool isNeeded = sites.Any(each => each.Table.HoldOut?.IsNeeded ?? each.Table.RowsPerPerson > 1);
+        string[] earlier = Name(table => table.HoldOut is null);
+        study = study.AddFindings(FindCopies());
+        if (earlier is not [])
+        {
+            return isNeeded ? study.AddFindings(Finding.EarlierSplit.Find(earlier)) : study;
+        }
+
+        return study with { SharesHoldOut = plan.SharesHoldOut || isNeeded };
+    }
+
+    /// <summary>In rounds, an earlier node keeps its own split, which differs only if its table has groups.</summary>
+    public Finding[] CheckRounds() =>
+        [.. FindCopies(), .. Finding.EarlierSplit.Find(Name(table => table is { HoldOut: null, GroupSize: not null }))];
+
+    private Finding[] FindCopies() => Finding.CopiedRows.Find(Name(table => table.HoldOut is { HasCopies: true }));
+
+    private string[] Name(Func<SiteTable, bool> applies) =>
+        [.. sites.Where(each => applies(each.Table)).Select(each => each.Site).Order(StringComparer.Ordinal)];
+}

@@ -1,0 +1,47 @@
+namespace FedActors.Configuration.Options;
+
+/// <summary>Compares a run's test rows with those of the model that it continues or scores.</summary>
+/// <param name="Earlier">The record of the model in <c>model.from</c>; null if there is nothing to compare.</param>
+internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
+{
+    /// <summary>What the run's model records; null if it may have learnt from any row.</summary>
+    public SplitRecord? Recorded => Own == SplitRecord.Unknown || Differs ? null : Own;
+
+    private bool Differs => Earlier is not null && Earlier != Own;
+
+    public static RunSplit ForRounds(FederationOptions run)
+    {
+        // A site splits its table with its own random seed, which is the same for all runs.
+        ulong seed = run.Data.IsTable ? run.Seed : FederationOptions.SeedDefault;
+        return new(SplitRecord.Describe(run.Data, run.Data.Split, seed), FindEarlier(run));
+    }
+
+    /// <summary>The earlier split of studies depends on the chosen columns, so no settings describe it.</summary>
+    public static RunSplit ForStudy(FederationOptions run, Study study)
+    {
+        bool isRepeatable = study.SharesHoldOut || run.Data.TimeColumn is not null;
+        return new(isRepeatable ? SplitRecord.Describe(run.Data, SplitKind.Shared, run.Seed) : SplitRecord.Unknown, FindEarlier(run));
+    }
+
+    /// <summary>Notes the split of the model in <c>model.from</c>, because a store keeps that model without its card.</summary>
+    public static FederationOptions NoteEarlier(FederationOptions run)
+    {
+        if (run.Model.From is not { IsStored: false } from)
+        {
+            return run;
+        }
+
+        var card = ModelCard.Read(from.Open().Notes, from.Path);
+
+        // Weights from another program, and an initial model, have seen none of the sites' rows.
+        bool isTrainedOnTables = run.Study is not null || card is { Schema: { Picture: null }, Round: not 0 };
+        string? split = isTrainedOnTables ? (card.Split ?? SplitRecord.Unknown).Settings : null;
+        return run with { Model = run.Model with { FromSplit = split } };
+    }
+
+    public Finding[] FindSeenRows() =>
+        Differs ? [new Finding.SeenRows(Earlier == SplitRecord.Unknown ? null : Earlier?.Settings)] : [];
+
+    private static SplitRecord? FindEarlier(FederationOptions run) =>
+        run is { Model.FromSplit: { } settings, Data.TestShare: > 0 } ? new SplitRecord(settings) : null;
+}
