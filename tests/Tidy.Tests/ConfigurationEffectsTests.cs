@@ -11,7 +11,7 @@ public sealed partial class ConfigurationEffectsTests
     public void Only_these_files_of_the_configuration_reach_files_the_environment_or_assemblies() => Assert.Equal(
         [
             // These open only a StartingModel, which has a file only if a LocalFile named it.
-            "Options/EarlierTrees.cs", "Options/StartingModel.cs",
+            "Options/EarlierModels.cs", "Options/StartingModel.cs",
 
             // This makes a configuration local, and only a local configuration yields a LocalFile.
             "Reading/ConfigurationLoader.cs", "Reading/LocalFile.cs",

@@ -23,10 +23,13 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
     /// <inheritdoc cref="Schema.Derived"/>
     public IReadOnlyDictionary<string, string>? Derived { get; init; }
 
+    /// <inheritdoc cref="ModelCard.Split"/>
+    public SplitRecord? Split { get; init; }
+
     /// <summary>The label, and the inputs other than text.</summary>
     public Schema Schema => AsTrees([.. Plan.Inputs.Where(column => !column.IsText)]).Schema;
 
-    public ModelCard Card => new() { Schema = Schema };
+    public ModelCard Card => new() { Schema = Schema, Split = Split };
 
     /// <summary>The columns that are read as they are written: the texts, and the one that tells series apart.</summary>
     public string[] WrittenColumns =>
@@ -48,7 +51,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
         (FeaturePlan plan, PlannedModel model) = AutoModel.Read(json);
         return new AutoModelFile(plan, model, missingWords ?? result.Study.MissingWords ?? [])
         {
-            IsPartial = result.Partial is not null, Derived = result.Study.Derived,
+            IsPartial = result.Partial is not null, Derived = result.Study.Derived, Split = result.Study.Split,
         };
     }
 
@@ -82,7 +85,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
     public byte[] ToBytes()
     {
         
-        var notes = new Dictionary<string, string>
+        var notes = new Dictionary<string, string>(new ModelCard { Split = Split }.ToNotes())
         {
             [TreeModelFile.Note] = Version,
             [TreeModelFile.PlanNote] =
@@ -138,7 +141,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
 
         return new AutoModelFile(plan, new PlannedModel(link, trees.BaseMargins, weights, trees.Trees), note.MissingWords ?? [])
         {
-            IsPartial = notes.ContainsKey(PartialNote), Derived = note.Derived,
+            IsPartial = notes.ContainsKey(PartialNote), Derived = note.Derived, Split = ModelCard.Read(notes, source: "").Split,
         };
     }
 

@@ -14,6 +14,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
         new Trees.TreesMethod(),
         new Contests.AutoMethod(),
         new PrivateModels.PrivateModelMethod(),
+        new Rescoring.ScoreMethod(new Glm.GlmMethod(), new Cox.CoxMethod(), new Trees.TreesMethod(), new Contests.AutoMethod()),
     ]);
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;
@@ -23,7 +24,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
     /// <c>model.kind</c>.
     /// </summary>
     public IReadOnlyList<string> Kinds =>
-        [.. methods.Select(method => method.Kind).Where(kind => !StudyPlan.IsModelKind(kind))];
+        [.. methods.Select(method => method.Kind).Where(kind => !StudyPlan.IsModelKind(kind) && kind != StudyPlan.ScoreKind)];
 
     public IAnalysisMethod? Find(string kind) => methods.FirstOrDefault(method => method.Kind == kind);
 

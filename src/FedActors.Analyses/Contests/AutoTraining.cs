@@ -64,7 +64,7 @@ internal sealed class AutoTraining(ContestProblem problem)
         }
 
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(model, ContestJson.Default.PlannedModel);
-        HeldOut predicted = data.Cached((rows, Sha256Digest.Of(json)), () => PredictTestRows(rows, model));
+        HeldOut predicted = data.Cached((rows, Sha256Digest.Of(json)), () => rows.PredictTestRows(model));
         CreateScoring(predicted).Answer(scores, data, sum);
         data.Defer?.Invoke(ContestAlone.Compare(problem, data, rows, predicted));
     }
@@ -123,13 +123,6 @@ internal sealed class AutoTraining(ContestProblem problem)
         && state.Contest.Labels.TestRows > 0;
 
     private PlannedModel LoadWinner(ContestState state) => problem.Load(state.Model!, ContestJson.Default.PlannedModel);
-
-    private HeldOut PredictTestRows(ContestRows rows, PlannedModel model)
-    {
-        int[] test = rows.Divide(ContestRows.NoFold).HeldOut;
-        double[] values = new PlannedScorer(rows.Basis.Plan, model).Predict(rows.Planned.Subset(test));
-        return HeldOut.Of(_target, [new Predicted(values, rows.SelectLabels(test))]).From(rows.Data, test);
-    }
 
     /// <param name="predicted">Null at the seed node.</param>
     private HeldOutScoring CreateScoring(HeldOut? predicted = null) =>

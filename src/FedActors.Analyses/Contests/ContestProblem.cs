@@ -76,6 +76,10 @@ internal sealed class ContestProblem
         return kept.Value is { } rows && rows.Basis == basis ? rows : kept.Value = new ContestRows(Raw, basis, data);
     }
 
+    /// <summary>Returns the site's rows under the plan of a saved model.</summary>
+    public ContestRows ReadRows(FeaturePlan plan, ISiteData data) =>
+        plan.Validate() is { } flaw ? throw new DisclosureException(flaw) : new ContestRows(Raw, new AdditiveBasis(plan), data);
+
     /// <summary>Returns the linear model with some weights. Without weights, that is the best constant.</summary>
     /// <param name="weights">In standardised units.</param>
     public PlannedModel CreateLinear(ContestState state, Link link, float[] weights)

@@ -55,6 +55,13 @@ internal sealed class ContestRows
     /// <summary>Returns the validation rows that the site may score. They are never test rows.</summary>
     public int[] SelectValidation(int fold) => fold == NoFold ? [] : Divide(fold).Scored;
 
+    public HeldOut PredictTestRows(AutoModels.PlannedModel model)
+    {
+        int[] test = Divide(NoFold).HeldOut;
+        double[] values = new AutoModels.PlannedScorer(Basis.Plan, model).Predict(Planned.Subset(test));
+        return HeldOut.Of(TrainedFolds.TargetOf(_raw.Classes), [new Predicted(values, SelectLabels(test))]).From(Data, test);
+    }
+
     /// <summary>Returns a hash of each row's cells.</summary>
     public ulong[] HashContents() => Array.ConvertAll(FoldDraw.ContentsOf(_raw.Study, Data), RowFingerprints.Mix);
 

@@ -66,6 +66,9 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// </summary>
     internal bool UsesFeatures { get; init; }
 
+    /// <summary>Whether every site must send histograms.</summary>
+    internal bool GrowsTrees { get; init; }
+
     /// <summary>Whether the model computes further features, for which it reads free text and each series' past.</summary>
     internal bool PlansFeatures { get; init; }
 

@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Methods;
 /// </summary>
 internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 {
-    public const string TreesKind = "trees", AutoKind = "auto", CountKind = "count-people";
+    public const string TreesKind = "trees", AutoKind = "auto", CountKind = "count-people", ScoreKind = "score";
 
     /// <summary>A linear model or a network that is trained with <c>person-privacy</c>.</summary>
     public const string PrivateModelKind = "private-model";
@@ -25,6 +25,14 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// </summary>
     [JsonIgnore]
     public bool TrainsModel => Analyses is [var only] && IsModelKind(only.Kind);
+
+    /// <summary>Whether the run only scores the model in <c>model.from</c>.</summary>
+    [JsonIgnore]
+    public bool ScoresModel => Analyses is [{ Kind: ScoreKind }];
+
+    /// <summary>Whether the run has test rows.</summary>
+    [JsonIgnore]
+    public bool HoldsOut => TrainsModel || ScoresModel;
 
     /// <summary>Whether sites compare the model with their own on their test rows. With folds, they do so on all rows.</summary>
     public bool ComparesOnTestRows() => TrainsModel && Validation is null or { Folds: 0, FoldColumn: null };

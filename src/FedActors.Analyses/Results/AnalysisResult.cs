@@ -64,6 +64,10 @@ public sealed record AnalysisResult(string Title)
     [JsonInclude]
     internal TrainingResult? Training { get; init; }
 
+    /// <summary>How good a saved model is. A trained model has its summary in <see cref="Training"/>.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal ModelSummary? Summary { get; init; }
+
     /// <summary>The fitted model in the method's own format.</summary>
     [JsonInclude]
     internal JsonElement? Model { get; init; }

@@ -129,7 +129,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 + "Leave out the columns in which it has missing values, or run without this site");
         }
 
-        StudyPlan own = plan.TrainsModel ? plan.With("test-share", $"{table.TestShare}") : plan;
+        StudyPlan own = plan.HoldsOut ? plan.With("test-share", $"{table.TestShare}") : plan;
         Computation[] computations =
             [.. own.Analyses.Select((analysis, i) => Guard(i, () => StudyComputations.Create(analysis, plan, methods, study)))];
         return new Prepared(json, study, new AdmittedRows(table), rows, computations);

@@ -24,6 +24,7 @@ internal static class StudyNeeds
             EventColumns = Distinct(all.SelectMany(needs => needs.EventColumns)),
             UsesAllColumns = all.Any(needs => needs.UsesAllColumns),
             UsesFeatures = all.Any(needs => needs.UsesFeatures),
+            GrowsTrees = all.Any(needs => needs.GrowsTrees),
             PlansFeatures = all.Any(needs => needs.PlansFeatures),
             SeriesColumn = all.Select(needs => needs.SeriesColumn).OfType<string>().FirstOrDefault(),
             FollowsOtherAnalyses = all.Any(needs => needs.FollowsOtherAnalyses)

@@ -118,7 +118,7 @@ internal sealed class StudyTable
         (ValueColumn[] texts, IReadOnlyList<(string Name, string Reason)> skipped) =
             needs.PlansFeatures ? PlannedColumns.ReadTexts(table, choice.Skipped, permissions) : ([], choice.Skipped);
         bool[] isRequired = [.. chosen.Select(each => each.IsRequired), .. new bool[texts.Length]];
-        bool drawsSides = needs.UsesFeatures && rows.TimeColumn is null;
+        bool drawsSides = plan.HoldsOut && rows.TimeColumn is null;
         StudyTable read = new([.. columns, .. texts], isRequired, table.Lines, groups,
             new(() => plan.CountsPeople ? rows.FingerprintsOfPeople() : rows.Fingerprints), TermsOf(table, needs))
         {

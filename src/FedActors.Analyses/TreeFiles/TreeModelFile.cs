@@ -38,7 +38,10 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <inheritdoc cref="ModelCard.Privacy"/>
     public string? Privacy { get; init; }
 
-    public ModelCard Card => new() { Schema = Schema, Privacy = Privacy };
+    /// <inheritdoc cref="ModelCard.Split"/>
+    public SplitRecord? Split { get; init; }
+
+    public ModelCard Card => new() { Schema = Schema, Privacy = Privacy, Split = Split };
 
     public Sha256Digest Digest => ModelFile.Digest(TreeTensors.Of(Model));
 
@@ -48,6 +51,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
             ? new TreeModelFile(TreeModel.Read(json), missingWords ?? result.Study.MissingWords ?? [])
             {
                 Partial = result.Partial, Derived = result.Study.Derived, Privacy = result.Study.DescribePrivacy(),
+                Split = result.Study.Split,
             }
             : null;
 
@@ -85,6 +89,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
                 schema.MissingWords)
             {
                 Partial = PartialOf(notes.GetValueOrDefault(PartialNote)), Derived = schema.Derived, Privacy = card.Privacy,
+                Split = card.Split,
             };
         }
         catch (InvalidDataException error)

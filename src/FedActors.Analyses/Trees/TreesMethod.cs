@@ -20,7 +20,10 @@ internal sealed class TreesMethod : IPredictiveMethod
     {
         var options = TreeOptions.Read(settings.Has("label") ? settings : settings.With("label", ""));
         string label = options.Label is "" ? "the data set's label" : options.Label;
-        var needs = new AnalysisNeeds($"boosted trees that predict {label} from the other columns", []) { UsesFeatures = true };
+        var needs = new AnalysisNeeds($"boosted trees that predict {label} from the other columns", [])
+        {
+            UsesFeatures = true, GrowsTrees = true,
+        };
         return options.Label is "" ? needs : needs.WithLabel(options.Label, options.IsRegression || !settings.Has("regression"));
     }
 

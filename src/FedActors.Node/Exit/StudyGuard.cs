@@ -110,7 +110,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
 
     private StudyTable SettleSides(Study study, StudyTable table)
     {
-        if (!study.SharesHoldOut || table.Sides is not { } drawn)
+        bool usesSides = study.SharesHoldOut || part.Description!.Study!.ScoresModel;
+        if (!usesSides || table.Sides is not { } drawn)
         {
             return table;
         }

@@ -40,6 +40,14 @@ internal static class FindingChecks
         RequireSiteNamed(kind, clean, seed, "another unit", row => ConvertUnit(clean, row), NameConverted(clean));
     }
 
+    public static void NamesCopies(Kind kind, int seed)
+    {
+        string culprit = Draws.Start(seed, "copies").Choose(Problem.SiteNames);
+        Problem doubled = kind.Draw(Shape.Ordinary, seed).ChangeSites(
+            $"twice at {culprit}", site => site.Name == culprit ? site with { Rows = [.. site.Rows, .. site.Rows] } : site);
+        RequireNamed(Trial.Run(kind, doubled, kind.TakesRounds ? 1 : null), culprit, "duplicates");
+    }
+
     /// <summary>A series has no other number than its label.</summary>
     public static string NameConverted(Problem problem) => problem.Forecast is null ? nameof(Row.Creatinine) : problem.Label;
 

@@ -74,6 +74,19 @@ internal static class ScoreChecks
         RequireSame($"before and after {change}", ReadSignature(kind, before), ReadSignature(kind, after), tolerance);
     }
 
+    /// <summary>A model's test rows stay new to it when rows are added, but another share of test rows includes others.</summary>
+    public static void NamesSeenRows(Kind kind, int seed)
+    {
+        var trial = Trial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+        Problem later = trial.Problem.ChangeSites("more rows", site => site with { Rows = [.. site.Rows, .. site.Fresh] });
+        Job job = kind.CreateJob(later).With("model.from", trial.ModelFile).With("run.rounds", 0);
+        bool Warns(Job scoring) => Trial.Score(later, scoring).Findings.Any(finding => finding.Kind == "seen-rows");
+
+        Promise.Require(Warns(job.With("data.test-share", 0.9)), Reason.NotNamed, $"{trial}: training rows are scored without a word.");
+        bool hasSeenAll = Exemption.NoTestRows.Covers(kind);
+        Promise.Require(hasSeenAll || !Warns(job), Reason.FalseAlarm, $"{trial}: its own test rows count as seen.");
+    }
+
     /// <summary>
     /// Images have no number as their label, so their signature is the test loss of a model that no longer learns.
     /// </summary>

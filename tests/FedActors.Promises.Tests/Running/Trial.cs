@@ -53,6 +53,22 @@ internal sealed class Trial(string name, Kind kind, Problem problem, RunResult r
         }
     }
 
+    /// <summary>Runs a job that only scores a saved model.</summary>
+    /// <exception cref="BrokenPromiseException">The job is refused.</exception>
+    public static RunResult Score(Problem problem, Job job)
+    {
+        var federation =
+            new SimulatedFederation(problem.Sites.Select(rows => SiteSources.Create(problem, rows))) { Logger = NullLogger.Instance };
+        try
+        {
+            return federation.RunAsync(job, TestContext.Current.CancellationToken).GetAwaiter().GetResult();
+        }
+        catch (InvalidJobException error)
+        {
+            throw new BrokenPromiseException(Reason.Refused, error.Message);
+        }
+    }
+
     /// <summary>Returns the first finding that names all of these sites, columns or settings, or null.</summary>
     public RunFinding? FindNaming(params string[] names) =>
         result.Findings.FirstOrDefault(finding => names.All(each => finding.Message.Contains(each, StringComparison.Ordinal)));

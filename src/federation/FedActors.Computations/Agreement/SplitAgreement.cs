@@ -39,7 +39,7 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
     /// <summary>A study that trains a model shares the hold-out if it asks for that or needs it, and if all nodes know it.</summary>
     public Study Apply(StudyPlan plan, Study study)
     {
-        if (!plan.TrainsModel)
+        if (!plan.HoldsOut)
         {
             return study;
         }

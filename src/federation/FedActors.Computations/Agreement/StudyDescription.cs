@@ -28,9 +28,10 @@ internal static class StudyDescription
         SeriesColumn = table.People.All >= cellMin ? table.SeriesColumn : null,
         ChecksOutcomes = true,
         GrowsTrial = table.Options.Label is not null,
-        HasDependentRows = table.Options.Label is null ? null : table.Groups is not null || table.Times is not null,
+        HasDependentRows = table is { Options.Label: null, Sides: null } ? null
+            : table.Groups is not null || table.Times is not null,
         GroupName = table.Series is null ? null : table.Options.Group,
-        HoldOut = table.Options.Label is null ? null : SiteHoldOut.Describe(table, cellMin),
+        HoldOut = table is { Options.Label: null, Sides: null } ? null : SiteHoldOut.Describe(table, cellMin),
     };
 
     /// <summary>

@@ -20,7 +20,13 @@ internal sealed class StudyMerge
         (_plan, _needs, _members) = (plan, needs, [.. sites.OrderBy(each => each.Site, StringComparer.Ordinal)]);
         _sites = [.. _members.SelectMany(each => each.Table.Parts is not { Count: > 0 } parts ? [each]
             : parts.OrderBy(part => part.Key, StringComparer.Ordinal).Select(part => ($"{each.Site}/{part.Key}", part.Value)))];
-        if (needs.UsesFeatures)
+        if (plan.ScoresModel)
+        {
+            // The model dictates the columns, so the sites have nothing to agree on.
+            _needs = new AnalysisNeeds(needs.Summary, []);
+            _sites = Array.ConvertAll(_sites, each => (each.Site, each.Table with { Label = "", Classes = null, Columns = [] }));
+        }
+        else if (needs.UsesFeatures)
         {
             _features = new FeatureMerge(plan, _sites, _notes);
             (_needs, _sites) = (_features.WithLabel(needs), _features.Common());

@@ -189,7 +189,8 @@ internal static class ModelSettings
             "A safetensors file with the initial weights, such as the result of an earlier run; null initialises new weights. "
             + "Tables are read with the schema stored in this file, unless data.schema is set. Nodes do not need the file: "
             + "with training.parameters, a node reads the frozen tensors from a local copy if it has one, and otherwise "
-            + "downloads them. With kind = trees, training adds trees to those in the file.")
+            + "downloads them. With kind = trees, training adds trees to those in the file. With run.rounds = 0, the sites only "
+            + "score the model, which can be of any kind.")
             .In(Drawing);
 
     private static JsonObject JsonOf(RunCode code)

@@ -38,9 +38,19 @@ internal sealed partial class FileRules
                 + "sites' own tables.")
             .Refuse("data.csv.files with data.csv.file", root.HasValue("data.csv.files") && Data.Csv.File.Length > 0,
                 "data.csv.file is also set; remove one of the two.");
-        rules.With("Analyses", plan is not null)
+        bool scores = ScoreRun.IsAskedBy(options);
+        rules.With("Evaluation without training", scores)
+            .Refuse("run.rounds = 0 without model.from", Model.From is null,
+                "found 0, which evaluates a model without training it, but model.from is not set. Set it to the model file.")
+            .Refuse("run.rounds = 0 with person-privacy", options.PersonPrivacy is not null,
+                "found 0, which gives exact scores, but person-privacy promises noise. Remove one of the two.")
+            .Refuse("run.rounds = 0 without test rows", Data.TestShare == 0,
+                "found 0, which scores a model on the test rows, but there are none. Raise data.test-share.")
+            .Refuse("validation", options.Validation is not null,
+                "cross-validation trains models, but run.rounds = 0 trains nothing. Remove this section.");
+        rules.With("Analyses", plan is not null && !scores)
             .Refuse("model.from", Model.From is not null,
-                "a run cannot both compute analyses and load a model. Remove either model.from or the analyses.")
+                "a run cannot both compute analyses and load a model. To score the model, add run.rounds = 0.")
             .Refuse("data.schema", Data.Schema is not null,
                 "analyses do not use a schema, which describes the features of a trained model. Declare categories with "
                 + "analysis.levels.")
@@ -50,9 +60,9 @@ internal sealed partial class FileRules
             .Refuse("validation without a predictive model", options.Validation is not null && fitsNothing,
                 "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this section.");
         AddCommon(hasModel: plan is null);
-        AddTrees(plan is null && Model.Kind == ModelKind.Trees);
-        AddContest(Model.Kind == ModelKind.Auto && !isPrivateModel);
-        AddPrivateModel(isPrivateModel);
+        AddTrees(!scores && plan is null && Model.Kind == ModelKind.Trees);
+        AddContest(!scores && Model.Kind == ModelKind.Auto && !isPrivateModel);
+        AddPrivateModel(!scores && isPrivateModel);
     }
 
     private void AddPrivateModel(bool applies)
@@ -73,9 +83,7 @@ internal sealed partial class FileRules
             .Refuse("validation", options.Validation is not null,
                 "cross-validation would spend the budget once for each fold. Remove this section.")
             .Refuse("data.schema", Data.Schema is not null,
-                "a private model takes its columns from person-privacy.numbers and person-privacy.levels. Remove this setting.")
-            .Refuse("run.rounds = 0", Run.RoundsMax == 0,
-                "found 0, which evaluates a model without training. Score the model on a table with fedactors predict.");
+                "a private model takes its columns from person-privacy.numbers and person-privacy.levels. Remove this setting.");
     }
 
     private void AddContest(bool applies)
@@ -85,9 +93,7 @@ internal sealed partial class FileRules
             .Refuse("data.schema", Data.Schema is not null,
                 "model.kind = auto plans its own features. Select the columns with data.columns.")
             .Refuse("model.from", Model.From is not null, $"model.kind = auto cannot start from an earlier model. {Instead}")
-            .Refuse("validation", options.Validation is not null, $"model.kind = auto draws its own folds. {Instead}")
-            .Refuse("run.rounds = 0", Run.RoundsMax == 0,
-                "found 0, which evaluates a model without training. Score the model on a table with fedactors predict.");
+            .Refuse("validation", options.Validation is not null, $"model.kind = auto draws its own folds. {Instead}");
     }
 
     private void AddTrees(bool isTrees)
@@ -99,9 +105,6 @@ internal sealed partial class FileRules
         rules.With("Trees", isTrees)
             .Refuse("data.schema", Data.Schema is not null,
                 "trees do not use a schema. Select features with data.columns, and declare levels in model.trees.levels.")
-            .Refuse("run.rounds = 0", Run.RoundsMax == 0,
-                "found 0, which evaluates a model without training, but trees do not support that. Score the model on a table "
-                + "with fedactors predict.")
             .Refuse("training.synthetic", options.SyntheticTraining,
                 "trees are grown from real rows and cannot use synthetic updates; remove this setting.")
             .Refuse("validation with model.from", options is { Validation: not null, Model.From: not null },

@@ -58,6 +58,11 @@ internal static class StudyRun
     public static FederationOptions Of(ConfigSection root, FederationOptions options)
     {
         FederationOptions study = WithoutTraining(root, options);
+        if (ScoreRun.IsAskedBy(options))
+        {
+            return ScoreRun.Complete(root, options, study);
+        }
+
         if (options is { PersonPrivacy: not null, Study: null, Model.Kind: not ModelKind.Trees })
         {
             return PersonPrivacySettings.Apply(root, PrivateModelRun.Of(root, options, study));
@@ -141,6 +146,11 @@ internal static class StudyRun
         if (path == "data.split" && plan is { SharesHoldOut: true, Privacy: null })
         {
             return null;
+        }
+
+        if (plan.ScoresModel)
+        {
+            return ScoreRun.WhyIgnored(path, plan);
         }
 
         if (plan.TrainsModel)

@@ -33,7 +33,7 @@ internal static class TreeRun
             Model = study.Model with
             {
                 Kind = ModelKind.Trees, Trees = stated.Model.Trees, TreeLevels = stated.Model.TreeLevels,
-                From = stated.Model.From is { } from ? EarlierTrees.Identify(from) : null,
+                From = stated.Model.From is { } from ? EarlierModels.Identify(from) : null,
                 FromSplit = stated.Model.FromSplit,
             },
             Data = KeepSharedSplit(stated.Data),
@@ -119,7 +119,7 @@ internal static class TreeRun
             (Label, One(request.Label)), ("regression", One(request.Regression)), ("test-share", One(request.TestShare)),
             ("best-by", One(run.BestBy?.Name())), ("patience", One(run.Patience > 0 ? run.Patience : null)),
             ("target", One(run.Target)),
-            (From, One(options.Model.From is { } from ? EarlierTrees.PublicNameOf(from) : null)),
+            (From, One(options.Model.From is { } from ? EarlierModels.PublicNameOf(from) : null)),
             (Weights, run.Local.ClassWeights is not { } weights ? [] : weights.IsBalanced ? ["balanced"]
                 : [.. weights.Numbers.SelectMany(weight => One(weight))]),
         ];

@@ -38,7 +38,7 @@ internal static class RunSubmission
                             "the seed node runs an earlier release without run.wait-max = auto, so waits have no limit.");
                         return Send(
                             RemoveWaits(run), messages, send, withoutCode is null ? null : () => RemoveWaits(withoutCode()));
-                    case EarlierSeedRefusal.SharedSplit when (string?)settings["data"]?["split"] == "shared":
+                    case EarlierSeedRefusal.SharedSplit when $"{Find(settings, ["data", "split"])}" == "shared":
                         messages.Warn("the seed node runs an earlier release, so each kind of model has its own test rows.");
                         settings["data"]!["split"] = "stable";
                         break;

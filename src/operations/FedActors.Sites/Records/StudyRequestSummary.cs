@@ -8,7 +8,7 @@ internal static class StudyRequestSummary
         StudyPlan plan = request.Description.Study!;
         foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
         {
-            yield return (plan.TrainsModel ? "Method" : plan.Analyses.Count == 1 ? "Analysis" : $"Analysis {i + 1}",
+            yield return (plan.HoldsOut ? "Method" : plan.Analyses.Count == 1 ? "Analysis" : $"Analysis {i + 1}",
                 Analysis(analysis, request.Study?.Summaries.ElementAtOrDefault(i)));
         }
 
@@ -96,7 +96,7 @@ internal static class StudyRequestSummary
                 + "leaves one site out";
         }
 
-        if (request.Description.Study is { Validation: not null } or { TrainsModel: true }
+        if (request.Description.Study is { Validation: not null } or { HoldsOut: true }
             && request.Allowed.HasFlag(SiteMetrics.TestScores))
         {
             yield return "scores of held-out predictions, including this site's own scores if node.policy.metrics allows them";

@@ -35,9 +35,7 @@ internal static class StudyPolicy
 
     /// <summary>Returns the permissions that every site must grant.</summary>
     public static SitePermissions Required(AnalysisNeeds needs, bool isMasked) =>
-        needs.Permissions | (needs is { UsesFeatures: true, PlansFeatures: false } && !isMasked
-            ? SitePermissions.UnmaskedHistograms
-            : 0);
+        needs.Permissions | (needs.GrowsTrees && !isMasked ? SitePermissions.UnmaskedHistograms : 0);
 
     /// <summary>
     /// Returns a site's policy without the rules for model updates. A study's privacy is checked in its review.
@@ -61,6 +59,7 @@ internal static class StudyPolicy
     {
         { TrainsTrees: true } => "trees",
         { TrainsModel: true } => "automatic models",
+        { ScoresModel: true } => "scores",
         _ => "analyses",
     };
 

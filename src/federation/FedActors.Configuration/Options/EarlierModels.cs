@@ -1,16 +1,19 @@
+using FedActors.Analyses.Inference;
+using FedActors.Analyses.Rescoring;
 using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Configuration.Options;
 
 /// <summary>
-/// The previously trained trees loaded from <c>model.from</c>. They are stored as a JSON blob, because the store's usual model
+/// The model in <c>model.from</c> that a study continues or scores. It is stored as a JSON blob, because the store's usual model
 /// format omits the column names.
 /// </summary>
-internal static class EarlierTrees
+internal static class EarlierModels
 {
     /// <summary>Reads the model file to obtain the digest of the blob that stores it.</summary>
     /// <exception cref="MalformedInputException">The file is missing or does not contain boosted trees.</exception>
-    public static StartingModel Identify(StartingModel from) => from.Digest is null ? from.With(BlobOf(from).Digest()) : from;
+    public static StartingModel Identify(StartingModel from, bool isScored = false) =>
+        from.Digest is null ? from.With(BlobOf(from, isScored).Digest()) : from;
 
     /// <summary>
     /// Returns the name by which sites identify the model. The name differs from the blob's digest, because sites could use
@@ -19,7 +22,8 @@ internal static class EarlierTrees
     public static string PublicNameOf(StartingModel from) => Sha256Digest.Of(Encoding.UTF8.GetBytes($"{from}")).Short;
 
     /// <inheritdoc cref="Identify"/>
-    public static TensorFile BlobOf(StartingModel from) => TensorFile.Of(QueryBlob.Pack(JsonOf(from)));
+    public static TensorFile BlobOf(StartingModel from, bool isScored = false) =>
+        TensorFile.Of(QueryBlob.Pack(JsonOf(from, isScored)));
 
     /// <summary>
     /// Creates the seed node's part of a study (an analysis run), including any previously trained trees that training
@@ -38,18 +42,33 @@ internal static class EarlierTrees
             return new StudySource(options.Study!, options.Methods, study);
         }
 
-        byte[][] pages = checkpoint is null ? [JsonOf(from)] : StudySource.PagesOf(checkpoint);
-        return Array.Find(pages, page => ModelFile.Digest(QueryBlob.Pack(page)) == from.Digest) is { } json
-            ? new StudySource(options.Study!.With("from", PageStore.KeyOf(json)), options.Methods, study, json)
-            : throw new MalformedInputException(from.Path,
-                "the file has changed since the run was configured. Start the run again.");
+        StudyPlan plan = options.Study!;
+        byte[][] pages = checkpoint is null ? [JsonOf(from, plan.ScoresModel)] : StudySource.PagesOf(checkpoint);
+        byte[] json = Array.Find(pages, page => ModelFile.Digest(QueryBlob.Pack(page)) == from.Digest)
+            ?? throw new MalformedInputException(from.Path, "the file has changed since the run was configured. Start the run again.");
+        if (!plan.ScoresModel)
+        {
+            return new StudySource(plan.With("from", PageStore.KeyOf(json)), options.Methods, study, json);
+        }
+
+        var model = ScoredModel.FromBytes(json);
+        return new StudySource(plan, options.Methods, study with { Columns = model.Columns, Label = model.Label }, json);
     }
 
-    private static byte[] JsonOf(StartingModel from)
+    private static byte[] JsonOf(StartingModel from, bool isScored)
     {
         WeightsFile file = from.Open();
-        return from.IsStored ? QueryBlob.Unpack(file.Read(ModelShape.Flat(file.Stored.Tensors[0].Dimensions[0])))
-            : TreeModelFile.Open(from.Path) is { } trees ? Encoding.UTF8.GetBytes(trees.Model.ToJson().GetRawText())
+        if (from.IsStored)
+        {
+            return QueryBlob.Unpack(file.Read(ModelShape.Flat(file.Stored.Tensors[0].Dimensions[0])));
+        }
+
+        if (isScored && ScoredModel.Read(SavedModel.Open(from.Path)) is { } scored)
+        {
+            return scored.ToBytes();
+        }
+
+        return TreeModelFile.Open(from.Path) is { } trees ? Encoding.UTF8.GetBytes(trees.Model.ToJson().GetRawText())
             : throw new MalformedInputException("model.from",
                 $"{from.Path} does not contain boosted trees. Specify the model.safetensors file of an earlier run with "
                 + "model.kind = trees.");

@@ -1,0 +1,83 @@
+using FedActors.Analyses.Inference;
+using FedActors.Analyses.Rescoring;
+
+namespace FedActors.Configuration.Validation;
+
+/// <summary>
+/// <c>run.rounds = 0</c> in a study's run file: the run scores the model in <c>model.from</c>. It is stored as an analysis whose
+/// settings come from the model's file, so that reading it again needs no file.
+/// </summary>
+internal static class ScoreRun
+{
+    private static readonly string[] Used =
+    [
+        "model.kind", "model.from", "model.horizon", "model.series", "model.known", "run.rounds", "training.automatic",
+        .. from name in new[] { "label", "regression", "test-share" }
+           from section in new[] { "data", "data.csv", "data.sql" }
+           select $"{section}.{name}",
+    ];
+
+    public static bool IsAskedBy(FederationOptions stated) => stated is { Run.RoundsMax: 0 } or { Study.ScoresModel: true };
+
+    /// <summary>Restores the settings that scoring uses after <see cref="StudyRun"/> has reset the training options.</summary>
+    /// <param name="stated">The options as specified in the file.</param>
+    /// <exception cref="HoconException">The model cannot be scored with this run file.</exception>
+    public static FederationOptions Complete(ConfigSection root, FederationOptions stated, FederationOptions study)
+    {
+        (StartingModel from, DataOptions data) = (stated.Model.From!, stated.Data with { Split = SplitKind.Shared });
+        AnalysisSpec analysis;
+        if (from.IsStored)
+        {
+            analysis = stated.Study is { ScoresModel: true } plan
+                ? plan.Analyses[0]
+                : throw root.Error("model.from", "found a digest, but scoring needs the model's columns. Name the model's file.");
+        }
+        else
+        {
+            ScoredModel model = ReadModel(root, from);
+            from = EarlierModels.Identify(from, isScored: true);
+            (analysis, data) = (model.PlanScoring(), data with { Request = CreateRequest(root, data, model) });
+        }
+
+        return study with
+        {
+            Model = study.Model with { From = from, FromSplit = stated.Model.FromSplit },
+            Data = data,
+            Validation = null,
+            Study = new StudyPlan([analysis]) { SharesHoldOut = true },
+        };
+    }
+
+    /// <summary>Given a setting that analyses ignore, explains why scoring ignores it too, or returns null.</summary>
+    public static string? WhyIgnored(string path, StudyPlan plan) => path switch
+    {
+        "data.time-column" when plan.Analyses[0].Settings.ContainsKey("label") => null,
+        "data.time-column" => "has no effect on the scores of a GLM or Cox model. Select later rows with data.where.",
+        _ when Used.Contains(path) => null,
+        _ => "has no effect with run.rounds = 0, which trains nothing.",
+    };
+
+    private static ScoredModel ReadModel(ConfigSection root, StartingModel from)
+    {
+        string kind = ModelCard.Read(from.Open().Notes, from.Path).Architecture?.Kind ?? "that of its run";
+        return ScoredModel.Read(SavedModel.Open(from.Path)) ?? throw root.Error("model.from",
+            $"{from.Path} holds a model that is trained in rounds. Score it with a run file whose model.kind is {kind}.");
+    }
+
+    private static DataRequest CreateRequest(ConfigSection root, DataOptions data, ScoredModel model)
+    {
+        DataRequest request = data.Request with { Derive = data.Request.Derive ?? model.Derived };
+        if (model.Label is not { } label)
+        {
+            return request with { Label = null, Regression = null, TimeColumn = null };
+        }
+
+        if (data.Label is { } stated && !DataRequest.Names([label], stated))
+        {
+            throw root.Error("model.from", $"the model predicts \"{label}\", but the run's label is \"{stated}\". Correct one.");
+        }
+
+        bool isRegression = model.Columns.First(column => column.Name == label).Levels is null;
+        return request with { Label = label, Regression = isRegression, TimeColumn = model.TimeColumn ?? request.TimeColumn };
+    }
+}

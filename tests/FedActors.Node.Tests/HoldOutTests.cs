@@ -1,0 +1,113 @@
+using FedActors.Analyses.Methods;
+using FedActors.Analyses.Primitive;
+using FedActors.Computations.Agreement;
+using FedActors.Core.Findings;
+using FedActors.Data.Sources;
+
+namespace FedActors.Node.Tests;
+
+public sealed class HoldOutTests : IDisposable
+{
+    private const int CellMin = 5;
+    private const double Share = 0.1;
+
+    private readonly string _state = Directory.CreateTempSubdirectory("fedactors-hold-out-").FullName;
+
+    public static TheoryData<int> Seeds { get; } = [1, 2, 3];
+
+    public void Dispose() => Directory.Delete(_state, recursive: true);
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void A_node_keeps_the_sides_of_rows_that_are_sorted_among_new_ones(int seed)
+    {
+        var random = new Random(seed);
+        Dictionary<ulong, Side> known = [];
+        ulong[] rows = [];
+        for (int export = 0; export < 5; export++)
+        {
+            rows = [.. rows.Skip(random.Next(10)).Concat(DrawRows(random, 100)).Order()];
+            foreach ((ulong row, Side side) in rows.Zip(Open().Recall(rows, DrawSides(rows), Share)))
+            {
+                Assert.True(known.TryAdd(row, side) || known[row] == side, $"A row has changed sides in export {export}.");
+            }
+        }
+
+        Assert.InRange(known.Values.Count(side => side == Side.Test), 30, 70);
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void No_two_runs_have_test_rows_that_differ_by_a_few(int seed)
+    {
+        var random = new Random(seed);
+        ulong[] rows = DrawRows(random, 200);
+        List<ulong[]> tested = [];
+        for (int run = 0; run < 15; run++)
+        {
+            Side[] sides = Open().Guard(rows, DrawSides(rows));
+            ulong[] test = [.. rows.Where((_, row) => sides[row] == Side.Test)];
+            Assert.All(tested, earlier => Assert.NotInRange(CountDifferences(earlier, test), 1, CellMin - 1));
+            Assert.InRange(sides.Count(side => side == Side.Withheld), 0, CellMin - 1);
+            tested.Add(test);
+            rows = [.. rows, .. DrawRows(random, random.Next(CellMin, 30))];
+        }
+    }
+
+    [Fact]
+    public void A_second_split_of_a_table_cannot_move_a_single_row()
+    {
+        ulong[] rows = DrawRows(new Random(1), 200);
+        Side[] first = Open().Guard(rows, DrawSides(rows)), asked = [Side.Test, .. first[1..]];
+
+        Side[] second = Open().Guard(rows, asked);
+
+        int CountMoved(Side side) => first.Zip(second).Count(pair => (pair.First == side) != (pair.Second == side));
+        Assert.Equal((0, CellMin), (CountMoved(Side.Test), CountMoved(Side.Training)));
+    }
+
+    [Fact]
+    public void Copies_are_told_from_rows_that_are_equal_by_chance()
+    {
+        var random = new Random(1);
+        for (int table = 0; table < 500; table++)
+        {
+            (double cells, double skew) = (Math.Pow(10, 0.7 + (5 * random.NextDouble())), 1 + random.NextDouble());
+            ulong[] rows = [.. Enumerable.Range(0, random.Next(60, 1500)).Select(_ => (ulong)(cells * Math.Pow(random.NextDouble(), skew)))];
+            Assert.False(RepeatedRows.AreCopies(rows), $"table {table}");
+            Assert.True(RepeatedRows.AreCopies([.. rows, .. rows]), $"table {table}, appended twice");
+        }
+
+        ulong[] distinct = DrawRows(random, 900);
+        Assert.True(RepeatedRows.AreCopies([.. distinct.Concat(distinct[..300]).Order()]));
+    }
+
+    [Theory]
+    [InlineData(false, false, false, false)]
+    [InlineData(true, false, false, true)]
+    [InlineData(false, true, false, true)]
+    [InlineData(true, false, true, false)]
+    [InlineData(true, true, true, false)]
+    public void A_study_shares_the_hold_out_if_it_asks_or_needs_to_and_every_node_can(
+        bool asks, bool needs, bool hasEarlierNode, bool shares)
+    {
+        var table = new SiteTable("died", []) { HoldOut = new(needs, HasCopies: false) };
+        var sites = new SplitAgreement([("north", table), ("south", hasEarlierNode ? table with { HoldOut = null } : table)]);
+        var trees = new AnalysisSpec("trees", "trees", new Dictionary<string, IReadOnlyList<string>>());
+
+        Study study = sites.Apply(new StudyPlan([trees]) { SharesHoldOut = asks }, new Study([], ["north", "south"]));
+
+        Assert.Equal(shares, study.SharesHoldOut);
+        Assert.Equal(needs && hasEarlierNode, study.Findings is [Finding.EarlierSplit { Sites: ["south"] }]);
+    }
+
+    private static ulong[] DrawRows(Random random, int count) => [.. Enumerable.Range(0, count).Select(_ => (ulong)random.NextInt64())];
+
+    private static Side[] DrawSides(ulong[] rows) =>
+        Array.ConvertAll(TestSplit.ByPosition(rows.Length, Share, seed: 1), isTest => isTest ? Side.Test : Side.Training);
+
+    private static int CountDifferences(ulong[] one, ulong[] other) => one.Union(other).Count() - one.Intersect(other).Count();
+
+    /// <summary>Each call stands for a node that has started again.</summary>
+    private HoldOutHistory Open() => new(_state, RowHistory.In(_state, CellMin));
+}
