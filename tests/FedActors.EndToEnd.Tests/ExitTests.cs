@@ -41,7 +41,8 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "CellMin ChecksOutcomes Classes Columns GivesSums GroupName GroupSize GrowsTrial HasDependentRows IsSmall Label "
+            "CellMin ChecksEvents "
+            + "ChecksOutcomes Classes Columns GivesSums GroupName GroupSize GrowsTrial HasDependentRows IsSmall Label "
             + "Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",

@@ -8,9 +8,6 @@ namespace FedActors.Analyses.Contests;
 /// <param name="model">The winner, or the best linear model if the run has ended before the winner was complete.</param>
 internal sealed class AutoResult(ContestProblem problem, ContestState state, PlannedModel model)
 {
-    // A nearly perfect score that rests almost entirely on one column suggests a leak.
-    private const double LeakScoreMin = 0.98, LeakShareMin = 0.9;
-
     private readonly FeaturePlan _plan = problem.PlanOf(state);
 
     /// <summary>Null if the run has ended early.</summary>
@@ -33,13 +30,14 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
             Contest = contest, Summary = AddBaselines(Summary), TestRows = state.Labels!.TestRows,
             Partial = Summary is null ? PartialTrees.OfContest : null,
         };
-        string[] warnings = [.. ListWarnings(training)];
+        string[] warnings = [.. ListWarnings()];
         return new AnalysisResult($"Automatic model for {_plan.Label.Column.Name}{(Summary is null ? " (partial)" : "")}")
         {
             Method = string.Join(' ', [ContestText.DescribeWinner(contest), .. FeatureText.Describe(_plan), .. ExplainAbsence()]),
             Statistics = new Dictionary<string, double> { ["trainingRows"] = state.Labels.Rows },
             Tables = contest.Candidates is [] ? null : [ContestText.Tabulate(contest)],
             Training = training,
+            Evidence = DescribeForecast(training),
             Validation = Test is null ? null : [Test with { Scheme = Trees.TreeResult.TestScheme }],
             Warnings = warnings is [] ? null : warnings,
             Model = new AutoModel(model.Weights is [] ? WithoutText(_plan) : _plan, model).ToJson(),
@@ -86,9 +84,28 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
             baselines.Add(new Baseline(series.Describe(series.Season), metric, Score(Appraisal.LastSeason)));
         }
 
-        bool forecasts = _plan.Series!.Horizon > 0;
-        return ModelSummary.AddFindings(
-            summary with { Baselines = baselines }, [.. Finding.BaselineUnbeaten.Find(score, baselines, forecasts)]);
+        return summary with { Baselines = baselines };
+    }
+
+    /// <summary>Returns null unless the model is a forecast.</summary>
+    private ModelEvidence? DescribeForecast(TrainingResult training)
+    {
+        if (_plan.Series is not { Horizon: > 0 } series)
+        {
+            return null;
+        }
+
+        var evidence =
+            new ModelEvidence { HasHorizon = true, RepeatedTimeColumn = state.Survey!.RepeatsTimes ? series.Time : null };
+        if (Appraisal is null)
+        {
+            return evidence;
+        }
+
+        TableFit fit = StudyEvidence.DescribeFit(_plan.Label.Column.Name, training.Importance);
+        IEnumerable<string> harmless =
+            training.Importance.Select(each => each.Feature).Where(name => !DataRequest.Names(problem.Options.Known, name));
+        return evidence with { Fit = fit with { Source = ColumnSource.KnownInAdvance, Harmless = [.. harmless] } };
     }
 
     private IEnumerable<string> ExplainAbsence()
@@ -104,7 +121,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
         }
     }
 
-    private IEnumerable<string> ListWarnings(TrainingResult training)
+    private IEnumerable<string> ListWarnings()
     {
         if (state.Folds is [])
         {
@@ -124,19 +141,6 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
             yield return $"Each leaf has at least {problem.Study.RowsMin} rows, because node.policy.cell-min counts "
                 + "the groups of data.csv.group as people. If they are machines or places, "
                 + "name their column in model.series instead.";
-        }
-
-        if (_plan.Series is { Horizon: > 0 } series && state.Survey!.RepeatsTimes)
-        {
-            yield return $"Some values of {series.Time} occur twice in a series, for example when summer time ends. "
-                + "Each counts once, with the mean of its values as history.";
-        }
-
-        bool isNearlyPerfect = (Test?.All.Auc ?? Test?.All.R2)?.Estimate >= LeakScoreMin && _plan.Series is not { Horizon: > 0 };
-        if (isNearlyPerfect && training.Importance is [{ Share: >= LeakShareMin } first, _, ..])
-        {
-            yield return $"The test scores are nearly perfect and depend mainly on the column \"{first.Feature}\". If that "
-                + "column is recorded only after the outcome is known, add it to data.ignored.";
         }
     }
 }

@@ -90,7 +90,7 @@ internal sealed class AutoTraining(ContestProblem problem)
         {
             Summary =
                 state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows,
-            Test = state.Scores is { } done && scoring.HasScores(done) ? scoring.Finish(done).Validation![0] : null,
+            Test = scoring.DetailTest(state.Scores),
             Appraisal = state.Appraisal,
         }.Build();
     }

@@ -42,14 +42,15 @@ internal sealed class CoxMethod : IPredictiveMethod
     {
         var plan = new CoxPlan(
             frame, IsEfron(settings), TimeGrid.Read(settings)) { IsRobust = Clusters.IsRobust(settings, frame.Formula) };
-        return SharedGrid(settings) is { } grid ? Computation.Of(new CommonCox(plan, grid), CoxJson.Default)
-            : Computation.Of(new StratifiedCox(plan), CoxJson.Default);
+        IComputation<CoxState, CoxQuery> fit =
+            SharedGrid(settings) is { } grid ? new CommonCox(plan, grid) : new StratifiedCox(plan);
+        return Computation.Of(new EventCheck(frame, fit), CoxJson.Default);
     });
 
     public Computation CreateForFold(AnalysisSettings settings, Study study) => FrameOf(settings, study).Start is { } start
         ? throw start.Node.Error(
             "a model with start times has no concordance, so it cannot be validated. Remove the validation settings.")
-        : Create(settings, study);
+        : Create(settings, study with { ChecksEvents = false });
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) => PredictionKind.Risk;
 

@@ -31,6 +31,7 @@ internal static class CoxResult
                 + (plan.Frame.Start is null ? "" : " Each row is at risk after its start, up to and including its stop.")
                 + plan.Frame.Response.Censoring,
             Terms = terms,
+            Evidence = GatherEvidence(design, state),
             RatioName = "hazard ratio",
             References = design.References,
             Statistics = Statistics(state, plan.Frame.Study.CellMin),
@@ -39,6 +40,18 @@ internal static class CoxResult
                 .ToList() is { Count: > 0 } warnings ? warnings : null,
             Model = JsonSerializer.SerializeToElement(CoxModel.Of(plan, state.Query, state.Census), CoxJson.Default.CoxModel),
         };
+    }
+
+    private static ModelEvidence GatherEvidence(Design design, CoxState state)
+    {
+        (NewtonPoint start, NewtonPoint best) = (state.Fit!.Null!, state.Fit.Best!);
+
+        // Before the first step, a term's standard error is inversely proportional to its spread.
+        IEnumerable<double> effects =
+            best.Coefficients.Select((value, term) => start.IsSingular[term] ? 0 : Math.Pow(value / start.Errors[term], 2));
+        bool hasEnoughEvents = state.Census!.OutcomeSum - design.Columns.Count >= FitScore.RowsMin;
+        FitScore? score = hasEnoughEvents && state.Concordance is { } known ? new(FitMeasure.Concordance, known.Value) : null;
+        return new ModelEvidence { Fit = FormulaFit.Describe(design, score, effects), ReversedSites = state.Reversed ?? [] };
     }
 
     private static Dictionary<string, double> Statistics(CoxState state, int cellMin)

@@ -68,6 +68,9 @@ internal sealed record CoxState(CoxQuery Query)
 
     public RobustErrors? Robust { get; init; }
 
+    /// <summary>The sites whose events contradict the latest coefficients; null if there are none.</summary>
+    public string[]? Reversed { get; init; }
+
     /// <summary>
     /// Returns the next state, which evaluates the fit's trial coefficients or, if the fit has finished, computes the
     /// concordance.

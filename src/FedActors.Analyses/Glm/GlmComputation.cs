@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Glm;
 /// </summary>
 internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : IComputation<GlmState, GlmQuery>
 {
-    private readonly OutcomeCheck _check = new(options.Family, frame.Study);
+    private readonly OutcomeCheck _check = new(frame.Study);
 
     public GlmState Start() => new(GlmStage.Census);
 
@@ -15,10 +15,16 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         state.Stage, state.Census?.Coding, state.Basis, state.Coefficients,
         state.Null is { HasConverged: false } ? state.Null.Intercept : null);
 
-    public SumLayout Layout(GlmQuery query) =>
-        query.Stage == GlmStage.Census
-            ? Census.Layout(frame)
-            : _check.AddTo(GlmSums.Layout(query.Coding!.Centres.Length, query.Coefficients is null), query.Stage);
+    public SumLayout Layout(GlmQuery query)
+    {
+        if (query.Stage == GlmStage.Census)
+        {
+            return Census.Layout(frame);
+        }
+
+        SumLayout layout = GlmSums.Layout(query.Coding!.Centres.Length, query.Coefficients is null);
+        return ChecksOutcome(query.Stage) ? _check.AddTo(layout) : layout;
+    }
 
     public void Answer(GlmQuery query, ISiteData data, SumWriter sum)
     {
@@ -29,7 +35,7 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         }
 
         Census.RequireAnswerable(frame, data);
-        double[]? predictors = _check.IsAnswered(query.Stage, data) ? new double[data.Rows] : null;
+        double[]? predictors = ChecksOutcome(query.Stage) && OutcomeCheck.IsPermitted(data) ? new double[data.Rows] : null;
         new GlmSums(options.Family, new Design(frame, query.Coding!), query).Write(data, sum, predictors);
         if (predictors is not null)
         {
@@ -42,14 +48,14 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         GlmStage.Census => Begin(Census.Read(frame, total)),
         GlmStage.Robust => state with { Stage = GlmStage.Done, Fit = WithMeat(state, total) },
         _ => new NewtonRound(options, frame.HasIntercept, state, total).Next()
-            with { Reversed = _check.Read(state.Stage, total) },
+            with { Reversed = ChecksOutcome(state.Stage) ? _check.Read(total) : null },
     };
 
     public AnalysisResult Finish(GlmState state) =>
-        new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult() with
-        {
-            Findings = state.Reversed is { } sites ? LabelCheck.Find(sites, pooled: null) : null,
-        };
+        new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult();
+
+    private bool ChecksOutcome(GlmStage stage) =>
+        frame.Study.ChecksOutcomes && options.Family == Family.Binomial && stage == GlmStage.Newton;
 
     /// <summary>With G clusters, the variance has the factor G / (G - 1), as in R's sandwich::vcovCL for a glm.</summary>
     private GlmFit WithMeat(GlmState state, SumReader total)

@@ -50,6 +50,7 @@ internal sealed class GlmSummary
             Formula = _options.Formula.Text,
             Method = Method(),
             Terms = terms,
+            Evidence = GatherEvidence(),
             RatioName = _options.Family.RatioName,
             References = _design.References,
             Statistics = Statistics().Where(each => double.IsFinite(each.Value)).ToDictionary(),
@@ -57,6 +58,38 @@ internal sealed class GlmSummary
                 is { Count: > 0 } warnings ? warnings : null,
             Model = JsonSerializer.SerializeToElement(model, GlmJson.Default.GlmModel),
         };
+    }
+
+    private ModelEvidence GatherEvidence()
+    {
+        IEnumerable<double> effects = _state.Basis!.ToDesign(_state.Coefficients!)
+            .Zip(_state.Squares!, (coefficient, square) => coefficient * coefficient * square);
+        return new ModelEvidence
+        {
+            Fit = FormulaFit.Describe(_design, ScoreFit(), effects),
+            ClassCount = _options.Family == Family.Binomial ? 2 : null,
+            ReversedSites = _state.Reversed ?? [],
+        };
+    }
+
+    /// <summary>Akaike's penalty and the adjusted R2 allow for the fit to these rows.</summary>
+    private FitScore? ScoreFit()
+    {
+        // Without an intercept, the null model is not the best constant.
+        if (!_design.Frame.HasIntercept || ResidualDegreesOfFreedom < FitScore.RowsMin)
+        {
+            return null;
+        }
+
+        double ofConstant = _state.Null!.Deviance;
+        if (_options.Family == Family.Binomial)
+        {
+            double loss = Fit.Deviance / 2 / Rows;
+            return new(FitMeasure.Loss, loss) { Worst = loss + (_parameters / Rows), Constant = ofConstant / 2 / Rows };
+        }
+
+        double unexplained = Fit.Deviance / ofConstant;
+        return new(FitMeasure.R2, 1 - unexplained) { Worst = 1 - (unexplained * (Rows - 1) / ResidualDegreesOfFreedom) };
     }
 
     private List<TermEstimate> Terms()

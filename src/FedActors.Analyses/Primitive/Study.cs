@@ -68,6 +68,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool ChecksOutcomes { get; init; }
 
+    /// <summary>The same for a Cox model.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool ChecksEvents { get; init; }
+
     /// <summary>The findings on the sites' columns; null if there are none, and in queries.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Finding>? Findings { get; init; }

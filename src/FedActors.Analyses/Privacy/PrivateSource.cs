@@ -82,7 +82,7 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
 
     private byte[] WriteResult(PrivateState state, AnalysisResult[] unnamed)
     {
-        AnalysisResult[] results = Each(i => run.NoteScales(unnamed[i], state.Scales) with
+        AnalysisResult[] results = Each(i => StudyEvidence.Assess(run.NoteScales(unnamed[i], state.Scales), study) with
         {
             Name = run.Plan.Analyses[i].Name, Kind = run.Plan.Analyses[i].Kind,
         });

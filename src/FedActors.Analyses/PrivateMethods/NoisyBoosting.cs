@@ -140,6 +140,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
                 },
             },
             Validation = test is null ? null : [new(TreeResult.TestScheme, test)],
+            Evidence = test?.Rows is { } rows ? GatherEvidence(state, model, rows) : null,
             Warnings = Options.TestShare == 0 || test is not null || partial is not null ? null
                 : [HiddenScore],
             Model = model.ToJson(),
@@ -211,6 +212,15 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     private ModelSummary Summarise(BoostingState state, HeldOutScores test) =>
         _test?.Summarise(state.Scores!, test, state.Query.Constant!) ?? ModelSummaries.OfNoisy(test);
+
+    private ModelEvidence GatherEvidence(BoostingState state, TreeModel model, long testRows) => new()
+    {
+        Fit = StudyEvidence.DescribeFit(_problem.Label.Name, TreeResult.ImportanceOf(model)) with
+        {
+            Scores = _test is null ? [] : [_test.ScoreFit(state.Scores!, testRows, state.Query.Constant!)],
+            Source = ColumnSource.Declaration,
+        },
+    };
 
     private void AddCounts(double[] row, PersonContribution sum)
     {

@@ -42,13 +42,11 @@ internal sealed class NoisyTest(int classes, double unit)
 
     public ModelSummary Summarise(NoisySums sums, HeldOutScores test, double[] constant)
     {
-        double rows = test.Rows!.Value, gain = sums.Values[^3] / rows;
-        double spread = Math.Max(0, ((sums.Values[^2] + sums.Deviation) / MinorWeight / rows) - (gain * gain));
-        double error = Math.Sqrt((spread / rows) + (sums.Variance() / rows / rows));
+        (double gain, double error) = MeasureGain(sums, test.Rows!.Value);
         ModelSummary summary = ModelSummaries.OfNoisy(test);
         double? guess = classes switch
         {
-            0 => unit * Math.Sqrt(Math.Max(0, (1 + (sums.Values[^1] / MinorWeight / rows)) / 2)),
+            0 => unit * Math.Sqrt(MeasureVariance(sums, test.Rows.Value)),
             2 => summary.Scores[0].Constant,
             _ => Math.Exp(constant.Max()) / constant.Sum(Math.Exp),
         };
@@ -64,9 +62,43 @@ internal sealed class NoisyTest(int classes, double unit)
         };
     }
 
+    /// <summary>Scores the model by its gain over the constant, which has far less noise than the AUC.</summary>
+    public FitScore ScoreFit(NoisySums sums, long rows, double[] constant)
+    {
+        FitScore score = classes == 0 ? ScoreValues(sums, rows) : ScoreClasses(sums, rows, constant);
+        return score with { Rows = rows, IsHeldOut = true, IsApproximate = true };
+    }
+
     /// <inheritdoc cref="NoisyScores.Errors"/>
     public IEnumerable<(string Figure, double Margin)> Errors(double testRows, Func<SumLayout, double> deviationOf) =>
         testRows == 0 ? [] : _scores.Errors(Distributions.Normal95 * deviationOf(Layout()) / testRows);
+
+    /// <summary>Returns the mean gain as a share of its bound, and its standard error from sampling and noise.</summary>
+    private static (double Gain, double Error) MeasureGain(NoisySums sums, double rows)
+    {
+        double gain = sums.Values[^3] / rows;
+        double spread = Math.Max(0, ((sums.Values[^2] + sums.Deviation) / MinorWeight / rows) - (gain * gain));
+        return (gain, Math.Sqrt((spread / rows) + (sums.Variance() / rows / rows)));
+    }
+
+    private static double MeasureVariance(NoisySums sums, double rows) =>
+        Math.Max(0, (1 + (sums.Values[^1] / MinorWeight / rows)) / 2);
+
+    private static FitScore ScoreValues(NoisySums sums, double rows)
+    {
+        double error = Math.Max(0, sums.Values[0]) / rows, margin = Distributions.Normal95 * sums.Deviation / rows;
+        double variance = MeasureVariance(sums, rows);
+        return new(FitMeasure.R2, 1 - (error / variance)) { Worst = 1 - ((error + margin) / variance) };
+    }
+
+    private FitScore ScoreClasses(NoisySums sums, double rows, double[] constant)
+    {
+        (double gain, double error) = MeasureGain(sums, rows);
+        double entropy =
+            Enumerable.Range(0, classes).Select(label => ComputeLoss(constant, label)).Sum(own => own * Math.Exp(-own));
+        double loss = Math.Max(0, entropy - (LogGainMax * gain));
+        return new(FitMeasure.Loss, loss) { Constant = entropy, Worst = loss + (Distributions.Normal95 * LogGainMax * error) };
+    }
 
     private double ComputeLoss(double[] margins, double label)
     {

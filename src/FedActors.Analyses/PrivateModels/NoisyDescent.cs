@@ -1,6 +1,7 @@
 using FedActors.Analyses.PrivateMethods;
 using FedActors.Analyses.Trees;
 using FedActors.Learning.Models;
+using FedActors.Learning.Predictions;
 
 namespace FedActors.Analyses.PrivateModels;
 
@@ -100,6 +101,7 @@ internal sealed class NoisyDescent
                 Summary = scores is null ? ExplainNoScore(state) : test.Summarise(state.Test!, scores, state.Query.Constant!),
             },
             Validation = scores is null ? null : [new(TreeResult.TestScheme, scores)],
+            Evidence = scores?.Rows is { } rows && _inputs is TableInputs ? GatherEvidence(state, spec, rows) : null,
             Warnings = state.Test is not null && scores is null ? [HiddenScore] : null,
             Model = PrivateModelFile.ToJson(_inputs.Complete(spec, state.Adam!.Mean, scaling)),
         };
@@ -147,6 +149,18 @@ internal sealed class NoisyDescent
         DescentStage.Gradient => Descend(state, sums),
         _ => state with { Query = state.Query with { Stage = DescentStage.Done }, Test = sums },
     };
+
+    private ModelEvidence GatherEvidence(DescentState state, ModelSpec spec, long testRows)
+    {
+        var (tensors, card) = _inputs.Complete(spec, state.Adam!.Mean, state.Query.Scaling!);
+        var fit = new TableFit(_label.Name)
+        {
+            Scores = [new NoisyTest(_classes, unit: 1).ScoreFit(state.Test!, testRows, state.Query.Constant!)],
+            RankColumns = () => ColumnReliance.Measure(card, () => tensors)?.ListShares() ?? [],
+            Source = ColumnSource.Declaration,
+        };
+        return new ModelEvidence { Fit = fit };
+    }
 
     private ModelSummary ExplainNoScore(DescentState state)
     {

@@ -40,9 +40,18 @@ public sealed record AnalysisResult(string Title)
     /// <summary>Warnings about the result, as complete sentences.</summary>
     public IReadOnlyList<string>? Warnings { get; init; }
 
-    /// <summary>The facts behind some of the warnings; null if there are none.</summary>
+    /// <summary>The facts behind the last of the warnings, one for each; null if there are none.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Finding>? Findings { get; init; }
+
+    /// <summary>What only the method knows about its model, for the rules of findings. It is not stored.</summary>
+    internal ModelEvidence? Evidence { get; init; }
+
+    /// <summary>The method's own warnings about its fit, without the sentences of the findings.</summary>
+    internal IEnumerable<string> MethodWarnings => (Warnings ?? []).SkipLast(Findings?.Count ?? 0);
+
+    /// <summary>The warnings that the model's summary does not show.</summary>
+    internal IEnumerable<string> WarningsBesideSummary => Training?.Summary is null ? Warnings ?? [] : MethodWarnings;
 
     /// <summary>Kaplan-Meier curves, one for each group.</summary>
     [JsonInclude]

@@ -136,6 +136,32 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         return summary.Covering(sites.Absent == 0 ? all : (int)sites.Scoring, all, Causes);
     }
 
+    /// <summary>
+    /// Returns the detailed scores on the test rows with the intervals of <see cref="Summarise"/>, or null if there are none.
+    /// Cross-validation instead has the normal intervals that R gives.
+    /// </summary>
+    public ValidationResult? DetailTest(HeldOutState? state)
+    {
+        if (state is null || !HasScores(state))
+        {
+            return null;
+        }
+
+        ModelSummary summary = Summarise(state, classNames: null);
+        Interval? Align(Interval? score, SummaryMetric metric) => score is not null && summary.Find(metric) is { } stated
+            ? score with { Lower = stated.Lower, Upper = stated.Upper }
+            : score;
+
+        ValidationResult test = Finish(state).Validation![0];
+        HeldOutScores all = test.All with
+        {
+            Auc = Align(test.All.Auc, SummaryMetric.Auc),
+            LogLoss = Align(test.All.LogLoss, SummaryMetric.LogLoss),
+            Rmse = Align(test.All.Rmse, SummaryMetric.Rmse),
+        };
+        return test with { All = all };
+    }
+
     public AnalysisResult Finish(HeldOutState state)
     {
         ValidationResult result = Pooled().Finish(state.Pooled).Validation![0];

@@ -97,8 +97,7 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         SummaryScore[] scores = [.. summary.Scores.Select(score => Widen(score, rows))];
         summary = summary with { Scores = scores, Groups = Groups,
             AgainstConstant = Reconsider(summary.AgainstConstant, scores, rows) };
-        summary = summary.WithNote(Explain());
-        return ModelSummary.AddFindings(summary, [.. Finding.FewGroups.Find(Groups)]);
+        return summary.WithNote(Explain());
     }
 
     /// <summary>Widens an interval on the scale on which it is symmetric.</summary>

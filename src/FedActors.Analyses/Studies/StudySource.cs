@@ -103,7 +103,7 @@ internal sealed class StudySource : IStudySource
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
-            return IsWritable(result) ? StudyFindings.AddTo(result, _study)
+            return IsWritable(result) ? StudyEvidence.Assess(result, _study)
                 : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(

@@ -11,9 +11,6 @@ internal static class TreeResult
 {
     public const string TestScheme = "hold-out validation";
 
-    // Thresholds for suspecting label leakage: a near-perfect score that depends almost entirely on one feature.
-    private const double LeakScoreMin = 0.995, LeakShareMin = 0.9;
-
     /// <param name="test">The scores of the final model, or null without test rows.</param>
     /// <param name="partial">How far the run got, or null if it finished.</param>
     public static AnalysisResult Of(
@@ -136,12 +133,6 @@ internal static class TreeResult
         {
             yield return "Most rows are duplicates of another row at the same site. Identical rows are held out together, so "
                 + "the test rows may be unrepresentative. To check the scores by cross-validation, set validation.folds.";
-        }
-
-        if ((test?.Auc ?? test?.R2)?.Estimate >= LeakScoreMin && training.Importance is [{ Share: >= LeakShareMin } first, _, ..])
-        {
-            yield return $"The test scores are nearly perfect and depend mainly on the column \"{first.Feature}\". If that "
-                + "column is recorded only after the outcome is known, add it to data.ignored.";
         }
     }
 }

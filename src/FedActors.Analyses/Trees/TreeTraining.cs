@@ -69,8 +69,7 @@ internal sealed class TreeTraining(TreeProblem problem)
     {
         ModelSummary summary =
             state.Scores is { } scores ? Scorer().Summarise(scores, problem.Label.Levels) : ModelSummaries.NoTestRows;
-        ValidationResult? test =
-            state.Scores is { } done && Scorer().HasScores(done) ? Scorer().Finish(done).Validation![0] : null;
+        ValidationResult? test = Scorer().DetailTest(state.Scores);
 
         // A curve of the test rows omits the small sites, so it differs from the final scores by their rows.
         if (Threshold.IsFew(summary.Rows - state.Boost.Labels!.TestRows, problem.Study.RowsMin))

@@ -30,7 +30,7 @@ internal static class RunEnding
             Say($"warning: {problem}");
         }
 
-        if (summary.Leak is { } leak)
+        if (FindingList.FindEarlyLeak(summary.Leak, summary.Quality) is { } leak)
         {
             Say($"warning: {leak}");
         }

@@ -160,7 +160,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
 
     private IEnumerable<string> DescribeWarnings()
     {
-        if (sites?.Leak is { } leak)
+        if (FindingList.FindEarlyLeak(sites?.Leak, sites?.Summary) is { } leak)
         {
             yield return $"warning: {leak}";
         }

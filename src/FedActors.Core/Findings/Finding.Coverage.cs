@@ -132,14 +132,14 @@ internal partial record Finding
     {
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
-            if (evidence is not { Control: { Seen.Count: > 1 } control, Last: { } last })
+            if (evidence is not { Run: { } run, Control: { Seen.Count: > 1 } control, Last: { } last })
             {
                 yield break;
             }
 
-            if (new AutomaticRound(evidence.Run, control, last.Round.Value).RoundsNeeded is { } needed)
+            if (new AutomaticRound(run, control, last.Round.Value).RoundsNeeded is { } needed)
             {
-                yield return new FewRounds(evidence.Run.RoundsMax, needed);
+                yield return new FewRounds(run.RoundsMax, needed);
             }
         }
 

@@ -4,6 +4,8 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(FaultyUpdates), "faulty-updates")]
 [JsonDerivedType(typeof(ReversedLabel), "reversed-label")]
 [JsonDerivedType(typeof(OtherUnits), "other-units")]
+[JsonDerivedType(typeof(SiteBadlyServed), "site-badly-served")]
+[JsonDerivedType(typeof(TimesRepeated), "times-repeated")]
 internal partial record Finding
 {
     private static IEnumerable<Finding> CheckSites(ModelEvidence evidence) =>
@@ -11,6 +13,7 @@ internal partial record Finding
         .. FaultyUpdates.Find(evidence),
         .. ReversedLabel.Find(evidence),
         .. SiteBadlyServed.Find(evidence),
+        .. TimesRepeated.Find(evidence),
     ];
 
     /// <summary>A site whose node has held back its trainer's updates.</summary>
@@ -45,14 +48,18 @@ internal partial record Finding
     /// <summary>A site at which the model predicts the opposite of the label.</summary>
     public sealed record ReversedLabel(string Site) : Finding
     {
+        // A model that has learnt nothing is worse than guessing at every second site.
+        private const double PooledSkillMin = 1;
+
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
-            bool hasTwoClasses = (evidence.Classes?.Count ?? evidence.Sites.Metrics?.Classes?.Count) == 2;
-            CentreRow[] scored = hasTwoClasses ? [.. evidence.FinalScores] : [];
+            CentreRow[] scored = evidence.ClassCount == 2 ? [.. evidence.FinalScores] : [];
             IEnumerable<string> reversed = scored
                 .Where(site => LabelCheck.IsReversed(LabelCheck.MeasureSkill(site.Metrics), scored.Length))
                 .Select(site => evidence.NameSite(site.Centre));
-            return LabelCheck.Find(reversed.Concat(evidence.ReversedSites), LabelCheck.MeasureSkill(evidence.Sites.Metrics));
+            return LabelCheck.MeasureSkill(evidence.Sites.Metrics) < PooledSkillMin
+                ? []
+                : reversed.Union(evidence.ReversedSites).Select(site => new ReversedLabel(site));
         }
 
         public override string Describe() =>
@@ -60,7 +67,7 @@ internal partial record Finding
             + "the label in the same way, correct the table, and start the run again.";
     }
 
-    /// <summary>The pooled accuracy hides a site at which the model fails. JSON has its sentence as <c>siteWarning</c>.</summary>
+    /// <summary>The pooled accuracy hides a site at which the model fails. A summary has it as <c>siteWarning</c>.</summary>
     /// <param name="AccuracyMax">The accuracy at the worst site or, under masks, a bound on it.</param>
     /// <param name="CanLimitWeight">Whether <c>run.examples-max</c> applies to the model.</param>
     public sealed record SiteBadlyServed(double AccuracyMax, bool CanLimitWeight) : Finding
@@ -70,12 +77,12 @@ internal partial record Finding
             double? pooled = evidence.Sites.Metrics?.Accuracy ?? evidence.Summary?.Find(SummaryMetric.Accuracy)?.Estimate;
             double? maskedBound = evidence.Sites.WorstFrom + (1.0 / ScoreDigits.Steps);
             double? worst = maskedBound ?? evidence.FinalScores.Min(site => site.Accuracy);
-            return evidence.HasRealSites ? Compare(pooled, worst, canLimitWeight: true) : [];
-        }
 
-        /// <summary>Warns of an accuracy below half of the pooled one, as a site has if several classes are swapped.</summary>
-        public static Finding[] Compare(double? pooled, double? worst, bool canLimitWeight) =>
-            worst is { } accuracy && 2 * accuracy < pooled ? [new SiteBadlyServed(accuracy, canLimitWeight)] : [];
+            // A site has less than half of the pooled accuracy if several of its classes are swapped.
+            return evidence.HasRealSites && worst is { } accuracy && 2 * accuracy < pooled
+                ? [new SiteBadlyServed(accuracy, CanLimitWeight: evidence.Run is not null)]
+                : [];
+        }
 
         public override string Describe()
         {
@@ -83,6 +90,17 @@ internal partial record Finding
             return $"at one or more sites, the model is right for at most {Figures.Percent(AccuracyMax)} of the rows. Check "
                 + $"that all sites mean the same by their columns.{(CanLimitWeight ? Limit : "")}";
         }
+    }
+
+    /// <summary>A forecast's series has several rows for some times.</summary>
+    public sealed record TimesRepeated(string Column) : Finding
+    {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence) =>
+            evidence is { HasHorizon: true, RepeatedTimeColumn: { } column } ? [new TimesRepeated(column)] : [];
+
+        public override string Describe() =>
+            $"some values of {Column} occur twice in a series, for example when summer time ends. Each counts once, with the "
+            + "mean of its values as history.";
     }
 
     /// <summary>A numeric column or label whose values at some sites have another order of magnitude.</summary>

@@ -4,7 +4,7 @@ namespace FedActors.Core.Findings;
 internal partial record Finding
 {
     private static IEnumerable<Finding> CheckTraining(ModelEvidence evidence) =>
-        evidence.Last is { } last ? new LossCheck(evidence, last).FindProblems() : [];
+        evidence is { Run: { } run, Last: { } last } ? new LossCheck(evidence, run, last).FindProblems() : [];
 
     /// <summary>A problem with the training. JSON has the sentences of these findings as <c>trainingWarning</c>.</summary>
     public abstract record TrainingProblem : Finding;

@@ -7,7 +7,7 @@ namespace FedActors.Core.Findings;
 /// <remarks>
 /// Each <c>Finding.*.cs</c> file holds one subject. To add a warning about a trained model, choose a file that has a list of
 /// rules. Declare the record, its rule and its name in JSON there, and add the rule to the list. The terminal, the JSON, the
-/// report and the dashboard then show it.
+/// report, the dashboard and the library then show it, for every kind of model.
 /// </remarks>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "is", IgnoreUnrecognizedTypeDiscriminators = true)]
 internal partial record Finding
@@ -18,13 +18,15 @@ internal partial record Finding
     {
     }
 
-    /// <summary>Applies every rule to the model that a training run exports.</summary>
+    /// <summary>Applies every rule to a run's model, whichever way it was fitted.</summary>
     public static Finding[] FindAll(ModelEvidence evidence) =>
     [
         .. CheckEnding(evidence),
         .. CheckCoverage(evidence),
         .. evidence.OnData,
         .. CheckSites(evidence),
+        .. LabelLeak.Find(evidence.Fit),
+        .. CheckScores(evidence),
         .. CheckTraining(evidence),
     ];
 

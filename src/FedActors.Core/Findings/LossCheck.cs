@@ -18,6 +18,7 @@ internal sealed class LossCheck
     private const double OverfitRise = 1.1;
 
     private readonly ModelEvidence _evidence;
+    private readonly RunOptions _run;
     private readonly RoundRecord _last;
     private readonly int _rounds, _quarter, _windowLength;
     private readonly RunEndReason? _endReason;
@@ -26,14 +27,15 @@ internal sealed class LossCheck
     // windows, because the loss of a single round depends on which sites were selected.
     private readonly RoundMetrics[] _latest, _earlier, _earliest;
 
-    public LossCheck(ModelEvidence evidence, RoundRecord last)
+    public LossCheck(ModelEvidence evidence, RunOptions run, RoundRecord last)
     {
         _evidence = evidence;
+        _run = run;
         _last = last;
         _rounds = last.Round.Value;
         _quarter = Math.Max(1, _rounds / 4);
         _windowLength = Math.Min(_quarter, WindowMax);
-        _endReason = evidence.Run.CreateRules().EndAfter(last)?.Reason;
+        _endReason = run.CreateRules().EndAfter(last)?.Reason;
         _latest = ReadWindow(quartersBack: 0);
         _earlier = ReadWindow(quartersBack: 1);
         _earliest = ReadWindow(quartersBack: 2);
@@ -73,7 +75,7 @@ internal sealed class LossCheck
     /// <summary>Validation prevents overfitting, unless the model was pretrained or a site has joined late.</summary>
     private Finding.Overfitted? FindOverfitDespiteValidation(TrainingControl control)
     {
-        if (control.JoinedAt is null && _evidence.Run.Automatic is not { IsPretrained: true })
+        if (control.JoinedAt is null && _run.Automatic is not { IsPretrained: true })
         {
             return null;
         }
@@ -114,7 +116,7 @@ internal sealed class LossCheck
     private Finding.Overfitted? FindOverfit(IEnumerable<RoundMetrics> rounds)
     {
         // A user's code may train on another loss than the one that is scored.
-        if (_evidence.Run.Local.WantsMetrics || _evidence.Summary is not { Rows: >= TestRowsMin } summary)
+        if (_run.Local.WantsMetrics || _evidence.Summary is not { Rows: >= TestRowsMin } summary)
         {
             return null;
         }
@@ -126,7 +128,7 @@ internal sealed class LossCheck
 
         bool isMultiple = test.Estimate > OverfitRatio * train;
         bool isWideGap = (test.Lower ?? test.Estimate) - train > OverfitGap * (test.Constant ?? 1);
-        return isMultiple && isWideGap ? new(train, test.Estimate, IsAutomatic: _evidence.Run.Automatic is not null) : null;
+        return isMultiple && isWideGap ? new(train, test.Estimate, IsAutomatic: _run.Automatic is not null) : null;
     }
 
     /// <summary>Returns the score on the scale of the training loss, which for a regression is the squared error.</summary>

@@ -1,10 +1,11 @@
 namespace FedActors.Core.Findings;
 
 /// <summary>
-/// What the rules of <see cref="Finding"/> may know about a training run's exported model. A host applies disclosure control
-/// first, so a rule may repeat any of these figures to the run's operator.
+/// What the rules of <see cref="Finding"/> may know about a run's model. A host applies disclosure control first, so a rule may
+/// repeat any of these figures to the run's operator.
 /// </summary>
-internal sealed record ModelEvidence(RunOptions Run)
+/// <param name="Run">The options of training in rounds; null for a study.</param>
+internal sealed record ModelEvidence(RunOptions? Run = null)
 {
     /// <summary>The last committed round; null if there is none.</summary>
     public RoundRecord? Last { get; init; }
@@ -24,6 +25,9 @@ internal sealed record ModelEvidence(RunOptions Run)
     /// </summary>
     public CentresSummary Sites { get; init; } = CentresSummary.Of(centres: 0, new ParticipationBook());
 
+    /// <summary>Null unless the model reads a table.</summary>
+    public TableFit? Fit { get; init; }
+
     /// <summary>False if the sites are parts of an artificial partition, which cannot disagree on a column's meaning.</summary>
     public bool HasRealSites { get; init; } = true;
 
@@ -35,6 +39,15 @@ internal sealed record ModelEvidence(RunOptions Run)
 
     /// <summary>Whether the test rows are the latest ones of a series.</summary>
     public bool IsInTimeOrder { get; init; }
+
+    /// <summary>Whether the model forecasts a series from its past.</summary>
+    public bool HasHorizon { get; init; }
+
+    /// <summary>The time column, if a series has several rows for one time; otherwise null.</summary>
+    public string? RepeatedTimeColumn { get; init; }
+
+    /// <summary>Null for a regression, and if the number is unknown.</summary>
+    public int? ClassCount { get => field ?? Classes?.Count ?? Sites.Metrics?.Classes?.Count; init; }
 
     /// <summary>The names of the classes; null for a regression, and if the classes are only numbered.</summary>
     public IReadOnlyList<string>? Classes { get; init; }
@@ -49,7 +62,7 @@ internal sealed record ModelEvidence(RunOptions Run)
     public int ExportedRound => (Last?.Best?.Round ?? Last?.Round)?.Value ?? 0;
 
     /// <summary>The decisions of automatic training after the last round; null for manual training.</summary>
-    public TrainingControl? Control => Run.Automatic is null ? null : Last?.Control;
+    public TrainingControl? Control => Run?.Automatic is null ? null : Last?.Control;
 
     /// <summary>The sites that have scored the exported model, and not an earlier one.</summary>
     public IEnumerable<CentreRow> FinalScores => Sites.Rows.Where(site => site.Round == Sites.ExportedRound);

@@ -57,12 +57,7 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
             return summary;
         }
 
-        // Findings on the scores themselves arise with the summary, before the others.
-        Finding[] listed =
-        [
-            .. findings.Where(each => each is not (Finding.TrainingProblem or Finding.SiteBadlyServed))
-                .Union(summary?.Findings?.Where(each => each is Finding.FewGroups or Finding.BaselineUnbeaten) ?? []),
-        ];
+        Finding[] listed = [.. findings.Where(each => each is not (Finding.TrainingProblem or Finding.SiteBadlyServed))];
         return (summary ?? None("the sites hold no test rows of their own")) with
         {
             Findings = listed is [] ? null : listed,
@@ -72,6 +67,9 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     }
 
     public static ModelSummary None(string reason) => new([], []) { Unavailable = reason };
+
+    public bool Has<TFinding>()
+        where TFinding : Finding => Findings?.Any(finding => finding is TFinding) == true;
 
     public SummaryScore? Find(SummaryMetric metric) => Scores.FirstOrDefault(score => score.Metric == metric);
 

@@ -11,7 +11,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         Evidence found = ended switch
         {
             LocalTrainingResult local => ReadTraining(local.Summary),
-            LocalStudyResult local => ReadStudy(local.Study, local.Failure ?? local.End.Detail) with
+            LocalStudyResult local => new Evidence(local.Failure ?? local.End.Detail, Sites: null, local.Study?.Result)
             {
                 IsPartial = local.End.IsPartial,
                 Elapsed = (handle as SimulatedStudy)?.Simulated.Elapsed ?? default,
@@ -27,46 +27,38 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         };
         (FederatedModel? model, string whyNone) = ReadModel(ended);
         Dictionary<string, Score> scores = CollectScores(found);
+        IEnumerable<RunFinding> listed =
+            FindingList.Read(found.Sites, found.Study).Select(each => new RunFinding(each.Kind, each.Message));
         IEnumerable<RunFinding> missing = MissingScores.Find(found.Summary, hasScores: scores.Count > 0);
         return new RunResult(ended.Run, ending, rounds, model, whyNone)
         {
             Scores = new ScoreTable(scores, MissingScores.Explain(found.Summary, hasAnalyses: found.Analyses.Count > 0)),
-            Findings = [.. CollectFindings(found), .. missing, .. FindUnreachedCues(found.Elapsed)],
+            Findings = [.. listed, .. missing, .. FindUnreachedCues(found.Elapsed)],
             Sites = [.. found.Sites?.Participation?.Select(DescribeSite) ?? []],
             Analyses = found.Analyses,
         };
     }
 
-    private static Evidence ReadTraining(RunSummary run) => new(run.EndDetail)
+    /// <summary>Gives a local result the form of a cluster's.</summary>
+    private static Evidence ReadTraining(RunSummary run)
     {
-        IsPartial = run.Partial is not null,
-        Summary = run.Quality,
-        Sites = run.Centres,
-        Leak = run.Leak,
-        Named = run.NamedMetrics,
-        Loss = run.MeasuredOn == "test" ? run.Loss : null,
-        Elapsed = TimeSpan.FromSeconds(run.VirtualSeconds),
-    };
-
-    private static Evidence ReadStudy(StoredStudy? study, string detail) => new(detail)
-    {
-        Analyses = study?.Result.Analyses ?? [],
-        Summary = study?.Result.Analyses is [{ Training: { } trees }] ? trees.Summary : null,
-    };
+        CentresSummary sites = run.Centres ?? CentresSummary.Of(centres: 0, new());
+        sites = sites with { Summary = run.Quality, Leak = run.Leak, NamedMetrics = run.NamedMetrics };
+        return new Evidence(run.EndDetail, sites, Study: null)
+        {
+            IsPartial = run.Partial is not null,
+            Loss = run.MeasuredOn == "test" ? run.Loss : null,
+            Elapsed = TimeSpan.FromSeconds(run.VirtualSeconds),
+        };
+    }
 
     private static Evidence ReadCluster(ClusterResult run)
     {
-        Evidence found = ReadStudy(run.Study, RunText.Explain(run.Status, run.Status.Detail ?? "", run.Status.Next));
-
         // As in the summary, the loss at half of the sites or fewer does not stand for the run.
         bool coversFewSites = 2 * run.Scores?.MetricsCentres <= run.Scores?.TookPart;
-        return found with
+        return new Evidence(RunText.Explain(run.Status, run.Status.Detail ?? "", run.Status.Next), run.Scores, run.Study?.Result)
         {
             IsPartial = run.Status.Partial is not null,
-            Summary = found.Summary ?? run.Scores?.Summary,
-            Sites = run.Scores,
-            Leak = run.Scores?.Leak,
-            Named = run.Scores?.NamedMetrics,
             Loss = run.Scores is { MeasuredOn: "test", Metrics: { } pooled } && !coversFewSites ? pooled.Loss : null,
         };
     }
@@ -81,7 +73,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             scores[SettingType.Kebab(score.Metric)] = new Score(score.Estimate, score.Lower, score.Upper, score.Constant);
         }
 
-        foreach ((string label, double value) in found.Named ?? new Dictionary<string, double>())
+        foreach ((string label, double value) in found.Sites?.NamedMetrics ?? new Dictionary<string, double>())
         {
             if (!label.StartsWith("train_", StringComparison.Ordinal))
             {
@@ -97,26 +89,6 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
 
         return scores;
     }
-
-    private static IEnumerable<RunFinding> CollectFindings(Evidence found)
-    {
-        ModelSummary? summary = found.Summary;
-        IEnumerable<(string Kind, string? Message)> all =
-        [
-            .. (summary?.Findings ?? []).Select(each => (NameKind(each), (string?)each.Describe())),
-            ("no-better-than-constant", summary is null ? null : SummaryText.WarningOf(summary)),
-            ("site-badly-served", summary?.SiteWarning),
-            ("training-problem", summary?.TrainingWarning),
-            ("label-leak", found.Leak?.ToString()),
-            ("time-series", found.Sites?.SeriesWarning),
-            .. ParticipationReport.Findings(found.Sites?.Participation)
-                .Select(site => (site.IsLeftOut ? "site-left-out" : "site-slow", (string?)$"{site.Finding}. {site.Fix}")),
-            .. found.Analyses.SelectMany(analysis => analysis.Warnings ?? []).Select(warning => ("analysis", (string?)warning)),
-        ];
-        return all.Where(each => each.Message is not null).Select(each => new RunFinding(each.Kind, each.Message!));
-    }
-
-    private static string NameKind(Finding finding) => JsonNamingPolicy.KebabCaseLower.ConvertName(finding.GetType().Name);
 
     private IEnumerable<RunFinding> FindUnreachedCues(TimeSpan elapsed) =>
         from cue in cues
@@ -138,22 +110,16 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
     }
 
     /// <summary>What each kind of run says about its end.</summary>
-    private sealed record Evidence(string Detail)
+    private sealed record Evidence(string Detail, CentresSummary? Sites, StudyResult? Study)
     {
         public bool IsPartial { get; init; }
 
-        public ModelSummary? Summary { get; init; }
-
-        public CentresSummary? Sites { get; init; }
-
-        public LeakWarning? Leak { get; init; }
-
-        public IReadOnlyDictionary<string, double>? Named { get; init; }
+        public ModelSummary? Summary => Analyses is [{ Training.Summary: { } summary }] ? summary : Sites?.Summary;
 
         /// <summary>The loss on the test rows.</summary>
         public double? Loss { get; init; }
 
-        public IReadOnlyList<AnalysisResult> Analyses { get; init; } = [];
+        public IReadOnlyList<AnalysisResult> Analyses => Study?.Analyses ?? [];
 
         /// <summary>The virtual time of a simulation.</summary>
         public TimeSpan Elapsed { get; init; }

@@ -56,7 +56,8 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
     /// <summary>Logs the warnings of the run's summary.</summary>
     public static void WarnOfWeakness(ILogger log, string run, CentresSummary? centres)
     {
-        foreach (string warning in centres?.Summary is { } summary ? SummaryText.Of(summary).Warnings : [])
+        // A leak has a log event of its own.
+        foreach ((_, string warning) in FindingList.Read(centres?.Summary).Where(each => each.Kind != FindingList.LeakKind))
         {
             log.Event(LogLevel.Warning, "weak-model", $"run {run}: {warning}", ("run", run));
         }

@@ -3,7 +3,7 @@ using FedActors.Learning.Predictions;
 
 namespace FedActors.Seed.Operations;
 
-/// <summary>Keeps a seed node from repeating the work and the log lines of <see cref="LeakCheck"/>. Thread-safe.</summary>
+/// <summary>Keeps a seed node from repeating the work and the log lines of the check for leaks. Thread-safe.</summary>
 internal sealed class LeakWatch(ILogger log)
 {
     private readonly Lock _gate = new();
@@ -18,7 +18,7 @@ internal sealed class LeakWatch(ILogger log)
             if (_measured.Record != last.Hash)
             {
                 Sha256Digest model = last.Best?.Model ?? last.NextModel;
-                _measured = (last.Hash, LeakCheck.MeasureReliance(card, () => StoredColumns.Read(store, model)));
+                _measured = (last.Hash, ColumnReliance.Measure(card, () => StoredColumns.Read(store, model)));
             }
 
             return _measured.Reliance;

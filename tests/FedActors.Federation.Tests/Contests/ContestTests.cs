@@ -149,7 +149,7 @@ public sealed class ContestTests
 
         Assert.Equal(0, trained.Predict("days,age\n-20,40")[0].Scores[0]);
         Assert.Contains(trained.Result.Warnings!,
-            warning => warning.Contains("depend mainly on the column \"days\"", StringComparison.Ordinal));
+            warning => warning.Contains("relies most on \"days\"", StringComparison.Ordinal));
         Assert.Equal(["linear model", "lower bound of zero"], trained.Model.ListExtras());
     }
 

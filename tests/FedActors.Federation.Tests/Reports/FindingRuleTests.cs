@@ -41,6 +41,25 @@ public sealed class FindingRuleTests
         Assert.Empty(Find(isFinal: false));
     }
 
+    [Theory]
+    [InlineData(0.985, 0.985, 0.7, true)]
+    [InlineData(0.985, 0.985, 0.5, false)]
+    [InlineData(0.97, 0.97, 0.99, false)]
+    [InlineData(1, 1, 0.5, true)]
+    [InlineData(1, 0.9, 0.99, false)]
+    public void A_leak_needs_a_score_that_noise_cannot_explain_and_a_dominant_column_unless_it_is_perfect(
+        double auc, double worst, double share, bool warns)
+    {
+        var fit = new TableFit("y")
+        {
+            Scores = [new FitScore(FitMeasure.Auc, auc) { Worst = worst, Rows = 100, IsHeldOut = true }],
+            RankColumns = () => [new ColumnShare("a", share), new ColumnShare("b", 1 - share)],
+        };
+
+        Assert.Equal(warns, Finding.FindAll(new ModelEvidence { Fit = fit }) is [Finding.LabelLeak { Columns: ["a"] }]);
+        Assert.Empty(Finding.FindAll(new ModelEvidence { Fit = fit with { Harmless = ["a"] } }));
+    }
+
     /// <summary>Returns sites of 100 rows each, with these accuracies.</summary>
     private static CentresSummary Score(params double[] accuracies)
     {

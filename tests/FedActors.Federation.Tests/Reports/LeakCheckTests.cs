@@ -1,10 +1,12 @@
 using FedActors.Configuration.Options;
+using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
 using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
 using FedActors.Federation.Tasks;
+using FedActors.Learning.Predictions;
 using FedActors.Reports.Summaries;
 using FedActors.Reports.Views;
 
@@ -58,8 +60,13 @@ public sealed class LeakCheckTests : IDisposable
         RunSummary summary =
             new UnscoredRun(options.Run, task, log, end, log.Summarise("t", options.Run, end, 0, 1), model).Score();
         RoundRecord last = journal.Last(options.Run.RunId)!;
-        var check = new LeakCheck(task.Card, () => LeakCheck.MeasureReliance(task.Card, () => model));
-        return (summary.Leak, check.Find(measured: null, last with { Metrics = new RoundMetrics(last.Metrics.TrainLoss) }));
+        var evidence = new ModelEvidence(options.Run) { Last = last with { Metrics = new RoundMetrics(last.Metrics.TrainLoss) } };
+        var running = new ModelFacts(evidence, task.Card, IsFinal: false)
+        {
+            MeasureReliance = () => ColumnReliance.Measure(task.Card, () => model),
+        };
+        Assert.Equal(summary.Leak, summary.Quality!.Findings?.OfType<Finding.LabelLeak>().SingleOrDefault()?.ToWarning());
+        return (summary.Leak, ModelResult.Assess(running, partialCause: null).Leak);
 
         string Row(int row)
         {

@@ -15,14 +15,16 @@ public sealed class SiteCheckTests
     private const SitePermissions OwnScores = SitePermissions.TestScores | SitePermissions.FiguresBySite;
 
     [Theory]
-    [InlineData("")]
-    [InlineData(", validation.folds = 3")]
-    public void A_masked_regression_names_a_reversed_outcome_once(string more)
+    [InlineData("", 0)]
+    [InlineData(", validation.folds = 3", 1)]
+    public void A_masked_regression_names_a_reversed_outcome_once(string more, int badlyServed)
     {
         AnalysisResult fit = Prepare(Logistic + more, Draw(1, reversed: 2), OwnScores).Run().Analyses[0];
 
-        Assert.Equal(new Finding.ReversedLabel("c"), Assert.Single(fit.Findings!));
-        Assert.StartsWith("The label may be reversed at c", Assert.Single(fit.Warnings!));
+        Assert.Equal(new Finding.ReversedLabel("c"), fit.Findings![0]);
+        Assert.All(fit.Findings.Skip(1), other => Assert.IsType<Finding.SiteBadlyServed>(other));
+        Assert.StartsWith("The label may be reversed at c", fit.Warnings![0]);
+        Assert.Equal(1 + badlyServed, fit.Warnings.Count);
     }
 
     [Fact]

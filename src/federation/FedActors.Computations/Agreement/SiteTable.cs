@@ -67,6 +67,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksOutcomes { get; init; }
 
+    /// <summary>The same for the events of a Cox model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ChecksEvents { get; init; }
+
     /// <summary>
     /// Whether the site has fewer rows than its disclosure threshold. Such a site discloses only its column names and whether
     /// each column is numeric.

@@ -27,6 +27,7 @@ internal static class StudyDescription
         MissingWords = table.Options.MissingWords,
         SeriesColumn = table.People.All >= cellMin ? table.SeriesColumn : null,
         ChecksOutcomes = true,
+        ChecksEvents = true,
         GrowsTrial = table.Options.Label is not null,
         HasDependentRows = table.Options.Label is null ? null : table.Groups is not null || table.Times is not null,
         GroupName = table.Series is null ? null : table.Options.Group,

@@ -104,6 +104,8 @@ internal sealed class StudyMerge
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
             Findings = units is [] ? null : units,
             ChecksOutcomes = !_plan.TrainsModel && _sites.Length > 1 && _sites.All(each => each.Table.ChecksOutcomes),
+            ChecksEvents = _plan.Analyses.Any(analysis => analysis.Kind == "cox")
+                && _sites.Length > 1 && _sites.All(each => each.Table.ChecksEvents),
             CountsUnits = _sites.All(each => each.Table.HasDependentRows is not null)
                 && _sites.Any(each => each.Table.HasDependentRows == true),
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),

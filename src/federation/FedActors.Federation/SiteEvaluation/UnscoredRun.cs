@@ -54,7 +54,7 @@ internal sealed record UnscoredRun(
         var model = new ModelFacts(evidence, Task.Card, IsFinal: test is not null)
         {
             Measured = ChooseMeasurement(summary),
-            MeasureReliance = () => LeakCheck.MeasureReliance(Task.Card, () => Model),
+            MeasureReliance = () => ColumnReliance.Measure(Task.Card, () => Model),
         };
         ModelResult result = RunView.Build(new RunFacts(new RunActivity().Finish(End)) { Model = model }).Result!;
         return summary with { Quality = result.RenderSummary(), Leak = result.Leak, Approximate = result.Approximate };
@@ -64,7 +64,7 @@ internal sealed record UnscoredRun(
     private static Measurement? ChooseMeasurement(RunSummary summary)
     {
         int round = summary.Best?.Round ?? summary.CommittedRounds;
-        if (summary.Metrics is { Examples: >= LeakCheck.RowsMin } pooled)
+        if (summary.Metrics is { Examples: >= FitScore.RowsMin } pooled)
         {
             return new Measurement(pooled, summary.MeasuredOn, round);
         }

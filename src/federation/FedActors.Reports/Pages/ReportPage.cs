@@ -97,7 +97,8 @@ internal sealed class ReportPage(ReportContents contents)
         _html.Append(CultureInfo.InvariantCulture, $"<p class=\"soft\">{Text(Ended())}</p>\n");
         _html.AppendJoin("", ParticipationReport.Lines(Summary.Centres?.Participation).Select(line => $"<p>{Text(line)}</p>\n"));
         _html.Append(Summary.Approximate is { } note ? $"<p><strong>Note:</strong> {Text(note)}</p>\n" : "");
-        _html.Append(Summary.Leak is { } leak ? $"<p><strong>Warning:</strong> {Text($"{leak}")}</p>\n" : "").Append("<dl class=\"facts\">\n");
+        LeakWarning? leak = FindingList.FindEarlyLeak(Summary.Leak, Summary.Quality);
+        _html.Append(leak is not null ? $"<p><strong>Warning:</strong> {Text($"{leak}")}</p>\n" : "").Append("<dl class=\"facts\">\n");
         Fact("rounds committed", $"{Summary.CommittedRounds}", $"of {Summary.Rounds}");
         Fact("accuracy", Figures.Percent(Summary.Accuracy), Summary.IsOfCentres ? "mean of the sites' own models" : On());
         Fact("loss", Figures.Loss(Summary.Loss), Summary.IsOfCentres ? "of the last model" : On());

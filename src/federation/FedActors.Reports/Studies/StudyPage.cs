@@ -96,7 +96,7 @@ internal static class StudyPage
             page.Paragraph(formula, "formula");
         }
 
-        page.Warnings(analysis.Warnings ?? []);
+        page.Warnings(analysis.WarningsBesideSummary);
         if (analysis.Training?.Summary is { } summary)
         {
             page.Heading(3, SummaryText.Title);

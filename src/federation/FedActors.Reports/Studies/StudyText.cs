@@ -32,7 +32,7 @@ internal static class StudyText
                 ? Lines(importance, "") : [],
             .. ValidationText.Lines(analysis.Validation ?? [], hasSummary: analysis.Training?.Summary is not null),
             .. Lines(analysis.Training?.Summary),
-            .. (analysis.Warnings ?? []).SelectMany(warning => Paragraph($"warning: {warning}")),
+            .. analysis.WarningsBesideSummary.SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
     }
 

@@ -11,11 +11,7 @@ internal sealed record SummaryText(
 
     public static SummaryText Of(ModelSummary summary)
     {
-        string[] warnings =
-        [
-            .. (summary.Findings ?? []).Select(finding => finding.Describe()),
-            .. new[] { WarningOf(summary), summary.SiteWarning, summary.TrainingWarning }.OfType<string>(),
-        ];
+        string[] warnings = [.. FindingList.Read(summary).Select(finding => finding.Message)];
         if (summary.Scores is not [var main, ..])
         {
             return new($"There is no pooled test score: {summary.Unavailable}.", [], [], warnings);
@@ -23,7 +19,7 @@ internal sealed record SummaryText(
 
         string rarity = summary.RareEvent is not { } rare ? ""
             : $" Only {rare.Rows} of them are \"{rare.Class}\", so accuracy says little.";
-        bool isBeaten = summary.Findings?.Any(finding => finding is Finding.BaselineUnbeaten) == true;
+        bool isBeaten = summary.Has<Finding.BaselineUnbeaten>();
         bool isClear = summary.AgainstConstant == ConstantComparison.Better && !isBeaten;
         string verdict =
             string.Concat((summary.Baselines ?? []).Reverse().DistinctBy(each => each.Score).Select(Meaning))
@@ -48,20 +44,6 @@ internal sealed record SummaryText(
     public static string Headline(ModelSummary summary) => string.Join(", ", summary.Scores
         .Where((score, at) => at == 0 || score.Metric == SummaryMetric.Accuracy)
         .Select(score => $"{Describe(score.Metric).Name} {Number(score, score.Estimate)}"));
-
-    public static string? WarningOf(ModelSummary summary) => summary.AgainstConstant switch
-    {
-        ConstantComparison.NoBetter when ModelSummaries.SeparatesClasses(summary.Scores) =>
-            "the model tells the classes apart, but its probabilities are no better than a constant prediction. Do not read "
-            + "them as risks. Usual causes are too much training and class weights.",
-        ConstantComparison.NoBetter =>
-            "the model is no better than a constant prediction on the test rows. Check that the inputs can predict the label, "
-            + "and that training was neither too short nor too long.",
-        ConstantComparison.Unclear =>
-            "the model may be no better than a constant prediction: its lead is small enough to be chance. More test rows "
-            + "(data.test-share) would tell.",
-        _ => null,
-    };
 
     private static string Meaning(Baseline baseline) => $" Repeating the last {baseline.Season ?? "known value"} is "
         + (baseline.Metric == SummaryMetric.Rmse

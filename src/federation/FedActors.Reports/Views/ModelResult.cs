@@ -3,7 +3,7 @@ namespace FedActors.Reports.Views;
 /// <summary>How good a training run's exported model is, and what its users must be warned of.</summary>
 /// <param name="Scores">The scores on the pooled test rows; null until they are final, and if there are no test rows.</param>
 /// <param name="Findings">Empty until the scores are final.</param>
-/// <param name="Leak">Null unless the model is nearly perfect. It is raised early, so that a user can stop the run.</param>
+/// <param name="Leak">The finding of a leak. It is also raised early, so that a user can stop the run.</param>
 /// <param name="Approximate">A note that a regression only approximates the pooled fit; null for other models.</param>
 internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> Findings, LeakWarning? Leak, string? Approximate)
 {
@@ -12,22 +12,23 @@ internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> 
     /// <param name="partialCause">Why the run was cut short, or null.</param>
     public static ModelResult Assess(ModelFacts model, RunEndReason? partialCause)
     {
-        LeakWarning? leak = new LeakCheck(model.Card, model.MeasureReliance).Find(model.Measured, model.Evidence.Last);
+        var reliance = new Lazy<ColumnReliance?>(model.MeasureReliance);
+        TableFit? fit = new NetworkFit(model with { MeasureReliance = () => reliance.Value }).Describe();
+        LeakWarning? leak = Finding.LabelLeak.Find(fit).FirstOrDefault()?.ToWarning();
         string? approximate = Approximation.Of(model.Card);
         if (!model.IsFinal)
         {
             return new ModelResult(Scores: null, Findings: [], leak, approximate);
         }
 
-        ModelEvidence evidence = model.Evidence with { PartialCause = partialCause };
+        ModelEvidence evidence = model.Evidence with { PartialCause = partialCause, Fit = fit };
         ModelSummary? scores = LacksLosses(evidence) ? evidence.Summary?.WithNote(NoLosses) : evidence.Summary;
         if (scores is not null)
         {
-            scores = AllowForUnits(scores, evidence) with
-            {
-                Importance =
-                    model.MeasureReliance()?.Columns.Select(column => new ColumnShare(column.Name, column.Share)).ToArray(),
-            };
+            scores = AllowForUnits(scores, evidence) with { Importance = reliance.Value?.ListShares() };
+
+            // The rules keep the intervals of independent rows, because those of the worst case would hide overfitting.
+            evidence = evidence with { Summary = evidence.Summary! with { Groups = scores.Groups } };
         }
 
         return new ModelResult(scores, Finding.FindAll(evidence), leak, approximate);
@@ -53,5 +54,5 @@ internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> 
     }
 
     private static bool LacksLosses(ModelEvidence evidence) =>
-        !evidence.Run.IsEvaluation && evidence.Last is { Metrics.Loss: null, Control: null or { History: null } };
+        evidence.Run is { IsEvaluation: false } && evidence.Last is { Metrics.Loss: null, Control: null or { History: null } };
 }

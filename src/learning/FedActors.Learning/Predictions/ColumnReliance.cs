@@ -53,6 +53,26 @@ internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)>
             answers.Average(answer => (answer - mean) * (answer - mean)));
     }
 
+    /// <summary>Also returns null if there is no model, or if only its training script can evaluate it.</summary>
+    public static ColumnReliance? Measure(ModelCard card, Func<ModelVector?> loadModel)
+    {
+        try
+        {
+            if (card.Architecture is null || loadModel() is not { } tensors)
+            {
+                return null;
+            }
+
+            return Of(TrainedModel.Of(tensors, card, "the model"));
+        }
+        catch (MalformedInputException)
+        {
+            return null;
+        }
+    }
+
+    public ColumnShare[] ListShares() => [.. Columns.Select(column => new ColumnShare(column.Name, column.Share))];
+
     private static float[] Draw(IReadOnlyList<SchemaColumn> columns, int rows, int width, SeededRandom random)
     {
         var features = new float[rows * width];

@@ -1,0 +1,98 @@
+namespace FedActors.Analyses.Scores;
+
+/// <summary>
+/// Presents a study's result to <see cref="Finding.FindAll"/>. It has no rules and asks the sites nothing, so the findings of
+/// a private study rest only on answers that its budget has paid for.
+/// </summary>
+internal static class StudyEvidence
+{
+    /// <summary>Returns the result with its findings, under the keys that JSON has for them.</summary>
+    public static AnalysisResult Assess(AnalysisResult result, Study study)
+    {
+        Finding[] findings = Finding.FindAll(Gather(result, study));
+        if (findings is [])
+        {
+            return result;
+        }
+
+        if (result.Training is { Summary: { } summary } training)
+        {
+            result = result with { Training = training with { Summary = ModelSummary.AddFindings(summary, findings) } };
+        }
+
+        IEnumerable<string> sentences =
+            findings.Select(each => each.Describe()).Select(text => char.ToUpperInvariant(text[0]) + text[1..]);
+        return result with { Findings = findings, Warnings = [.. result.Warnings ?? [], .. sentences] };
+    }
+
+    public static TableFit DescribeFit(string label, IEnumerable<FeatureImportance> importance) =>
+        new(label) { RankColumns = () => [.. importance.Select(each => new ColumnShare(each.Feature, each.Share))] };
+
+    private static ModelEvidence Gather(AnalysisResult result, Study study)
+    {
+        ModelEvidence evidence = result.Evidence ?? new ModelEvidence { Fit = DescribeFit(result.Training, study) };
+        IReadOnlyList<ValidationResult> schemes = result.Validation ?? [];
+        if (evidence.Fit is { } fit)
+        {
+            IEnumerable<FitScore> heldOut = schemes.SelectMany(scheme => ListScores(scheme.All, study));
+            evidence = evidence with { Fit = fit with { Scores = [.. heldOut, .. fit.Scores] } };
+        }
+
+        if (schemes.MaxBy(scheme => scheme.All.Rows) is { } widest)
+        {
+            evidence = AddSites(evidence, widest);
+        }
+
+        return evidence with
+        {
+            Summary = result.Training?.Summary,
+            Classes = study.Label is { } label ? study.Find(label)?.Levels : null,
+
+            // Analyses share their tables, so their study states these findings once for all of them.
+            OnData = result.Training is null ? [] : study.Findings ?? [],
+        };
+    }
+
+    /// <summary>Describes a model whose method has given no evidence of its own.</summary>
+    private static TableFit? DescribeFit(TrainingResult? training, Study study) =>
+        training is not null && study is { Label: { } label, Privacy: null } ? DescribeFit(label, training.Importance) : null;
+
+    private static IEnumerable<FitScore> ListScores(HeldOutScores scores, Study study)
+    {
+        (FitMeasure, Interval?)[] measured =
+            [(FitMeasure.Auc, scores.Auc), (FitMeasure.R2, scores.R2), (FitMeasure.Concordance, scores.Concordance)];
+        foreach ((FitMeasure measure, Interval? interval) in measured)
+        {
+            if (interval is null)
+            {
+                continue;
+            }
+
+            var score = new FitScore(measure, interval.Estimate) { Rows = scores.Rows, IsHeldOut = true };
+            yield return study.Privacy is null ? score : score with { Worst = interval.Lower ?? 0, IsApproximate = true };
+        }
+    }
+
+    private static ModelEvidence AddSites(ModelEvidence evidence, ValidationResult scheme)
+    {
+        IReadOnlyList<HeldOutScores> sites = scheme.Sites ?? [];
+        IEnumerable<CentreRow> rows = sites.Select((site, at) => CentreRow.Of(at, examples: 0, part: default) with
+        {
+            Name = site.Site, TestRows = site.Rows, Accuracy = site.Accuracy?.Estimate, Metrics = ToMetrics(site),
+        });
+        return evidence with
+        {
+            Sites = evidence.Sites.With([.. rows], "test") with { Centres = sites.Count, Metrics = ToMetrics(scheme.All) },
+            NameSite = site => sites[site].Site!,
+        };
+    }
+
+    private static ModelMetrics ToMetrics(HeldOutScores scores) => new()
+    {
+        Examples = scores.Rows ?? 0,
+        Accuracy = scores.Accuracy?.Estimate,
+        Auc = scores.Auc?.Estimate,
+        R2 = scores.R2?.Estimate,
+        RarestClassExamples = scores is { Rows: { } rows, Events: { } events } ? Math.Min(events, rows - events) : null,
+    };
+}
