@@ -68,6 +68,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool ChecksOutcomes { get; init; }
 
+    /// <summary>The same for a Cox model.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool ChecksEvents { get; init; }
+
     /// <summary>Whether the test rows are those of <see cref="HoldOut"/>, and not those of earlier releases.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool SharesHoldOut { get; init; }
