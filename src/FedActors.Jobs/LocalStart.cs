@@ -35,7 +35,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
     /// <exception cref="InvalidJobException">The job or its sites are invalid. It has the causes of both.</exception>
     private (string Name, RunJob Job) Compose(Cue[] cues)
     {
-        List<string> causes = [.. ValidateSites()];
+        List<string> causes = [.. ValidateSites(), .. CompareSlots()];
         RehearsedSite[] nodes =
             [.. sites.Select(site => Collect(causes, () => ReadSite(site), $"{site.Name}: ")).OfType<RehearsedSite>()];
         RunJob? complete = Collect(causes, () => Complete(nodes, cues));
@@ -96,6 +96,16 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             yield return cause;
         }
     }
+
+    /// <summary>Sites match the elements of a vector by position, so these must mean the same everywhere.</summary>
+    private IEnumerable<string> CompareSlots() =>
+        from site in sites
+        from vector in (site.Content as SiteContent.Table)?.Rows.Slots ?? []
+        group (Site: site.Name, vector.Names) by vector.Vector into all
+        let first = all.First()
+        from other in all.Where(each => !each.Names.SequenceEqual(first.Names)).Take(1)
+        select $"The vector {all.Key} has the slots {Cells.List(first.Names)} at {first.Site}, but {Cells.List(other.Names)} at "
+            + $"{other.Site}. Pass the columns that it was made from instead, or use one fitted transformer for all sites.";
 
     /// <summary>Returns what the job needs if the sites have something else; otherwise null.</summary>
     private string? FindMisfit()

@@ -1,5 +1,6 @@
 using FedActors.Analyses.Glm;
 using FedActors.Analyses.Models;
+using FedActors.Analyses.SavedModels.Fitted;
 using FedActors.Analyses.StudyResults;
 using FedActors.Core;
 using FedActors.Core.Safetensors;
@@ -35,7 +36,7 @@ public sealed class FittedModelTests : IDisposable
     [Fact]
     public void ONNX_gives_the_predictions_of_R_or_NaN()
     {
-        var answers = OnnxAnswers.Of(FittedOnnx.Write(Fit("binomial", "e ~ a + log(z) + x")), 5,
+        var answers = OnnxAnswers.Of(Export(Fit("binomial", "e ~ a + log(z) + x")), 5,
             ("a", (string[])[" Q", "r", "w", "p", "p"]), ("z", (float[])[2.5f, 10, 1, 0, 1]),
             ("x", (float[])[1, -3, 1, 1, -999]));
         Assert.Equal(["1", "0", "", "", ""], answers.Labels);
@@ -49,11 +50,26 @@ public sealed class FittedModelTests : IDisposable
     public void ONNX_and_predict_agree_on_interactions_functions_and_offsets(string family, string formula)
     {
         FittedModel model = Fit(family, formula);
-        var answers = OnnxAnswers.Of(FittedOnnx.Write(model), 2,
+        var answers = OnnxAnswers.Of(Export(model), 2,
             ("site", (string[])["s0", "s2"]), ("a", (string[])["q", "r"]), ("z", (float[])[2.5f, 10]), ("x", (float[])[1, -3]));
         Assert.Equal(Predict(model, "site,a,z,x\ns0,q,2.5,1\ns2,r,10,-3\n").Select(row => (float)row.Scores[0]), answers.Scores);
         Assert.Contains(
             "no column \"site\"", Assert.Throws<MalformedInputException>(() => Predict(model, "a,z,x\nq,2,1\n")).Message);
+    }
+
+    [Theory]
+    [InlineData("poisson", "k ~ a*x*z + offset(log(z))")]
+    [InlineData("gaussian", "y ~ ns(x, knots = c(-2, 1), Boundary.knots = c(-5, 5)) + scale(z) + I(x/z)")]
+    [InlineData("binomial", "e ~ cut(x, c(-7, 0, 3, Inf)) + I(z > 4 & a != 'q') + pmin(z, 8)")]
+    [InlineData("gaussian", "y ~ ifelse(is.na(x), 0, abs(x)) + ifelse(z %in% c(1, 2, 3) | !(x < 4), 'low', b)")]
+    public void Any_formula_is_exported_and_explained(string family, string formula)
+    {
+        var random = new Random(1);
+        TableModel model = FittedModels.Load(Fit(family, formula));
+        double Draw(int levels) => levels > 0 ? random.Next(levels) : random.Next(-16, 25) / 2.0;
+
+        TableModelTests.RequireAgreement(model, [.. model.Schema.Columns.Select(column =>
+            Enumerable.Range(0, 300).Select(_ => random.Next(10) == 0 ? double.NaN : Draw(column.Categories.Count)).ToArray())]);
     }
 
     [Fact]
@@ -62,14 +78,24 @@ public sealed class FittedModelTests : IDisposable
         FittedModel model = Fit("gaussian", "y ~ stamp + x");
         Prediction[] rows = Predict(model, "stamp,x\n1700000001,0\n1700000002,0\n");
         Assert.Equal(model.Result.Terms![1].Estimate!.Value, rows[1].Scores[0] - rows[0].Scores[0], 1e-12);
-        Assert.Equal(["stamp"], FittedOnnx.WideInputs(model));
+        Assert.Equal(["stamp"], FittedModels.Load(model).Features.WideColumns);
     }
 
     [Theory]
     [InlineData(1, 0)]
     [InlineData(100, 1)]
-    public void A_column_in_another_unit_gets_a_warning(int factor, int warnings) => Assert.Equal(warnings, PredictorOf(
-        Fit("poisson", "k ~ z"), string.Join('\n', ["z", .. Enumerable.Range(4, 6).Select(z => $"{z * factor}")])).Warnings.Count);
+    [InlineData(1, 0, "log(z)")]
+    [InlineData(1000, 1, "log(z)")]
+    [InlineData(1, 0, "scale(z)")]
+    [InlineData(1000, 1, "scale(z)")]
+    [InlineData(1, 0, "ns(z, knots = 5, Boundary.knots = c(2, 9))")]
+    [InlineData(1000, 1, "ns(z, knots = 5, Boundary.knots = c(2, 9))")]
+    public void A_column_in_another_unit_gets_a_warning(int factor, int warnings, string? term = null)
+    {
+        IEnumerable<string> rows = Enumerable.Range(0, term is null ? 6 : 30).Select(row => $"{(4 + (row % 6)) * factor}");
+        Assert.Equal(
+            warnings, PredictorOf(Fit("poisson", $"k ~ {term ?? "z"}"), string.Join('\n', ["z", .. rows])).Warnings.Count);
+    }
 
     [Theory]
     [InlineData("{}")]
@@ -83,6 +109,8 @@ public sealed class FittedModelTests : IDisposable
         Assert.Contains("damaged or was written by a newer",
             Assert.Throws<MalformedInputException>(() => FittedModelFile.Open($"{_folder}/damaged")).Message);
     }
+
+    private static byte[] Export(FittedModel model) => OnnxExport.Write(FittedModels.Load(model));
 
     private FittedModel Fit(string family, string formula)
     {
@@ -98,9 +126,10 @@ public sealed class FittedModelTests : IDisposable
 
     private Prediction[] Predict(FittedModel model, string table) => [.. PredictorOf(model, table).Run()];
 
-    private FittedPredictor PredictorOf(FittedModel model, string table)
+    private TablePredictor PredictorOf(FittedModel model, string table)
     {
         File.WriteAllText($"{_folder}/new.csv", table);
-        return new(model, TablePredictor.OpenTable($"{_folder}/new.csv", model.Schema, new TableOptions()), []);
+        return new(
+            FittedModels.Load(model), TablePredictor.OpenTable($"{_folder}/new.csv", model.Schema, new TableOptions()), []);
     }
 }

@@ -5,8 +5,9 @@ using FedActors.Analyses.Boosting;
 using FedActors.Analyses.TreeExports;
 using FedActors.Analyses.TreeFiles;
 using FedActors.Analyses.TreeModels;
-using FedActors.Analyses.TreeInference;
+using FedActors.Analyses.SavedModels.Planned;
 using FedActors.Federation.Tests.Tasks;
+using FedActors.Learning.Predictions;
 using FedActors.Learning.Tests.Onnx;
 
 namespace FedActors.Analyses.Tests;
@@ -97,7 +98,8 @@ public sealed class TreeExportTests
             ? (Array)cells.Select((cell, row) => !double.IsNaN(cell) ? $" {levels[(int)cell]}" : row % 2 == 0 ? "" : "unknown").ToArray()
             : cells.Select((cell, row) => double.IsNaN(cell) && row % 2 == 0 ? -999 : (float)cell).ToArray()))];
 
-        var answers = OnnxAnswers.Of(TreeOnnx.Write(new TreeModelFile(model, ["-999"])), table.Rows, columns);
+        var answers = OnnxAnswers.Of(
+            OnnxExport.Write(PlannedModels.Load(new TreeModelFile(model, ["-999"]))), table.Rows, columns);
 
         double[][] expected = [.. Enumerable.Range(1, table.Rows - 1).Select(row => Scores(model, table.Row(row)))];
         Assert.All(answers.Scores[..expected[0].Length], score => Assert.True(float.IsNaN(score)));

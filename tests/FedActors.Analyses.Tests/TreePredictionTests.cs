@@ -1,6 +1,6 @@
 using System.Numerics;
 using FedActors.Analyses.TreeModels;
-using FedActors.Analyses.TreeInference;
+using FedActors.Analyses.SavedModels.Planned;
 
 namespace FedActors.Analyses.Tests;
 

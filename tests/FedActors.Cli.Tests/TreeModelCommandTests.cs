@@ -100,7 +100,7 @@ public sealed class TreeModelCommandTests : IDisposable
         CliOutcome explained = Run("predict", "--model", ".", "--data", "new.csv", "--explain");
         CliOutcome exported = Run("model", "export", "--model", ".", "--format", "xgboost", "--to", "x.json");
 
-        Assert.Contains("--explain needs boosted trees", explained.Errors, StringComparison.Ordinal);
+        Assert.Contains("--explain needs a built-in model of a table", explained.Errors, StringComparison.Ordinal);
         Assert.Contains("model.kind = trees", exported.Errors, StringComparison.Ordinal);
         Assert.Equal((2, 2), (explained.Code, exported.Code));
     }

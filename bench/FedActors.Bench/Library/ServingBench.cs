@@ -1,7 +1,6 @@
 using System.Diagnostics;
-using FedActors.Analyses.TreeExports;
 using FedActors.Bench.Harness;
-using FedActors.Learning.Onnx;
+using FedActors.Learning.Predictions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.ML.OnnxRuntime;
 
@@ -38,9 +37,7 @@ internal static class ServingBench
         var federation = new LocalFederation(Loan.DrawSites(rows: 3000)) { Logger = NullLogger.Instance };
         Job job = Job.Classify(nameof(Loan.Repaid), type) with { Rounds = rounds };
         FederatedModel model = federation.RunAsync(job).GetAwaiter().GetResult().Model;
-        byte[] exported =
-            model.Saved.ReadTrees() is { } trees ? TreeOnnx.Write(trees) : OnnxExport.Write(model.Saved.ReadDense());
-        using var peer = new OnnxPeer(exported);
+        using var peer = new OnnxPeer(OnnxExport.Write(model.Saved.Load()));
         Loan[] rows = Loan.Draw(seed: 9, Rows);
 
         double distance =

@@ -18,6 +18,14 @@ internal sealed class ModelLoss(PlannedLabel label, Link link)
     /// <summary>The margin that one standardised unit stands for.</summary>
     public double MarginUnit => link == Link.Identity ? _deviation : 1;
 
+    /// <summary>The range to which <see cref="Predict"/> clamps a margin; null if there is none.</summary>
+    public (double Min, double Max)? Bounds => link switch
+    {
+        Link.Log => (_logSize - LogRatioMax, _logSize + LogRatioMax),
+        Link.Identity when _isNonNegative => (0, double.PositiveInfinity),
+        _ => null,
+    };
+
     /// <summary>The name of <see cref="Measure"/>.</summary>
     public string MeasureName => label.Kind switch
     {

@@ -11,7 +11,8 @@ internal sealed class SparseRows
     /// <summary>The integer that stands for 1.</summary>
     public const int One = 1 << 12;
 
-    private const double DeviationsMax = 5;
+    /// <summary>The bound on a standardised number.</summary>
+    public const double DeviationsMax = 5;
 
     // A text's values have a norm of 1, and would otherwise need a far weaker penalty than the other terms.
     private const double WordScale = 3;

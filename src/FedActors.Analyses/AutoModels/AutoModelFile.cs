@@ -35,6 +35,9 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
         .. Plan is { ReadsPast: true, Series.Key: { } key } ? [key] : (string[])[],
     ];
 
+    /// <summary>The base margins and the trees, over the plan's features.</summary>
+    public TreeModel Trees => AsTrees(PlannedModel.ListTreeColumns(Plan)).Model;
+
     public Sha256Digest Digest => ModelFile.Digest(CreateTensors());
 
     /// <summary>Returns null if the run has held no contest.</summary>

@@ -41,6 +41,9 @@ internal sealed class Variable
 
     public PooledTerm? Pooled { get; }
 
+    /// <summary>The knots of <c>ns</c>, or the mean and deviation of <c>scale</c>; otherwise null.</summary>
+    public double[]? Constants => _constants;
+
     /// <summary>Whether the variable is more than a plain transformation of one column.</summary>
     public bool IsComputed { get; }
 

@@ -13,7 +13,7 @@ internal sealed record PredictionRequest(string Data)
     /// <summary>For a Cox model: the times at which to predict survival.</summary>
     public IReadOnlyList<double> SurvivalTimes { get; init; } = [];
 
-    /// <summary>For boosted trees: whether to compute SHAP values.</summary>
+    /// <summary>Whether to divide each prediction among the columns.</summary>
     public bool Explains { get; init; }
 
     /// <summary>For two classes: a rule such as <c>yes=0.05</c>. Null predicts the more probable class.</summary>

@@ -1,5 +1,7 @@
 using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
+using FedActors.Analyses.SavedModels.Fitted;
+using FedActors.Analyses.SavedModels.Planned;
 using FedActors.Analyses.TreeFiles;
 
 namespace FedActors.Analyses.Inference;
@@ -36,6 +38,9 @@ internal sealed class SavedModel
     /// <summary>The metadata of the safetensors file.</summary>
     public IReadOnlyDictionary<string, string> Notes { get; }
 
+    /// <summary>Whether the file holds boosted trees or the winner of a contest.</summary>
+    public bool HasTrees => Notes.ContainsKey(TreeModelFile.Note);
+
     /// <summary>Reads a model's card, but not yet its tensors.</summary>
     /// <param name="path">A model file, or the directory of a run.</param>
     /// <param name="schemaFile">A JSON file with the model's columns and classes, or null for those in the model file.</param>
@@ -49,6 +54,41 @@ internal sealed class SavedModel
     public static SavedModel FromBytes(byte[] content, string name) => new(name, content, schemaFile: null);
 
     public WeightsFile ReadWeights() => _content is null ? new(Path) : new(TensorFile.Read(_content, Path), Path);
+
+    /// <summary>Loads trees, the winner of a contest or a fitted model. Returns null if the file holds layers.</summary>
+    /// <param name="partial">Set if the model's trees come from a run that was cut short.</param>
+    /// <param name="survivalTimes">See <see cref="PredictionRequest.SurvivalTimes"/>.</param>
+    public TableModel? LoadStudyModel(out PartialTrees? partial, params IReadOnlyList<double> survivalTimes)
+    {
+        if (ReadTrees() is { } trees)
+        {
+            partial = trees.Partial;
+            return PlannedModels.Load(trees);
+        }
+
+        if (ReadAuto() is { } auto)
+        {
+            partial = auto.IsPartial ? PartialTrees.OfContest : null;
+            return PlannedModels.Load(auto);
+        }
+
+        partial = null;
+        return ReadFitted() is { } fitted ? FittedModels.Load(fitted, survivalTimes) : null;
+    }
+
+    /// <summary>Loads any built-in model of a table.</summary>
+    /// <exception cref="MalformedInputException">The file is damaged, or holds another kind of model.</exception>
+    public TableModel Load()
+    {
+        if (LoadStudyModel(out _) is { } model)
+        {
+            return model;
+        }
+
+        return Card.Schema is { Picture: null } && !NeedsOwnCode()
+            ? NetworkModel.Load(ReadDense())
+            : throw new MalformedInputException(Path, "it holds no built-in model of a table.");
+    }
 
     /// <summary>Returns the boosted trees, or null if the file holds another kind of model.</summary>
     public TreeModelFile? ReadTrees()

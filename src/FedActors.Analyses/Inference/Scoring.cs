@@ -1,7 +1,4 @@
-using FedActors.Analyses.AutoModels;
-using FedActors.Analyses.Models;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeInference;
+using FedActors.Analyses.SavedModels.Planned;
 
 namespace FedActors.Analyses.Inference;
 
@@ -46,37 +43,31 @@ internal sealed class Scoring : IDisposable
     /// <exception cref="MalformedInputException">The model or the data are unusable.</exception>
     public static Scoring Open(SavedModel model, PredictionRequest request)
     {
-        TreeModelFile? trees = model.ReadTrees();
-        RequireFit(model, request, hasTrees: trees is not null);
-        if (trees is not null)
-        {
-            var predictor = new TreePredictor(trees, OpenTable(request, trees.Schema), request.KeptColumns, request.Explains);
-            return new Scoring(predictor, trees.Card, InputKind.Row, request) { PartialTrees = trees.Partial };
-        }
-
-        if (model.ReadAuto() is { } auto)
-        {
-            var predictor = new AutoPredictor(auto, OpenTable(request, auto.Schema), request.KeptColumns);
-            return new Scoring(predictor, auto.Card, InputKind.Row, request with { KeptColumns = predictor.Kept })
-            {
-                PartialTrees = auto.IsPartial ? PartialTrees.OfContest : null,
-            };
-        }
-
-        if (model.ReadFitted() is { } fitted)
-        {
-            var predictor = new FittedPredictor(fitted, OpenTable(request, fitted.Schema), request.KeptColumns)
-            {
-                Times = request.SurvivalTimes,
-            };
-            return new Scoring(predictor, fitted.Card, InputKind.Row, request);
-        }
-
-        return OpenDense(model.ReadDense(), request);
+        RequireFit(model, request);
+        return model.LoadStudyModel(out PartialTrees? partial, request.SurvivalTimes) is { } loaded
+            ? OpenRows(loaded, request, partial)
+            : OpenDense(model.ReadDense(), request);
     }
 
+    /// <summary>Applies a built-in model to an open table. Each row gets one prediction, in order, and none is added.</summary>
+    /// <exception cref="MalformedInputException">The model is unusable, or the table lacks one of its columns.</exception>
+    public static Scoring Open(SavedModel model, Table table)
+    {
+        TableModel loaded = model.Load();
+        TablePredictor predictor = CreatePredictor(loaded, Derivation.ForModel(table, loaded.Schema), kept: []);
+        return new Scoring(predictor, loaded.Card, InputKind.Row, new(table.Profile.Source) { KeptColumns = predictor.Kept });
+    }
+
+    /// <param name="continuesSeries">Whether a forecast also predicts times that the table does not have.</param>
+    /// <exception cref="MalformedInputException">The table lacks a column.</exception>
+    public static TablePredictor CreatePredictor(
+        TableModel model, Table table, IReadOnlyList<string> kept, bool explains = false, bool continuesSeries = false) =>
+        model.Features is PlanFeatures { Forecast: { } series }
+            ? new ForecastPredictor(model, series, table, kept, explains) { ContinuesSeries = continuesSeries }
+            : new TablePredictor(model, table, kept, explains);
+
     /// <exception cref="UsageException">The request asks for something that this kind of model cannot compute.</exception>
-    public static void RequireFit(SavedModel model, PredictionRequest request, bool hasTrees)
+    public static void RequireFit(SavedModel model, PredictionRequest request, bool needsTrainer = false)
     {
         foreach (double time in request.SurvivalTimes)
         {
@@ -84,11 +75,11 @@ internal sealed class Scoring : IDisposable
             ArgumentOutOfRangeException.ThrowIfGreaterThan(time, model.ReadLastSurvivalTime());
         }
 
-        if (request.Explains && !hasTrees)
+        bool readsTable = model.HasTrees || model.Card.Schema is { Picture: null };
+        if (request.Explains && (needsTrainer || !readsTable))
         {
-            throw new UsageException("--explain needs boosted trees (model.kind = trees), because exact SHAP values are "
-                + $"computed from their splits; {model.Path} contains a different kind of model. For a regression, `fedactors "
-                + "model show` lists the coefficients.");
+            throw new UsageException($"--explain needs a built-in model of a table, but {model.Path} contains another kind of "
+                + "model. Load a network into PyTorch or TorchSharp, and explain it there.");
         }
     }
 
@@ -107,8 +98,7 @@ internal sealed class Scoring : IDisposable
 
         if (schema.Picture is null)
         {
-            var rows = new TablePredictor(model, OpenTable(request, schema), request.KeptColumns);
-            return new Scoring(rows, model.Card, InputKind.Row, request);
+            return OpenRows(NetworkModel.Load(model), request, partial: null);
         }
 
         InputFile.RequireFileOrDirectory("--data", request.Data);
@@ -125,10 +115,15 @@ internal sealed class Scoring : IDisposable
         }
     }
 
-    private static Table OpenTable(PredictionRequest request, Schema schema)
+    private static Scoring OpenRows(TableModel model, PredictionRequest request, PartialTrees? partial)
     {
         RequireTable(request);
-        return TablePredictor.OpenTable(request.Data, schema, request.Table);
+        Table table = TablePredictor.OpenTable(request.Data, model.Schema, request.Table);
+        TablePredictor predictor = CreatePredictor(model, table, request.KeptColumns, request.Explains, continuesSeries: true);
+        return new Scoring(predictor, model.Card, InputKind.Row, request with { KeptColumns = predictor.Kept })
+        {
+            PartialTrees = partial,
+        };
     }
 
     private static void RequireTable(PredictionRequest request)

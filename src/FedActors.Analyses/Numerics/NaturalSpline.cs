@@ -7,9 +7,6 @@ internal sealed class NaturalSpline
 
     private readonly double[] _knots, _sequence;
 
-    // The Taylor coefficients at each knot, by knot, power and column.
-    private readonly double[][][] _pieces;
-
     /// <param name="knots">All knots in strictly ascending order, including the boundary knots.</param>
     public NaturalSpline(double[] knots)
     {
@@ -21,8 +18,11 @@ internal sealed class NaturalSpline
         double[] second = Reflector(Reflect(first, 0, Derivatives(knots.Length - 1, 2)), 1);
         double[] Coefficients(int knot, int power) => [.. Reflect(second, 1, Reflect(first, 0, Derivatives(knot, power)))
             .Skip(2).Select(value => value / (power == 3 ? 6 : Math.Max(1, power)))];
-        _pieces = [.. knots.Select((_, knot) => Enumerable.Range(0, Order).Select(power => Coefficients(knot, power)).ToArray())];
+        Pieces = [.. knots.Select((_, knot) => Enumerable.Range(0, Order).Select(power => Coefficients(knot, power)).ToArray())];
     }
+
+    /// <summary>The Taylor coefficients at each knot, by knot, power and column.</summary>
+    public double[][][] Pieces { get; }
 
     /// <summary>Returns the columns of the basis, of which there is one fewer than there are knots.</summary>
     public double[][] Basis(ReadOnlySpan<double> values)
@@ -33,7 +33,7 @@ internal sealed class NaturalSpline
         {
             int found = Array.BinarySearch(_knots, values[row]), knot = Math.Max(0, found < 0 ? ~found - 1 : found);
             double step = values[row] - _knots[knot], curved = step < 0 || knot == _knots.Length - 1 ? 0 : step * step;
-            double[][] piece = _pieces[knot];
+            double[][] piece = Pieces[knot];
             for (int at = 0; at < columns.Length; at++)
             {
                 columns[at][row] = piece[0][at] + (step * piece[1][at]) + (curved * (piece[2][at] + (step * piece[3][at])));

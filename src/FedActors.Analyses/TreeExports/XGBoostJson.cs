@@ -39,9 +39,10 @@ internal static class XGBoostJson
             ("iteration_indptr", List(Enumerable.Range(0, (model.Trees.Count / model.Outputs) + 1).Select(i => i * model.Outputs))),
             ("tree_info", List(Enumerable.Range(0, model.Trees.Count).Select(tree => tree % model.Outputs))),
             ("trees", List(model.Trees.Select((tree, id) => TreeOf(tree.Nodes, id, features, id == 0 ? residual : 0)))));
+        (string, string)[] privacy = file.Privacy is { } statement ? [("privacy", Text(statement))] : [];
         string learner = Members(
             ("attributes", Members(
-                ("fedactors.schema", Text(SchemaJson.Write(file.Schema))), ("fedactors.words", Text(Words(file))))),
+                [("fedactors.schema", Text(SchemaJson.Write(file.Schema))), ("fedactors.words", Text(Words(file))), .. privacy])),
             ("feature_names", List(FeatureNames(model).Select(Text))),
             ("feature_types", List(model.Features.Select(column => Text(column.Levels is null ? "float" : "c")))),
             ("gradient_booster", Members(("model", trees), ("name", Text("gbtree")))),

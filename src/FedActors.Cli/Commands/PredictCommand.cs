@@ -17,7 +17,7 @@ internal static class PredictCommand
             + "configuration used to train the model.");
         Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: also output the "
             + "survival probability at this time.");
-        Option<bool> explain = Options.Flag("--explain", "For boosted trees: also output each column's SHAP value, and the "
+        Option<bool> explain = Options.Flag("--explain", "For table models: also output each column's SHAP value, and the "
             + "columns that contribute most to each prediction.");
         Option<string?> cutOff = Options.Text("--cut-off", "CLASS=P", "For two classes: predict this class if its probability is "
             + "at least P, as in yes=0.05. P alone applies to the second class. Default: predict the more probable class.");

@@ -45,6 +45,31 @@ internal sealed class DataViewWriter
         }
     }
 
+    /// <inheritdoc cref="ProgramRows.Slots"/>
+    public (string Vector, string[] Names)[] ListSlots() =>
+    [
+        .. _columns.Where(column => !IsOneHot(column)).Select(column => (column.Name, Names: ReadSlotNames(column)))
+            .Where(vector => vector.Names is not []),
+    ];
+
+    private static T[] ReadAnnotation<T>(DataViewSchema.Column column, string kind)
+    {
+        VBuffer<T> values = default;
+        if (column.Annotations.Schema.GetColumnOrNull(kind)?.Type.RawType == typeof(VBuffer<T>))
+        {
+            column.Annotations.GetValue(kind, ref values);
+        }
+
+        return [.. values.DenseValues()];
+    }
+
+    private static string[] ReadSlotNames(DataViewSchema.Column column) =>
+        [.. ReadAnnotation<ReadOnlyMemory<char>>(column, "SlotNames").Select(name => name.ToString())];
+
+    // The slots of such a vector follow one site's own list of values, so only their names can be compared.
+    private static bool IsOneHot(DataViewSchema.Column column) =>
+        ReadAnnotation<int>(column, "CategoricalSlotRanges") is [0, var last] && ReadSlotNames(column).Length == last + 1;
+
     // A key is an index into one site's own list of values, so it means something else at each site.
     private static bool IsScalar(DataViewType type) =>
         type is PrimitiveDataViewType and not (KeyDataViewType or RowIdDataViewType);
@@ -52,9 +77,10 @@ internal sealed class DataViewWriter
     private static bool IsFloats(DataViewType type) =>
         type is VectorDataViewType { IsKnownSize: true } vector && vector.ItemType == NumberDataViewType.Single;
 
-    private static IEnumerable<string> ListNames(DataViewSchema.Column column) => column.Type is VectorDataViewType vector
-        ? Enumerable.Range(0, vector.Size).Select(index => $"{column.Name}{index}")
-        : [column.Name];
+    private static IEnumerable<string> ListNames(DataViewSchema.Column column) =>
+        column.Type is VectorDataViewType vector && !IsOneHot(column)
+            ? Enumerable.Range(0, vector.Size).Select(index => $"{column.Name}{index}")
+            : [column.Name];
 
     private static Action<List<object?>> CreateReader(DataViewRow row, DataViewSchema.Column column)
     {
@@ -65,6 +91,16 @@ internal sealed class DataViewWriter
 
         ValueGetter<VBuffer<float>> get = row.GetGetter<VBuffer<float>>(column);
         VBuffer<float> vector = default;
+        if (IsOneHot(column))
+        {
+            string[] levels = ReadSlotNames(column);
+            return values =>
+            {
+                get(ref vector);
+                values.Add(vector.Items().Where(slot => slot.Value != 0).Select(slot => levels[slot.Key]).FirstOrDefault());
+            };
+        }
+
         return values =>
         {
             get(ref vector);

@@ -29,7 +29,7 @@ public sealed class Rows
         });
     }
 
-    /// <summary>Uses the result of a database command.</summary>
+    /// <summary>Uses the result of a database command. An array of numbers becomes one column for each element.</summary>
     /// <param name="open">Is called for each run. FedActors disposes the reader.</param>
     public static Rows From(Func<DbDataReader> open)
     {
@@ -37,15 +37,19 @@ public sealed class Rows
         return new Rows(new ProgramRows(nameof(DbDataReader), table =>
         {
             using DbDataReader reader = open();
-            table.WriteAll(reader, CancellationToken.None);
+            DataReaderWriter.Write(table, reader);
         }));
     }
 
-    /// <summary>Uses an ML.NET table. A vector of floats with a fixed size becomes one column for each element.</summary>
+    /// <summary>
+    /// Uses an ML.NET table. A one-hot vector becomes its category again, and any other vector of floats with a fixed size
+    /// becomes one column for each element.
+    /// </summary>
     /// <exception cref="InvalidJobException">The table has columns of other types than scalars and such vectors.</exception>
     public static Rows From(IDataView view)
     {
         ArgumentNullException.ThrowIfNull(view);
-        return new Rows(new ProgramRows(nameof(IDataView), new DataViewWriter(view).Write) { HasLastingOrder = true });
+        var writer = new DataViewWriter(view);
+        return new Rows(new ProgramRows(nameof(IDataView), writer.Write) { HasLastingOrder = true, Slots = writer.ListSlots() });
     }
 }

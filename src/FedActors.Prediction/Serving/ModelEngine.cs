@@ -1,3 +1,5 @@
+using FedActors.Analyses.SavedModels.Planned;
+
 namespace FedActors.Serving;
 
 /// <summary>Scores objects of one type. Thread-safe.</summary>
@@ -6,33 +8,93 @@ internal interface IRowScorer<TRow>
     void Score(ReadOnlySpan<TRow> rows, Span<Prediction> answers);
 }
 
-/// <summary>How one kind of model computes its predictions. Thread-safe.</summary>
-/// <param name="name">The model's name in messages.</param>
-/// <param name="schema">Null if the file does not describe the model's inputs.</param>
-internal abstract class ModelEngine(string name, Schema? schema)
+/// <summary>Computes the scores of encoded rows with a network that needs libtorch. Thread-safe.</summary>
+internal interface IFeatureScorer
 {
-    public Schema? Schema => schema;
+    /// <returns>The same number of scores for each row.</returns>
+    double[] Score(ReadOnlySpan<float> features, int rows);
+}
+
+/// <summary>Applies a model of any kind to a program's objects and images. Thread-safe.</summary>
+/// <param name="Name">The model's name in messages.</param>
+/// <param name="Model">Null if the file does not describe the model's inputs.</param>
+internal sealed record ModelEngine(string Name, TableModel? Model)
+{
+    public Schema? Schema => Model?.Schema;
 
     /// <summary>The columns that the model reads.</summary>
-    public virtual IReadOnlyList<string> Columns => [.. schema?.Columns.Select(column => column.Name) ?? []];
+    public IReadOnlyList<string> Columns =>
+        Model is null ? [] : [.. Model.Schema.Columns.Select(column => column.Name).Union(ListFurtherColumns(Model))];
 
-    protected string Name => name;
+    /// <summary>The names of the scores; empty if the scores are not the probabilities of classes.</summary>
+    public IReadOnlyList<string> Classes { get; init; } = Model?.Schema.Label.Classes ?? [];
+
+    private Lazy<IFeatureScorer>? Network { get; init; }
+
+    /// <param name="load">Is called when the network is first needed.</param>
+    public static ModelEngine ForNetwork(string name, Schema? schema, Func<IFeatureScorer> load)
+    {
+        var network = new Lazy<IFeatureScorer>(load);
+        TableModel? model =
+            schema is null ? null : NetworkModel.Wrap(schema, rows => network.Value.Score(rows.Encoded, rows.Count));
+        return new ModelEngine(name, model) { Network = network };
+    }
 
     /// <exception cref="InvalidModelException">The model cannot score such rows.</exception>
-    public abstract IRowScorer<TRow> Bind<TRow>();
+    public IRowScorer<TRow> Bind<TRow>()
+    {
+        TableModel model = RequireTable();
 
-    public virtual Prediction ScoreImage(ReadOnlySpan<byte> file) =>
-        throw new InvalidModelException($"{name} was not trained on images. Call Predict with a row.");
+        // A missing network is reported now, and not with the first row.
+        _ = Network?.Value;
+
+        // In a table, a float has the digits that a file would have, which matters to a model that computes in float64.
+        if (model.Schema.Derived is { Count: > 0 } || Forecasts(model) || model.IsFloat64)
+        {
+            return new TableScorer<TRow>(model, new ObjectTable<TRow>(Name, model.Schema, ListFurtherColumns(model)), Classes);
+        }
+
+        var binding = RowBinding<TRow>.ForColumns(Name, [.. Columns]);
+        return new ScorerPool<TRow>(() => new ObjectScorer<TRow>(model, binding, Classes));
+    }
+
+    public Prediction ScoreImage(ReadOnlySpan<byte> file)
+    {
+        if (Model is not { Schema.Picture: { } shape })
+        {
+            throw new InvalidModelException($"{Name} was not trained on images. Call Predict with a row.");
+        }
+
+        var image = new InputBlock(Model.Features);
+        image.Add(written: []);
+        try
+        {
+            ImageFile.Read(file, shape, image.Encoded);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return new Prediction($"the image cannot be read: {error.Message.TrimEnd('.')}");
+        }
+
+        double[] scores = Model.Score(image);
+        return image.Problems[0] is { } problem ? new Prediction(problem) : new Prediction(scores, Classes);
+    }
 
     /// <summary>Returns an engine whose scores are the encoded features.</summary>
-    public virtual ModelEngine CreateEncoder() =>
-        throw new InvalidModelException($"{name} is no network, so it has no encoded features. Call Predict.");
+    public ModelEngine CreateEncoder() => RequireTable() is { Features.Gaps: GapPolicy.Fill } model
+        ? new ModelEngine(Name, NetworkModel.Wrap(model.Schema, rows => [.. rows.Encoded])) { Classes = [] }
+        : throw new InvalidModelException($"{Name} is no network, so it has no encoded features. Call Predict.");
 
-    protected Schema RequireTable() => schema switch
+    private static bool Forecasts(TableModel model) => model.Features is PlanFeatures { Forecast: not null };
+
+    private static string[] ListFurtherColumns(TableModel model) =>
+        Forecasts(model) ? [.. model.Features.WrittenColumns, model.Schema.Label.Name] : model.Features.WrittenColumns;
+
+    private TableModel RequireTable() => Model switch
     {
-        null => throw new InvalidModelException($"{name} does not describe any columns, because it was not trained on a table "
+        null => throw new InvalidModelException($"{Name} does not describe any columns, because it was not trained on a table "
             + "that FedActors has read. Call ToModule, and pass tensors to the module."),
-        { Picture: not null } => throw new InvalidModelException($"{name} was trained on images. Call PredictImage."),
-        _ => schema,
+        { Schema.Picture: not null } => throw new InvalidModelException($"{Name} was trained on images. Call PredictImage."),
+        _ => Model,
     };
 }

@@ -2,7 +2,7 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Serving;
 
-/// <summary>Chooses the engine for the kind of model in a file.</summary>
+/// <summary>Loads the model in a file for serving.</summary>
 internal static class ModelEngines
 {
     // This project cannot reference the one that needs libtorch.
@@ -11,31 +11,20 @@ internal static class ModelEngines
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public static ModelEngine Create(SavedModel model)
     {
-        if (model.ReadTrees() is { } trees)
+        if (model.LoadStudyModel(out _) is { } loaded)
         {
-            return new TreeEngine(model.Path, trees);
-        }
-
-        if (model.ReadAuto() is { } auto)
-        {
-            return new AutoEngine(model.Path, auto);
-        }
-
-        if (model.ReadFitted() is { } fitted)
-        {
-            return new FittedEngine(model.Path, fitted);
+            return new ModelEngine(model.Path, loaded);
         }
 
         if (model.Card.Architecture is { Kind: "cnn" or "resnet18" or "lstm" })
         {
-            var network = new Lazy<IFeatureScorer>(() => LoadBuiltIn(model));
-            return new NetworkEngine(model.Path, model.Card.Schema, () => network.Value);
+            return ModelEngine.ForNetwork(model.Path, model.Card.Schema, () => LoadBuiltIn(model));
         }
 
         if (model.NeedsOwnCode())
         {
             model.ReadWeights();
-            return new NetworkEngine(model.Path, model.Card.Schema, () => throw new InvalidModelException(
+            return ModelEngine.ForNetwork(model.Path, model.Card.Schema, () => throw new InvalidModelException(
                 $"{model.Path} holds the weights of your own network. Give it that network with WithModule<TModule>(), from the "
                 + "package FedActors.Torch."));
         }
@@ -47,7 +36,7 @@ internal static class ModelEngines
                 + "has diverged.");
         }
 
-        return new NetworkEngine(model.Path, model.Card.Schema, () => new DenseScorer(dense));
+        return new ModelEngine(model.Path, dense.Card.Schema is null ? null : NetworkModel.Load(dense));
     }
 
     private static IFeatureScorer LoadBuiltIn(SavedModel model)

@@ -36,6 +36,9 @@ internal sealed class ObjectTable<TRow>
 
     public static int ReadIndex(IReadOnlyList<string> kept) => int.Parse(kept[^1], CultureInfo.InvariantCulture);
 
+    /// <inheritdoc cref="RowBinding{TRow}.FindProblem"/>
+    public string? FindProblem(TRow row) => _binding.FindProblem(row);
+
     /// <param name="rows">At least one row.</param>
     public Table Open(ReadOnlySpan<TRow> rows)
     {

@@ -33,9 +33,8 @@ internal sealed class TorchScorer(TrainedNetwork network, Schema? schema, Func<T
         }
 
         var scorer = new TorchScorer(network, model.Schema, score);
-        var engine =
-            new NetworkEngine(model.Saved.Path, model.Schema, () => scorer) { Classes = score is null ? model.Classes : [] };
-        return model.WithEngine(engine);
+        var engine = ModelEngine.ForNetwork(model.Saved.Path, model.Schema, () => scorer);
+        return model.WithEngine(score is null ? engine : engine with { Classes = [] });
     }
 
     public double[] Score(ReadOnlySpan<float> features, int rows)

@@ -39,6 +39,38 @@ public sealed class RowsTests : LibraryTest
     }
 
     [Fact]
+    public async Task An_array_in_a_reader_is_trained_on_and_served_if_its_length_fits()
+    {
+        using var table = new DataTable { Columns = { { "Wear", typeof(double) }, { "Bands", typeof(double[]) } } };
+        var random = new Random(1);
+        table.Rows.Add(0, null);
+        foreach (double band in Enumerable.Range(0, 200).Select(_ => random.NextDouble()))
+        {
+            table.Rows.Add((10 * band) + (random.NextDouble() / 10), new[] { random.NextDouble(), band });
+        }
+
+        Task<RunResult> TrainAsync() => RunAsync(Job.Regress("Wear"), Site.From("north", Rows.From(table.CreateDataReader)));
+        FederatedModel model = (await TrainAsync()).Model;
+        table.Rows.Add(0, new double[3]);
+
+        Assert.InRange(model.Predict(new { Bands = new List<double> { 0.1, 0.8 } }).Value!.Value, 7.5, 8.5);
+        Assert.StartsWith("Bands has the length 1", model.Predict(new { Bands = new double[1] }).Problem);
+        Assert.Contains("Bands differ in length", (await Assert.ThrowsAnyAsync<FedActorsException>(TrainAsync)).Message);
+    }
+
+    [Fact]
+    public async Task Vectors_whose_slots_differ_between_sites_are_refused()
+    {
+        static Site Create(string name, params string[] slots) =>
+            Site.From(name, Rows.From(new PatientView(Patient.Draw(0), slots)));
+
+        var error = await Assert.ThrowsAsync<InvalidJobException>(
+            () => RunAsync(Job.Regress("Cost"), Create("north", "a", "b"), Create("south", "b", "a")));
+
+        Assert.Contains("The vector Scan has the slots", error.Message);
+    }
+
+    [Fact]
     public async Task Attributes_rename_and_hide_members()
     {
         Annotated[] rows = [.. Patient.Draw(0).Select(row => new Annotated { Years = row.Age, Outcome = row.Outcome })];
@@ -95,14 +127,18 @@ public sealed class RowsTests : LibraryTest
     {
         private readonly List<Patient> _rows;
 
-        public PatientView(List<Patient> rows)
+        public PatientView(List<Patient> rows, string[]? slots = null)
         {
+            var notes = new DataViewSchema.Annotations.Builder();
+            notes.Add("SlotNames", new VectorDataViewType(TextDataViewType.Instance, 2),
+                (ref VBuffer<ReadOnlyMemory<char>> names) =>
+                names = new(2, [.. (slots ?? ["", ""]).Select(slot => slot.AsMemory())]));
             var columns = new DataViewSchema.Builder();
             columns.AddColumn("Cost", NumberDataViewType.Double);
             columns.AddColumn("Age", NumberDataViewType.Single);
             columns.AddColumn("Smoker", BooleanDataViewType.Instance);
             columns.AddColumn("Ward", TextDataViewType.Instance);
-            columns.AddColumn("Scan", new VectorDataViewType(NumberDataViewType.Single, 2));
+            columns.AddColumn("Scan", new VectorDataViewType(NumberDataViewType.Single, 2), notes.ToAnnotations());
             (_rows, Schema) = (rows, columns.ToSchema());
         }
 

@@ -9,14 +9,18 @@ namespace FedActors.Learning.Tests.Onnx;
 internal sealed record OnnxAnswers(string[] Labels, float[] Scores)
 {
     /// <summary>
-    /// Runs a model on named columns. Each is a float[] or string[] with one value per row, or a float[] with several.
+    /// Runs a model on named columns. Each is an array with one value per row, or a float[] with several.
     /// </summary>
     public static OnnxAnswers Of(byte[] file, int rows, params (string Name, Array Values)[] columns)
     {
         using var session = new InferenceSession(file);
-        NamedOnnxValue[] inputs = [.. columns.Select(column => column.Values is string[] words
-            ? NamedOnnxValue.CreateFromTensor(column.Name, new DenseTensor<string>(words, [rows, 1]))
-            : NamedOnnxValue.CreateFromTensor(column.Name, new DenseTensor<float>((float[])column.Values, [rows, column.Values.Length / rows])))];
+        NamedOnnxValue[] inputs = [.. columns.Select(column => column.Values switch
+        {
+            string[] words => NamedOnnxValue.CreateFromTensor(column.Name, new DenseTensor<string>(words, [rows, 1])),
+            double[] wide => NamedOnnxValue.CreateFromTensor(column.Name, new DenseTensor<double>(wide, [rows, 1])),
+            var all =>
+                NamedOnnxValue.CreateFromTensor(column.Name, new DenseTensor<float>((float[])all, [rows, all.Length / rows])),
+        })];
         using IDisposableReadOnlyCollection<DisposableNamedOnnxValue> outputs = session.Run(inputs);
         return new OnnxAnswers(
             outputs.Count == 1 ? [] : [.. outputs.First().AsEnumerable<string>()],

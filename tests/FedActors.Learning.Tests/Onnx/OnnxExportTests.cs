@@ -3,7 +3,6 @@ using FedActors.Core.Vectors;
 using FedActors.Data.Schemas;
 using FedActors.Data.Values;
 using FedActors.Learning.Models;
-using FedActors.Learning.Onnx;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;
 

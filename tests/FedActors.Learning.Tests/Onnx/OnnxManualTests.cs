@@ -9,7 +9,6 @@ using FedActors.Data.Tables;
 using FedActors.Data.Tables.Options;
 using FedActors.Federation.Tests.Tasks;
 using FedActors.Learning.Models;
-using FedActors.Learning.Onnx;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tests.Datasets;
 using Microsoft.ML.OnnxRuntime;
@@ -44,7 +43,8 @@ public sealed class OnnxManualTests : IDisposable
         ModelSpec spec = ModelSpec.SoftmaxRegression(schema.FeatureCount, 2, Initialisation.PyTorch);
         var model = new TrainedModel(spec, spec.Initialise(3), new ModelCard { Schema = schema });
         _directory.Write("model.onnx", OnnxExport.Write(model));
-        Prediction[] predicted = [.. new TablePredictor(model, TablePredictor.OpenTable(path, schema, new TableOptions()), []).Run()];
+        Prediction[] predicted = [.. new TablePredictor(
+            NetworkModel.Load(model), TablePredictor.OpenTable(path, schema, new TableOptions()), []).Run()];
 
         string lines = File.ReadAllText(Path.Combine(Beside, "predictions.md")).Split("```python")[1].Split("```")[0];
         await RunAsync(python, $"{lines}\nprobabilities.astype('float32').tofile('scores')\nopen('labels', 'w').write(','.join(label))");

@@ -3,7 +3,6 @@ using FedActors.Data.Schemas;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Options;
 using FedActors.Learning.Models;
-using FedActors.Learning.Onnx;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
@@ -40,7 +39,8 @@ public sealed class OnnxTableTests : IDisposable
         File.WriteAllLines(path, ["age,ward,smoker,admitted", .. Enumerable.Range(0, Rows).Select(row => string.Join(',', table.Select(column => column[row])))]);
         TrainedModel model = ModelOf(kind, hasOther);
 
-        Prediction[] predicted = [.. new TablePredictor(model, Table.Open(path, new TableOptions { Categorical = ["ward", "smoker"] }.By(model.Card.Schema!)), []).Run()];
+        Prediction[] predicted = [.. new TablePredictor(NetworkModel.Load(model),
+            Table.Open(path, new TableOptions { Categorical = ["ward", "smoker"] }.By(model.Card.Schema!)), []).Run()];
         OnnxAnswers answers = OnnxAnswers.Of(OnnxExport.Write(model), Rows,
             ("age", table[0].Select(cell => cell.Length > 0 ? float.Parse(cell) : float.NaN).ToArray()), ("ward", table[1]), ("smoker", table[2]),
             ("admitted", table[3].Select(day => (float)(DateOnly.Parse(day).DayNumber - DateOnly.Parse("1970-01-01").DayNumber)).ToArray()));

@@ -91,7 +91,7 @@ public sealed class TablePredictorTests : IDisposable
     public void Numbers_in_another_unit_than_in_training_are_told()
     {
         _ = Predict("id,temp,ward\na,97.7,a\nb,98.6,b\nc,101.3,a\nd,99.1,b\ne,98.2,b\n", out TablePredictor predictor).Count();
-        Assert.Contains("the mean of temp is 98.98 here but was ", predictor.Notes.Single());
+        Assert.Contains("the mean of temp is 98.98 here but was ", predictor.Warnings.Single());
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class TablePredictorTests : IDisposable
         };
         ModelSpec spec = ModelSpec.LogisticRegression(schema.FeatureCount);
         var model = new TrainedModel(spec, new ModelVector(spec.Shape, [1, 0.25f, -0.25f, 0]), new ModelCard { Schema = schema });
-        predictor = new TablePredictor(model, Table.Open(path, new TableOptions()), ["id"]);
+        predictor = new TablePredictor(NetworkModel.Load(model), Table.Open(path, new TableOptions()), ["id"]);
         return predictor.Run();
     }
 }

@@ -48,7 +48,7 @@ public sealed class EveryFormatTests : IDisposable
             ModelSpec spec = ModelSpec.SoftmaxRegression(schema.FeatureCount, 2, Initialisation.PyTorch);
             model ??= new TrainedModel(spec, spec.Initialise(3), new ModelCard { Schema = schema });
             Table again = TablePredictor.OpenTable(path, model.Card.Schema!, new TableOptions());
-            double[] predicted = [.. new TablePredictor(model, again, []).Run().SelectMany(row => row.Scores)];
+            double[] predicted = [.. new TablePredictor(NetworkModel.Load(model), again, []).Run().SelectMany(row => row.Scores)];
             Assert.Equal(scores ??= ScoresOfExamples(model, table), predicted);
         });
     }

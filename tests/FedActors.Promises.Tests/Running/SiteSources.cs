@@ -20,12 +20,9 @@ internal static class SiteSources
         return problem.HasGroups ? site.With("data.csv.group", nameof(Row.Pseudonym)) : site;
     }
 
-    /// <summary>Returns the fresh rows with one property for each slot of a vector, in the order of the row's site.</summary>
+    /// <summary>Returns the fresh rows with one property for each slot of a vector.</summary>
     public static IEnumerable<FlatRow> Flatten(Problem problem) =>
-        from site in problem.Sites
-        let wards = site.Rows.Select(row => row.Ward).Distinct().ToList()
-        from row in site.Fresh
-        select new FlatRow(row.Age, row.Pressure, row.Creatinine, row.Bill, row.Ward, row.Sex, wards.IndexOf(row.Ward));
+        problem.Fresh.Select(row => new FlatRow(row.Age, row.Pressure, row.Creatinine, row.Bill, row.Ward, row.Sex));
 
     private static IDataView LoadView(Row[] rows) => new MLContext(1).Data.LoadFromEnumerable(rows.Select(VectorRow.Convert));
 
@@ -59,14 +56,4 @@ internal sealed record VectorRow([property: VectorType(4)] float[] Readings, str
 
 /// <summary>The columns that FedActors makes of a <see cref="VectorRow"/>.</summary>
 internal sealed record FlatRow(
-    double Readings0, double Readings1, double Readings2, double Readings3, string Ward, string Sex, int WardSlot)
-{
-    /// <summary>A data reader's array becomes this text.</summary>
-    public string Readings { get; } = $"{typeof(float[])}";
-
-    public double Ward0 => WardSlot == 0 ? 1 : 0;
-
-    public double Ward1 => WardSlot == 1 ? 1 : 0;
-
-    public double Ward2 => WardSlot == 2 ? 1 : 0;
-}
+    double Readings0, double Readings1, double Readings2, double Readings3, string Ward, string Sex);

@@ -25,6 +25,8 @@ internal sealed class Intervals
 
     public Expression Input { get; }
 
+    public IReadOnlyList<double> Breaks => _breaks;
+
     public IReadOnlyList<string> Levels { get; }
 
     public IEnumerable<Expression> Conditions() => _breaks.Index().Where(each => double.IsFinite(each.Item))

@@ -11,6 +11,9 @@ internal sealed record ProgramRows(string Name, Action<RowWriter> Write)
     /// <summary>Whether the copy for a run stays in memory. Otherwise it is an unlinked temporary file.</summary>
     public bool StaysInMemory { get; init; }
 
+    /// <summary>What the elements of vectors stand for, if the program says so. Their columns are named by position.</summary>
+    public IReadOnlyList<(string Vector, string[] Names)> Slots { get; init; } = [];
+
     /// <summary>Receives an exception of the program's code, which a run sees only as a table that cannot be read.</summary>
     public Action<Exception>? Failed { get; init; }
 

@@ -21,6 +21,7 @@ internal sealed class RowWriter(Stream file)
         TimeOnly time => TypedText.Of(time.ToTimeSpan()),
         DateTimeOffset instant => TypedText.Of(instant.UtcDateTime),
         byte[] bytes => $"\\x{Convert.ToHexStringLower(bytes)}",
+        Array items => $"{{{string.Join(',', items.Cast<object?>().Select(FormatCell))}}}",
         _ => TypedText.Of(value),
     };
 
@@ -53,6 +54,16 @@ internal sealed class RowWriter(Stream file)
     public void WriteAll(DbDataReader result, CancellationToken cancellation)
     {
         WriteHeader(result);
+        foreach (object?[] values in ReadRows(result))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            WriteRow(values);
+        }
+    }
+
+    /// <summary>Yields the values of each row of a result, always in the same array.</summary>
+    public static IEnumerable<object?[]> ReadRows(DbDataReader result)
+    {
         var values = new object?[result.FieldCount];
 
         // SQLite returns 0 and 1 for a column that is declared as Boolean.
@@ -60,14 +71,13 @@ internal sealed class RowWriter(Stream file)
             .Select(column => result.GetDataTypeName(column).StartsWith("bool", StringComparison.OrdinalIgnoreCase))];
         while (values.Length > 0 && result.Read())
         {
-            cancellation.ThrowIfCancellationRequested();
             for (int column = 0; column < values.Length; column++)
             {
                 object value = result.GetValue(column);
                 values[column] = isFlag[column] && value is long flag and (0 or 1) ? flag == 1 : value;
             }
 
-            WriteRow(values);
+            yield return values;
         }
     }
 

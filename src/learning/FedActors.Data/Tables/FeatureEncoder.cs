@@ -66,7 +66,8 @@ internal sealed class FeatureEncoder
         + $"\"{each.First.Column.OtherCategory}\"");
 
     /// <summary>Encodes the features of a row. Returns false if the row is skipped.</summary>
-    public bool Encode(CellRows row, Span<float> features)
+    /// <param name="values">Unless it is empty, receives the values as in <see cref="ReadValues"/>.</param>
+    public bool Encode(CellRows row, Span<float> features, Span<double> values = default)
     {
         features.Clear();
         for (int i = 0, next = 0; i < Columns.Length; next += Columns[i++].Width)
@@ -77,6 +78,12 @@ internal sealed class FeatureEncoder
             {
                 found = encoder.OtherRank;
                 _others[i]++;
+            }
+
+            if (!values.IsEmpty)
+            {
+                double known = encoder.Column.HasCategories ? found : number;
+                values[i] = found < 0 ? double.NaN : known;
             }
 
             float value = encoder.Column.HasCategories ? 1 : _isRaw ? (float)number : encoder.Scale(number);

@@ -6,57 +6,35 @@ namespace FedActors.Learning.Onnx;
 /// </summary>
 internal static class OnnxFeatures
 {
-    /// <summary>
-    /// Adds one input per column, and the nodes that encode them as float32[rows x features]. The result is NaN for a missing
-    /// value without a fill value, and for a row with no values.
-    /// </summary>
-    public static string Add(OnnxGraph graph, Schema schema)
+    /// <summary>Returns float32[rows, features], with NaN for a missing value without a fill value.</summary>
+    /// <param name="values">The result of <see cref="OnnxColumns.Add"/>.</param>
+    public static string Add(OnnxGraph graph, Schema schema, string[] values)
     {
-        IReadOnlyList<SchemaColumn> columns = schema.Columns;
-        var cells = new Cells(schema.MissingWords);
-        double[] missing = cells.Numbers;
-        List<string> parts = [], present = [];
-        for (int start = 0, end; start < columns.Count; start = end)
+        SchemaColumn[] columns = [.. schema.Columns];
+        List<string> parts = [];
+        for (int start = 0, end; start < columns.Length; start = end)
         {
             // Adjacent numeric columns are scaled together.
-            for (end = start + 1; end < columns.Count && !columns[start].HasCategories && !columns[end].HasCategories; end++)
+            for (end = start + 1; end < columns.Length && !columns[start].HasCategories && !columns[end].HasCategories; end++)
             {
             }
 
-            parts.Add(columns[start].HasCategories ? Category(graph, columns[start], cells, present) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing, present));
+            string joined = graph.Join(values[start..end]);
+            parts.Add(columns[start].HasCategories
+                ? Category(graph, columns[start], joined)
+                : Numbers(graph, columns[start..end], joined));
         }
 
-        // A row with no values gets NaN, unless all columns are tick-mark columns. In that case an empty row is valid and means
-        // "no" in each column.
-        string features = Joined(graph, parts);
-        return columns.All(IsTick) ? features : graph.Node("Where", [Any(graph, Joined(graph, present)), features, graph.Constant([float.NaN], 1, 1)]);
+        return graph.Join(parts);
     }
-
-    private static bool IsTick(SchemaColumn column) => column is { Kind: ColumnKind.YesNo, FillCategory: { } fill } && Wording.YesOrNo(fill) == false;
-
-    /// <summary>Reduces bool[rows, flags] to bool[rows, 1]: whether any flag of the row is set.</summary>
-    private static string Any(OnnxGraph graph, string flags) => graph.Node(
-        "Cast", [graph.Node("ReduceMax", [graph.Node("Cast", [flags], ("to", (long)OnnxType.Float)), graph.Constant([1L], 1)])], ("to", (long)OnnxType.Bool));
-
-    private static string Joined(OnnxGraph graph, IReadOnlyList<string> parts) => parts.Count == 1 ? parts[0] : graph.Node("Concat", parts, ("axis", 1L));
 
     /// <summary>
     /// Scales the numbers in float64, as the table reader does, because float32 cannot represent a date to the minute.
     /// </summary>
-    private static string Numbers(OnnxGraph graph, SchemaColumn[] columns, double[] missing, List<string> present)
+    private static string Numbers(OnnxGraph graph, SchemaColumn[] columns, string values)
     {
         string ForEach(Func<SchemaColumn, double> value) => graph.Constant([.. columns.Select(value)], 1, columns.Length);
-        string raw = Joined(graph, [.. columns.Select(column => graph.Input(column.Name, OnnxType.Float, 1))]);
-        string values = graph.Node("Cast", [raw], ("to", (long)OnnxType.Double));
-        foreach (double number in missing)
-        {
-            // Numeric missing-value markers do not apply to dates, so compare dates with NaN, which never matches.
-            string isMissing = graph.Node("Equal", [values, ForEach(column => column.Kind == ColumnKind.Number ? (float)number : double.NaN)]);
-            values = graph.Node("Where", [isMissing, ForEach(_ => double.NaN), values]);
-        }
-
         string isGap = graph.Node("IsNaN", [values]);
-        present.Add(graph.Node("Not", [isGap]));
         string filled = graph.Node("Where", [isGap, ForEach(column => column.FillNumber is { } fill ? (double)(float)fill : double.NaN), values]);
         string centred = graph.Node("Sub", [filled, ForEach(column => column.Mean)]);
         string scaled = graph.Node("Div", [centred, ForEach(column => column.Deviation)]);
@@ -71,22 +49,11 @@ internal static class OnnxFeatures
         return graph.Node("Cast", [scaled], ("to", (long)OnnxType.Float));
     }
 
-    private static string Category(OnnxGraph graph, SchemaColumn column, Cells cells, List<string> present)
+    private static string Category(OnnxGraph graph, SchemaColumn column, string level)
     {
-        string text = graph.Input(column.Name, OnnxType.Text, 1);
-        string[] matches = [.. column.Categories.Select(value =>
-            graph.Node("RegexFullMatch", [text], ("pattern", WordPattern.Of(value, column.Kind == ColumnKind.YesNo))))];
-        if (column.OtherCategory is { } other)
-        {
-            int place = column.Categories.ToList().IndexOf(other);
-            string isListed = Any(graph, Joined(graph, [.. matches, graph.Node("RegexFullMatch", [text], ("pattern", cells.MissingPattern()))]));
-            matches[place] = graph.Node("Or", [matches[place], graph.Node("Not", [isListed])]);
-        }
-
-        string flags = Joined(graph, matches), known = graph.Node("Cast", [flags], ("to", (long)OnnxType.Float)), isKnown = Any(graph, flags);
-        present.Add(isKnown);
+        string known = graph.Cast(graph.Apply("Equal", level, graph.Row([.. Enumerable.Range(0, column.Width)])), OnnxType.Float);
         float[] missing = [.. column.Categories.Select(value => column.FillCategory is null ? float.NaN : value == column.FillCategory ? 1f : 0f)];
-        return graph.Node("Where", [isKnown, known, graph.Constant(missing, 1, missing.Length)]);
+        return graph.Node("Where", [graph.Apply("IsNaN", level), graph.Constant(missing, 1, missing.Length), known]);
     }
 }
 

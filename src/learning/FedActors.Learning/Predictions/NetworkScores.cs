@@ -15,7 +15,7 @@ internal sealed class NetworkScores(Schema schema, Func<ExampleSet, float[]> eva
     /// <summary>Opens the images or the table at a path, whichever the model was trained on.</summary>
     public IPredictor Open(string path, TableOptions options, IReadOnlyList<string> kept) => schema.Picture is not null
         ? new ImagePredictor(schema, path, Score) { IsOneBlock = mixesRows }
-        : new TablePredictor(schema, Score, TablePredictor.OpenTable(path, schema, options), kept) { IsOneBlock = mixesRows };
+        : new TablePredictor(NetworkModel.Wrap(schema, Score, mixesRows), TablePredictor.OpenTable(path, schema, options), kept);
 
     /// <summary>Computes each row's class probabilities, or its value in the label's units.</summary>
     public void Score(float[] features, double[] scores)
@@ -34,5 +34,12 @@ internal sealed class NetworkScores(Schema schema, Func<ExampleSet, float[]> eva
             float answer = answers[(i / outputs * (outputs + 1)) + 1 + (i % outputs)];
             scores[i] = label.IsClass ? answer : (answer * label.Deviation) + label.Mean;
         }
+    }
+
+    private double[] Score(InputBlock rows)
+    {
+        var scores = new double[rows.Count * schema.OutputCount];
+        Score(rows.Encoded.ToArray(), scores);
+        return scores;
     }
 }

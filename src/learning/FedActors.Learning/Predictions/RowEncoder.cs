@@ -9,52 +9,49 @@ internal sealed class RowEncoder
     // The maximum number of distinct unknown values that are counted, and the maximum number that are listed in notes.
     private const int WordsMax = 10_000, NamedMax = 5;
 
-    // A warning is given if a column has at least FarRowsMin rows and its mean is more than FarDeviations standard deviations
-    // from the training mean. This is rare unless the values are in a different unit.
-    private const int FarRowsMin = 5, FarDeviations = 5;
-
     private readonly Table _table;
+    private readonly TableModel _model;
     private readonly Schema _schema;
+    private readonly Cells _missing;
     private readonly FeatureEncoder _encoder;
     private readonly ColumnEncoder[] _columns;
     private readonly ColumnEncoder? _label;
-    private readonly int[] _kept;
+    private readonly int[] _kept, _written;
     private readonly SortedDictionary<string, long> _filled = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Column, string Value), long> _unknown = [];
-    private RowGaps? _gaps;
+    private readonly RowGaps _gaps;
+    private ILookup<string, TrainedRange>? _ranges;
     private long _emptyRows;
 
-    public RowEncoder(Table table, Schema schema, IReadOnlyList<string> kept)
+    public RowEncoder(Table table, TableModel model, IReadOnlyList<string> kept)
     {
-        (_table, _schema) = (table, schema);
+        (_table, _model, _schema, _missing) = (table, model, model.Schema, new Cells(table.Options.MissingWords));
         var advice = new ColumnAdvice(table);
-        _encoder = new FeatureEncoder(table, schema, advice.MissingFeature, (row, column, gap) => Gaps.MayFill(row, column, gap));
-        (_columns, _label) = (_encoder.Columns, _encoder.Label);
+        _encoder = new FeatureEncoder(table, _schema, advice.MissingFeature, MayFill);
+        _columns = _encoder.Columns;
+        _gaps = new RowGaps(_columns, model.Features, table.Options.MissingValues == MissingValues.Fill);
+        if (model.Features.Label is { } label && _encoder.Label is { Place: var place } found)
+        {
+            _label = new ColumnEncoder(place, label, table.Readings[place], _missing, table.Options) { Profile = found.Profile };
+        }
+
+        _written = [.. model.Features.WrittenColumns.Select(name => table.PlaceOf(name) ?? throw advice.MissingFeature(name))];
         _kept = [.. kept.Select(name => table.PlaceOf(name) ?? throw advice.MissingKept(name))];
         _encoder.RequireClear(_columns, encoder => encoder.Serials is not null ? encoder.Profile!.DateDoubt ?? encoder.Profile.NumberDoubt
             : encoder.Column.Kind == ColumnKind.Date ? encoder.Profile?.DateDoubt : encoder.Profile?.NumberDoubt);
     }
 
-    /// <summary>
-    /// Whether the model accepts missing values, as tree models do. If not, missing values are replaced with the schema's fill
-    /// values.
-    /// </summary>
-    public bool KeepsMissing { get; init; }
-
-    /// <summary>Whether a row without any value can be scored, because the model also reads its text.</summary>
-    public bool MayLackAll { get; init; }
-
     public bool HasLabel => _label is not null;
 
-    /// <summary>Warnings about columns in which the model recognises no value. They are shown before any prediction.</summary>
-    public IReadOnlyList<string> Warnings => [.. _columns.Select(Unheard).OfType<string>()];
+    /// <summary>Warnings about columns that are unlike those of training. They are shown before any prediction.</summary>
+    public IReadOnlyList<string> Warnings => [.. _columns.Select(each => Unheard(each) ?? FindShift(each)).OfType<string>()];
 
     /// <summary>Notes about filled and unknown values.</summary>
     public IReadOnlyList<string> Notes
     {
         get
         {
-            List<string> notes = [.. _encoder.Notes, .. _encoder.OtherNotes, .. _columns.Select(FarFromTraining).OfType<string>()];
+            List<string> notes = [.. _encoder.Notes, .. _encoder.OtherNotes, .. _columns.Select(NameRefused).OfType<string>()];
             if (_emptyRows > 0)
             {
                 notes.Add($"{Count(_emptyRows, "empty row")} skipped");
@@ -79,43 +76,48 @@ internal sealed class RowEncoder
         }
     }
 
-    private RowGaps Gaps => _gaps ??= new(_columns, KeepsMissing, _table.Options.MissingValues == MissingValues.Fill);
+    private bool KeepsMissing => _model.Features.Gaps == GapPolicy.Keep;
 
-    public EncodedRow? Read(CellRows rows, Span<float> features) => Advance(rows) ? Finish(rows, _encoder.Encode(rows, features)) : null;
-
-    /// <summary>Reads the next row with <see cref="FeatureEncoder.ReadValues"/>. Returns null at the end of the table.</summary>
-    public EncodedRow? ReadValues(CellRows rows, Span<double> values) =>
-        Advance(rows) ? Finish(rows, _encoder.ReadValues(rows, values)) : null;
-
-    private bool Advance(CellRows rows)
+    /// <summary>Adds the table's next row to a block. Returns null at the end of the table.</summary>
+    public EncodedRow? Read(CellRows rows, InputBlock block)
     {
-        Gaps.BeginRow();
-        return TableScan.ReadRow(rows, _table.Layout, ref _emptyRows);
-    }
-
-    private EncodedRow Finish(CellRows rows, bool isEncoded)
-    {
-        if (isEncoded && !MayLackAll)
+        if (!TableScan.ReadRow(rows, _table.Layout, ref _emptyRows))
         {
-            Gaps.EndRow(rows);
+            return null;
         }
 
-        foreach ((string column, string? unknown) in Gaps.Filled)
+        string[] written = CopyCells(rows, _written);
+        foreach (ref string cell in written.AsSpan())
         {
-            if (Gaps.Problem is null || unknown is not null)
+            cell = _missing.IsMissing(cell) ? "" : cell;
+        }
+
+        int row = block.Add(written);
+        block.Decode(rows, _encoder, _gaps);
+        foreach ((string column, string? unknown) in _gaps.Filled)
+        {
+            if (_gaps.Problem is null || unknown is not null)
             {
                 CountMissing(column, unknown);
             }
         }
 
-        var kept = new string[_kept.Length];
-        for (int i = 0; i < kept.Length; i++)
+        block.Truths[row] = _label is null ? double.NaN : ReadTruth(_label, rows[_label.Place]);
+        return new EncodedRow(rows.Line, CopyCells(rows, _kept));
+    }
+
+    private static string[] CopyCells(CellRows rows, int[] places)
+    {
+        string[] cells = places is [] ? [] : new string[places.Length];
+        for (int i = 0; i < cells.Length; i++)
         {
-            kept[i] = rows[_kept[i]].ToString();
+            cells[i] = rows[places[i]].ToString();
         }
 
-        return new EncodedRow(rows.Line, kept, _label is null ? null : TruthOf(_label, rows[_label.Place]), Gaps.Problem);
+        return cells;
     }
+
+    private bool MayFill(CellRows row, int column, CellGap gap) => _gaps.MayFill(row, column, gap);
 
     private static string Count(long count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";
 
@@ -132,7 +134,7 @@ internal sealed class RowEncoder
     private string Spelling()
     {
         string name = _unknown.MaxBy(word => word.Value).Key.Column;
-        SchemaColumn column = _schema.Columns.Append(_schema.Label.AsColumn()).First(column => column.Name == name);
+        SchemaColumn column = _schema.Columns.FirstOrDefault(column => column.Name == name) ?? _label!.Column;
         string[] words = [.. _unknown.Where(word => word.Key.Column == name).OrderByDescending(word => word.Value).Take(NamedMax).Select(word => word.Key.Value)];
         bool isWarned = _columns.Any(encoder => encoder.Column.Name == name && Unheard(encoder) is not null);
         return isWarned || column.Categories.Count == 0 ? "" : ". If these values are other spellings of the model's levels, "
@@ -160,18 +162,36 @@ internal sealed class RowEncoder
             + $"{ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
     }
 
-    /// <summary>Returns a warning if a column's mean is far from its mean in the training data; otherwise null.</summary>
-    private string? FarFromTraining(ColumnEncoder encoder)
+    /// <summary>Returns a warning if a column's numbers are far from those of training; otherwise null.</summary>
+    private string? FindShift(ColumnEncoder encoder)
     {
-        SchemaColumn column = encoder.Column;
-        return !column.HasCategories && column is not { Mean: 0, Deviation: 1 } && encoder.Serials is null && encoder.Profile is { Present: >= FarRowsMin } found
-            && Math.Abs(found.Mean - column.Mean) > FarDeviations * column.Deviation && column.Kind == ColumnKind.Number
-            ? $"the mean of {column.Name} is {found.Mean:0.###} here but was {column.Mean:0.###} in training: are the units "
-                + "different? If so, the predictions are wrong"
-            : null;
+        if (encoder is not { Column.Kind: ColumnKind.Number, Serials: null, Profile: { } profile })
+        {
+            return null;
+        }
+
+        ColumnProfile found =
+            profile.IsPercent && encoder.Column.Unit == SchemaColumn.Percent ? profile.WithoutPercent() : profile;
+        _ranges ??= _model.Ranges.ToLookup(range => range.Column);
+        return _ranges[encoder.Column.Name].Select(range => range.FindShift(found)).FirstOrDefault(shift => shift is not null);
     }
 
-    private double? TruthOf(ColumnEncoder label, ReadOnlySpan<char> cell)
+    /// <summary>Returns advice if rows get no prediction because of a column's unknown levels; otherwise null.</summary>
+    private string? NameRefused(ColumnEncoder encoder)
+    {
+        if (_model.Features.Gaps != GapPolicy.Refuse || encoder is not { Column.HasCategories: true, Profile: { } found })
+        {
+            return null;
+        }
+
+        string[] words = [.. found.Categories.Select(word => word.Value)
+            .Where(word => encoder.Rank(word) == ColumnEncoder.Unknown).Take(NamedMax).Select(Cells.Shorten)];
+        return words is [] ? null
+            : $"{encoder.Column.Name} has values that are unknown to the model. If the model uses other names for them, "
+                + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories);
+    }
+
+    private double ReadTruth(ColumnEncoder label, ReadOnlySpan<char> cell)
     {
         int found = label.Decode(cell, out double number);
         if (found == ColumnEncoder.Unknown)
@@ -179,7 +199,8 @@ internal sealed class RowEncoder
             CountMissing(_schema.Label.Name, Cells.Shorten(cell.ToString()));
         }
 
-        return found < 0 ? null : _schema.Label.IsClass ? found : number;
+        double known = label.Column.HasCategories ? found : number;
+        return found < 0 ? double.NaN : known;
     }
 
     private void CountMissing(string column, string? unknown)

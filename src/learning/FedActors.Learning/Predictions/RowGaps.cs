@@ -3,9 +3,8 @@ namespace FedActors.Learning.Predictions;
 /// <summary>
 /// Decides whether a row with missing or unknown values can be scored. Rows of files and objects share these rules.
 /// </summary>
-/// <param name="keepsMissing">Whether the model accepts missing values. Otherwise the schema's fill values replace them.</param>
 /// <param name="mayFill">False if the user has asked that no missing value be filled.</param>
-internal sealed class RowGaps(ColumnEncoder[] columns, bool keepsMissing, bool mayFill)
+internal sealed class RowGaps(ColumnEncoder[] columns, ModelFeatures features, bool mayFill)
 {
     private readonly List<(string Column, string? Unknown)> _filled = [];
     private readonly bool _areAllTicked = columns.All(encoder => encoder.IsTicked);
@@ -28,14 +27,23 @@ internal sealed class RowGaps(ColumnEncoder[] columns, bool keepsMissing, bool m
         ColumnEncoder encoder = columns[column];
         (string name, string text) = (encoder.Column.Name, Cells.Shorten(row[encoder.Place].ToString()));
         string expected = encoder.Column.Kind == ColumnKind.Date ? "date" : "number";
-        Problem = gap switch
+        string? problem = gap switch
         {
             CellGap.OutOfRange => $"{name}: \"{text}\" is too large",
             CellGap.Unknown when !encoder.Column.HasCategories => $"{name}: \"{text}\" is not a {expected}",
-            _ when mayFill && (keepsMissing || encoder.CanFill) => null,
+            _ when mayFill && (features.Gaps == GapPolicy.Keep || encoder.CanFill) => null,
             CellGap.Unknown => $"{name}: \"{text}\" is unknown to the model",
+            _ when DataRequest.Names(features.OptionalColumns, name) => null,
             _ => $"{name} is missing",
         };
+        if (features.Gaps == GapPolicy.Refuse)
+        {
+            // The row needs all of its values, so reading continues and names each one that it lacks.
+            Problem = Problem is null || problem is null ? Problem ?? problem : $"{Problem}; {problem}";
+            return true;
+        }
+
+        Problem = problem;
         if (Problem is null)
         {
             _filled.Add((name, gap == CellGap.Unknown ? text : null));
@@ -47,7 +55,8 @@ internal sealed class RowGaps(ColumnEncoder[] columns, bool keepsMissing, bool m
     /// <summary>Rejects an encoded row that has no value at all.</summary>
     public void EndRow(CellRows row)
     {
-        if (Problem is not null || _filled.Count == 0 || _filled.Count + CountEmptyTicks(row) < columns.Length)
+        bool hasValue = _filled.Count == 0 || _filled.Count + CountEmptyTicks(row) < columns.Length;
+        if (Problem is not null || hasValue || features.MayLackAll)
         {
             return;
         }

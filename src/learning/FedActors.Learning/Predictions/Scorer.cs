@@ -41,6 +41,15 @@ internal sealed unsafe class Scorer : IDisposable
                 + $"the score buffer has length {scores.Length}.", nameof(scores));
         }
 
+        _model.Link.Apply(ComputeMargins(features)).CopyTo(scores);
+    }
+
+    /// <summary>Returns the margins of whole rows of features, row by row.</summary>
+    public double[] ComputeMargins(ReadOnlySpan<float> features)
+    {
+        int width = _model.Spec.Features, outputs = _model.Spec.Outputs, rows = features.Length / width;
+        (double mean, double deviation) = _model.OutputScale;
+        var margins = new double[rows * outputs];
         LayerPlan last = _plan.Layers[^1];
         fixed (float* x = features)
         {
@@ -50,55 +59,17 @@ internal sealed unsafe class Scorer : IDisposable
                 _forward.Run(_weights, x + ((nint)start * width), width, count);
                 for (int row = 0; row < count; row++)
                 {
-                    var outputs = new ReadOnlySpan<float>(_forward.OutputsOf(_plan.Layers.Length - 1) + ((nint)row * last.OutputStride), _model.Spec.Outputs);
-                    Answer(outputs, scores.Slice((start + row) * answers, answers));
+                    float* own = _forward.OutputsOf(_plan.Layers.Length - 1) + ((nint)row * last.OutputStride);
+                    for (int output = 0; output < outputs; output++)
+                    {
+                        margins[((start + row) * outputs) + output] = (own[output] * deviation) + mean;
+                    }
                 }
             }
         }
+
+        return margins;
     }
 
     public void Dispose() => _scratch.Dispose();
-
-    private void Answer(ReadOnlySpan<float> outputs, Span<double> scores)
-    {
-        switch (_model.Spec.Loss)
-        {
-            case Loss.BinaryCrossEntropy:
-                scores[1] = 1 / (1 + Math.Exp(-(double)outputs[0]));
-                scores[0] = 1 - scores[1];
-                break;
-            case Loss.CrossEntropy:
-                Softmax(outputs, scores);
-                break;
-            default:
-                (double mean, double deviation) = _model.Card.Schema is { Label: var label } ? (label.Mean, label.Deviation) : (0, 1);
-                for (int i = 0; i < outputs.Length; i++)
-                {
-                    scores[i] = (outputs[i] * deviation) + mean;
-                }
-
-                break;
-        }
-    }
-
-    /// <summary>Subtract the largest output first, to avoid overflow.</summary>
-    private static void Softmax(ReadOnlySpan<float> outputs, Span<double> scores)
-    {
-        double most = double.NegativeInfinity, sum = 0;
-        foreach (float output in outputs)
-        {
-            most = Math.Max(most, output);
-        }
-
-        for (int i = 0; i < scores.Length; i++)
-        {
-            scores[i] = Math.Exp(outputs[i] - most);
-            sum += scores[i];
-        }
-
-        for (int i = 0; i < scores.Length; i++)
-        {
-            scores[i] /= sum;
-        }
-    }
 }

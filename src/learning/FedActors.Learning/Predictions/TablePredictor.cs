@@ -4,44 +4,48 @@ namespace FedActors.Learning.Predictions;
 /// Scores the rows of a table in order, using the schema that the model was trained with. Labels are optional; if the table has
 /// them, the predictions are evaluated against them.
 /// </summary>
-internal sealed class TablePredictor : IPredictor
+internal class TablePredictor : IPredictor
 {
-    private const int BlockRows = 256;
-
-    private readonly TrainedModel? _model;
-    private readonly Action<float[], double[]>? _score;
+    private readonly TableModel _model;
     private readonly Schema _schema;
     private readonly Table _table;
     private readonly RowEncoder _rows;
     private readonly ScoreCounts? _counts;
+    private readonly Explainer? _explainer;
 
     /// <summary>Creates a predictor and locates the model's columns in the table.</summary>
     /// <param name="kept">The columns to output with the predictions.</param>
     /// <exception cref="MalformedInputException">The table lacks a required column.</exception>
-    public TablePredictor(TrainedModel model, Table table, IReadOnlyList<string> kept)
-        : this(model.Card.Schema ?? throw new ArgumentException("The model has no schema.", nameof(model)), null, table, kept) =>
-        _model = model;
-
-    /// <param name="score">Computes the scores of a block of encoded rows.</param>
-    public TablePredictor(Schema schema, Action<float[], double[]>? score, Table table, IReadOnlyList<string> kept)
+    public TablePredictor(TableModel model, Table table, IReadOnlyList<string> kept, bool explains = false)
     {
-        (_schema, _score, _table) = (schema, score, table);
-        _rows = new RowEncoder(table, _schema, kept);
-        _counts = !_rows.HasLabel || schema.OutputCount > ScoreCounts.ClassesMax ? null
-            : schema.Label.IsClass ? ScoreCounts.ForClasses(schema.OutputCount) : ScoreCounts.ForValues();
+        (_model, _schema, _table, Kept) = (model, model.Schema, table, kept);
+        _rows = new RowEncoder(table, model, kept);
+        _explainer = explains ? new Explainer(model) : null;
+        if (_rows.HasLabel && _schema.OutputCount <= ScoreCounts.ClassesMax)
+        {
+            _counts = _schema.Label.IsClass ? ScoreCounts.ForClasses(_schema.OutputCount) : ScoreCounts.ForValues();
+        }
     }
 
-    /// <summary>Whether all examples are scored together, because each prediction depends on the others.</summary>
-    public bool IsOneBlock { get; init; }
+    /// <summary>The names of the cells in <see cref="Prediction.Kept"/>.</summary>
+    public IReadOnlyList<string> Kept { get; }
 
     public long Rows { get; private set; }
 
     public long Unscored { get; private set; }
 
-    public IReadOnlyList<string> Warnings => _rows.Warnings;
+    public long History { get; protected set; }
 
-    /// <summary>Notes for the user about the rows read so far.</summary>
-    public IReadOnlyList<string> Notes => [.. _table.Profile.Surprises, .. _rows.Notes];
+    public bool IsFloat64 => _model.IsFloat64;
+
+    public IReadOnlyList<string> FurtherScores => _model.FurtherScores;
+
+    public ExplanationNames? Explains => _explainer?.Names;
+
+    public IReadOnlyList<string> Warnings => [.. _model.Warnings, .. _rows.Warnings];
+
+    public IReadOnlyList<string> Notes =>
+        [.. _model.Notes, .. _table.Profile.Surprises, .. DescribeRows(), .. _explainer?.Notes ?? []];
 
     /// <summary>The metrics of the predictions; null if no scored row has a label.</summary>
     public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _schema.Label.IsClass ? _schema.Label.Classes : null) : null;
@@ -65,60 +69,59 @@ internal sealed class TablePredictor : IPredictor
     /// <exception cref="MalformedInputException">The file is damaged part way through.</exception>
     public IEnumerable<Prediction> Run()
     {
-        using Scorer? scorer = _model is null ? null : new Scorer(_model);
-        using CellRows rows = _table.OpenRows();
-        int width = _schema.FeatureCount, answers = _schema.OutputCount;
-        int size = IsOneBlock ? checked((int)_table.Profile.Rows + 1) : BlockRows;
-        float[] features = new float[size * width];
-        var block = new EncodedRow[size];
-        for (int count = size; count == size;)
+        using CellRows cells = _table.OpenRows();
+        var block = new InputBlock(_model.Features);
+        List<EncodedRow> read = [];
+        do
         {
-            for (count = 0; count < size && _rows.Read(rows, features.AsSpan(count * width, width)) is { } row; count++)
+            block.Clear();
+            read.Clear();
+            while (!block.IsFull && _rows.Read(cells, block) is { } row)
             {
-                block[count] = row;
+                read.Add(row);
             }
 
-            if (count == 0)
+            double[] scores = read is [] ? [] : Score(block, read);
+            for (int row = 0; row < read.Count; row++)
             {
-                yield break;
-            }
-
-            double[] scores = new double[count * answers];
-            scorer?.Score(features.AsSpan(0, count * width), scores);
-            _score?.Invoke(features[..(count * width)], scores);
-            for (int row = 0; row < count; row++)
-            {
-                yield return Answer(block[row], scores.AsSpan(row * answers, answers));
+                int width = scores.Length / read.Count;
+                yield return Answer(read[row], block, row, scores[(row * width)..((row + 1) * width)]);
             }
         }
+        while (block.IsFull);
     }
 
-    private Prediction Answer(EncodedRow row, ReadOnlySpan<double> scores)
+    protected virtual IEnumerable<string> DescribeRows() => _rows.Notes;
+
+    /// <summary>Scores a block. A forecast first adds its future rows to both arguments.</summary>
+    protected virtual double[] Score(InputBlock block, List<EncodedRow> read) => _model.Score(block);
+
+    private Prediction Answer(EncodedRow read, InputBlock block, int row, double[] scores)
     {
         Rows++;
-        string? problem = row.Problem ?? (scores.ContainsAnyExceptInRange(double.MinValue, double.MaxValue) ?
-            "the model's output is not finite: training has diverged, or the row's numbers are too large." : null);
-        var answer = new Prediction(row.Line, row.Kept);
-        if (problem is not null)
+        if (block.Problems[row] is { } problem)
         {
             Unscored++;
-            return answer with { Problem = problem };
+            return new Prediction(read.Line, read.Kept) { Problem = problem };
         }
 
-        if (_counts is not null && row.Truth is { } truth)
+        (double truth, bool isClass) = (block.Truths[row], _schema.Label.IsClass);
+        bool isKnown = !double.IsNaN(truth);
+        if (isKnown && isClass)
         {
-            if (_schema.Label.IsClass)
-            {
-                _counts.Add((int)truth, scores);
-            }
-            else
-            {
-                _counts.Add([(float)truth], [(float)scores[0]]);
-            }
+            _counts?.Add((int)truth, scores);
+        }
+        else if (isKnown)
+        {
+            _counts?.Add([(float)truth], [(float)scores[0]]);
         }
 
-        double[] all = scores.ToArray();
-        return !_schema.Label.IsClass ? answer with { Scores = all }
-            : answer with { Scores = all, Class = Array.IndexOf(all, all.Max()), Truth = (int)(row.Truth ?? -1) };
+        return new Prediction(read.Line, read.Kept)
+        {
+            Scores = scores,
+            Class = isClass ? Array.IndexOf(scores, scores.Max()) : -1,
+            Truth = isKnown && isClass ? (int)truth : -1,
+            Explanation = _explainer?.Explain(block, row),
+        };
     }
 }

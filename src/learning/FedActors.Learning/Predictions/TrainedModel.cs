@@ -10,6 +10,17 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
     /// <summary>The number of classes, or of regression outputs.</summary>
     public int AnswerCount => Spec.Loss == Loss.BinaryCrossEntropy ? 2 : Spec.Outputs;
 
+    public OutputLink Link => Spec.Loss switch
+    {
+        Loss.BinaryCrossEntropy => OutputLink.Logistic,
+        Loss.CrossEntropy => OutputLink.CreateSoftmax(Spec.Outputs),
+        _ => OutputLink.Identity with { Margins = Spec.Outputs },
+    };
+
+    /// <summary>Converts an output of the last layer to a margin, which for a regression is in the label's units.</summary>
+    public (double Mean, double Deviation) OutputScale =>
+        !IsClassifier && Card.Schema is { Label: var label } ? (label.Mean, label.Deviation) : (0, 1);
+
     public Sha256Digest Digest => ModelFile.Digest(Parameters);
 
     /// <param name="other">A model card whose entries override those in the file.</param>

@@ -1,6 +1,8 @@
 using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Models;
 using FedActors.Analyses.PrivateModels;
+using FedActors.Analyses.SavedModels.Fitted;
+using FedActors.Analyses.SavedModels.Planned;
 using FedActors.Analyses.TreeExports;
 using FedActors.Analyses.TreeFiles;
 
@@ -131,9 +133,8 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
     }
 
     private static UsageException RefuseExtras(AutoModelFile auto) => new(
-        $"ONNX and XGBoost files cannot hold this model's {string.Join(", ", auto.ListExtras())}. Serve its "
-        + "safetensors file with `fedactors predict` or the package FedActors.Prediction, "
-        + "or train with --model trees.");
+        $"an XGBoost file cannot hold this model's {string.Join(", ", auto.ListExtras())}. Export it to ONNX, serve "
+        + "its safetensors file with `fedactors predict` or the package FedActors.Prediction, or train with --model trees.");
 
     private static UsageException RefuseXGBoost() =>
         new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");
@@ -213,20 +214,24 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             return new ExportedModel(place, destination, ModelFormat.Safetensors) { IsOfStudy = true };
         }
 
-        StudyFiles.WriteFile(destination, FittedOnnx.Write(model));
+        WriteOnnx(FittedModels.Load(model));
+        return new ExportedModel(place, destination, Format) { IsOfStudy = true };
+    }
+
+    private void WriteOnnx(TableModel model)
+    {
+        StudyFiles.WriteFile(destination, OnnxExport.Write(model));
         WarnOfDerivedColumns(model.Schema);
-        if (string.Join(", ", FittedOnnx.WideInputs(model)) is { Length: > 0 } wide)
+        if (string.Join(", ", model.Features.WideColumns) is { Length: > 0 } wide)
         {
             messages.ReportStatus($"note: these inputs are float64, because float32 is not precise enough for them: {wide}");
         }
-
-        return new ExportedModel(place, destination, Format) { IsOfStudy = true };
     }
 
     /// <exception cref="UsageException">The format cannot hold the model.</exception>
     private ExportedModel WriteAuto(AutoModelFile auto, StudyFacts? facts)
     {
-        if (Format != ModelFormat.Safetensors || (stated is null && _extension == ".json"))
+        if (Format == ModelFormat.XGBoost || (stated is null && _extension == ".json"))
         {
             return WriteTrees(auto.ToPlainTrees() ?? throw RefuseExtras(auto), facts);
         }
@@ -236,9 +241,17 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             messages.ReportStatus(PartialTrees.OfContest.Notice());
         }
 
-        StudyFiles.WriteFile(destination, auto.ToBytes());
+        if (Format == ModelFormat.Onnx)
+        {
+            WriteOnnx(PlannedModels.Load(auto));
+        }
+        else
+        {
+            StudyFiles.WriteFile(destination, auto.ToBytes());
+        }
+
         var place = new ModelPlace(facts?.Run ?? "", 0, $"{auto.Digest}", "") { Partial = facts?.Partial };
-        return new ExportedModel(place, destination, ModelFormat.Safetensors) { IsOfStudy = true };
+        return new ExportedModel(place, destination, Format) { IsOfStudy = true };
     }
 
     /// <param name="facts">The facts of the run on a cluster, or null if the trees come from a file.</param>
@@ -253,7 +266,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         StudyFiles.WriteFile(destination, format switch
         {
             ModelFormat.XGBoost => XGBoostJson.Write(trees),
-            ModelFormat.Onnx => TreeOnnx.Write(trees),
+            ModelFormat.Onnx => OnnxExport.Write(PlannedModels.Load(trees)),
             _ => trees.ToBytes(),
         });
         if (format != ModelFormat.Safetensors)

@@ -2,7 +2,7 @@ namespace FedActors.Runs.Models;
 
 /// <summary>
 /// Applies a model of any kind. A network that FedActors cannot evaluate itself gets a trainer process; all other models need
-/// only <see cref="Scoring.Open"/>.
+/// only <see cref="Scoring"/>.
 /// </summary>
 internal static class ModelScoring
 {
@@ -14,15 +14,13 @@ internal static class ModelScoring
     /// <exception cref="MalformedInputException">The model or the data are unusable.</exception>
     public static Scoring Open(SavedModel model, PredictionRequest request, ConfigSection? training, MessageSink messages)
     {
-        if (model.ReadTrees() is not null || model.ReadAuto() is not null)
+        if (model.HasTrees || FindTrainer(model, training, messages) is not { } trainer)
         {
             return Scoring.Open(model, request);
         }
 
-        Scoring.RequireFit(model, request, hasTrees: false);
-        return FindTrainer(model, training, messages) is { } trainer
-            ? OpenInTrainer(model, trainer, request, messages)
-            : Scoring.Open(model, request);
+        Scoring.RequireFit(model, request, needsTrainer: true);
+        return OpenInTrainer(model, trainer, request, messages);
     }
 
     /// <summary>Returns the options that specify the model's trainer, or null if FedActors runs the model itself.</summary>

@@ -1,6 +1,6 @@
 using FedActors.Analyses.TreeModels;
 
-namespace FedActors.Analyses.TreeInference;
+namespace FedActors.Analyses.SavedModels.Planned;
 
 /// <summary>
 /// Computes exact path-dependent SHAP values using Algorithm 2 of Lundberg, Erion and Lee, "Consistent Individualized Feature

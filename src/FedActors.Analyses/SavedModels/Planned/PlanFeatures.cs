@@ -1,0 +1,123 @@
+using FedActors.Analyses.Features;
+
+namespace FedActors.Analyses.SavedModels.Planned;
+
+/// <summary>The features of a <see cref="FeaturePlan"/>, for rows that are to be predicted.</summary>
+internal sealed class PlanFeatures : ModelFeatures
+{
+    private readonly Func<InputBlock, PlannedRows> _compute;
+    private readonly bool[] _isCell;
+
+    public PlanFeatures(FeaturePlan plan, Schema schema, string[] written)
+        : base(schema, GapPolicy.Keep)
+    {
+        (Plan, WrittenColumns, _compute) = (plan, written, rows => PlannedRows.Compute(plan, ToData(rows)));
+        Sources =
+            [.. base.Sources.Union(plan.Words.Select(each => each.Column)).Union(plan.Features.Select(each => each.Column))];
+        SourceIndices = [.. plan.Features.Select(feature => Array.IndexOf(Sources, feature.Column))];
+        _isCell = [.. plan.Features.Select(feature => feature.Kind == FeatureKind.Value)];
+    }
+
+    public FeaturePlan Plan { get; }
+
+    /// <summary>Null unless the model forecasts.</summary>
+    public SeriesPlan? Forecast => Plan.Series is { Horizon: > 0 } series ? series : null;
+
+    /// <summary>Whether linear terms read the features.</summary>
+    public bool HasTerms { get; init; }
+
+    public override string[] WrittenColumns { get; }
+
+    public override string[] Sources { get; }
+
+    /// <summary>For each feature, the index of its column in <see cref="Sources"/>.</summary>
+    public int[] SourceIndices { get; }
+
+    public override bool MayLackAll => Plan.Words.Count > 0;
+
+    /// <summary>Linear terms and calendar parts are rounded to steps, so the last digits of a value can matter.</summary>
+    public override IEnumerable<string> WideColumns => Plan.Features
+        .Where(each => each.Kind != FeatureKind.Value || (HasTerms && each.Levels == 0)).Select(each => each.Column).Distinct();
+
+    public PlannedRows Compute(InputBlock rows) => rows.GetFeatures(_compute);
+
+    /// <summary>Returns one feature of one row, without computing the whole block if the feature is a cell.</summary>
+    public double Read(InputBlock rows, int row, int feature) =>
+        _isCell[feature] ? rows.GetValues(row)[SourceIndices[feature]] : Compute(rows).Features[feature][row];
+
+    public double[] ReadTimes(InputBlock rows) => rows.CopyColumn(Array.IndexOf(Sources, Plan.Series!.Time));
+
+    /// <summary>Returns the same number for all rows of a series.</summary>
+    public double[] NumberSeries(InputBlock rows) => Plan is { Series.Key: not null, ReadsPast: true }
+        ? FreeText.NumberKeys(rows.Written.Select(cells => cells[^1]))
+        : new double[rows.Count];
+
+    public override void Prepare(InputBlock rows)
+    {
+        if (Forecast is not { } series)
+        {
+            return;
+        }
+
+        (SeriesHistory history, double[] times) = (Compute(rows).History!, ReadTimes(rows));
+        for (int row = 0; row < rows.Count; row++)
+        {
+            rows.Problems[row] ??= FindLack(series, history, row, times[row]);
+        }
+    }
+
+    public override string[] Export(OnnxGraph graph, string[] columns)
+    {
+        if (Plan.ReadsPast || Forecast is not null)
+        {
+            throw RefuseExport(
+                "earlier rows of a series", Plan.Features.Where(each => each.ReadsPast).Select(each => each.Column));
+        }
+
+        if (Plan.Words.Count > 0)
+        {
+            throw RefuseExport("the words of a text", Plan.Words.Select(words => words.Column));
+        }
+
+        return [.. Plan.Features.Zip(SourceIndices, (feature, at) =>
+            feature.Kind == FeatureKind.Value ? columns[at] : new CalendarOnnx(graph).Add(feature.Kind, columns[at]))];
+    }
+
+    private static UsageException RefuseExport(string what, IEnumerable<string> columns) => new(
+        $"an ONNX file cannot hold this model, because it reads {what}: {Cells.List([.. columns.Distinct()])}. Serve its "
+        + "safetensors file with `fedactors predict` or the package FedActors.Prediction.");
+
+    private SiteData ToData(InputBlock rows)
+    {
+        Dictionary<string, double[]> columns =
+            Schema.Columns.Index().ToDictionary(column => column.Item.Name, column => rows.CopyColumn(column.Index));
+        if (Plan.Series is not null)
+        {
+            (columns[Schema.Label.Name], columns[Study.SeriesColumn]) = ([.. rows.Truths], NumberSeries(rows));
+        }
+
+        return new SiteData(rows.Count, columns)
+        {
+            Texts = WrittenColumns.Index().DistinctBy(column => column.Item)
+                .ToDictionary(column => column.Item, column => rows.Written.Select(cells => cells[column.Index]).ToArray()),
+        };
+    }
+
+    private string? FindLack(SeriesPlan series, SeriesHistory history, int row, double time)
+    {
+        string label = Schema.Label.Name;
+        if (!double.IsFinite(history.Times[row]))
+        {
+            return $"{series.Time} is missing";
+        }
+
+        if (history.OriginOf(row) > history.TrackOf(label, row).End + 0.5)
+        {
+            return $"beyond the horizon: the last known {label} is more than {series.Describe(series.Horizon)} earlier";
+        }
+
+        string Back(int steps) => series.FormatTime(series.Advance(time, -steps));
+        return history.HasHistory(row) ? null : $"too little history: the forecast needs {label} "
+            + $"from {Back(series.Horizon + series.Window - 1)} to {Back(series.Horizon)}";
+    }
+}

@@ -1,0 +1,78 @@
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.SavedModels.Planned;
+
+/// <summary>
+/// Infers where a column lay in training from the trees' thresholds and covers, so the file needs no further statistics. A column
+/// without a split has no range, and no effect on predictions.
+/// </summary>
+internal static class SplitRanges
+{
+    // If the thresholds span a column, about a quarter of the cover is beyond their quartile. With far more, they sit in a tail.
+    private const double TailMax = 0.4;
+
+    // Fewer thresholds may only set missing values apart, whose cover says nothing about the others.
+    private const int ThresholdsMin = 8;
+
+    // Covers are sums of Hessians, and so only estimate shares of rows.
+    private const double ShareMax = 0.95, Tolerance = 0.6;
+
+    public static IEnumerable<TrainedRange> List(TreeModel model)
+    {
+        var splits =
+            from tree in model.Trees
+            from node in tree.Nodes
+            where node is { IsLeaf: false, RightLevels: null } && Math.Abs(node.Value) < TreeModel.MagnitudeMax
+            group new Split(tree, node.Value) by node.Feature;
+
+        // Hessians shrink as training goes on, so the largest root stands for all rows.
+        double whole = model.Trees.Select(tree => (double)tree.Nodes[0].Cover).DefaultIfEmpty().Max();
+        foreach (IGrouping<int, Split> own in splits)
+        {
+            Tree[] trees = [.. own.Select(each => each.Tree).Distinct()];
+            float[] thresholds = [.. own.Select(each => each.Threshold).Distinct().Order()];
+            double MeasureShare(Side side, float bound) =>
+                trees.Max(tree => SumCover(tree.Nodes, 0, own.Key, side, bound)) / whole;
+
+            (float first, float last, int quarter) = (thresholds[0], thresholds[^1], thresholds.Length / 4);
+            string span = first == last
+                ? $"at {TrainedRange.Format(first)}"
+                : $"from {TrainedRange.Format(first)} to {TrainedRange.Format(last)}";
+            var range = new TrainedRange(
+                model.Features[own.Key].Name, double.NegativeInfinity, double.PositiveInfinity, $"the trees split it {span}");
+            double width = (double)last - first;
+            yield return Weigh(
+                range with { High = last + Math.Max(width, Math.Abs(last)) }, thresholds.Length,
+                inside: MeasureShare(Side.Below, last), tail: MeasureShare(Side.Above, thresholds[^(1 + quarter)]));
+            yield return Weigh(
+                range with { Low = first > 0 ? first / 2 : first - Math.Max(width, -first) }, thresholds.Length,
+                inside: MeasureShare(Side.Above, first), tail: MeasureShare(Side.Below, thresholds[quarter]));
+        }
+    }
+
+    /// <summary>If much of the cover is at an unknown distance, only rows that are all outside the range are suspect.</summary>
+    private static TrainedRange Weigh(TrainedRange range, int thresholds, double inside, double tail) =>
+        tail < TailMax && thresholds >= ThresholdsMin
+            ? range with { Share = Math.Min(inside, ShareMax), Tolerated = Tolerance * inside }
+            : range with { Share = Math.Min(inside, 1 - Math.Max(tail, TailMax)), Tolerated = 0 };
+
+    /// <summary>Returns the cover that the splits under a node show to be on one side of a bound.</summary>
+    private static double SumCover(TreeNode[] nodes, int at, int feature, Side side, float bound)
+    {
+        ref readonly TreeNode node = ref nodes[at];
+        if (node.IsLeaf)
+        {
+            return 0;
+        }
+
+        (int near, int far) = side == Side.Below ? (node.Left, node.Left + 1) : (node.Left + 1, node.Left);
+        bool isKnown = node.Feature == feature && Math.Abs(node.Value) < TreeModel.MagnitudeMax
+            && (side == Side.Below ? node.Value <= bound : node.Value >= bound);
+        return SumCover(nodes, far, feature, side, bound)
+            + (isKnown ? nodes[near].Cover : SumCover(nodes, near, feature, side, bound));
+    }
+
+    private enum Side { Below, Above }
+
+    private sealed record Split(Tree Tree, float Threshold);
+}
