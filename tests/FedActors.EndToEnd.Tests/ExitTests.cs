@@ -41,8 +41,9 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "CellMin ChecksOutcomes Classes Columns GivesSums GroupName GroupSize GrowsTrial HasDependentRows IsSmall Label "
-            + "Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin",
+            "CellMin ChecksOutcomes Classes Columns GivesSums GroupName GroupSize GrowsTrial HasDependentRows HasRareClass "
+            + "IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn "
+            + "SitesMin",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver Unit Words",

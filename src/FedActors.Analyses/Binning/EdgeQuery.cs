@@ -15,6 +15,13 @@ internal sealed record EdgeQuery(int Feature, int Shift, int[] Lowers)
     [JsonIgnore]
     public int Length => Shift == FirstShift ? 1 << (32 - FirstShift) : Lowers.Length << StepBits;
 
+    /// <summary>Returns a negative number, zero or a positive number if a value is below, in or above a subinterval.</summary>
+    public long Compare(double value, int cell)
+    {
+        (int lower, int part) = Shift == FirstShift ? (int.MinValue, cell) : (Lowers[cell >> StepBits], cell % (1 << StepBits));
+        return (((long)FloatKey.Of(TreeModel.FeatureValue(value)) - lower) >> Shift) - part;
+    }
+
     /// <param name="rows">The indices of the training rows.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Answer(ReadOnlySpan<double> column, ReadOnlySpan<int> rows, Span<long> counts)

@@ -18,6 +18,10 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
 {
     public static EdgeSearch Start(int feature) => new(feature, EdgeQuery.FirstShift, 0, false, []);
 
+    /// <summary>Whether the search finds only the first and the last interval.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FindsRange { get; init; }
+
     [JsonIgnore]
     public bool IsComplete => Shift < 0;
 
@@ -31,12 +35,26 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
     /// <summary>The lower bounds of all bins.</summary>
     public float[] LowerBounds() => [.. Intervals.Select(interval => FloatKey.ValueOf(interval.Lower))];
 
+    /// <summary>Returns each bin's lower bound and number of rows. The outer bins include the tails.</summary>
+    public IEnumerable<(float Lower, long Rows)> ListBins()
+    {
+        long[] ranks = [0, .. Intervals.Skip(1).Select(interval => interval.Before), Rows];
+        return LowerBounds().Select((lower, bin) => (lower, ranks[bin + 1] - ranks[bin]));
+    }
+
     /// <param name="counts">The sum of the sites' answers to <see cref="Ask"/>.</param>
     /// <param name="allRows">The number of training rows, including those without a value in this column.</param>
-    public EdgeSearch Update(ReadOnlySpan<long> counts, int bins, long allRows)
+    /// <param name="rowsMin">The fewest rows that must lie in or beyond an interval, on each side.</param>
+    /// <param name="isExtreme">For each count, whether too few people lie there or beyond; null if only rows count.</param>
+    public EdgeSearch Update(ReadOnlySpan<long> counts, int bins, long allRows, int rowsMin = 1, bool[]? isExtreme = null)
     {
-        List<KeyInterval> intervals = Subdivide(counts);
-        long rows = Shift == EdgeQuery.FirstShift ? intervals.Sum(interval => interval.Count) : Rows;
+        long rows = Shift == EdgeQuery.FirstShift ? System.Numerics.Tensors.TensorPrimitives.Sum(counts) : Rows;
+        List<KeyInterval> intervals = Subdivide(counts, isExtreme);
+        intervals.RemoveAll(interval => interval.Before + interval.Count < rowsMin || rows - interval.Before < rowsMin);
+        if (FindsRange && intervals.Count > 2)
+        {
+            intervals = [intervals[0], intervals[^1]];
+        }
 
         // A bin code is one byte. If any values are missing, one code is reserved for them, which leaves at most 255 bins.
         bins = rows < allRows ? Math.Min(bins, byte.MaxValue) : bins;
@@ -44,21 +62,22 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
         long closedMax = usesQuantiles ? Math.Max(1, rows / (4 * bins)) : 1;
         KeyInterval[] kept =
         [
-            .. intervals.Where(interval => !usesQuantiles || HasQuantile(interval, bins, rows))
+            .. intervals.Where((interval, at) => at == 0 || !usesQuantiles || HasQuantile(interval, bins, rows))
                 .Select(interval => interval with { IsOpen = Shift > 0 && interval.Count > closedMax ? interval.IsOpen : 0 }),
         ];
         int next = kept.Any(interval => interval.IsOpen != 0) ? Shift - EdgeQuery.StepBits : -1;
-        return new EdgeSearch(Feature, next, rows, usesQuantiles, MemoryMarshal.AsBytes(kept.AsSpan()).ToArray());
+        byte[] packed = MemoryMarshal.AsBytes(kept.AsSpan()).ToArray();
+        return this with { Shift = next, Rows = rows, UsesQuantiles = usesQuantiles, Packed = packed };
     }
 
     /// <summary>Whether the interval contains a quantile, that is, the rank floor(j * rows / bins) for some integer j.</summary>
     private static bool HasQuantile(KeyInterval interval, int bins, long rows) =>
         ((interval.Before * bins) + rows - 1) / rows * rows / bins < interval.Before + interval.Count;
 
-    private List<KeyInterval> Subdivide(ReadOnlySpan<long> counts)
+    private List<KeyInterval> Subdivide(ReadOnlySpan<long> counts, bool[]? isExtreme)
     {
         bool isFirst = Shift == EdgeQuery.FirstShift;
-        int parts = isFirst ? counts.Length : 1 << EdgeQuery.StepBits;
+        int parts = isFirst ? counts.Length : 1 << EdgeQuery.StepBits, start = 0;
         var intervals = new List<KeyInterval>();
         foreach (KeyInterval whole in isFirst ? [new KeyInterval(int.MinValue, 1, 0, 0)] : Intervals)
         {
@@ -71,13 +90,14 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
             long before = whole.Before;
             for (int part = 0; part < parts; before += counts[part++])
             {
-                if (counts[part] > 0)
+                if (counts[part] > 0 && isExtreme?[start + part] != true)
                 {
                     intervals.Add(new KeyInterval(unchecked(whole.Lower + (part << Shift)), 1, before, counts[part]));
                 }
             }
 
             counts = counts[parts..];
+            start += parts;
         }
 
         return intervals;

@@ -1,5 +1,6 @@
 using FedActors.Analyses.Binning;
 using FedActors.Analyses.Histograms;
+using FedActors.Analyses.Pooling;
 using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Boosting;
@@ -22,10 +23,11 @@ internal sealed record BoostOutcome(
 internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, AnalysisResult> describe)
     : IComputation<BoostState, BoostQuery>, IReportsProgress<BoostState>, IImmutableMessages
 {
-    private const string Sums = "histograms", Behind = "behind", Counts = "bin counts", LabelSum = "label sum";
+    private const string Sums = "histograms", Behind = "behind", LabelSum = "label sum";
 
     private readonly TestMetrics _metrics = new(problem);
     private readonly PageStore _pages = problem.Study.Pages ?? new PageStore();
+    private readonly PooledQuantiles _quantiles = new(problem.Study, keepsExtremes: !problem.Study.ProtectsEdges);
     private readonly TreeCountSearch _search = new(problem);
     private readonly SeedBooster?[] _trials = new SeedBooster?[TrainingRows.TrialFolds];
     private SeedBooster? _booster;
@@ -50,7 +52,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
                     .Select(trial => new TrialQuery(trial.Fold, BoosterOf(state, trial).Ask(trial.Training!, state.Step)))],
             },
         { Labels: { } labels } => new(new BinningQuery(
-            NextSearches(state), problem.Classes == 0 && labels.Mean is null ? labels.LabelBound : null), null),
+            _quantiles.Ask(state.Searches!), problem.Classes == 0 && labels.Mean is null ? labels.LabelBound : null), null),
         _ => new(null, null),
     };
 
@@ -66,13 +68,13 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     {
         { Level: not null } or { Trials: not null } => LevelsOf(query).Aggregate(new SumLayout { HasHistograms = true },
             (layout, each) => layout.Fixed(Field(Behind, each.Fold)).Fixed(Field(Sums, each.Fold), each.Level.Length)),
-        { Binning: { } binning } => new SumLayout().Fixed(LabelSum).Fixed(Counts, binning.Columns.Sum(column => column.Length)),
+        { Binning: { } binning } => _quantiles.AddTo(new SumLayout().Fixed(LabelSum), binning.Columns),
         _ => _search.AddCensus(LabelCensus.Layout(problem)),
     };
 
     public void Answer(BoostQuery query, ISiteData data, SumWriter sum)
     {
-        if (!data.IsMasked && !data.Permits(SitePermissions.UnmaskedHistograms))
+        if (PooledQuantiles.HidesSmallCells(data))
         {
             throw new DisclosureException("the site's policy does not allow histograms without secure aggregation");
         }
@@ -212,22 +214,10 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             Models = 1 + (state.Trials?.Length ?? 0),
         };
 
-    /// <summary>Returns the queries for as many unfinished edge searches as fit in one answer.</summary>
-    private EdgeQuery[] NextSearches(BoostState state)
-    {
-        int length = 0, budget = problem.Study.AnswerBudget / 4;
-        return [.. state.Searches!.Where(search => !search.IsComplete).Select(search => search.Ask())
-            .TakeWhile(query => (length += query.Length) <= budget || length == query.Length)];
-    }
-
     private void CountValues(BinningQuery query, ISiteData data, SumWriter sum)
     {
         int[] rows = TrainingRows.Of(problem, data).Training;
-        Memory<long> counts = sum.Memory(Counts);
-        int end = 0;
-        Memory<long>[] parts = [.. query.Columns.Select(column => counts[end..(end += column.Length)])];
-        data.Threads.Run(parts.Length, i =>
-            query.Columns[i].Answer(data[problem.Features[query.Columns[i].Feature].Name], rows, parts[i].Span));
+        _quantiles.Answer(query.Columns, feature => data.ArrayOf(problem.Features[feature].Name), rows, data, sum);
         sum.Integers(LabelSum)[0] = query.LabelBound is { } bound ? LabelCensus.SumOfLabels(data[problem.Label.Name], rows, bound) : 0;
     }
 
@@ -238,14 +228,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         {
             Mean = labels.Mean ?? Math.ScaleB(total.Span(LabelSum)[0] * labels.LabelBound / labels.Rows, -BoostSetup.GradientBits),
         };
-        Dictionary<int, EdgeSearch> searches = state.Searches!.ToDictionary(search => search.Feature);
-        ReadOnlySpan<long> counts = total.Span(Counts);
-        foreach (EdgeQuery query in NextSearches(state))
-        {
-            searches[query.Feature] = searches[query.Feature].Update(counts[..query.Length], problem.Options.Bins, labels.Rows);
-            counts = counts[query.Length..];
-        }
-
+        Dictionary<int, EdgeSearch> searches =
+            _quantiles.Update(state.Searches!, total, problem.Options.Bins, labels.Rows).ToDictionary(search => search.Feature);
         if (!searches.Values.All(search => search.IsComplete))
         {
             return state with { Labels = labels, Searches = [.. searches.Values] };

@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Contests;
 
 /// <summary>Builds the readable result of a contest.</summary>
 /// <param name="model">The winner, or the best linear model if the run has ended before the winner was complete.</param>
-internal sealed class AutoResult(ContestProblem problem, ContestState state, PlannedModel model)
+internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, PlannedModel model)
 {
     // A nearly perfect score that rests almost entirely on one column suggests a leak.
     private const double LeakScoreMin = 0.98, LeakShareMin = 0.9;

@@ -1,10 +1,16 @@
 using FedActors.Analyses.AutoModels;
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
+using static FedActors.Analyses.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Contests;
 
 /// <param name="Scores">The state of test scoring; null until the contest has ended, or if no rows are held out.</param>
-internal sealed record AutoTrainingState(ContestState Contest, HeldOutState? Scores, Appraisal? Appraisal);
+internal sealed record AutoTrainingState(ContestState Contest, HeldOutState? Scores, Appraisal? Appraisal)
+{
+    /// <summary>The contest, once it has ended.</summary>
+    internal Decided Decided => (Decided)Contest;
+}
 
 /// <summary>A query of the contest, or one with the winner. The latter asks for test scores, or else for the appraisal.</summary>
 /// <param name="Contest">With a model, it holds only the plan.</param>
@@ -34,9 +40,10 @@ internal sealed class AutoTraining(ContestProblem problem)
         }
 
         HeldOutQuery? next = CreateScoring().Ask(scores);
+        ContestQuery plan = problem.AskWithPlan(ContestStage.Done, state.Decided.Setup) with { LabelRange = null };
         return next is null && !MayAppraise(state)
             ? null
-            : new AutoTrainingQuery(problem.AskWithPlan(state.Contest), LoadWinner(state.Contest).ForSites(), next);
+            : new AutoTrainingQuery(plan, LoadWinner(state.Decided).ForSites(), next);
     }
 
     public string? Progress(AutoTrainingState state) => _contest.Progress(state.Contest) ?? "scoring the test rows";
@@ -74,55 +81,55 @@ internal sealed class AutoTraining(ContestProblem problem)
         if (state.Scores is not { } scores)
         {
             ContestState next = _contest.Update(state.Contest, total);
-            bool scoresNext = next.Stage == ContestStage.Done && problem.Options.TestShare > 0;
+            bool scoresNext = next is Decided && problem.Options.TestShare > 0;
             return new AutoTrainingState(next, scoresNext ? CreateScoring().Start() : null, null);
         }
 
         return CreateScoring().Ask(scores) is null
-            ? state with { Appraisal = Appraisal.Read(problem.PlanOf(state.Contest), total) }
+            ? state with { Appraisal = Appraisal.Read(problem.PlanOf(state.Decided.Setup), total) }
             : state with { Scores = CreateScoring().Update(scores, total) };
     }
 
     public AnalysisResult Finish(AutoTrainingState state)
     {
         HeldOutScoring scoring = CreateScoring();
-        return new AutoResult(problem, state.Contest, LoadWinner(state.Contest))
+        Decided contest = state.Decided;
+        AnalysisResult result = new AutoResult(problem, new(contest.Setup, contest.Ranking), LoadWinner(contest))
         {
             Summary =
                 state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows,
             Test = state.Scores is { } done && scoring.HasScores(done) ? scoring.Finish(done).Validation![0] : null,
             Appraisal = state.Appraisal,
         }.Build();
+        return contest.Setup.Labels.AddWarnings(result, problem.Raw);
     }
 
     /// <summary>Until the winner is complete, the best linear model is the result of a run that ends early.</summary>
     public AnalysisResult? FinishEarly(AutoTrainingState state)
     {
-        ContestState contest = state.Contest;
-        if (contest.Model is not null)
+        if (state.Contest is Decided done)
         {
-            return new AutoResult(problem, contest, LoadWinner(contest)).Build();
+            return new AutoResult(problem, new(done.Setup, done.Ranking), LoadWinner(done)).Build();
         }
 
-        if (contest.Weights is not { } weights)
+        if (state.Contest is not WithTrees { Linear: { } linear } contest)
         {
             return null;
         }
 
-        Candidate[] linear = [.. (contest.Candidates ?? []).Where(each => each.Kind < CandidateKind.Trees)];
-        contest = contest with { Winner = linear is [] ? contest.Winner : linear[ComparisonStage.Choose(linear)] };
-        PlannedModel model = problem.CreateLinear(contest, contest.Link, PackedFloats.Unpack(problem.Pages.Get(weights)));
-        return new AutoResult(problem, contest, model).Build();
+        float[] weights = PackedFloats.Unpack(problem.Pages.Get(linear.Weights));
+        PlannedModel model = problem.CreateLinear(contest.Setup, contest.Link, weights);
+        return new AutoResult(problem, new(contest.Setup, linear.Ranking), model).Build();
     }
 
     /// <summary>
     /// The appraisal covers the sites that score on their own. If other sites differ, a subtraction would expose them.
     /// </summary>
     private bool MayAppraise(AutoTrainingState state) =>
-        CreateScoring().Summarise(state.Scores!, problem.Raw.Label.Levels).Rows >= state.Contest.Labels!.TestRows
-        && state.Contest.Labels.TestRows > 0;
+        CreateScoring().Summarise(state.Scores!, problem.Raw.Label.Levels).Rows >= state.Decided.Setup.Labels.TestRows
+        && state.Decided.Setup.Labels.TestRows > 0;
 
-    private PlannedModel LoadWinner(ContestState state) => problem.Load(state.Model!, ContestJson.Default.PlannedModel);
+    private PlannedModel LoadWinner(Decided state) => problem.Load(state.Model, ContestJson.Default.PlannedModel);
 
     private HeldOut PredictTestRows(ContestRows rows, PlannedModel model)
     {

@@ -1,10 +1,14 @@
+using FedActors.Analyses.Binning;
 using FedActors.Analyses.Boosting;
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Pooling;
+using static FedActors.Analyses.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Contests;
 
 /// <summary>Counts the labels, the validation rows and the words, and finds each number's mean and standard deviation.</summary>
-internal sealed class CensusStage(ContestProblem problem) : IContestStage
+internal sealed class CensusStage(ContestProblem problem) : IContestStage<TakingCensus>
 {
     private const string Folds = "validation rows", Moments = "moments";
     private const int RowsMin = 20, ValidationRowsWanted = 2000;
@@ -15,15 +19,15 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
     // Bound the buckets of all text columns, and the weights of all folds, because the seed node's state holds many copies.
     private const int BucketsMax = 30_000, WordWeightsMax = 100_000, FoldWeightsMax = 30_000;
 
-    public string Describe(ContestState state) => "planning the features";
+    public string Describe(TakingCensus state) => "planning the features";
 
-    public ContestQuery Ask(ContestState state) => problem.AskWithPlan(state);
+    public ContestQuery Ask(TakingCensus state) => problem.AskWithPlan(state.Stage, state.Plan, state.Survey);
 
     public SumLayout Layout(ContestQuery query)
     {
         FeaturePlan plan = problem.BasisOf(query).Plan;
         SumLayout layout = LabelCensus.Layout(problem.Raw).Fixed(Folds, 3 * TrainingRows.TrialFolds)
-            .Exact(Moments, 3 * (plan.Features.Count + 1));
+            .Exact(Moments, PooledMoments.Length * (plan.Features.Count + 1));
         return ListTexts(plan).Aggregate(layout, (all, column) => all.Fixed(NameWords(column), HashedWords.Buckets));
     }
 
@@ -31,8 +35,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
     {
         ContestRows rows = problem.RowsOf(query, data);
         FeaturePlan plan = rows.Basis.Plan;
-        LabelCensus.Answer(problem.Raw, rows.Data, rows.Divide(ContestRows.NoFold), sum);
-        if (ContestProblem.HidesSmallCells(data) && plan.Label.Classes == 0)
+        LabelCensus.Answer(problem.Raw, rows.Data, rows.Divide(ContestRows.NoFold), sum, rows.Labels);
+        if (PooledQuantiles.HidesSmallCells(data) && plan.Label.Classes == 0)
         {
             LabelCensus.WithholdMagnitudes(sum);
         }
@@ -44,10 +48,15 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
             sizes.CopyTo(sum.Integers(Folds)[(3 * fold)..]);
         }
 
-        foreach ((int at, double[] values) in rows.Planned.Features.Append(rows.Labels).Index())
+        Span<double> moments = sum.Values(Moments);
+        foreach (int at in plan.SelectNumbers())
         {
-            bool isNumber = at < plan.Features.Count ? plan.Features[at].Levels == 0 : plan.Label.Classes == 0;
-            AddMoments(values, isNumber ? rows.Training : [], data, sum.Values(Moments)[(3 * at)..]);
+            PooledMoments.AddFeature(rows.PooledFeatures[at], rows.Training, rows.Data, moments[(PooledMoments.Length * at)..]);
+        }
+
+        if (plan.Label.Classes == 0)
+        {
+            PooledMoments.AddLabel(rows.Labels, rows.Training, rows.Data, moments[^PooledMoments.Length..]);
         }
 
         foreach (string column in ListTexts(plan))
@@ -56,12 +65,12 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
         }
     }
 
-    public ContestState Update(ContestState state, SumReader total)
+    public ContestState Update(TakingCensus state, SumReader total)
     {
-        FeaturePlan plan = problem.PlanOf(state);
+        FeaturePlan plan = problem.LoadBasis(state.Plan).Plan;
         RequireHistory(plan, LabelCensus.CountRows(total));
         LabelCensus labels = LabelCensus.Read(problem.Raw, total);
-        (float Mean, float Deviation)[] moments = [.. total.Values(Moments).Chunk(3).Select(ReadMoments)];
+        (float Mean, float Deviation)[] moments = [.. total.Values(Moments).Chunk(PooledMoments.Length).Select(PooledMoments.Read)];
         int bucketsMax = Math.Min(BucketsMax, WordWeightsMax / plan.Label.Outputs) / Math.Max(1, ListTexts(plan).Count());
         int rowsMin = Math.Max(2, problem.Study.RowsMin);
         plan = plan with
@@ -72,45 +81,17 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
             Words = [.. ListTexts(plan).Select(
                 column => WordList.Choose(column, total.Integers(NameWords(column)), labels.Rows, rowsMin, bucketsMax))],
         };
-        state = state with { Plan = problem.Store(plan), Labels = labels with { Mean = plan.Label.Mean } };
-        return state.EndStage() with { Folds = ChooseFolds(state, total.Integers(Folds)) };
+        string key = problem.Store(plan);
+        FoldTrial[] folds = ChooseFolds(problem.LoadBasis(key).Width, labels.Rows, total.Integers(Folds));
+        EdgeSearch[] searches = [.. plan.SelectNumbers().Select(EdgeSearch.Start)];
+        var next = new FindingEdges(state.Survey, key, labels with { Mean = plan.Label.Mean }, folds, searches);
+        return EdgeStage.Continue(problem, next);
     }
 
     private static IEnumerable<string> ListTexts(FeaturePlan plan) =>
         plan.Inputs.Where(column => column.IsText).Select(column => column.Name);
 
     private static string NameWords(string column) => $"words of {column}";
-
-    /// <summary>A site counts with all its rows, so that its number of missing values stays hidden.</summary>
-    private static void AddMoments(double[] values, int[] rows, ISiteData data, Span<double> sums)
-    {
-        (long count, double sum, double squares) = (0, 0, 0);
-        foreach (int row in rows)
-        {
-            if (Math.Abs(values[row]) < 1e30)
-            {
-                (count, sum, squares) = (count + 1, sum + values[row], squares + (values[row] * values[row]));
-            }
-        }
-
-        if (count >= (data.IsMasked ? 1 : data.CellMin))
-        {
-            (sums[0], sums[1], sums[2]) = (rows.Length, sum / count * rows.Length, squares / count * rows.Length);
-        }
-    }
-
-    /// <summary>Rounds the figures, because the last digits of a sum depend on the order of the rows.</summary>
-    private static (float Mean, float Deviation) ReadMoments(double[] sums)
-    {
-        double mean = sums[0] > 0 ? sums[1] / sums[0] : 0, variance = (sums[2] / sums[0]) - (mean * mean);
-        if (!(variance > 1e-13 * mean * mean))
-        {
-            return ((float)mean, 0);
-        }
-
-        double deviation = Math.Sqrt(variance), grain = Math.ScaleB(1, Math.ILogB(deviation) - 12);
-        return ((float)(Math.Round(mean / grain) * grain), (float)(Math.Round(deviation / grain) * grain));
-    }
 
     private static void CountWords(ContestRows rows, string column, Span<long> counts)
     {
@@ -122,7 +103,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
             }
         }
 
-        int rowsMin = ContestProblem.HidesSmallCells(rows.Data) ? rows.Data.People.RowsMin(rows.Data.CellMin) : 1;
+        int rowsMin = PooledQuantiles.HidesSmallCells(rows.Data) ? rows.Data.People.RowsMin(rows.Data.CellMin) : 1;
         foreach (ref long count in counts)
         {
             count = count < rowsMin ? 0 : count;
@@ -140,9 +121,9 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
     }
 
     /// <summary>Takes folds whose scores may be disclosed, until they have enough rows to tell the candidates apart.</summary>
-    private FoldTrial[] ChooseFolds(ContestState state, long[] counts)
+    private FoldTrial[] ChooseFolds(int terms, long trainingRows, long[] counts)
     {
-        int foldsMax = Math.Max(1, FoldWeightsMax / problem.BasisOf(state).Width / problem.Raw.Outputs);
+        int foldsMax = Math.Max(1, FoldWeightsMax / terms / problem.Raw.Outputs);
         int rowsWanted = ValidationRowsWanted;
         if (problem.Options.Horizon is not null)
         {
@@ -156,7 +137,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage
             bool isExposed = people < problem.Study.CellMin
                 || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < SecAggSetting.CohortMin);
             bool isNeeded = folds.Sum(each => each.Rows) < rowsWanted && folds.Count < foldsMax;
-            if (!isExposed && isNeeded && state.Labels!.Rows - rows >= Math.Max(RowsMin, problem.Raw.LeafRowsMin))
+            if (!isExposed && isNeeded && trainingRows - rows >= Math.Max(RowsMin, problem.Raw.LeafRowsMin))
             {
                 folds.Add(new FoldTrial(fold, rows, (int)sites));
             }

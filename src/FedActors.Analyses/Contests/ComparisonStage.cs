@@ -1,32 +1,25 @@
 using FedActors.Analyses.AutoModels;
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
+using static FedActors.Analyses.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Contests;
 
 /// <summary>Scores the candidates with trees as the linear ones were scored, and names the winner.</summary>
-internal sealed class ComparisonStage(ContestProblem problem) : IContestStage
+internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Comparing>
 {
     private const string Losses = "validation losses";
 
-    // A candidate within this share of the lowest loss ties with it.
-    private const double Tie = 0.002;
+    private readonly TreeGrower _grower = new(problem);
 
-    private readonly TreeGrower _grower = new(problem, isRefit: false);
+    public string Describe(Comparing state) => "comparing the candidates";
 
-    /// <summary>Returns the index of the first candidate that ties with the best.</summary>
-    public static int Choose(Candidate[] simplestFirst) =>
-        Array.FindIndex(simplestFirst, candidate => candidate.Loss <= (1 + Tie) * simplestFirst.Min(each => each.Loss));
-
-    public ContestState Begin(ContestState state) => state.Trees is null ? state.EndStage() : state;
-
-    public string Describe(ContestState state) => "comparing the candidates";
-
-    public ContestQuery Ask(ContestState state) => problem.AskWithPlan(state) with
+    public ContestQuery Ask(Comparing state) => problem.AskWithPlan(state.Stage, state.Setup) with
     {
         Models =
         [
             .. from candidate in ListCandidates(state)
-               from fold in state.Folds!
+               from fold in state.Setup.Folds
                select new FoldModel(fold.Fold, _grower.Assemble(state, candidate.Kind, fold.Fold).ForSites()),
         ],
     };
@@ -44,25 +37,26 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage
         }
     }
 
-    public ContestState Update(ContestState state, SumReader total)
+    public ContestState Update(Comparing state, SumReader total)
     {
         IEnumerable<double> losses =
-            total.Values(Losses).Chunk(state.Folds!.Length).Select(sums => sums.Sum() / state.ValidationRows);
+            total.Values(Losses).Chunk(state.Setup.Folds.Length).Select(sums => sums.Sum() / state.Setup.ValidationRows);
+        Ranking? linear = state.Linear?.Ranking;
         Candidate[] all =
-            [.. state.Candidates ?? [], .. ListCandidates(state).Zip(losses, (each, loss) => each with { Loss = loss })];
+            [.. linear?.Candidates ?? [], .. ListCandidates(state).Zip(losses, (each, loss) => each with { Loss = loss })];
 
         // Of the linear candidates, only the best has been fitted to all training rows.
-        Candidate[] eligible = Array.FindAll(all, each => each == state.Winner || each.Kind >= CandidateKind.Trees);
-        return state.EndStage() with { Candidates = all, Winner = eligible[Choose(eligible)] };
+        Candidate[] eligible = Array.FindAll(all, each => each == linear?.Winner || each.Kind >= CandidateKind.Trees);
+        return TreeStage.BeginRefit(problem, state, new Ranking(all, Ranking.Choose(eligible)));
     }
 
-    private static IEnumerable<Candidate> ListCandidates(ContestState state)
+    private static IEnumerable<Candidate> ListCandidates(Comparing state)
     {
         var linear = new Candidate(CandidateKind.Average, Loss: null)
         {
-            IsMultiplicative = state.Link == Link.Log, Penalty = state.Winner?.Penalty,
+            IsMultiplicative = state.Link == Link.Log, Penalty = state.Linear?.Ranking.Winner.Penalty,
         };
-        foreach (TreeEntry entry in state.Trees!)
+        foreach (TreeEntry entry in state.Trees)
         {
             Candidate grown = linear with { Trees = entry.Count, End = entry.End };
             yield return entry.IsStacked

@@ -1,3 +1,6 @@
+using FedActors.Analyses.Contests.States;
+using static FedActors.Analyses.Contests.States.ContestState;
+
 namespace FedActors.Analyses.Contests;
 
 /// <summary>
@@ -5,47 +8,38 @@ namespace FedActors.Analyses.Contests;
 /// training rows. It reads no test row's label for any choice.
 /// </summary>
 /// <param name="describe">Builds the result from the final state.</param>
-internal sealed class Contest(ContestProblem problem, Func<ContestState, AnalysisResult> describe)
+internal sealed class Contest(ContestProblem problem, Func<Decided, AnalysisResult> describe)
     : IComputation<ContestState, ContestQuery>, IReportsProgress<ContestState>, IImmutableMessages
 {
-    // In the order of ContestStage.
-    private readonly IContestStage[] _stages =
-    [
-        new SurveyStage(problem),
-        new CensusStage(problem),
-        new EdgeStage(problem),
-        new ProductStage(problem),
-        new LinearStage(problem, isRefit: false),
-        new LinearStage(problem, isRefit: true),
-        new TreeStage(problem, isRefit: false),
-        new ComparisonStage(problem),
-        new TreeStage(problem, isRefit: true),
-    ];
+    private readonly Dictionary<ContestStage, IContestStage> _stages = new()
+    {
+        [ContestStage.LabelRange] = new LabelRangeStage(problem),
+        [ContestStage.Survey] = new SurveyStage(problem),
+        [ContestStage.Census] = new CensusStage(problem),
+        [ContestStage.Edges] = new EdgeStage(problem),
+        [ContestStage.Products] = new ProductStage(problem),
+        [ContestStage.Penalties] = new LinearStage(problem),
+        [ContestStage.LinearRefit] = new LinearStage(problem),
+        [ContestStage.TreeRace] = new TreeStage(problem),
+        [ContestStage.Comparison] = new ComparisonStage(problem),
+        [ContestStage.TreeRefit] = new TreeStage(problem),
+    };
 
-    public ContestState Start() => new(ContestStage.Survey, Step: 0);
+    public ContestState Start() => LabelRangeStage.Begin(problem);
 
-    public ContestQuery? Ask(ContestState state) => state.Stage == ContestStage.Done ? null : Find(state.Stage).Ask(state);
+    public ContestQuery? Ask(ContestState state) => state is Decided ? null : Find(state.Stage).Ask(state);
 
-    public string? Progress(ContestState state) => state.Stage == ContestStage.Done ? null : Find(state.Stage).Describe(state);
+    public string? Progress(ContestState state) => state is Decided ? null : Find(state.Stage).Describe(state);
 
     public SumLayout Layout(ContestQuery query) => Find(query.Stage).Layout(query);
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum) => Find(query.Stage).Answer(query, data, sum);
 
-    public ContestState Update(ContestState state, SumReader total)
-    {
-        ContestState next = Find(state.Stage).Update(state, total);
-        for (ContestStage begun = state.Stage; next.Stage != begun && next.Stage != ContestStage.Done;)
-        {
-            begun = next.Stage;
-            next = Find(begun).Begin(next);
-        }
+    public ContestState Update(ContestState state, SumReader total) =>
+        Find(state.Stage).Update(state, total) with { Step = state.Step + 1 };
 
-        return next with { Step = state.Step + 1 };
-    }
-
-    public AnalysisResult Finish(ContestState state) => describe(state);
+    public AnalysisResult Finish(ContestState state) => describe((Decided)state);
 
     private IContestStage Find(ContestStage stage) =>
-        _stages.ElementAtOrDefault((int)stage) ?? throw new DisclosureException("the query names no step of the contest");
+        _stages.GetValueOrDefault(stage) ?? throw new DisclosureException("the query names no step of the contest");
 }

@@ -1,4 +1,5 @@
 using FedActors.Analyses.AutoModels;
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
 
 namespace FedActors.Analyses.Contests;
@@ -40,13 +41,13 @@ internal static class ContestAlone
     {
         Study study = run.Study with { CellMin = 1, RowsPerPerson = 0, IsMasked = false, Pages = null, Observe = null };
         var problem = new ContestProblem(run.Options with { TestShare = 0, FoldsMax = 1 }, study);
-        ContestState? last = null;
+        ContestState.Decided? last = null;
         var contest = new Contest(problem, state =>
         {
             last = state;
             return new AnalysisResult(StudyPlan.AutoKind);
         });
         LocalComputation.Run(Computation.Of(contest, ContestJson.Default), [rows], cancellation);
-        return (problem.PlanOf(last!), problem.Load(last!.Model!, ContestJson.Default.PlannedModel));
+        return (problem.PlanOf(last!.Setup), problem.Load(last.Model, ContestJson.Default.PlannedModel));
     }
 }

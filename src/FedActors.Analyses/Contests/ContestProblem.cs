@@ -1,7 +1,9 @@
 using System.Text.Json.Serialization.Metadata;
 using FedActors.Analyses.Additive;
 using FedActors.Analyses.AutoModels;
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Pooling;
 using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Contests;
@@ -49,42 +51,49 @@ internal sealed class ContestProblem
 
     public PageStore Pages { get; }
 
-    /// <summary>Whether the seed node would see this site's own sums of a few rows, which the site does not permit.</summary>
-    public static bool HidesSmallCells(ISiteData data) => !data.IsMasked && !data.Permits(SitePermissions.UnmaskedHistograms);
-
     public string Store<T>(T value, JsonTypeInfo<T> json) => Pages.Put(JsonSerializer.SerializeToUtf8Bytes(value, json));
 
     public T Load<T>(string key, JsonTypeInfo<T> json) => JsonSerializer.Deserialize(Pages.Get(key), json)!;
 
     public string Store(FeaturePlan plan) => Store(plan, ContestJson.Default.FeaturePlan);
 
-    public AdditiveBasis BasisOf(ContestState state) => Read(Pages.Get(state.Plan!));
+    public AdditiveBasis LoadBasis(string plan) => Read(Pages.Get(plan));
 
     public AdditiveBasis BasisOf(ContestQuery query) =>
         Read(query.Plan ?? throw new DisclosureException("the query lacks its plan"));
 
-    public FeaturePlan PlanOf(ContestState state) => BasisOf(state).Plan;
+    public FeaturePlan PlanOf(ContestSetup setup) => LoadBasis(setup.Plan).Plan;
 
-    /// <summary>Returns a query of the state's stage with the feature plan.</summary>
-    public ContestQuery AskWithPlan(ContestState state) => new(state.Stage) { Plan = Pages.Get(state.Plan!) };
+    public ContestQuery AskWithPlan(ContestStage stage, ContestSetup setup) => AskWithPlan(stage, setup.Plan, setup.Survey);
+
+    public ContestQuery AskWithPlan(ContestStage stage, string plan, SiteSurvey survey) =>
+        new(stage) { Plan = Pages.Get(plan), LabelRange = survey.LabelRange };
+
+    /// <summary>Returns the labels of the site's whole table, capped if the query has their pooled range.</summary>
+    public double[] ReadLabels(ContestQuery query, ISiteData data) => data.Cached((this, query.LabelRange), () =>
+    {
+        double[] labels = data.ArrayOf(Raw.Label.Name);
+        return query.LabelRange is { } pooled ? Extremes.CapLabels(labels, data, pooled) : labels;
+    });
 
     /// <summary>Returns the site's rows under a query's plan. Only those of the latest plan are kept.</summary>
     public ContestRows RowsOf(ContestQuery query, ISiteData data)
     {
         AdditiveBasis basis = BasisOf(query);
         StrongBox<ContestRows> kept = data.Cached(this, () => new StrongBox<ContestRows>());
-        return kept.Value is { } rows && rows.Basis == basis ? rows : kept.Value = new ContestRows(Raw, basis, data);
+        double[] labels = ReadLabels(query, data);
+        return kept.Value is { } rows && rows.Matches(basis, labels) ? rows : kept.Value = new(Raw, basis, data, labels);
     }
 
     /// <summary>Returns the linear model with some weights. Without weights, that is the best constant.</summary>
     /// <param name="weights">In standardised units.</param>
-    public PlannedModel CreateLinear(ContestState state, Link link, float[] weights)
+    public PlannedModel CreateLinear(ContestSetup setup, Link link, float[] weights)
     {
-        FeaturePlan plan = PlanOf(state);
+        FeaturePlan plan = PlanOf(setup);
         double unit = new ModelLoss(plan.Label, link).MarginUnit;
         float[] constants = link switch
         {
-            Link.Logit => state.Labels!.SetupWith(Raw, []).BaseMargins,
+            Link.Logit => setup.Labels.SetupWith(Raw, []).BaseMargins,
             _ when plan.HasLevel => [0],
             Link.Log => [(float)Math.Log(Math.Max(plan.Label.Mean, plan.Label.Size / 100))],
             _ => [plan.Label.Mean],

@@ -1,6 +1,7 @@
 using FedActors.Analyses.Additive;
 using FedActors.Analyses.Boosting;
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Pooling;
 using FedActors.Analyses.TreeModels;
 
 namespace FedActors.Analyses.Contests;
@@ -12,16 +13,20 @@ internal sealed class ContestRows
     public const int NoFold = -1;
 
     private readonly TreeProblem _raw;
+    private readonly ISiteData _table;
+    private readonly double[] _labels;
     private readonly bool _hidesSmallCells;
 
-    public ContestRows(TreeProblem raw, AdditiveBasis basis, ISiteData data)
+    /// <param name="labels">The labels of the whole table, which may be capped. They do not decide a row's side.</param>
+    public ContestRows(TreeProblem raw, AdditiveBasis basis, ISiteData data, double[] labels)
     {
-        (_raw, Basis, _hidesSmallCells) = (raw, basis, ContestProblem.HidesSmallCells(data) && data.CellMin > 1);
-        PlannedRows all = PlannedRows.Compute(basis.Plan, data);
+        (_raw, Basis, _hidesSmallCells) = (raw, basis, PooledQuantiles.HidesSmallCells(data) && data.CellMin > 1);
+        (_table, _labels) = (data, labels);
+        PlannedRows all = ComputeFeatures(ReadColumn);
         History = all.History;
         Sources = basis.Plan.Series is { Horizon: > 0 } ? FindForecastRows(data) : [.. Enumerable.Range(0, data.Rows)];
         (Data, Planned) = Sources.Length == data.Rows ? (data, all) : (data.Subset(Sources), all.Subset(Sources));
-        Labels = Data.ArrayOf(raw.Label.Name);
+        Labels = Sources.Length == data.Rows ? labels : Array.ConvertAll(Sources, row => labels[row]);
     }
 
     public AdditiveBasis Basis { get; }
@@ -44,6 +49,14 @@ internal sealed class ContestRows
     /// <summary>A site that hides small cells leaves out the terms that only a few of its people have.</summary>
     public SparseRows Design => field ??= new SparseRows(Basis, Planned, _hidesSmallCells ? FindRareTerms() : null);
 
+    /// <summary>
+    /// The features for pooled statistics. One extreme value enters the windows of many rows, where it would no longer look
+    /// rare, so the past is read from capped columns.
+    /// </summary>
+    public double[][] PooledFeatures => field ??= CapPast();
+
+    public bool Matches(AdditiveBasis basis, double[] labels) => Basis == basis && _labels == labels;
+
     /// <summary>Divides the training rows for a fold. Without a fold, the test rows are held out.</summary>
     public TrainingRows Divide(int fold) => fold switch
     {
@@ -59,6 +72,33 @@ internal sealed class ContestRows
     public ulong[] HashContents() => Array.ConvertAll(FoldDraw.ContentsOf(_raw.Study, Data), RowFingerprints.Mix);
 
     public double[] SelectLabels(int[] rows) => Array.ConvertAll(rows, row => Labels[row]);
+
+    private double[] ReadColumn(string name) => name == _raw.Label.Name ? _labels : _table.ArrayOf(name);
+
+    private PlannedRows ComputeFeatures(Func<string, double[]> read)
+    {
+        string[] names = [.. Basis.Plan.Inputs.Select(column => column.Name).Union([_raw.Label.Name, Study.SeriesColumn])];
+        var columns = new SiteData(_table.Rows, names.ToDictionary(name => name, read))
+        {
+            Texts = names.Where(name => _table.TextsOf(name) is not null)
+                .ToDictionary(name => name, name => _table.TextsOf(name)!),
+        };
+        return PlannedRows.Compute(Basis.Plan, columns);
+    }
+
+    private double[][] CapPast()
+    {
+        Dictionary<string, double[]> capped = Basis.Plan.Features.Where(feature => feature.ReadsPast)
+            .Select(feature => feature.Column).Distinct().Where(name => _raw.Study.Column(name).Levels is null)
+            .ToDictionary(name => name, name => Extremes.Cap(ReadColumn(name), _table));
+        if (capped.All(column => column.Value == ReadColumn(column.Key)))
+        {
+            return Planned.Features;
+        }
+
+        PlannedRows past = ComputeFeatures(name => capped.GetValueOrDefault(name) ?? ReadColumn(name)).Subset(Sources);
+        return [.. Basis.Plan.Features.Select((feature, at) => (feature.ReadsPast ? past : Planned).Features[at])];
+    }
 
     /// <summary>Keeps the rows with enough history, and one row for each time of a series, whatever the table's order.</summary>
     private int[] FindForecastRows(ISiteData data)

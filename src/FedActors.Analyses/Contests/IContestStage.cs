@@ -1,11 +1,10 @@
+using FedActors.Analyses.Contests.States;
+
 namespace FedActors.Analyses.Contests;
 
 /// <summary>One step of a <see cref="Contest"/>. Its methods follow <see cref="IComputation{TState, TQuery}"/>.</summary>
 internal interface IContestStage
 {
-    /// <summary>Prepares the stage, or ends it at once if it has nothing to do.</summary>
-    ContestState Begin(ContestState state) => state;
-
     string Describe(ContestState state);
 
     ContestQuery Ask(ContestState state);
@@ -14,6 +13,23 @@ internal interface IContestStage
 
     void Answer(ContestQuery query, ISiteData data, SumWriter sum);
 
-    /// <summary>Returns <see cref="ContestState.EndStage"/> after the stage's last round.</summary>
+    /// <summary>After its last round, a stage begins the next one that has something to do.</summary>
     ContestState Update(ContestState state, SumReader total);
+}
+
+/// <summary>A stage, with the state in which it runs.</summary>
+internal interface IContestStage<in TState> : IContestStage
+    where TState : ContestState
+{
+    string Describe(TState state);
+
+    ContestQuery Ask(TState state);
+
+    ContestState Update(TState state, SumReader total);
+
+    string IContestStage.Describe(ContestState state) => Describe((TState)state);
+
+    ContestQuery IContestStage.Ask(ContestState state) => Ask((TState)state);
+
+    ContestState IContestStage.Update(ContestState state, SumReader total) => Update((TState)state, total);
 }

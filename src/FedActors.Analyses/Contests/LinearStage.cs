@@ -1,5 +1,7 @@
 using FedActors.Analyses.Additive;
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
+using static FedActors.Analyses.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Contests;
 
@@ -7,7 +9,7 @@ namespace FedActors.Analyses.Contests;
 /// Fits each form of linear model under ever weaker penalties, as long as its validation loss falls. The refit then trains the
 /// best form on all training rows.
 /// </summary>
-internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IContestStage
+internal sealed class LinearStage(ContestProblem problem) : IContestStage<FittingLinear>
 {
     private const double StrengthMax = 512, StrengthMin = 0.01, StrengthStep = 4;
 
@@ -19,43 +21,35 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
 
     private readonly ConcurrentDictionary<(Link Link, bool HasSplines), (double Strength, QuasiNewton Method)> _methods = new();
 
-    public ContestState Begin(ContestState state)
+    public static ContestState Begin(ContestProblem problem, ContestSetup setup, string products)
     {
-        AdditiveBasis basis = problem.BasisOf(state);
-        PlannedLabel label = basis.Plan.Label;
-        float[] zeros = new float[basis.Width * label.Outputs];
-        state = isRefit ? state : state with { Link = label.Links[0] };
-        if (state.Products is null || (!isRefit && state.Folds is []))
+        AdditiveBasis basis = problem.LoadBasis(setup.Plan);
+        (IReadOnlyList<Link> links, bool hasSplines) = (basis.Plan.Label.Links, basis.Splines.Any());
+        var start = new Descent(new float[basis.Width * basis.Plan.Label.Outputs]);
+        if (setup.Folds is [])
         {
-            return state.EndStage();
+            var usual = new Ranking([], Name(links[0], hasSplines, StrengthUsual, loss: null));
+            return new RefittingLinear(setup, products, [new(links[0], hasSplines, StrengthUsual, [start])], usual, []);
         }
 
-        if (isRefit)
-        {
-            Candidate best = state.Winner ?? Name(state.Link, basis.Splines.Any(), StrengthUsual, loss: null);
-            float[] start = state.FoldWeights is [var first, ..] ? PackedFloats.Unpack(problem.Pages.Get(first)) : zeros;
-            var path = new PenaltyPath(state.Link, best.Kind == CandidateKind.Splines, best.Penalty!.Value, [new Descent(start)]);
-            return state with { Winner = best, Paths = [path] };
-        }
-
-        bool[] forms = basis.Splines.Any() ? [false, true] : [false];
-        Descent[] fits = [.. state.Folds!.Select(_ => new Descent(zeros))];
-        return state with { Paths =
-            [.. forms.SelectMany(_ => label.Links, (splines, link) => new PenaltyPath(link, splines, StrengthMax, fits))] };
+        bool[] forms = hasSplines ? [false, true] : [false];
+        Descent[] fits = [.. setup.Folds.Select(_ => start)];
+        PenaltyPath[] paths = [.. from form in forms from link in links select new PenaltyPath(link, form, StrengthMax, fits)];
+        return new ChoosingPenalties(setup, products, paths);
     }
 
-    public string Describe(ContestState state) => "fitting the linear models";
+    public string Describe(FittingLinear state) => "fitting the linear models";
 
-    public ContestQuery Ask(ContestState state) => problem.AskWithPlan(state) with
+    public ContestQuery Ask(FittingLinear state) => problem.AskWithPlan(state.Stage, state.Setup) with
     {
         Models =
         [
-            .. from path in state.Paths!
+            .. from path in state.Paths
                from fit in path.Fits.Index()
                where fit.Item.Trial is not null
                select new FoldModel(
-                   isRefit ? ContestRows.NoFold : state.Folds![fit.Index].Fold,
-                   problem.CreateLinear(state, path.Link, fit.Item.Trial!)),
+                   state is RefittingLinear ? ContestRows.NoFold : state.Setup.Folds[fit.Index].Fold,
+                   problem.CreateLinear(state.Setup, path.Link, fit.Item.Trial!)),
         ],
     };
 
@@ -66,7 +60,7 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum) =>
         LinearSums.Answer(query.Models!, problem.RowsOf(query, data), sum);
 
-    public ContestState Update(ContestState state, SumReader total)
+    public ContestState Update(FittingLinear state, SumReader total)
     {
         int asked = 0;
         PenaltyPath Advance(PenaltyPath path) => path with
@@ -75,15 +69,20 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
                 ? fit
                 : FindMethod(state, path).Update(fit, LinearSums.Read(trial, total.Part($"{asked++}")))),
         };
-        PenaltyPath[] paths = Array.ConvertAll(state.Paths!, Advance);
-        paths = isRefit ? paths : Array.ConvertAll(paths, path => WeakenIfConverged(state, path));
+        PenaltyPath[] paths = Array.ConvertAll(state.Paths, Advance);
+        paths = state is RefittingLinear ? paths : Array.ConvertAll(paths, path => WeakenIfConverged(state, path));
         if (paths.Any(path => path.Fits.Any(fit => fit.Trial is not null)))
         {
             return state with { Paths = paths };
         }
 
-        state = state.EndStage() with { Paths = null };
-        return isRefit ? state with { Weights = Store(paths[0].Fits[0].Best!.Weights) } : Choose(state, paths);
+        if (state is not RefittingLinear refit)
+        {
+            return BeginRefit(state, paths);
+        }
+
+        var linear = new LinearFit(refit.Ranking, refit.FoldWeights, Store(paths[0].Fits[0].Best!.Weights));
+        return TreeStage.BeginRace(problem, state.Setup, paths[0].Link, linear);
     }
 
     private static Candidate Name(Link link, bool hasSplines, double strength, double? loss) =>
@@ -92,23 +91,21 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
 
     private string Store(float[] weights) => problem.Pages.Put(PackedFloats.Pack(weights));
 
-    private ContestState Choose(ContestState state, PenaltyPath[] paths)
+    private RefittingLinear BeginRefit(FittingLinear state, PenaltyPath[] paths)
     {
         Candidate[] candidates = Array.ConvertAll(paths, path => path.Best!);
-        PenaltyPath best = paths[ComparisonStage.Choose(candidates)];
-        return state with
-        {
-            Candidates = candidates, Winner = best.Best, Link = best.Link,
-            FoldWeights = Array.ConvertAll(best.BestWeights!, Store),
-        };
+        var ranking = new Ranking(candidates, Ranking.Choose(candidates));
+        PenaltyPath best = paths.First(path => path.Best == ranking.Winner);
+        var refit = new PenaltyPath(best.Link, best.HasSplines, best.Best!.Penalty!.Value, [new Descent(best.BestWeights![0])]);
+        return new RefittingLinear(state.Setup, state.Products, [refit], ranking, Array.ConvertAll(best.BestWeights, Store));
     }
 
     /// <summary>A path that has ended has no fits.</summary>
-    private PenaltyPath WeakenIfConverged(ContestState state, PenaltyPath path)
+    private PenaltyPath WeakenIfConverged(FittingLinear state, PenaltyPath path)
     {
         while (path.Fits is not [] && Array.TrueForAll(path.Fits, fit => fit.Trial is null))
         {
-            double loss = path.Fits.Sum(fit => fit.Best!.Validation) / state.ValidationRows;
+            double loss = path.Fits.Sum(fit => fit.Best!.Validation) / state.Setup.ValidationRows;
             double before = path.Best?.Loss ?? double.PositiveInfinity;
             if (loss < before)
             {
@@ -131,16 +128,16 @@ internal sealed class LinearStage(ContestProblem problem, bool isRefit) : IConte
         return path;
     }
 
-    private QuasiNewton FindMethod(ContestState state, PenaltyPath path)
+    private QuasiNewton FindMethod(FittingLinear state, PenaltyPath path)
     {
         if (_methods.TryGetValue((path.Link, path.HasSplines), out var known) && known.Strength == path.Strength)
         {
             return known.Method;
         }
 
-        AdditiveBasis basis = problem.BasisOf(state);
-        CrossProducts products = problem.Load(state.Products!, ContestJson.Default.CrossProducts);
-        double[] shares = [.. state.Labels!.Classes.Select(rows => (double)rows / state.Labels.Rows)];
+        AdditiveBasis basis = problem.LoadBasis(state.Setup.Plan);
+        CrossProducts products = problem.Load(state.Products, ContestJson.Default.CrossProducts);
+        double[] shares = [.. state.Setup.Labels.Classes.Select(rows => (double)rows / state.Setup.Labels.Rows)];
         double weight = shares is [] ? 1 : shares.Average(share => share * (1 - share));
         var penalty = new Penalty(basis);
         bool[] unused = basis.FindUnused(path.HasSplines);

@@ -1,18 +1,24 @@
 using FedActors.Analyses.Additive;
+using FedActors.Analyses.Contests.States;
+using FedActors.Analyses.Pooling;
+using static FedActors.Analyses.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Contests;
 
 /// <summary>Sums the <see cref="CrossProducts"/> that all linear candidates share.</summary>
-internal sealed class ProductStage(ContestProblem problem) : IContestStage
+internal sealed class ProductStage(ContestProblem problem) : IContestStage<SummingProducts>
 {
     private const string Sums = "cross products";
 
-    public ContestState Begin(ContestState state) =>
-        problem.Options.Candidates.Contains(AutoOptions.Linear) ? state : state.EndStage();
+    public static ContestState Begin(ContestProblem problem, ContestSetup setup) =>
+        problem.Options.Candidates.Contains(AutoOptions.Linear)
+            ? new SummingProducts(setup)
+            : TreeStage.BeginRace(problem, setup, problem.PlanOf(setup).Label.Links[0], linear: null);
 
-    public string Describe(ContestState state) => "fitting the linear models";
+    public string Describe(SummingProducts state) => "fitting the linear models";
 
-    public ContestQuery Ask(ContestState state) => problem.AskWithPlan(state) with { Dense = CountDense(state) };
+    public ContestQuery Ask(SummingProducts state) =>
+        problem.AskWithPlan(state.Stage, state.Setup) with { Dense = CountDense(state.Setup) };
 
     public SumLayout Layout(ContestQuery query) =>
         new SumLayout().Fixed(Sums, CrossProducts.LengthOf(query.Dense, problem.BasisOf(query).Width));
@@ -20,7 +26,7 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {
         // The product of two flags is a cell of a table, which can count a single row.
-        if (query.Dense > 0 && ContestProblem.HidesSmallCells(data))
+        if (query.Dense > 0 && PooledQuantiles.HidesSmallCells(data))
         {
             throw new DisclosureException("the site's policy does not allow cross products without secure aggregation");
         }
@@ -29,11 +35,11 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage
         CrossProducts.Add(rows.Design, rows.Training, query.Dense, sum.Integers(Sums));
     }
 
-    public ContestState Update(ContestState state, SumReader total)
+    public ContestState Update(SummingProducts state, SumReader total)
     {
-        var products = new CrossProducts(CountDense(state), CrossProducts.Read(total.Integers(Sums)));
-        return state.EndStage() with { Products = problem.Store(products, ContestJson.Default.CrossProducts) };
+        var products = new CrossProducts(CountDense(state.Setup), CrossProducts.Read(total.Integers(Sums)));
+        return LinearStage.Begin(problem, state.Setup, problem.Store(products, ContestJson.Default.CrossProducts));
     }
 
-    private int CountDense(ContestState state) => state.Survey!.HidingSites > 0 ? 0 : problem.BasisOf(state).DenseWidth;
+    private int CountDense(ContestSetup setup) => setup.Survey.HidingSites > 0 ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
 }

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
 
 namespace FedActors.Analyses.Contests;

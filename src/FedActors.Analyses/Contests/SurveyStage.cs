@@ -1,16 +1,12 @@
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Pooling;
+using static FedActors.Analyses.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Contests;
 
-/// <summary>What the first round has found out about the sites.</summary>
-/// <param name="HidingSites">The number of sites that permit no unmasked histograms, if the run has no masks.</param>
-/// <param name="SitesAgainstTrees">The number of sites whose policy does not list trees.</param>
-/// <param name="RepeatsTimes">Whether a series has several rows for some time.</param>
-/// <param name="HasEvents">Whether that is usual, so that the rows are events and not readings.</param>
-internal sealed record SiteSurvey(long HidingSites, long SitesAgainstTrees, bool RepeatsTimes, bool HasEvents);
-
 /// <summary>Asks for the sites' permissions, and for the coarse facts that decide which features are planned.</summary>
-internal sealed class SurveyStage(ContestProblem problem) : IContestStage
+internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Surveying>
 {
     private const string Counts = "counts", LabelSum = "label sum", Periods = "periods", HasTimes = "has times",
     Series = "series";
@@ -31,9 +27,9 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage
         Length,
     }
 
-    public string Describe(ContestState state) => "planning the features";
+    public string Describe(Surveying state) => "planning the features";
 
-    public ContestQuery Ask(ContestState state) => new(state.Stage);
+    public ContestQuery Ask(Surveying state) => new(state.Stage) { LabelRange = state.LabelRange };
 
     public SumLayout Layout(ContestQuery query) => new SumLayout().Fixed(Counts, (int)Count.Length).Exact(LabelSum)
         .Exact(Periods, _dates.Length).Fixed(HasTimes, _dates.Length).Exact(Series, SeriesSurvey.Length);
@@ -47,12 +43,12 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage
         counts[(int)Count.Zeros] = data.IsMasked ? zeros : zeros / data.CellMin * data.CellMin;
         counts[(int)Count.NegativeSites] = labels.Any(label => label < 0) ? 1 : 0;
         counts[(int)Count.FractionSites] = labels.All(double.IsInteger) ? 0 : 1;
-        counts[(int)Count.HidingSites] = ContestProblem.HidesSmallCells(data) ? 1 : 0;
+        counts[(int)Count.HidingSites] = PooledQuantiles.HidesSmallCells(data) ? 1 : 0;
         counts[(int)Count.SitesAgainstTrees] = data.AllowsTrees ? 0 : 1;
-        sum.Values(LabelSum)[0] = labels.Sum();
+        sum.Values(LabelSum)[0] = labels is [] ? 0 : problem.ReadLabels(query, data).Sum();
         foreach ((int at, StudyColumn column) in _dates.Index())
         {
-            double[] days = Array.FindAll(data.ArrayOf(column.Name), double.IsFinite);
+            double[] days = Array.FindAll(Extremes.Cap(data.ArrayOf(column.Name), data), double.IsFinite);
             bool hasEnough = days.Length >= Math.Max(2, data.CellMin);
             sum.Values(Periods)[at] = hasEnough ? data.Rows * SeriesSurvey.MeasurePeriod(days) : 0;
             sum.Integers(HasTimes)[at] = hasEnough && days.DistinctBy(day => Math.Round(day % 1, 5)).Skip(2).Any() ? 1 : 0;
@@ -64,7 +60,7 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage
         }
     }
 
-    public ContestState Update(ContestState state, SumReader total)
+    public ContestState Update(Surveying state, SumReader total)
     {
         long[] counts = total.Integers(Counts), hasTimes = total.Integers(HasTimes);
         long rows = Math.Max(1, counts[(int)Count.Rows]);
@@ -78,7 +74,7 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage
         var survey = new SiteSurvey(
             counts[(int)Count.HidingSites], counts[(int)Count.SitesAgainstTrees], series.RepeatsTimes, series.HasEvents);
         FeaturePlan plan = new FeaturePlanner(problem, spreads).Plan(label, new SeriesPlanner(problem, series).Plan());
-        return state.EndStage() with { Survey = survey, Plan = problem.Store(plan) };
+        return new TakingCensus(survey with { LabelRange = state.LabelRange }, problem.Store(plan));
     }
 
     private LabelKind ClassifyLabel(long[] counts, double mean)

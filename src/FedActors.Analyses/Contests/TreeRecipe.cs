@@ -1,4 +1,5 @@
 using FedActors.Analyses.AutoModels;
+using FedActors.Analyses.Contests.States;
 using FedActors.Analyses.Features;
 using FedActors.Analyses.TreeModels;
 
@@ -24,17 +25,17 @@ internal static class TreeRecipe
     }
 
     /// <summary>Returns why the contest cannot have trees, as a clause; null if it can.</summary>
-    public static string? FindObstacle(ContestState state, FeaturePlan plan)
+    public static string? FindObstacle(ContestSetup setup, FeaturePlan plan)
     {
         static string Sites(long count) => count == 1 ? "a site does" : $"{count} sites do";
-        if (state.Survey!.SitesAgainstTrees > 0)
+        if (setup.Survey.SitesAgainstTrees > 0)
         {
-            return $"{Sites(state.Survey.SitesAgainstTrees)} not list \"trees\" in node.policy.analyses";
+            return $"{Sites(setup.Survey.SitesAgainstTrees)} not list \"trees\" in node.policy.analyses";
         }
 
-        if (state.Survey.HidingSites > 0)
+        if (setup.Survey.HidingSites > 0)
         {
-            return $"the run has no masks, and {Sites(state.Survey.HidingSites)} not grant unmasked-histograms in "
+            return $"the run has no masks, and {Sites(setup.Survey.HidingSites)} not grant unmasked-histograms in "
                 + "node.policy.permissions";
         }
 

@@ -1,4 +1,9 @@
+using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Boosting;
+using FedActors.Analyses.Contests.States;
+using FedActors.Analyses.Features;
+using FedActors.Analyses.Pooling;
+using static FedActors.Analyses.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Contests;
 
@@ -6,7 +11,7 @@ namespace FedActors.Analyses.Contests;
 /// Grows trees from a constant and trees on top of the best linear model, in the same rounds, until their validation losses stop
 /// falling. The refit grows the winner's trees again on all training rows.
 /// </summary>
-internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContestStage
+internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTrees>
 {
     private const int Patience = 15;
 
@@ -20,23 +25,64 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
     // A fifth more rows support a few more trees.
     private const double RefitGrowth = 1.1;
 
-    private readonly TreeGrower _grower = new(problem, isRefit);
+    private readonly TreeGrower _grower = new(problem);
 
-    public ContestState Begin(ContestState state) => isRefit ? BeginRefit(state) : BeginRace(state);
-
-    public string Describe(ContestState state)
+    public static ContestState BeginRace(ContestProblem problem, ContestSetup setup, Link link, LinearFit? linear)
     {
-        int iteration = 1 + state.Trees!.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration));
-        return isRefit
-            ? $"final model: tree {iteration} of {state.Trees!.Max(entry => entry.Count)}"
+        string? obstacle = TreeRecipe.FindObstacle(setup, problem.PlanOf(setup));
+        if (obstacle is not null && linear is null)
+        {
+            throw new AnalysisException($"trees are the only candidate, but {obstacle}.") { Setting = "candidates" };
+        }
+
+        var grower = new TreeGrower(problem);
+        var race = new RacingTrees(setup, link, linear, Trees: []);
+        if (obstacle is null && setup.Folds is not [] && problem.Options.Candidates.Contains(AutoOptions.Trees))
+        {
+            bool[] kinds = linear is null ? [false] : [false, true];
+            return race with { Trees = Array.ConvertAll(kinds, isStacked => grower.Start(race, isStacked, count: 0)) };
+        }
+
+        if (linear is not null)
+        {
+            return BeginRefit(problem, race, linear.Ranking);
+        }
+
+        // There are neither validation rows nor a linear model.
+        int count = (int)Math.Min(100, Math.Sqrt(setup.Labels.Rows));
+        var winner = new Candidate(CandidateKind.Trees, Loss: null) { Trees = count };
+        var refit = new RefittingTrees(setup, link, Linear: null, Trees: [], new Ranking([], winner));
+        return refit with { Trees = [grower.Start(refit, isStacked: false, count)] };
+    }
+
+    public static ContestState BeginRefit(ContestProblem problem, WithTrees race, Ranking ranking)
+    {
+        bool IsNeeded(TreeEntry entry) => entry.Count > 0 && ranking.Winner.Kind switch
+        {
+            CandidateKind.Trees => !entry.IsStacked,
+            CandidateKind.LinearAndTrees => entry.IsStacked,
+            var kind => kind == CandidateKind.Average,
+        };
+        var grower = new TreeGrower(problem);
+        var refit = new RefittingTrees(race.Setup, race.Link, race.Linear, Trees: [], ranking);
+        TreeEntry[] entries =
+            [.. race.Trees.Where(IsNeeded).Select(each => grower.Start(refit, each.IsStacked, (int)(RefitGrowth * each.Count)))];
+        return entries is [] ? Decide(problem, grower, refit) : refit with { Trees = entries };
+    }
+
+    public string Describe(WithTrees state)
+    {
+        int iteration = 1 + state.Trees.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration));
+        return state is RefittingTrees
+            ? $"final model: tree {iteration} of {state.Trees.Max(entry => entry.Count)}"
             : $"candidates: tree {iteration}";
     }
 
-    public ContestQuery Ask(ContestState state)
+    public ContestQuery Ask(WithTrees state)
     {
         GrowthQuery[] queries =
         [
-            .. from entry in state.Trees!
+            .. from entry in state.Trees
                from trial in entry.Trials
                where IsDue(entry, trial)
                let level = _grower.FindBooster(state, entry, trial).Ask(trial.Training!, state.Step)
@@ -45,8 +91,9 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
                    Start = level.Setup is null ? null : _grower.FindStart(state, entry.IsStacked, trial.Fold),
                },
         ];
-        ContestQuery query = queries.Any(each => each.Start is not null) ? problem.AskWithPlan(state) : new(state.Stage);
-        return query with { Trees = queries, Rows = state.Labels!.Rows };
+        ContestQuery query =
+            queries.Any(each => each.Start is not null) ? problem.AskWithPlan(state.Stage, state.Setup) : new(state.Stage);
+        return query with { Trees = queries, Rows = state.Setup.Labels.Rows };
     }
 
     public SumLayout Layout(ContestQuery query) => query.Trees!.Index().Aggregate(
@@ -55,7 +102,7 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {
-        if (ContestProblem.HidesSmallCells(data) || !data.AllowsTrees || !problem.Options.Candidates.Contains(AutoOptions.Trees))
+        if (PooledQuantiles.HidesSmallCells(data) || !data.AllowsTrees || !problem.Options.Candidates.Contains(AutoOptions.Trees))
         {
             throw new DisclosureException("the site's policy or the run's description does not allow trees");
         }
@@ -67,7 +114,7 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
         }
     }
 
-    public ContestState Update(ContestState state, SumReader total)
+    public ContestState Update(WithTrees state, SumReader total)
     {
         int asked = 0;
         FoldTrial Advance(TreeEntry entry, FoldTrial trial)
@@ -78,11 +125,11 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
                 booster.Advance(trial.Training!, total.Span(NameBehind(at))[0], total.Span(NameSums(at))) };
         }
 
-        TreeEntry[] entries = Array.ConvertAll(state.Trees!, entry =>
+        TreeEntry[] entries = Array.ConvertAll(state.Trees, entry =>
         {
             TreeEntry next = entry with { Trials =
                 Array.ConvertAll(entry.Trials, trial => IsDue(entry, trial) ? Advance(entry, trial) : trial) };
-            return !isRefit && CountScores(next) > CountScores(entry) ? Judge(state, next) : next;
+            return state is RacingTrees && CountScores(next) > CountScores(entry) ? Judge(state, next) : next;
         });
         state = state with { Trees = entries };
         return entries.Any(entry => entry.Trials.Any(trial => IsDue(entry, trial))) ? state : End(state);
@@ -99,52 +146,17 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
     private static int CountScores(TreeEntry entry) =>
         entry.Trials.Min(trial => trial.Training!.Iteration + (trial.Training.StartsIteration ? 0 : 1));
 
-    private ContestState BeginRace(ContestState state)
+    private static Decided Decide(ContestProblem problem, TreeGrower grower, RefittingTrees state)
     {
-        string? obstacle = TreeRecipe.FindObstacle(state, problem.PlanOf(state));
-        if (obstacle is not null && state.Weights is null)
-        {
-            throw new AnalysisException($"trees are the only candidate, but {obstacle}.") { Setting = "candidates" };
-        }
-
-        if (obstacle is not null || state.Folds is [] || !problem.Options.Candidates.Contains(AutoOptions.Trees))
-        {
-            return state.EndStage();
-        }
-
-        bool[] kinds = state.Weights is null ? [false] : [false, true];
-        return state with { Trees = Array.ConvertAll(kinds, isStacked => _grower.Start(state, isStacked, count: 0)) };
+        PlannedModel model = grower.Assemble(state, state.Ranking.Winner.Kind, ContestRows.NoFold);
+        return new Decided(state.Setup, state.Ranking, problem.Store(model, ContestJson.Default.PlannedModel));
     }
 
-    private ContestState BeginRefit(ContestState state)
-    {
-        if (state.Winner is null)
-        {
-            // There are neither validation rows nor a linear model.
-            int count = (int)Math.Min(100, Math.Sqrt(state.Labels!.Rows));
-            var winner = new Candidate(CandidateKind.Trees, Loss: null) { Trees = count };
-            return state with { Winner = winner, Trees = [_grower.Start(state, isStacked: false, count)] };
-        }
+    private ContestState End(WithTrees state) => state is RefittingTrees refit
+        ? Decide(problem, _grower, refit)
+        : new Comparing(state.Setup, state.Link, state.Linear, state.Trees);
 
-        bool IsNeeded(TreeEntry entry) => entry.Count > 0 && state.Winner.Kind switch
-        {
-            CandidateKind.Trees => !entry.IsStacked,
-            CandidateKind.LinearAndTrees => entry.IsStacked,
-            var kind => kind == CandidateKind.Average,
-        };
-        TreeEntry[] entries =
-            [.. (state.Trees ?? []).Where(IsNeeded)
-                .Select(entry => _grower.Start(state, entry.IsStacked, (int)(RefitGrowth * entry.Count)))];
-        return entries is [] ? End(state with { Trees = null }) : state with { Trees = entries };
-    }
-
-    private ContestState End(ContestState state) => !isRefit ? state.EndStage() : state.EndStage() with
-    {
-        Trees = null,
-        Model = problem.Store(_grower.Assemble(state, state.Winner!.Kind, ContestRows.NoFold), ContestJson.Default.PlannedModel),
-    };
-
-    private TreeEntry Judge(ContestState state, TreeEntry entry)
+    private TreeEntry Judge(WithTrees state, TreeEntry entry)
     {
         double[] losses = _grower.ListLosses(state, entry);
         (int grown, double lowest) = (losses.Length - 1, losses.Min());
@@ -160,7 +172,7 @@ internal sealed class TreeStage(ContestProblem problem, bool isRefit) : IContest
             return entry;
         }
 
-        double pace = losses[..^Patience].Min() - lowest, leader = state.Trees!.Min(each => each.Loss ?? lowest);
+        double pace = losses[..^Patience].Min() - lowest, leader = state.Trees.Min(each => each.Loss ?? lowest);
         if (pace <= Tolerance * Math.Max(1, grown / UsualCount) * lowest)
         {
             return entry with { End = GrowthEnd.Converged };

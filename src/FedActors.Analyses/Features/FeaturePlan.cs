@@ -23,6 +23,9 @@ internal sealed record FeaturePlan(
     /// <summary>Returns the indices of the features that trees read.</summary>
     public int[] SelectForTrees() => [.. Enumerable.Range(0, Features.Count).Where(at => !Features[at].IsCombination)];
 
+    /// <summary>Returns the indices of the features that are not categories.</summary>
+    public int[] SelectNumbers() => [.. Enumerable.Range(0, Features.Count).Where(at => Features[at].Levels == 0)];
+
     /// <summary>Returns why a plan from a query or a file cannot be applied, or null.</summary>
     public string? Validate()
     {

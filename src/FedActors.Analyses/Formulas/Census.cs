@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Analyses.Formulas;
 
 /// <summary>
@@ -27,7 +29,7 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         {
             if (variable.Levels is null)
             {
-                sum.Values("sums")[index] = Sum(variable.Values(data));
+                sum.Values("sums")[index] = Sum(PooledMoments.SelectForCentre(variable.Values(data), data));
                 continue;
             }
 

@@ -56,6 +56,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool LacksTrial { get; init; }
 
+    /// <summary>Whether the run asks for bin edges without extremes, and all nodes know the queries that find them.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool ProtectsEdges { get; init; }
+
     /// <summary>Whether test scores allow for groups and time. That needs such rows, and nodes that can count them.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool CountsUnits { get; init; }

@@ -88,10 +88,11 @@ internal sealed class CodedRows
     public bool HasErrors { get; }
 
     /// <summary>
-    /// Whether a level that the study does not list is treated as a missing value. This is true only for features.
+    /// Whether a level that the study does not list is treated as a missing value. That holds for a model's features, and
+    /// for its label, whose row is then left out.
     /// </summary>
     public static bool ToleratesUnlisted(Study study, StudyColumn column) =>
-        study.Label is { } label && column is { Levels: not null, IsAuxiliary: false } && column.Name != label;
+        study.Label is not null && column is { Levels: not null, IsAuxiliary: false };
 
     private static double[] SiteValues(StudyColumn column, string site, int rows) =>
         StudyNeeds.IsSite(column.Name) && column.Levels?.ToList().IndexOf(site) is >= 0 and var level

@@ -18,6 +18,10 @@ internal static class ParticipantCount
     // field would change the layout for earlier releases, whose seed nodes ignore a negative value.
     private const string NeedsTotalField = "incomplete withheld";
 
+    // A site that has left out the rows of an unlisted class counts in this unit. A node of an earlier release keeps those rows
+    // and counts 1, and could not answer further queries.
+    private const long LeftOut = 1L << 32;
+
     public static SumLayout Layout(Study study) => new SumLayout()
         .Fixed(StudyComputations.SitesField)
         .Count("analysed")
@@ -46,7 +50,7 @@ internal static class ParticipantCount
         foreach ((int i, long? missing) in shown.Index())
         {
             (sum.Integers("missing")[i], sum.Integers("missing withheld")[i]) = (missing ?? 0, missing is null ? 1 : 0);
-            sum.Integers("unlisted")[i] = rows.IsUnlisted[i] ? 1 : 0;
+            sum.Integers("unlisted")[i] = rows.IsUnlisted[i] ? ChooseUnit(study, study.Columns[i]) : 0;
         }
 
         sum.Integers(NeedsTotalField)[0] -= needsTotal && data.IsMasked ? 1 : 0;
@@ -82,11 +86,15 @@ internal static class ParticipantCount
     public static bool IsTooSmall(Study study, SumReader total) =>
         (total.ReadPeople(study) ?? total.Integers("analysed"))[0] < study.CellMin;
 
+    private static long ChooseUnit(Study study, StudyColumn column) => column.Name == study.Label ? LeftOut : 1;
+
     private static Participants Read(Study study, SumReader total)
     {
         long analysed = total.Integers("analysed")[0];
         ILookup<bool, StudyColumn> unlisted = study.Columns.Zip(total.Integers("unlisted")).Where(each => each.Second > 0)
-            .ToLookup(each => CodedRows.ToleratesUnlisted(study, each.First), each => each.First);
+            .ToLookup(
+                each => CodedRows.ToleratesUnlisted(study, each.First) && each.Second % ChooseUnit(study, each.First) == 0,
+                each => each.First);
         long?[] Totals(string name) =>
             [.. total.Integers(name).Zip(total.Integers($"{name} withheld"), (count, held) => held > 0 ? (long?)null : count)];
         long?[] BySite(string name) => [.. total.Integers($"{name} by site").Select(count => count < 0 ? (long?)null : count)];

@@ -41,7 +41,7 @@ internal sealed record Participants(long? Analysed, long? Incomplete)
     public IReadOnlyDictionary<string, long?> Missing { get; init; } = new Dictionary<string, long?>();
 
     /// <summary>
-    /// The features that have levels too rare for any site to disclose; null if there are none. Such levels are treated as
+    /// The columns that have levels too rare for any site to disclose; null if there are none. Such levels are treated as
     /// missing values.
     /// </summary>
     public IReadOnlyList<string>? WithRareLevels { get; init; }

@@ -67,15 +67,25 @@ public sealed class DisclosureTests : IDisposable
         TableRows rows = table.Read(agreed.Schema with { Label = agreed.Schema.Label with { RareClasses = ["relapse"] } });
         Assert.Equal((39, 39L, 0L), (rows.Examples.Count, agreed.Statistics.Rows, agreed["y"].Missing));
         Assert.Contains(rows.Notes, note => note.StartsWith("1 row skipped", StringComparison.Ordinal));
+        Assert.Contains("Its rows are left out", Assert.Single(new SchemaMerge([("a", agreed.Tables[0])]).Run().Notes));
     }
 
     [Fact]
-    public void A_class_that_is_rare_at_every_site_has_to_be_named_by_the_run()
+    public void The_rare_answer_of_a_yes_or_no_label_is_a_class()
     {
         Table table = Write("age,y", 40, i => $"{30 + i},{YesNo(i < 3)}");
+        Schema schema = new AgreedColumns([table.Profile], CellMin, false).Schema;
+        Assert.Equal(["no", "yes"], schema.Label.Classes);
+        Assert.Equal(3, table.Read(schema).Examples.Labels.ToArray().Sum());
+    }
+
+    [Fact]
+    public void A_second_class_that_is_rare_at_every_site_has_to_be_named_by_the_run()
+    {
+        Table table = Write("age,y", 40, i => $"{30 + i},{(i < 3 ? "relapse" : "cured")}");
         string message = Assert.Throws<AgreementException>(() => new AgreedColumns([table.Profile], CellMin, false)).Message;
         Assert.Contains("data.schema = { label = y, classes = [...] }", message, StringComparison.Ordinal);
-        Assert.DoesNotContain("yes", message, StringComparison.Ordinal);
+        Assert.DoesNotContain("relapse", message, StringComparison.Ordinal);
     }
 
     [Fact]

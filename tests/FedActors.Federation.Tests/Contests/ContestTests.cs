@@ -55,6 +55,22 @@ public sealed class ContestTests
     }
 
     [Fact]
+    public void Every_stage_resumes_from_its_checkpoint()
+    {
+        static string Products(int seed) => Draw(seed, 40, "a,b,y", random =>
+        {
+            (int a, int b) = (random.Next(2), random.Next(2));
+            return $"{a},{b},{5 + (2 * (a ^ b)) + random.Normal():0.00}";
+        });
+        var trial = new ContestTrial(Number, AtSites(Products));
+
+        ContestTrial.Trained resumed = (trial with { RestartEvery = 1, RestartsSites = false }).Run();
+
+        Assert.True(resumed.Contest.Winner.Kind >= CandidateKind.Trees);
+        Assert.Equal(trial.Run().Model.ToBytes(), resumed.Model.ToBytes());
+    }
+
+    [Fact]
     public void A_run_that_ends_early_keeps_its_best_linear_model()
     {
         ContestTrial.Trained early = (OfQuadrants with { EndsAt = "candidates: tree 3" }).Run();

@@ -30,15 +30,22 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     public bool AllowsTrees { get; init; } = true;
 
+    public bool ProtectsEdges { get; init; } = true;
+
     public string? Group { get; init; }
 
     /// <summary>Every so many rounds, a site loses its memory and the seed node resumes from a checkpoint.</summary>
     public int RestartEvery { get; init; } = int.MaxValue;
 
+    public bool RestartsSites { get; init; } = true;
+
     /// <summary>The run ends early at the first query whose purpose has these words.</summary>
     public string? EndsAt { get; init; }
 
     public Action<SumLayout, long[]>? Answered { get; init; }
+
+    /// <summary>Receives each query.</summary>
+    public Action<JsonElement>? Asked { get; init; }
 
     public static string Table(string header, IEnumerable<string> rows) => string.Join('\n', rows.Prepend(header));
 
@@ -50,7 +57,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         StudyTable[] tables = [.. Tables.Select(text => Read(text, options.Data, plan, needs))];
         Study study =
             StudyMerge.Run(plan, needs, [.. tables.Select((table, at) => ($"s{at}", StudyDescription.Of(table, CellMin)))]);
-        study = study with { IsMasked = IsMasked };
+        study = study with { IsMasked = IsMasked, ProtectsEdges = ProtectsEdges };
         StudyAnswerer Start(int site) => new(plan, methods, tables[site], new StudySite($"s{site}")
         {
             CellMin = CellMin, IsMasked = IsMasked, AllowsTrees = AllowsTrees, Answered = Answered,
@@ -67,12 +74,14 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
                 return new Trained(source.FinishEarly(source.Checkpoint(state))!);
             }
 
+            Asked?.Invoke(JsonElement.Parse(query.Body));
             state = source.Update(state, sites.Select(site => site.Answer(query.Body, CancellationToken.None))
                 .Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => unchecked(a + b))]));
             if (round % RestartEvery == 0)
             {
                 (byte[] checkpoint, source) = (source.Checkpoint(state), new StudySource(plan, methods, study));
-                (state, sites[round % sites.Length]) = (source.Restore(checkpoint).State, Start(round % sites.Length));
+                int site = round % sites.Length;
+                (state, sites[site]) = (source.Restore(checkpoint).State, RestartsSites ? Start(site) : sites[site]);
             }
         }
 

@@ -61,15 +61,6 @@ public sealed class TreeColumnTests
     }
 
     [Fact]
-    public void A_class_that_no_site_may_name_is_an_error()
-    {
-        string table = StudyTrial.Table("y,x", 200, row => $"{(row < 3 ? "rare" : row % 2 == 0 ? "good" : "bad")},{row % 17}");
-
-        Assert.Contains("model.trees.levels { \"y\"", Assert.ThrowsAny<MalformedInputException>(
-            () => new StudyTrial(Trees + Label, [table], cellMin: 5, isMasked: true).Run()).Message);
-    }
-
-    [Fact]
     public void The_sites_settings_decide_the_label_and_the_test_share_that_the_run_leaves_open()
     {
         string table = StudyTrial.Table("y,x,z", 300, row => $"{row % 17 * 1.5},{row % 17},{row % 23}");

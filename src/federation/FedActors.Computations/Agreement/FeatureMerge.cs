@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
@@ -42,7 +44,7 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
     }
 
     /// <summary>Orders the levels of the merged columns, and skips features that have too many levels.</summary>
-    public IEnumerable<StudyColumn> Arrange(IEnumerable<StudyColumn> columns, string label)
+    public IEnumerable<StudyColumn> Arrange(IEnumerable<StudyColumn> columns, string label, int cellMin)
     {
         foreach (StudyColumn column in columns)
         {
@@ -51,6 +53,13 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
                 || Wording.AreYesNo(levels))
             {
                 yield return column;
+            }
+            else if (isLabel && levels.Count < 2 && HasRareLevel(label))
+            {
+                var rare = RareClasses.InStudy(label, cellMin);
+                yield return rare.AddOtherAnswer(levels, notes) is [_, _] answers
+                    ? column with { Levels = answers }
+                    : throw new AgreementException(rare.DescribeTooFew(levels));
             }
             else if (isLabel)
             {
@@ -81,6 +90,9 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         return others is [] || !found.Any(each => each.Column!.IsText) ? null
             : $"it is free text at some sites, but at {SchemaMerge.Names(others)} it has numbers or only a few different values";
     }
+
+    private bool HasRareLevel(string name) =>
+        sites.SelectMany(each => each.Table.Columns).Any(column => column.HasOther && DataRequest.Names([column.Name], name));
 
     private bool IsSkipped(string name)
     {

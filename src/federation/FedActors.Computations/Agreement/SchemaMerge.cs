@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
@@ -137,14 +139,26 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         IReadOnlyList<string> classes = United(sites.Select(each => each.Table.Classes!), out bool isYesNo);
         RefuseStrangers(name, classes, isYesNo);
         NoteMissing(name, classes);
-        return classes.Count >= 2
-            ? new SchemaLabel(name) { Classes = classes, IsYesNo = isYesNo }
-            : throw new AgreementException(
-                $"the sites report {(classes.Count == 0 ? "no class" : "only one class")} in "
-                + $"\"{name}\"{(classes.Count == 0 ? "" : $": {classes[0]}")}. Two or more are needed, and a site does not "
-                + $"report a class with fewer than {CellMin} rows (node.policy.cell-min). List the classes in the run file: "
-                + $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}. Alternatively, choose another column with "
+        var rare = new RareClasses(name, CellMin, $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}");
+        if (classes.Count == 1 && sites.Any(each => each.Table.HasRareClass))
+        {
+            classes = rare.AddOtherAnswer(classes, _notes);
+            isYesNo = Wording.AreYesNo(classes);
+        }
+
+        if (classes.Count < 2)
+        {
+            throw new AgreementException($"{rare.DescribeTooFew(classes)} Alternatively, choose another column with "
                 + "data.label, or raise run.members-min to wait for more sites.");
+        }
+
+        // The rare class of a site that names fewer classes may be one that another site names.
+        if (sites.Any(each => each.Table.HasRareClass && each.Table.Classes!.Count >= classes.Count))
+        {
+            _notes.Add(rare.DescribeLeftOut());
+        }
+
+        return new SchemaLabel(name) { Classes = classes, IsYesNo = isYesNo };
     }
 
     /// <summary>

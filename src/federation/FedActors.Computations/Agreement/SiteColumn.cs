@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Computations.Agreement;
 
 /// <summary>A site's description of one column.</summary>
@@ -66,7 +68,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
             return new SiteColumn(column.Name, column.Kind)
             {
                 Magnitude = MagnitudeOf(column, cellMin), PassedOver = reason, Unit = column.Unit, IsPercent = column.IsPercent,
-                IsBinary = NumberDisclosure.IsBinary(NumberDisclosure.Limit(column, column.Present, cellMin, isMasked: false)),
+                IsBinary = Dominance.IsBinary(NumberDisclosure.Limit(column, column.Present, cellMin, isMasked: false)),
             };
         }
 

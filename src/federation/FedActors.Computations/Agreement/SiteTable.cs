@@ -11,6 +11,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>The classes that have enough rows to be disclosed, in the site's spelling; null for regression.</summary>
     public IReadOnlyList<string>? Classes { get; init; }
 
+    /// <summary>Whether the label also has a class that is too rare at this site to disclose.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasRareClass { get; init; }
+
     /// <summary>The channels, height and width of the site's images; null for a table.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
@@ -104,9 +108,13 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         bool isSmall = profile.Rows < cellMin;
         SiteColumn Describe(ColumnProfile column) => isSmall && column is { Kind: ColumnKind.Number or ColumnKind.Date, Present: > 0 }
             ? new SiteColumn(column.Name, column.Kind) : SiteColumn.Of(column, cellMin, SchemaFit.ValuesOf(options, column.Name));
+        IReadOnlyList<string>? classes =
+            options.IsRegression ? null : SiteColumn.Named(answer, cellMin, SchemaFit.ValuesOf(options, answer.Name));
+        var named = new CategoryIndex(classes ?? []);
         return new SiteTable(answer.Name, [.. Offered(profile, options).Select(Describe)])
         {
-            Classes = options.IsRegression ? null : SiteColumn.Named(answer, cellMin, SchemaFit.ValuesOf(options, answer.Name)),
+            Classes = classes,
+            HasRareClass = classes is [_, ..] && answer.Categories.Any(own => named.Of(own.Value) < 0),
             Magnitude = options.IsRegression ? SiteColumn.MagnitudeOf(answer, cellMin) : 0,
             MissingWords = profile.MissingWords.Count > 0 ? profile.MissingWords : null,
             RowsMagnitude = isSmall ? 0 : (int)Math.Ceiling(Math.Log2(profile.Rows)),

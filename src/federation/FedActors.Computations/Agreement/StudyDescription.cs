@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Computations.Agreement;
 
 /// <summary>
@@ -38,6 +40,28 @@ internal static class StudyDescription
     public static SiteTable OfRegion(IEnumerable<(string Site, SiteTable Table)> sites) =>
         new("", []) { GivesSums = false, Parts = sites.ToDictionary(each => each.Site, each => each.Table) };
 
+    /// <summary>A profile knows only rows, so one person with several could set a column's order of magnitude.</summary>
+    private static ColumnProfile CapPeople(ColumnProfile profile, double[] values, People people, int cellMin)
+    {
+        if (!people.Repeat || cellMin == 1)
+        {
+            return profile;
+        }
+
+        var column = SiteValues.Select(values, people);
+        if (Dominance.FindRest(column, cellMin) is not { } rest)
+        {
+            return profile;
+        }
+
+        double[] capped = rest.Clamp(column.Values);
+        double mean = capped.Average(), variance = capped.Average(value => (value - mean) * (value - mean));
+        return profile with
+        {
+            Mean = mean, Squares = variance * profile.Present, Quantiles = rest.Clamp([.. profile.Quantiles]), Sample = [],
+        };
+    }
+
     private static SiteColumn Describe(StudyTable table, ValueColumn column, int cellMin)
     {
         if (column.Texts is not null)
@@ -49,7 +73,7 @@ internal static class StudyDescription
         ColumnProfile profile = PeopleProfile.OfColumn(complete, table.People, cellMin) with { PassedOver = null };
         if (column.Words is null)
         {
-            return SiteColumn.Of(profile, cellMin);
+            return SiteColumn.Of(CapPeople(profile, complete.Values, table.People, cellMin), cellMin);
         }
 
         SiteColumn described =

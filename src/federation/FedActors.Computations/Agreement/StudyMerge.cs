@@ -55,7 +55,7 @@ internal sealed class StudyMerge
         // formulas name them.
         List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
         List<StudyColumn> columns = [.. merge.Columns(notes).Where(IsUsable).Select(ColumnOf).OrderBy(column => (uint)order.IndexOf(column.Name))];
-        columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!)];
+        columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!, merge.CellMin)];
 
         // Drop the notes about levels that differ between sites if such differences are expected: for the site column, for
         // numeric levels and for declared levels.

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Computations.Disclosure;
 
 /// <summary>
@@ -18,7 +20,7 @@ internal static class NumberDisclosure
         }
 
         column = Dominance.Remove(column, cellMin);
-        if (!(isMasked && IsBinary(column)) && DominantValue(column, cellMin) is { } value)
+        if (!(isMasked && Dominance.IsBinary(column)) && DominantValue(column, cellMin) is { } value)
         {
             column = column with { Mean = value, Squares = 0, Quantiles = [value] };
         }
@@ -35,9 +37,6 @@ internal static class NumberDisclosure
             ? [.. column.Quantiles.Select(each => Math.Clamp(each, low, high))] : column.Quantiles;
         return column with { Present = present, Squares = present == column.Present ? column.Squares : column.Squares * present / column.Present, Quantiles = quantiles };
     }
-
-    public static bool IsBinary(ColumnProfile column) =>
-        column.Kind == ColumnKind.Number && column.Quantiles.Count > 0 && column.Quantiles.All(value => value is 0 or 1);
 
     /// <summary>
     /// Returns the value that all but a few rows share, or null if there is no such value. The mean and standard deviation

@@ -47,20 +47,23 @@ internal static class TreeSettings
             "The bin edges of numeric columns in ascending order, such as { age = [30, 45, 60] }. The edges of other columns "
             + "are computed from counts summed over all sites.");
 
-    private static readonly SettingSection<ModelOptions> Inner = new SettingSection<ModelOptions>()
-        .With(Growth, o => o.Trees)
+    private static readonly SettingSection<ModelOptions> Declared = new SettingSection<ModelOptions>()
         .Set(Levels, ByColumn(StudyReader.ReadLevels, Texts.Json), o => o.TreeLevels,
             "All levels of each categorical column (for the label, its classes in order), such as { region = [north, south, "
             + "islands] }. If a feature has a level that is not listed and is too rare for any site to disclose, that level "
-            + "is treated as a missing value.");
+            + "is treated as a missing value. The rows of such a class are left out.");
+
+    private static readonly SettingSection<ModelOptions> Inner = new SettingSection<ModelOptions>()
+        .With(Growth, o => o.Trees).In(Model(ModelKind.Trees))
+        .With(Declared, o => o, (_, v) => v).In(Model(ModelKind.Trees, ModelKind.Auto));
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Several(
-            (model, o) => Inner.Read(model.Section(Name), o) is var read && o.Kind == ModelKind.Trees ? read : o,
-            (o, isIdentity) => o.Kind == ModelKind.Trees ? new JsonObject { [Name] = Inner.Write(o, Usual, isIdentity) } : [],
+            ReadSection,
+            WriteSection,
             () => [new SettingEntry(Name, "Gradient-boosted trees (docs/models/boosted-trees.md).", "", "",
                 Inner.Describe(Usual))])
-            .In(TheRun & Model(ModelKind.Trees));
+            .In(TheRun);
 
     /// <summary>Whether the run grows trees, alone or as candidates of a contest.</summary>
     public static bool AreIn(ConfigSection root) =>
@@ -73,6 +76,24 @@ internal static class TreeSettings
         Growth.Write(trees, Usual.Trees, isIdentity: false).SelectMany(setting => setting.Value is JsonObject byColumn
             ? byColumn.Select(column => ($"{setting.Key}.{column.Key}", TextsOf(column.Value!)))
             : [(setting.Key, TextsOf(setting.Value!))]);
+
+    private static ModelOptions ReadSection(ConfigSection model, ModelOptions options)
+    {
+        ModelOptions read = Inner.Read(model.Section(Name), options);
+        return options.Kind switch
+        {
+            ModelKind.Trees => read,
+            ModelKind.Auto => options with { TreeLevels = read.TreeLevels },
+            _ => options,
+        };
+    }
+
+    private static JsonObject WriteSection(ModelOptions options, bool isIdentity) => options switch
+    {
+        { Kind: ModelKind.Trees } => new() { [Name] = Inner.Write(options, Usual, isIdentity) },
+        { Kind: ModelKind.Auto, TreeLevels.Count: > 0 } => new() { [Name] = Declared.Write(options, Usual, isIdentity) },
+        _ => [],
+    };
 
     private static IReadOnlyList<string> TextsOf(JsonNode value) =>
         value is JsonArray list ? [.. list.Select(each => $"{each}")] : [$"{value}"];

@@ -14,6 +14,7 @@ internal static class ContestRun
         .. from name in new[] { "label", "regression", "test-share" }
            from section in new[] { "data", "data.csv", "data.sql" }
            select $"{section}.{name}",
+        "model.trees.levels",
     ];
 
     /// <summary>Restores the settings that a contest uses after <see cref="StudyRun"/> has reset the training options.</summary>
@@ -24,7 +25,7 @@ internal static class ContestRun
         FederationOptions options = study with
         {
             IsAutomatic = true,
-            Model = study.Model with { Kind = ModelKind.Auto, Auto = stated.Model.Auto },
+            Model = study.Model with { Kind = ModelKind.Auto, Auto = stated.Model.Auto, TreeLevels = stated.Model.TreeLevels },
             Data = stated.Data with { Split = default },
         };
         try

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Reports.Studies;
 
 /// <summary>Warnings about a study's rows and columns that apply to every analysis.</summary>
@@ -14,11 +16,13 @@ internal static class StudyWarnings
             + "could otherwise reveal fewer rows than the site's disclosure threshold (node.policy.cell-min)."),
         .. participants.Sites.Where(site => site is { Analysed: 0, Incomplete: 0 or null, HoldsBack: false }).Select(site =>
             $"{site.Site} contributes no row. If that is unexpected, check how the site spells the values in data.where."),
-        .. (participants.WithRareLevels ?? []).Select(column =>
-            $"Column \"{column}\" has levels that no site may disclose, because no site has at least {study.CellMin} "
-            + $"{study.Unit} with "
-            + "that level (node.policy.cell-min). These levels are treated as missing values. To use them, list all levels in "
-            + $"the run file: model.trees.levels {{ \"{column}\" = [...] }}."),
+        .. (participants.WithRareLevels ?? []).Select(column => DescribeRare(study, column)),
         .. (study.Notes ?? []).Select(note => $"{StudyNumbers.Capitalised(note).TrimEnd('.')}."),
     ];
+
+    private static string DescribeRare(Study study, string column) => column == study.Label
+        ? $"{StudyNumbers.Capitalised(RareClasses.InStudy(column, study.CellMin).DescribeLeftOut())}."
+        : $"Column \"{column}\" has levels that no site may disclose, because no site has at least {study.CellMin} "
+            + $"{study.Unit} with that level (node.policy.cell-min). These levels are treated as missing values. To use them, "
+            + $"list all levels in the run file: model.trees.levels {{ \"{column}\" = [...] }}.";
 }

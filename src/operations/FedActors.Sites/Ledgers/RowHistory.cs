@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>

@@ -1,0 +1,91 @@
+using FedActors.Analyses.Binning;
+
+namespace FedActors.Analyses.Pooling;
+
+/// <summary>
+/// The rounds that find pooled quantiles, which become bin edges, knots and a label's range. A quantile needs enough people at
+/// or beyond it on each side. The search never enters the tails, so they are in no query, checkpoint or model.
+/// </summary>
+/// <param name="keepsExtremes">Whether the tails are searched too, as existing run files for trees require.</param>
+internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
+{
+    private const string Counts = "bin counts", Beyond = "people beyond the bins";
+
+    private readonly int _threshold = keepsExtremes ? 1 : Extremes.ChooseThreshold(study.CellMin);
+
+    // Nodes of earlier releases count only rows here.
+    private readonly bool _countsPeople = study is { CountsPeople: true, ProtectsEdges: true };
+
+    /// <summary>Whether the seed node would see this site's own sums of a few rows, which the site does not permit.</summary>
+    public static bool HidesSmallCells(ISiteData data) => !data.IsMasked && !data.Permits(SitePermissions.UnmaskedHistograms);
+
+    /// <summary>Returns the queries for as many unfinished searches as fit in one answer.</summary>
+    public EdgeQuery[] Ask(EdgeSearch[] searches)
+    {
+        int length = 0, budget = study.AnswerBudget / 4;
+        return
+        [
+            .. searches.Where(search => !search.IsComplete).Select(search => search.Ask())
+                .TakeWhile(query => (length += query.Length) <= budget || length == query.Length),
+        ];
+    }
+
+    public SumLayout AddTo(SumLayout layout, EdgeQuery[] queries)
+    {
+        int cells = queries.Sum(query => query.Length);
+        layout = layout.Fixed(Counts, cells);
+        return _countsPeople ? layout.Fixed(Beyond, 2 * cells) : layout;
+    }
+
+    /// <param name="readFeature">Returns a feature's values in all rows of the data. Several threads call it.</param>
+    public void Answer(EdgeQuery[] queries, Func<int, double[]> readFeature, int[] rows, ISiteData data, SumWriter sum)
+    {
+        Memory<long> counts = sum.Memory(Counts), beyond = _countsPeople ? sum.Memory(Beyond) : default;
+        bool coarsens = HidesSmallCells(data) && data.CellMin > 1;
+        int end = 0;
+        int[] starts = [.. queries.Select(query => (end += query.Length) - query.Length)];
+        data.Threads.Run(queries.Length, at =>
+        {
+            EdgeQuery query = queries[at];
+            double[] values = coarsens ? Extremes.Coarsen(readFeature(query.Feature), rows, data) : readFeature(query.Feature);
+            query.Answer(values, rows, counts.Span.Slice(starts[at], query.Length));
+            if (_countsPeople)
+            {
+                CountBeyond(query, SiteValues.Select(values, data.People, rows), beyond.Span[(2 * starts[at])..]);
+            }
+        });
+    }
+
+    /// <param name="rows">The number of rows, including those without a value.</param>
+    public EdgeSearch[] Update(EdgeSearch[] searches, SumReader total, int bins, long rows)
+    {
+        Dictionary<int, EdgeSearch> next = searches.ToDictionary(search => search.Feature);
+        int rowsMin = _countsPeople ? _threshold : Threshold.RowsMin(_threshold, study.RowsPerPerson), start = 0;
+        foreach (EdgeQuery query in Ask(searches))
+        {
+            bool[]? isExtreme = _countsPeople ? FindExtremes(total.Span(Beyond).Slice(2 * start, 2 * query.Length)) : null;
+            ReadOnlySpan<long> counts = total.Span(Counts).Slice(start, query.Length);
+            next[query.Feature] = next[query.Feature].Update(counts, bins, rows, rowsMin, isExtreme);
+            start += query.Length;
+        }
+
+        return [.. next.Values];
+    }
+
+    private bool[] FindExtremes(ReadOnlySpan<long> beyond) =>
+        [.. beyond.ToArray().Chunk(2).Select(sides => sides.Min() < _threshold)];
+
+    /// <summary>Counts the people in or below each cell, and those in or above it, but only up to the threshold.</summary>
+    private void CountBeyond(EdgeQuery query, SiteValues column, Span<long> beyond)
+    {
+        (double[] least, double[] greatest) = column.SortExtremes();
+        foreach ((double low, double high) in least.Take(_threshold).Zip(greatest.TakeLast(_threshold)))
+        {
+            for (int cell = 0; cell < query.Length; cell++)
+            {
+                beyond[2 * cell] += query.Compare(low, cell) <= 0 ? 1 : 0;
+                beyond[(2 * cell) + 1] += query.Compare(high, cell) >= 0 ? 1 : 0;
+            }
+        }
+    }
+}

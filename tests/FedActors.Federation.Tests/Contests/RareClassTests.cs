@@ -1,0 +1,49 @@
+using FedActors.Computations.Agreement;
+using FedActors.Reports.Studies;
+
+namespace FedActors.Federation.Tests.Contests;
+
+public sealed class RareClassTests
+{
+    [Theory]
+    [InlineData("trees", true)]
+    [InlineData("auto", true)]
+    [InlineData("auto", false)]
+    public void Its_rows_are_left_out_with_advice_that_keeps_them(string kind, bool isMasked)
+    {
+        ContestTrial trial = CreateTrial(kind, "moved", "back", "home") with { IsMasked = isMasked };
+
+        ContestTrial.Trained without = trial.Run();
+        ContestTrial.Trained declared =
+            (trial with { Settings = $"{trial.Settings}, model.trees.levels {{ \"y\" = [back, home, moved] }}" }).Run();
+
+        Assert.Equal((177, 180), (without.Study.Participants.Analysed, declared.Study.Participants.Analysed));
+        string warning = Assert.Single(StudyWarnings.Of(without.Study.Study, without.Study.Participants));
+        Assert.Contains("model.trees.levels { \"y\"", warning);
+        Assert.DoesNotContain("moved", warning);
+        Assert.Contains(declared.Result.Warnings!, each => each.Contains("\"moved\"", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("trees", "no", "yes")]
+    [InlineData("auto", "0", "1")]
+    public void The_rare_answer_of_a_yes_or_no_label_is_a_class(string kind, string usual, string rare)
+    {
+        ContestTrial.Trained trained = CreateTrial(kind, rare, usual).Run();
+
+        Assert.Equal([usual, rare], trained.Study.Study.Column("y").Levels);
+        Assert.Equal(180, trained.Study.Participants.Analysed);
+    }
+
+    [Fact]
+    public void Another_second_class_must_be_declared() =>
+        Assert.Contains("model.trees.levels", Assert.Throws<AgreementException>(CreateTrial("auto", "moved", "home").Run).Message);
+
+    private static ContestTrial CreateTrial(string kind, string rare, params string[] usual)
+    {
+        string WriteTable(int site) => ContestTrial.Table(
+            "x,y", Enumerable.Range(0, 60).Select(row => $"{(row + site) % 17},{(row == 0 ? rare : usual[row % usual.Length])}"));
+        string brief = kind == "trees" ? "model.trees.count = 2" : "model.candidates = [linear]";
+        return new ContestTrial(brief, MadeUpTables.AtSites(WriteTable)) { Kind = kind };
+    }
+}
