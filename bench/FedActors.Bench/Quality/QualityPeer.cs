@@ -44,6 +44,10 @@ internal sealed class QualityPeer : IDisposable
     public FreshScores Score(string predictions, object reference) =>
         JsonSerializer.Deserialize<FreshScores>(Ask(new { predictions, reference }), JsonSerializerOptions.Web)!;
 
+    /// <summary>Returns the scores of a drawn table's predictions, by their names in <see cref="RunResult.Scores"/>.</summary>
+    public Dictionary<string, double> Measure(string predictions) =>
+        JsonSerializer.Deserialize<Dictionary<string, double>>(Ask(new { measured = predictions }))!;
+
     /// <summary>Returns a lower bound on the epsilon of Gaussian releases, from Google's accountant.</summary>
     public double BoundEpsilon(IEnumerable<double> multipliers, double delta) =>
         JsonElement.Parse(Ask(new { multipliers, delta })).GetProperty("epsilon").GetDouble();

@@ -29,6 +29,9 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
 
     public bool HasImages { get; init; }
 
+    /// <summary>Whether the name is a shape of <c>drawn_tables.py</c>.</summary>
+    public bool IsDrawn { get; init; }
+
     /// <summary>Whether the reference is DP-SGD.</summary>
     public bool IsPrivate { get; init; }
 

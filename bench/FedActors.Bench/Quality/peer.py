@@ -75,14 +75,17 @@ class Contest:
     """A task of quality-auto. Its series are predicted with their whole past, and scored on their latest fifth."""
 
     def __init__(self, folder: Path, task: dict[str, Any], seed: int) -> None:
-        import auto_tasks
 
         self.horizon, self.loss, self.seed = task["horizon"], task["loss"], seed
-        table, fresh = auto_tasks.create(task["name"], task["source"], task["rows"], self.horizon is not None, seed)
+        table, fresh = self.create(folder, task)
         table.to_csv(folder / "sites.csv", index=False)
         self.rows, self.every = len(table), pandas.concat([table.drop(columns="site"), fresh], ignore_index=True)
         self.classes = sorted(set(self.every.outcome)) if self.loss == "log loss" else []
         (self.every if self.horizon else fresh).to_csv(folder / "fresh.csv", index=False)
+
+    def create(self, folder: Path, task: dict[str, Any]) -> tuple[pandas.DataFrame, pandas.DataFrame]:
+        import auto_tasks
+        return auto_tasks.create(task["name"], task["source"], task["rows"], self.horizon is not None, self.seed)
 
     def score(self, predictions: pandas.DataFrame) -> dict[str, Any]:
         import auto_references
@@ -90,6 +93,8 @@ class Contest:
         labels = (self.every.outcome.map(self.classes.index) if self.classes else self.every.outcome).to_numpy()
         table, check = self.every.drop(columns=tasks.LABEL), numpy.random.default_rng(self.seed).permutation(self.rows)[::5]
         scores: dict[str, Any] = {}
+        if "person" in table:
+            check = numpy.flatnonzero(pandas.factorize(table.pop("person")[:self.rows])[0] % 5 == 0)
         if self.horizon:
             step = self.every.groupby("unit").time.diff().median()
             table = auto_references.add_past(self.every, pandas.Timedelta(self.horizon), step)
@@ -103,13 +108,38 @@ class Contest:
                          for name, values in {"ours": ours, "pooled": pooled}.items()}
 
 
+class DrawnTable(Contest):
+    """A task of drawn-tables, with a file for each site."""
+
+    def create(self, folder: Path, task: dict[str, Any]) -> tuple[pandas.DataFrame, pandas.DataFrame]:
+        import drawn_tables
+        table, fresh = drawn_tables.create(task["name"], task["rows"], self.seed)
+        for site, rows in table.groupby("site"):
+            rows.drop(columns="site").to_csv(folder / f"{site}.csv", index=False)
+        return table, fresh
+
+    def measure(self, predictions: pandas.DataFrame) -> Scores:
+        """Returns the scores on the fresh rows, under the names of RunResult.Scores."""
+        from sklearn import metrics
+        truth = self.every.outcome[self.rows:].to_numpy()
+        if not self.classes:
+            return {"rmse": metrics.root_mean_squared_error(truth, predictions.prediction)}
+        shares = predictions[[f"P({name})" for name in self.classes]].to_numpy(float)
+        shares = shares / shares.sum(axis=1, keepdims=True)
+        return {
+            "accuracy": metrics.accuracy_score(truth, predictions.prediction),
+            "log-loss": metrics.log_loss(truth, shares),
+            "auc": metrics.roc_auc_score(truth, shares if len(self.classes) > 2 else shares[:, 1], multi_class="ovr"),
+        }
+
+
 def create_task(folder: Path, task: dict[str, Any], seed: int) -> Any:
     if task["isPrivate"]:
         import private_tasks
 
         return (private_tasks.PrivateImages if task["hasImages"] else private_tasks.PrivateTable)(folder, task, seed)
     if task["loss"]:
-        return Contest(folder, task, seed)
+        return (DrawnTable if task["isDrawn"] else Contest)(folder, task, seed)
     return (Images if task["hasImages"] else Table)(folder, task, seed)
 
 
@@ -119,6 +149,8 @@ def main() -> None:
         scores: Scores = {}
         if "task" in request:
             task = create_task(Path(request["folder"]), request["task"], request["seed"])
+        elif "measured" in request:
+            scores = task.measure(pandas.read_csv(request["measured"]))
         elif "multipliers" in request:
             import private_references
 
