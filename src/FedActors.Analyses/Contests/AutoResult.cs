@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Contests;
 
 /// <summary>Builds the readable result of a contest.</summary>
 /// <param name="model">The winner, or the best linear model if the run has ended before the winner was complete.</param>
-internal sealed class AutoResult(ContestProblem problem, ContestState state, PlannedModel model)
+internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, PlannedModel model)
 {
     private readonly FeaturePlan _plan = problem.PlanOf(state);
 
