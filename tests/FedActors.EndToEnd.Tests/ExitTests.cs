@@ -44,6 +44,7 @@ public sealed partial class ExitTests
             "CellMin ChecksEvents ChecksOutcomes Classes Columns GivesSums GroupName GroupSize GrowsTrial HasDependentRows "
             + "HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
             + "RowsPerPerson SeriesColumn SitesMin",
+        [typeof(SiteHoldOut)] = "HasCopies IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver Unit Words",

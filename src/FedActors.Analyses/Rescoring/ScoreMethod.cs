@@ -30,7 +30,7 @@ internal sealed class ScoreMethod(params IAnalysisMethod[] fitters) : IAnalysisM
     }
 
     public Computation Create(AnalysisSettings settings, Study study) =>
-        Computation.Of(new ModelScoring(FindFitter(settings), settings, study), ScoreJson.Default);
+        Computation.Of(new ScoreComputation(FindFitter(settings), settings, study), ScoreJson.Default);
 
     private IAnalysisMethod FindFitter(AnalysisSettings settings) =>
         Array.Find(fitters, fitter => fitter.Kind == settings.Text(FittedBy, ""))

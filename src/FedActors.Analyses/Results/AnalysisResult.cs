@@ -51,7 +51,7 @@ public sealed record AnalysisResult(string Title)
     internal IEnumerable<string> MethodWarnings => (Warnings ?? []).SkipLast(Findings?.Count ?? 0);
 
     /// <summary>The warnings that the model's summary does not show.</summary>
-    internal IEnumerable<string> WarningsBesideSummary => Training?.Summary is null ? Warnings ?? [] : MethodWarnings;
+    internal IEnumerable<string> WarningsBesideSummary => TestSummary is null ? Warnings ?? [] : MethodWarnings;
 
     /// <summary>Kaplan-Meier curves, one for each group.</summary>
     [JsonInclude]
@@ -76,6 +76,9 @@ public sealed record AnalysisResult(string Title)
     /// <summary>How good a saved model is. A trained model has its summary in <see cref="Training"/>.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal ModelSummary? Summary { get; init; }
+
+    /// <summary>The summary of a trained or a saved model; null for an analysis.</summary>
+    internal ModelSummary? TestSummary => Training?.Summary ?? Summary;
 
     /// <summary>The fitted model in the method's own format.</summary>
     [JsonInclude]

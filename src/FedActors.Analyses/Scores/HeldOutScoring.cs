@@ -126,12 +126,17 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
             + "if its test rows are too few for its node.policy.cell-min; a higher data.test-share helps with that";
         ScoringSites sites = state.Sites!;
         int all = (int)Math.Max(study.Sites.Count, sites.Absent + sites.Scoring);
-        ModelSummary summary = sites.Absent + sites.Scoring == 0 ? ModelSummaries.NoTestRows
-            : !HasScores(state) ? ModelSummary.None($"a masked sum needs the scores of three sites. {Causes}")
-            : target.Kind == PredictionKind.Mean ? ModelSummaries.Of(
-                state.Pooled.Deserialize(ScoresJson.Default.MeanScoringState)!.Totals ?? new(0, 0, 0, null), study.RowsMin)
-            : ModelSummaries.Of(ClassTotals.Of(state.Pooled.Deserialize(ScoresJson.Default.ClassScoringState)!), study.RowsMin,
-                classNames, isMerged: sites.Coarse > 0);
+        ModelSummary summary = target.Kind switch
+        {
+            _ when sites.Absent + sites.Scoring == 0 => ModelSummaries.NoTestRows,
+            _ when !HasScores(state) => ModelSummary.None($"a masked sum needs the scores of three sites. {Causes}"),
+            PredictionKind.Mean => ModelSummaries.Of(
+                state.Pooled.Deserialize(ScoresJson.Default.MeanScoringState)!.Totals ?? new(0, 0, 0, null), study.RowsMin),
+            PredictionKind.Risk => ModelSummaries.OfRisks(state.Pooled.Deserialize(ScoresJson.Default.RiskScoringState)!.Result),
+            _ => ModelSummaries.Of(
+                ClassTotals.Of(state.Pooled.Deserialize(ScoresJson.Default.ClassScoringState)!), study.RowsMin, classNames,
+                isMerged: sites.Coarse > 0),
+        };
         summary = state.Units?.Apply(summary) ?? summary;
         return summary.Covering(sites.Absent == 0 ? all : (int)sites.Scoring, all, Causes);
     }

@@ -93,6 +93,11 @@ internal static class ModelSummaries
             isMerged ? "The figures are approximate, because sites merge small counts that are not summed under masks." : null);
     }
 
+    /// <summary>Summarises a survival model.</summary>
+    public static ModelSummary OfRisks(HeldOutScores? test) => test?.Concordance is { } concordance
+        ? new([Score(SummaryMetric.Concordance, concordance, constant: 0.5)], []) { Rows = test.Rows }
+        : TooFew;
+
     /// <summary>Summarises a model of which only the accuracy is known.</summary>
     public static ModelSummary OfAccuracy(double accuracy, long rows) => new(
         [Score(SummaryMetric.Accuracy, ScoreIntervals.Share(accuracy * rows, rows), constant: null)],

@@ -19,6 +19,10 @@ internal static class StudyEvidence
         {
             result = result with { Training = training with { Summary = ModelSummary.AddFindings(summary, findings) } };
         }
+        else if (result.Summary is { } scores)
+        {
+            result = result with { Summary = ModelSummary.AddFindings(scores, findings) };
+        }
 
         IEnumerable<string> sentences =
             findings.Select(each => each.Describe()).Select(text => char.ToUpperInvariant(text[0]) + text[1..]);
@@ -45,11 +49,11 @@ internal static class StudyEvidence
 
         return evidence with
         {
-            Summary = result.Training?.Summary,
+            Summary = result.TestSummary,
             Classes = study.Label is { } label ? study.Find(label)?.Levels : null,
 
             // Analyses share their tables, so their study states these findings once for all of them.
-            OnData = result.Training is null ? [] : study.Findings ?? [],
+            OnData = result is { Training: null, Summary: null } ? [] : study.Findings ?? [],
         };
     }
 

@@ -121,6 +121,7 @@ internal enum SummaryMetric
     [JsonStringEnumMemberName("average-precision")] AveragePrecision,
     [JsonStringEnumMemberName("log-loss")] LogLoss,
     [JsonStringEnumMemberName("rmse")] Rmse,
+    [JsonStringEnumMemberName("concordance")] Concordance,
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<ConstantComparison>))]

@@ -114,7 +114,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
     {
         public bool IsPartial { get; init; }
 
-        public ModelSummary? Summary => Analyses is [{ Training.Summary: { } summary }] ? summary : Sites?.Summary;
+        public ModelSummary? Summary => Analyses is [{ TestSummary: { } summary }] ? summary : Sites?.Summary;
 
         /// <summary>The loss on the test rows.</summary>
         public double? Loss { get; init; }

@@ -52,7 +52,8 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
             return isNeeded ? study.AddFindings(Finding.EarlierSplit.Find(earlier)) : study;
         }
 
-        return study with { SharesHoldOut = plan.SharesHoldOut || isNeeded };
+        // Only an existing run file for trees keeps its bin edges.
+        return study with { SharesHoldOut = plan.SharesHoldOut || isNeeded, ProtectsEdges = plan.SharesHoldOut || !plan.TrainsTrees };
     }
 
     /// <summary>In rounds, an earlier node keeps its own split, which differs only if its table has groups.</summary>

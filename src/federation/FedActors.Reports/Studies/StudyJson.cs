@@ -25,6 +25,10 @@ internal static class StudyJson
         {
             AddTo(json, trees);
         }
+        else if (result.Analyses is [{ Summary: { } scores }])
+        {
+            json["summary"] = JsonSerializer.SerializeToNode(scores, ReportJson.Default.ModelSummary);
+        }
 
         return json;
     }

@@ -97,7 +97,7 @@ internal static class StudyPage
         }
 
         page.Warnings(analysis.WarningsBesideSummary);
-        if (analysis.Training?.Summary is { } summary)
+        if (analysis.TestSummary is { } summary)
         {
             page.Heading(3, SummaryText.Title);
             SummarySection.Draw(page, summary);
@@ -124,7 +124,7 @@ internal static class StudyPage
         if (analysis.Validation is { Count: > 0 } validation)
         {
             page.Heading(3, "Validation");
-            ValidationSection.DrawOverall(page, validation, hasSummary: analysis.Training?.Summary is not null);
+            ValidationSection.DrawOverall(page, validation, hasSummary: analysis.TestSummary is not null);
         }
     }
 

@@ -30,8 +30,8 @@ internal static class StudyText
             .. (analysis.Tables ?? []).SelectMany(table => Lines(table, analysis.Title)),
             .. analysis.Training is { } training && TrainingSection.ImportanceOf(training) is { } importance
                 ? Lines(importance, "") : [],
-            .. ValidationText.Lines(analysis.Validation ?? [], hasSummary: analysis.Training?.Summary is not null),
-            .. Lines(analysis.Training?.Summary),
+            .. ValidationText.Lines(analysis.Validation ?? [], hasSummary: analysis.TestSummary is not null),
+            .. Lines(analysis.TestSummary),
             .. analysis.WarningsBesideSummary.SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
     }

@@ -35,7 +35,7 @@ internal static class FindingList
 
     private static IEnumerable<ListedFinding> Read(AnalysisResult analysis) =>
     [
-        .. analysis.Training?.Summary is { } summary ? Read(summary) : Describe(analysis.Findings),
+        .. analysis.TestSummary is { } summary ? Read(summary) : Describe(analysis.Findings),
         .. analysis.MethodWarnings.Select(warning => new ListedFinding("analysis", warning)),
     ];
 

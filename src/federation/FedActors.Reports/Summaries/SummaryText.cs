@@ -30,8 +30,10 @@ internal sealed record SummaryText(
             summary.RareEvent is null || hasCutOffs ? null : "These rows are too few or too alike for a table of cut-offs.",
             .. summary.Notes, summary.IsOptimistic ? Optimistic : null,
         ];
+        bool mayBeSeen = summary.Has<Finding.SeenRows>() || summary.Has<Finding.CopiedRows>();
+        string novelty = mayBeSeen ? "may have been" : "was not";
         return new(
-            $"It was scored on {Basis(summary)}, which it was not trained on.{rarity} {Meaning(main)}{verdict}",
+            $"It was scored on {Basis(summary)}, which it {novelty} trained on.{rarity} {Meaning(main)}{verdict}",
             hasCutOffs ? [ScoresOf(summary), CutOffsOf(summary.RareEvent!, summary.Rows!.Value)] : [ScoresOf(summary)],
             [.. notes.OfType<string>()], warnings);
     }
@@ -52,7 +54,8 @@ internal sealed record SummaryText(
 
     private static string Meaning(SummaryScore score)
     {
-        string Shown(double? value) => score.Metric == SummaryMetric.Auc ? Figures.Percent(value) : Number(score, value);
+        string Shown(double? value) =>
+            score.Metric is SummaryMetric.Auc or SummaryMetric.Concordance ? Figures.Percent(value) : Number(score, value);
         (string own, string constant) = (Shown(score.Estimate), Shown(score.Constant));
         (string model, string guess) = score.Metric switch
         {
@@ -60,6 +63,8 @@ internal sealed record SummaryText(
                 ($"It is right for {own} of them", $"Always guessing the most common class is right for {constant}."),
             SummaryMetric.Auc =>
                 ($"Given one row of each class, it tells which is which {own} of the time", $"Guessing achieves {constant}."),
+            SummaryMetric.Concordance =>
+                ($"Given two rows, it tells which has the earlier event {own} of the time", $"Guessing achieves {constant}."),
             SummaryMetric.Rmse =>
                 ($"Its predictions are typically off by {own}", $"Always guessing the mean is off by {constant}."),
             _ => ($"The error of its probabilities is {own}", $"Always guessing the class shares gives {constant}."),
@@ -100,6 +105,7 @@ internal sealed record SummaryText(
         SummaryMetric.Accuracy => ("accuracy", "100 %"),
         SummaryMetric.Auc => ("AUC", "1"),
         SummaryMetric.AveragePrecision => ("average precision", "1"),
+        SummaryMetric.Concordance => ("concordance", "1"),
         SummaryMetric.LogLoss => ("log loss", "0"),
         _ => ("RMSE", "0"),
     };

@@ -5,16 +5,16 @@ using FedActors.Analyses.Trees;
 namespace FedActors.Analyses.Rescoring;
 
 /// <param name="Model">The bytes of a <see cref="ScoredModel"/>.</param>
-internal sealed record ModelScoringQuery(byte[] Model, HeldOutQuery Scores);
+internal sealed record ScoreQuery(byte[] Model, HeldOutQuery Scores);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(HeldOutState))]
-[JsonSerializable(typeof(ModelScoringQuery))]
+[JsonSerializable(typeof(ScoreQuery))]
 [JsonSerializable(typeof(ScoredModel))]
 internal sealed partial class ScoreJson : JsonSerializerContext;
 
 /// <summary>Sends a saved model to the sites, and pools its scores as its own run did.</summary>
-internal sealed class ModelScoring : IComputation<HeldOutState, ModelScoringQuery>
+internal sealed class ScoreComputation : IComputation<HeldOutState, ScoreQuery>
 {
     private readonly IAnalysisMethod _fitter;
     private readonly AnalysisSettings _settings;
@@ -22,7 +22,7 @@ internal sealed class ModelScoring : IComputation<HeldOutState, ModelScoringQuer
     private readonly PredictionTarget _target;
 
     /// <exception cref="AnalysisException">Such a model has no score.</exception>
-    public ModelScoring(IAnalysisMethod fitter, AnalysisSettings settings, Study study)
+    public ScoreComputation(IAnalysisMethod fitter, AnalysisSettings settings, Study study)
     {
         (_fitter, _settings, _study) = (fitter, settings, study);
         if (fitter is Cox.CoxMethod && Cox.CoxMethod.FrameOf(settings, study).Start is not null)
@@ -41,12 +41,12 @@ internal sealed class ModelScoring : IComputation<HeldOutState, ModelScoringQuer
 
     public HeldOutState Start() => CreateScorer().Start();
 
-    public ModelScoringQuery? Ask(HeldOutState state) =>
+    public ScoreQuery? Ask(HeldOutState state) =>
         CreateScorer().Ask(state) is { } query ? new(_study.Pages!.Get(Digest), query) : null;
 
-    public SumLayout Layout(ModelScoringQuery query) => CreateScorer().Layout(query.Scores);
+    public SumLayout Layout(ScoreQuery query) => CreateScorer().Layout(query.Scores);
 
-    public void Answer(ModelScoringQuery query, ISiteData data, SumWriter sum) =>
+    public void Answer(ScoreQuery query, ISiteData data, SumWriter sum) =>
         CreateScorer(data.Cached(this, () => PredictTestRows(query.Model, data))).Answer(query.Scores, data, sum);
 
     public HeldOutState Update(HeldOutState state, SumReader total) => CreateScorer().Update(state, total);
@@ -57,7 +57,7 @@ internal sealed class ModelScoring : IComputation<HeldOutState, ModelScoringQuer
         return new AnalysisResult("Scores of a saved model")
         {
             Method = "Each site predicted its test rows with the model in model.from. Nothing was trained.",
-            Validation = scorer.HasScores(state) ? [scorer.Finish(state).Validation![0] with { Scheme = TreeResult.TestScheme }] : null,
+            Validation = scorer.DetailTest(state) is { } test ? [test with { Scheme = TreeResult.TestScheme }] : null,
             Summary = scorer.Summarise(state, Classes),
         };
     }
