@@ -105,7 +105,22 @@ internal sealed class AutoResult(ContestProblem problem, ContestState state, Pla
         TableFit fit = StudyEvidence.DescribeFit(_plan.Label.Column.Name, training.Importance);
         IEnumerable<string> harmless =
             training.Importance.Select(each => each.Feature).Where(name => !DataRequest.Names(problem.Options.Known, name));
-        return evidence with { Fit = fit with { Source = ColumnSource.KnownInAdvance, Harmless = [.. harmless] } };
+        fit = fit with { Scores = ScoreWithinSeries(training), Source = ColumnSource.KnownInAdvance, Harmless = [.. harmless] };
+        return evidence with { Fit = fit };
+    }
+
+    /// <summary>Series of unlike levels give any forecast a high R2, so it is bounded by what the main column explains.</summary>
+    private FitScore[] ScoreWithinSeries(TrainingResult training)
+    {
+        if (Test?.All is not { R2.Estimate: var pooled } test || state.Winner!.Loss is not { } unexplained)
+        {
+            return [];
+        }
+
+        // Shuffling a column raises the loss by twice what the column explains.
+        double explained = Math.Max(0, training.Importance[0].Gain) / 2;
+        double worst = Math.Min(pooled, explained / (explained + unexplained));
+        return [new FitScore(FitMeasure.R2, pooled) { Worst = worst, Rows = test.Rows, IsHeldOut = true }];
     }
 
     private IEnumerable<string> ExplainAbsence()

@@ -34,7 +34,8 @@ internal static class StudyEvidence
         IReadOnlyList<ValidationResult> schemes = result.Validation ?? [];
         if (evidence.Fit is { } fit)
         {
-            IEnumerable<FitScore> heldOut = schemes.SelectMany(scheme => ListScores(scheme.All, study));
+            IEnumerable<FitScore> heldOut = schemes.SelectMany(scheme => ListScores(scheme.All, study))
+                .Where(score => !fit.Scores.Any(own => own.IsHeldOut && own.Measure == score.Measure));
             evidence = evidence with { Fit = fit with { Scores = [.. heldOut, .. fit.Scores] } };
         }
 

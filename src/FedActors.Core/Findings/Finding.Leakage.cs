@@ -85,7 +85,8 @@ internal partial record Finding
             {
                 ColumnSource.Formula => "remove the column from the formula",
                 ColumnSource.KnownInAdvance => "remove the column from `model.known`",
-                ColumnSource.Declaration => "remove the column from `person-privacy` in the run file",
+                ColumnSource.Declaration => "remove the column from `person-privacy` in the run file or, with --epsilon, set "
+                    + $"`data.ignored = [{ignored}]`",
                 _ => $"exclude the column with `data.ignored = [{ignored}]` in the run file",
             };
         }

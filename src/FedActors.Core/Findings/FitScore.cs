@@ -17,7 +17,7 @@ internal sealed record FitScore(FitMeasure Measure, double Value)
     /// <summary>A constant's score. An accuracy and a loss need it, because they look good if one class is rare.</summary>
     public double? Constant { get; init; }
 
-    /// <summary>The worst score that privacy noise, or a fit to the scored rows, can hide.</summary>
+    /// <summary>The score after allowing for what can flatter it, such as noise or a fit to the scored rows.</summary>
     public double Worst { get; init; } = Value;
 
     /// <summary>Null if the number of scored rows is unknown.</summary>

@@ -33,6 +33,25 @@ public sealed class StudyFindingTests
         Assert.Null(Prepare(settings, 1, Fault.None).Run().Analyses[0].Findings);
     }
 
+    [Fact]
+    public void A_promotion_is_no_leak_although_shops_of_unlike_sizes_give_a_forecast_a_high_R2()
+    {
+        var random = new SeededRandom(1, 0, 0, RandomPurpose.DataGeneration);
+        string DrawRow(int day, int size, int promotion) =>
+            $"{day},{promotion},{size * (1 + (0.5 * promotion)) * (1 + (0.06 * random.NextGaussian())):0}";
+        int[] sizes = [50, 300, 5000];
+        string[] tables =
+            [.. sizes.Select(size => StudyTrial.Table("day,promotion,y", 150, day => DrawRow(day, size, random.NextInt(2))))];
+        const string Forecast =
+            "model { horizon = 7, known = [promotion], candidates = [linear] }, data { time-column = day, regression = true }";
+
+        var result = new Contests.ContestTrial(Forecast, tables).Run().Result;
+
+        Assert.InRange(result.Validation![0].All.R2!.Estimate, 0.98, 1);
+        Assert.True(result.Training!.Importance[0] is { Feature: "promotion", Share: > 0.6 });
+        Assert.Empty(result.Findings?.OfType<Finding.LabelLeak>() ?? []);
+    }
+
     [Theory]
     [InlineData(Cox)]
     [InlineData($"{Cox}, validation.folds = 2")]
