@@ -11,7 +11,7 @@ public sealed partial class PointerPageTests
     [
         .. new[]
         {
-            "ANALYSES", "CERTIFICATES", "CLUSTER", "COMBINATIONS", "DATA-PROTECTION", "DATA-SETS", "EVALUATION", "FINE-TUNING",
+            "ANALYSES", "CERTIFICATES", "CLUSTER", "COMBINATIONS", "DATA-PROTECTION", "DATA-SETS", "EVALUATION",
             "FLOWER-AND-NVFLARE", "INSTALLING", "MONITORING", "OPERATIONS", "PACING", "PREDICTIONS", "PROJECTS",
             "PROTOCOL", "PYTHON", "SANDBOX", "SITES", "SLOW-LINKS", "STRATEGIES", "TABLES", "TRAINERS", "TRAINING", "TREES",
         }.Select(name => $"docs/{name}.md"),
