@@ -86,8 +86,9 @@ internal sealed class ContestProblem
     }
 
     /// <summary>Returns the site's rows under the plan of a saved model.</summary>
-    public ContestRows ReadRows(FeaturePlan plan, ISiteData data) =>
-        plan.Validate() is { } flaw ? throw new DisclosureException(flaw) : new ContestRows(Raw, new AdditiveBasis(plan), data);
+    public ContestRows ReadRows(FeaturePlan plan, ISiteData data) => plan.Validate() is { } flaw
+        ? throw new DisclosureException(flaw)
+        : new ContestRows(Raw, new AdditiveBasis(plan), data, data.ArrayOf(Raw.Label.Name));
 
     /// <summary>Returns the linear model with some weights. Without weights, that is the best constant.</summary>
     /// <param name="weights">In standardised units.</param>
