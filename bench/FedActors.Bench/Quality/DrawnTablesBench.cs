@@ -9,7 +9,7 @@ namespace FedActors.Bench.Quality;
 /// </summary>
 internal static class DrawnTablesBench
 {
-    private const int Tables = 60;
+    private const int Tables = 60, QuickTables = 5;
     private const string Label = "outcome", Grouped = "visits";
 
     private static readonly ModelType[] Kinds = [ModelType.Linear, ModelType.Dense, ModelType.Trees, ModelType.Auto];
@@ -38,36 +38,36 @@ internal static class DrawnTablesBench
 
         List<(string Table, double Ratio)> losses = [];
         List<Interval> intervals = [];
-        for (int seed = 1; seed <= (report.IsQuick ? Shapes.Length : Tables); seed++)
+        for (int seed = 1; seed <= (report.IsQuick ? QuickTables : Tables); seed++)
         {
             QualityTask task = Shapes[(seed - 1) % Shapes.Length];
             report.Progress($"table {seed}: {task.Name}");
             string folder = peer.Write(task with { IsDrawn = true, Loss = task.IsRegression ? "RMSE" : "log loss" }, seed);
             Job CreateJob(ModelType kind) =>
                 (task.IsRegression ? Job.Regress(Label, kind) : Job.Classify(Label, kind)) with { Seed = seed };
-            foreach (ModelType kind in Kinds)
-            {
-                RunResult result = Train(CreateJob(kind), task, folder);
-                intervals.AddRange(Check(result, peer.Measure(Predict(result, folder))).Select(
-                    holds => new Interval(kind, task.Name, holds)));
-            }
 
             // Without test rows, the model and the reference learn from the same rows.
-            RunResult onAllRows = Train(CreateJob(ModelType.Auto).With("data.test-share", 0), task, folder);
-            FreshScores scores = peer.Score(Predict(onAllRows, folder), new { });
+            Task<RunResult> onAllRows = TrainAsync(CreateJob(ModelType.Auto).With("data.test-share", 0), task, folder);
+            Task<RunResult>[] runs = Array.ConvertAll(Kinds, kind => TrainAsync(CreateJob(kind), task, folder));
+            FreshScores scores = peer.Score(Predict(onAllRows.GetAwaiter().GetResult(), folder), new { });
             losses.Add(($"{task.Name} {seed}", scores.Ours / scores.Pooled));
+            foreach ((ModelType kind, RunResult result) in Kinds.Zip(runs.Select(run => run.GetAwaiter().GetResult())))
+            {
+                Dictionary<string, double> fresh = peer.Measure(Predict(result, folder));
+                intervals.AddRange(Check(result, fresh).Select(holds => new Interval(kind, task.Name, holds)));
+            }
         }
 
         ReportLosses(report, [.. losses.OrderBy(each => each.Ratio)]);
         Array.ForEach(Kinds, kind => ReportIntervals(report, $"{kind}", intervals.FindAll(each => each.Kind == kind)));
     }
 
-    private static RunResult Train(Job job, QualityTask task, string folder)
+    private static Task<RunResult> TrainAsync(Job job, QualityTask task, string folder)
     {
         IEnumerable<Site> sites = Enumerable.Range(0, task.Sites)
             .Select(site => Site.FromFile($"s{site}", Path.Combine(folder, $"s{site}.csv")))
             .Select(site => task.Name == Grouped ? site.With("data.csv.group", "person") : site);
-        return new LocalFederation(sites) { Logger = NullLogger.Instance }.RunAsync(job).GetAwaiter().GetResult();
+        return new LocalFederation(sites) { Logger = NullLogger.Instance }.RunAsync(job);
     }
 
     private static string Predict(RunResult result, string folder)
@@ -85,7 +85,7 @@ internal static class DrawnTablesBench
         .Select(stated => stated.Value.Lower <= fresh[stated.Key] && fresh[stated.Key] <= stated.Value.Upper)
         .DefaultIfEmpty(false);
 
-    // Ten tables are too few for the marks on a median and on a share of intervals.
+    // The short form has too few tables for the marks on a median and on a share of intervals.
     private static void ReportLosses(BenchReport report, (string Table, double Ratio)[] sorted)
     {
         double median = (sorted[(sorted.Length - 1) / 2].Ratio + sorted[sorted.Length / 2].Ratio) / 2;

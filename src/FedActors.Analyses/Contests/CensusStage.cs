@@ -70,7 +70,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         FeaturePlan plan = problem.LoadBasis(state.Plan).Plan;
         RequireHistory(plan, LabelCensus.CountRows(total));
         LabelCensus labels = LabelCensus.Read(problem.Raw, total);
-        (float Mean, float Deviation)[] moments = [.. total.Values(Moments).Chunk(PooledMoments.Length).Select(PooledMoments.Read)];
+        (float Mean, float Deviation)[] moments =
+            [.. total.Values(Moments).Chunk(PooledMoments.Length).Select(PooledMoments.Read)];
         int bucketsMax = Math.Min(BucketsMax, WordWeightsMax / plan.Label.Outputs) / Math.Max(1, ListTexts(plan).Count());
         int rowsMin = Math.Max(2, problem.Study.RowsMin);
         plan = plan with

@@ -36,28 +36,20 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
     public ContestState Update(FindingEdges state, SumReader total) => Continue(
         problem, state with { Searches = _quantiles.Update(state.Searches, total, TreeOptions.BinsMax, state.Labels.Rows) });
 
-    /// <summary>Takes evenly spaced bins, so that a column which is mostly zero also gets knots among its other values.</summary>
-    private static float[]? ChooseKnots(EdgeSearch search, int countMax)
-    {
-        float[] bounds = Array.FindAll(search.LowerBounds(), float.IsFinite);
-        int count = Math.Min(countMax, bounds.Length);
-        return count < 3
-            ? null
-            : [.. Enumerable.Range(0, count).Select(knot => bounds[knot * (bounds.Length - 1) / (count - 1)])];
-    }
-
     private static ContestSetup CreateSetup(ContestProblem problem, FindingEdges state)
     {
         FeaturePlan plan = problem.LoadBasis(state.Plan).Plan;
         PlannedFeature[] features = [.. plan.Features];
         float[][] edges = Array.ConvertAll(features, _ => Array.Empty<float>());
         EdgeSearch[] varying = Array.FindAll(state.Searches, search => search.Edges() is not []);
-        int knots = Math.Min(AdditiveBasis.LimitKnots(varying.Length), (int)Math.Clamp(Math.Cbrt(state.Labels.Rows), 5, 25));
+        var quantiles = new PooledQuantiles(problem.Study);
+        int knotsMax = Math.Min(AdditiveBasis.LimitKnots(varying.Length), (int)Math.Clamp(Math.Cbrt(state.Labels.Rows), 5, 25));
         foreach (EdgeSearch search in varying)
         {
             PlannedFeature own = features[search.Feature];
             (float mean, float deviation) = own.Deviation > 0 ? (own.Mean, own.Deviation) : PooledMoments.Estimate(search);
-            features[search.Feature] = own with { Mean = mean, Deviation = deviation, Knots = ChooseKnots(search, knots) };
+            float[]? knots = quantiles.ChooseKnots(search, knotsMax);
+            features[search.Feature] = own with { Mean = mean, Deviation = deviation, Knots = knots };
             edges[search.Feature] = TreeRecipe.ThinEdges(search.Edges(), state.Labels.Rows);
         }
 

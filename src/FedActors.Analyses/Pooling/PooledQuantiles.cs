@@ -72,6 +72,32 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
         return [.. next.Values];
     }
 
+    /// <summary>Takes evenly spaced bins, so that a column which is mostly zero also gets knots among its other values.</summary>
+    public float[]? ChooseKnots(EdgeSearch search, int countMax)
+    {
+        (float Lower, long Rows)[] bins = [.. search.ListBins().Where(bin => float.IsFinite(bin.Lower))];
+        int count = Math.Min(countMax, bins.Length);
+        if (count < 3)
+        {
+            return null;
+        }
+
+        IEnumerable<float> inner =
+            Enumerable.Range(1, count - 2).Select(knot => bins[knot * (bins.Length - 1) / (count - 1)].Lower);
+        return [ExtendTail(bins), .. inner, ExtendTail([.. bins.AsEnumerable().Reverse()])];
+    }
+
+    /// <summary>
+    /// A spline is flat beyond its outer knots, and the hidden tails are a large part of a small table. In an exponential tail,
+    /// the first value is about as far from the k-th as that is from the k²-th, so the knot needs no hidden value.
+    /// </summary>
+    private float ExtendTail((float Lower, long Rows)[] outermostFirst)
+    {
+        long passed = 0, rank = Math.Min((long)_threshold * _threshold, outermostFirst.Sum(bin => bin.Rows) / 2);
+        double outer = outermostFirst[0].Lower, inner = outermostFirst.First(bin => (passed += bin.Rows) >= rank).Lower;
+        return (float)Math.Clamp(outer + (outer - inner), float.MinValue, float.MaxValue);
+    }
+
     private bool[] FindExtremes(ReadOnlySpan<long> beyond) =>
         [.. beyond.ToArray().Chunk(2).Select(sides => sides.Min() < _threshold)];
 

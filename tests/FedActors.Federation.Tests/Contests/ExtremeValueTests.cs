@@ -21,8 +21,8 @@ public sealed class ExtremeValueTests
         ContestTrial.Trained trained = (Plant(Linear, visits) with { IsMasked = isMasked }).Run();
 
         FeaturePlan plan = trained.Model.Plan;
-        Assert.All(plan.Features[0].Knots!, age => Assert.InRange(age, 40, 85));
-        Assert.All(plan.Features[1].Knots!.Append(plan.Features[1].Mean), bill => Assert.InRange(bill, 2000, 8000));
+        Assert.All(plan.Features[0].Knots!, age => Assert.InRange(age, 35, 90));
+        Assert.All(plan.Features[1].Knots!.Append(plan.Features[1].Mean), bill => Assert.InRange(bill, 1500, 8500));
         Assert.InRange(plan.Features[1].Deviation, 700, 1200);
         Assert.All([plan.Label.Size, plan.Label.Mean, plan.Label.Deviation], figure => Assert.InRange(figure, 10, 80));
         Assert.InRange(trained.Predict("age,bill\n60,5000")[0].Scores[0], 50, 70);
@@ -31,7 +31,7 @@ public sealed class ExtremeValueTests
 
     [Fact]
     public void Knots_hide_the_child_also_if_a_node_cannot_count_people() => Assert.InRange(
-        (Plant(Linear, visits: 8) with { ProtectsEdges = false }).Run().Model.Plan.Features[0].Knots![0], 40, 50);
+        (Plant(Linear, visits: 8) with { ProtectsEdges = false }).Run().Model.Plan.Features[0].Knots![0], 35, 50);
 
     [Theory]
     [InlineData(true)]
@@ -58,6 +58,20 @@ public sealed class ExtremeValueTests
 
         IEnumerable<float> constants = plan.Features.SelectMany(each => (float[])[each.Mean, each.Deviation, .. each.Knots ?? []]);
         Assert.InRange(constants.Append(plan.Label.Deviation).Max(), 0, 400);
+    }
+
+    [Fact]
+    public void A_curve_continues_through_the_hidden_tails_of_a_small_table()
+    {
+        static string Bowl(int seed) => Draw(seed, 40, "x,y", random =>
+        {
+            double x = random.Normal();
+            return $"{x:0.00},{(x * x) - 1 + (0.1 * random.Normal()):0.00}";
+        });
+
+        ContestTrial.Trained trained = new ContestTrial(Linear, AtSites(Bowl)).Run();
+
+        Assert.All(trained.Predict("x\n-2.2\n2.2"), row => Assert.InRange(row.Scores[0], 3, 4.7));
     }
 
     [Fact]
