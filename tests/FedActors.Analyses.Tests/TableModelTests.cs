@@ -111,6 +111,23 @@ public sealed class TableModelTests
     }
 
     [Fact]
+    public void Trees_raise_no_false_alarm_on_skewed_sparse_or_incomplete_columns() => Assert.All(Enumerable.Range(0, 24), at =>
+    {
+        (double skew, double zeros, double missing) = (1 + (at % 2), at / 2 % 2 * 0.8, at / 4 % 2 * 0.7);
+        double[] DrawAmounts(int rows) =>
+            Draw(() => _random.NextDouble() < zeros ? 0 : 50 * Math.Exp(skew * DrawNormal()), missing, rows);
+
+        // The outcome occurs only in one tail, or only if the value is missing, so the splits need not span the column.
+        Predicate<double>[] risks = [value => value < 10, value => value > 200, value => !(value > 20)];
+        double[] x = DrawAmounts(1000), y = [.. x.Select(value => risks[at / 8](value) ? _random.Next(2) : 0)];
+        var table = new BoostTable([new("x"), new("y", ["no", "yes"])], [x, y]);
+        TableModel model = PlannedModels.Load(new TreeModelFile(table.Train(table.Options with { Count = 12 }).Model, []));
+
+        Assert.All([20, 100, 1000],
+            rows => Assert.Empty(new TablePredictor(model, Open(model.Schema, [DrawAmounts(rows)]), []).Warnings));
+    });
+
+    [Fact]
     public void An_open_table_gets_one_prediction_for_each_row()
     {
         AutoModelFile file = DrawWinner(LabelKind.Number, Link.Identity, classes: 0, trees: 2);

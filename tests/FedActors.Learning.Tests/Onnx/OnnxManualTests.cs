@@ -98,6 +98,11 @@ public sealed class OnnxManualTests : IDisposable
             return _session.ModelMetadata.CustomMetadataMap;
         }
 
+        if (request["inputs"] is not null)
+        {
+            return _session!.InputMetadata.ToDictionary(each => each.Key, each => $"{each.Value.ElementDataType}");
+        }
+
         using var outputs = _session!.Run([.. request["run"]!.AsObject().Select(input => TensorOf(input.Key, input.Value!))]);
         return outputs.Select(output => output.Value is Tensor<string> words ? Described("object", words) : Described("float32", output.AsTensor<float>())).ToArray();
     }

@@ -26,6 +26,10 @@ class InferenceSession:
     def get_modelmeta(self):
         return types.SimpleNamespace(custom_metadata_map=self._metadata)
 
+    def get_inputs(self):
+        inputs = _ask({"inputs": True})
+        return [types.SimpleNamespace(name=name, type=f"tensor({kind.lower()})") for name, kind in inputs.items()]
+
     def run(self, output_names, input_feed):
         assert output_names is None
         outputs = _ask({"run": {name: _tensor(array) for name, array in input_feed.items()}})

@@ -14,6 +14,9 @@ internal static class SplitRanges
     // Fewer thresholds may only set missing values apart, whose cover says nothing about the others.
     private const int ThresholdsMin = 8;
 
+    // The outer thresholds of a skewed amount are too far apart to show another unit, so its quartiles give ranges too.
+    private const int QuartileFactor = 4;
+
     // Covers are sums of Hessians, and so only estimate shares of rows.
     private const double ShareMax = 0.95, Tolerance = 0.6;
 
@@ -33,28 +36,37 @@ internal static class SplitRanges
             float[] thresholds = [.. own.Select(each => each.Threshold).Distinct().Order()];
             double MeasureShare(Side side, float bound) =>
                 trees.Max(tree => SumCover(tree.Nodes, 0, own.Key, side, bound)) / whole;
-
-            (float first, float last, int quarter) = (thresholds[0], thresholds[^1], thresholds.Length / 4);
-            string span = first == last
-                ? $"at {TrainedRange.Format(first)}"
-                : $"from {TrainedRange.Format(first)} to {TrainedRange.Format(last)}";
-            var range = new TrainedRange(
-                model.Features[own.Key].Name, double.NegativeInfinity, double.PositiveInfinity, $"the trees split it {span}");
-            double width = (double)last - first;
-            yield return Weigh(
-                range with { High = last + Math.Max(width, Math.Abs(last)) }, thresholds.Length,
-                inside: MeasureShare(Side.Below, last), tail: MeasureShare(Side.Above, thresholds[^(1 + quarter)]));
-            yield return Weigh(
-                range with { Low = first > 0 ? first / 2 : first - Math.Max(width, -first) }, thresholds.Length,
-                inside: MeasureShare(Side.Above, first), tail: MeasureShare(Side.Below, thresholds[quarter]));
+            foreach (TrainedRange range in ListForColumn(model.Features[own.Key].Name, thresholds, MeasureShare))
+            {
+                yield return range;
+            }
         }
     }
 
-    /// <summary>If much of the cover is at an unknown distance, only rows that are all outside the range are suspect.</summary>
-    private static TrainedRange Weigh(TrainedRange range, int thresholds, double inside, double tail) =>
-        tail < TailMax && thresholds >= ThresholdsMin
+    private static IEnumerable<TrainedRange> ListForColumn(string column, float[] thresholds, Func<Side, float, double> share)
+    {
+        (float first, float last, int quarter) = (thresholds[0], thresholds[^1], thresholds.Length / 4);
+        (float lower, float upper, double width) = (thresholds[quarter], thresholds[^(1 + quarter)], (double)last - first);
+        string span = first == last
+            ? $"at {TrainedRange.Format(first)}"
+            : $"from {TrainedRange.Format(first)} to {TrainedRange.Format(last)}";
+        var all = new TrainedRange(column, double.NegativeInfinity, double.PositiveInfinity, $"the trees split it {span}");
+
+        // If much of the cover is at an unknown distance, only rows that are all outside the range are suspect.
+        TrainedRange Weigh(TrainedRange range, double inside, double tail) => tail < TailMax && thresholds.Length >= ThresholdsMin
             ? range with { Share = Math.Min(inside, ShareMax), Tolerated = Tolerance * inside }
             : range with { Share = Math.Min(inside, 1 - Math.Max(tail, TailMax)), Tolerated = 0 };
+
+        (double below, double above) = (share(Side.Below, lower), share(Side.Above, upper));
+        double low = first > 0 ? first / 2 : first - Math.Max(width, -first);
+        yield return Weigh(all with { Low = low }, share(Side.Above, first), below);
+        yield return Weigh(all with { High = last + Math.Max(width, Math.Abs(last)) }, share(Side.Below, last), above);
+        if (first > 0)
+        {
+            yield return Weigh(all with { Low = lower / QuartileFactor }, share(Side.Above, lower), below);
+            yield return Weigh(all with { High = upper * QuartileFactor }, share(Side.Below, upper), above);
+        }
+    }
 
     /// <summary>Returns the cover that the splits under a node show to be on one side of a bound.</summary>
     private static double SumCover(TreeNode[] nodes, int at, int feature, Side side, float bound)

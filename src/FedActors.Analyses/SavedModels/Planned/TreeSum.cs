@@ -51,7 +51,8 @@ internal sealed class TreeSum(PlanFeatures planned, TreeModel model) : IModelPar
         Read(rows, row, values);
         foreach ((double[] sum, double[] own) in sums.Zip(Shap.Of(values)))
         {
-            sum[^1] += own[^1];
+            // The float32 sum of the trees has a rounding error, which an exponential would magnify.
+            sum[^1] += own[^1] + (IsLogarithm ? SumTrees(values, output: 0) - own.Sum() : 0);
             for (int at = 0; at < _features.Length; at++)
             {
                 sum[planned.SourceIndices[_features[at]]] += own[at];

@@ -1,7 +1,7 @@
 namespace FedActors.Learning.Predictions;
 
 /// <summary>The explanation of one prediction. <see cref="ExplanationNames"/> names its parts.</summary>
-/// <param name="Contributions">For each margin (raw model output), the SHAP value of each column, followed by the bias.</param>
+/// <param name="Contributions">For each margin, or for the predicted number, the part of each column, followed by the bias.</param>
 /// <param name="Reasons">For each outcome, the columns that contribute most to it, in descending order.</param>
 internal sealed record Explanation(IReadOnlyList<double[]> Contributions, IReadOnlyList<Reason[]> Reasons);
 

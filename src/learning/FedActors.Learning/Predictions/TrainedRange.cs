@@ -12,7 +12,7 @@ internal sealed record TrainedRange(string Column, double Low, double High, stri
     /// <summary>At least this share of the training values lay in the range. If null, the range is for the mean.</summary>
     public double? Share { get; init; }
 
-    /// <summary>New rows are never quite like the old. They get no warning if more than this share lies in the range.</summary>
+    /// <summary>New rows are never quite like the old. It is enough if this share of their nonzero values is inside.</summary>
     public double Tolerated { get; init; }
 
     /// <summary>Whether 0 and 1 count as in the range, because flags and absent amounts have no unit.</summary>
@@ -54,11 +54,16 @@ internal sealed record TrainedRange(string Column, double Low, double High, stri
             return !Contains(found.Mean);
         }
 
-        int rows = found.Sample.Count;
-        double inside = (double)found.Sample.Count(value => Contains(value) || (AdmitsFlags && value is 0 or 1)) / rows;
+        bool IsFlag(float value) => AdmitsFlags && value is 0 or 1;
+        int rows = found.Sample.Count, outside = found.Sample.Count(value => !Contains(value) && !IsFlag(value));
+        double inside = 1 - ((double)outside / rows);
+        if (inside >= expected || outside < (1 - Tolerated) * found.Sample.Count(value => value != 0))
+        {
+            return false;
+        }
 
         // Chernoff's bound on the chance of so few values in the range.
         static double Weigh(double share, double usual) => share == 0 ? 0 : share * Math.Log(share / usual);
-        return inside <= Tolerated && Math.Exp(-rows * (Weigh(inside, expected) + Weigh(1 - inside, 1 - expected))) < ChanceMax;
+        return Math.Exp(-rows * (Weigh(inside, expected) + Weigh(1 - inside, 1 - expected))) < ChanceMax;
     }
 }
