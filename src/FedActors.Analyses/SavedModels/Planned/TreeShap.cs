@@ -35,9 +35,11 @@ internal sealed class TreeShap
         return contributions;
     }
 
-    private static double LeftShare(TreeNode[] nodes, int left) => nodes[left].Cover / ((double)nodes[left].Cover + nodes[left + 1].Cover);
+    private static double LeftShare(TreeNode[] nodes, int left) =>
+        nodes[left].Cover / ((double)nodes[left].Cover + nodes[left + 1].Cover);
 
-    private static double MeanOf(TreeNode[] nodes, int index) => nodes[index] is not { IsLeaf: false, Left: var left } ? nodes[index].Value
+    private static double MeanOf(TreeNode[] nodes, int index) => nodes[index] is not { IsLeaf: false, Left: var left }
+        ? nodes[index].Value
         : double.Lerp(MeanOf(nodes, left + 1), MeanOf(nodes, left), LeftShare(nodes, left));
 
     private static void Visit(
@@ -51,7 +53,8 @@ internal sealed class TreeShap
         {
             for (int i = 1; i < path.Length; i++)
             {
-                contributions[path[i].Feature] += Unwind(path, i, removes: false) * (path[i].Follows - path[i].Share) * node.Value;
+                contributions[path[i].Feature] +=
+                    Unwind(path, i, removes: false) * (path[i].Follows - path[i].Share) * node.Value;
             }
 
             return;
