@@ -1,3 +1,3 @@
 // Global usings for this project and the projects that reference it.
-global using FedActors.Analyses.Inference;
+global using FedActors.Analyses.SavedModels.Inference;
 global using FedActors.Serving;

@@ -1,6 +1,6 @@
-using FedActors.Analyses.Boosting;
-using FedActors.Analyses.TreeModels;
-using FedActors.Analyses.Trees;
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Trees;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Tests;
 

@@ -1,7 +1,7 @@
-using FedActors.Analyses.Boosting;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Trees;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Core.Vectors;
-using FedActors.Analyses.Trees;
 
 namespace FedActors.Analyses.Tests;
 

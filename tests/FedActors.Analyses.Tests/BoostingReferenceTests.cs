@@ -1,5 +1,5 @@
 using System.Text.Json;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Tests;
 

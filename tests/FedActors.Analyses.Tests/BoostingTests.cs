@@ -1,8 +1,8 @@
 using System.Numerics;
 using System.Text.Json;
-using FedActors.Analyses.Boosting;
-using FedActors.Analyses.Histograms;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Histograms;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Tests;
 

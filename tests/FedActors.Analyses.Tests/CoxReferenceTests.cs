@@ -1,5 +1,5 @@
 using System.Text.Json;
-using FedActors.Analyses.Cox;
+using FedActors.Analyses.StatisticalMethods.Cox;
 
 namespace FedActors.Analyses.Tests;
 

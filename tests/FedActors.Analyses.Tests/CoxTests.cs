@@ -1,4 +1,4 @@
-using FedActors.Analyses.Cox;
+using FedActors.Analyses.StatisticalMethods.Cox;
 
 namespace FedActors.Analyses.Tests;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using FedActors.Analyses.Describe;
+using FedActors.Analyses.StatisticalMethods.Describe;
 
 namespace FedActors.Analyses.Tests;
 

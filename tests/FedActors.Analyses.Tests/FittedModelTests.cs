@@ -1,6 +1,6 @@
-using FedActors.Analyses.Glm;
-using FedActors.Analyses.Models;
 using FedActors.Analyses.SavedModels.Fitted;
+using FedActors.Analyses.SavedModels.FormulaModels;
+using FedActors.Analyses.StatisticalMethods.Glm;
 using FedActors.Analyses.StudyResults;
 using FedActors.Core;
 using FedActors.Core.Safetensors;

@@ -1,5 +1,5 @@
-using FedActors.Analyses.Formulas;
-using FedActors.Analyses.Glm;
+using FedActors.Analyses.StatisticalMethods.Formulas;
+using FedActors.Analyses.StatisticalMethods.Glm;
 using FedActors.Core.Randomness;
 
 namespace FedActors.Analyses.Tests;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using FedActors.Analyses.Glm;
+using FedActors.Analyses.StatisticalMethods.Glm;
 
 namespace FedActors.Analyses.Tests;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using FedActors.Analyses.KaplanMeier;
+using FedActors.Analyses.StatisticalMethods.KaplanMeier;
 
 namespace FedActors.Analyses.Tests;
 

@@ -1,6 +1,6 @@
+using FedActors.Analyses.Fitters.Trees;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Analyses.Scores;
-using FedActors.Analyses.TreeModels;
-using FedActors.Analyses.Trees;
 using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
 

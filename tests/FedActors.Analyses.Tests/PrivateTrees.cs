@@ -1,9 +1,9 @@
 using System.Text.Json;
 using FedActors.Analyses.Catalogue;
 using FedActors.Analyses.Privacy;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Analyses.StudyResults;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
 using FedActors.Core.Randomness;
 
 namespace FedActors.Analyses.Tests;

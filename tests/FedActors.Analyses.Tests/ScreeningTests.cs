@@ -1,4 +1,4 @@
-using FedActors.Analyses.Preparation;
+using FedActors.Analyses.StatisticalMethods.Preparation;
 using FedActors.Data.Expressions;
 using FedActors.Data.Sources;
 

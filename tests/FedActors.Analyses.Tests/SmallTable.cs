@@ -1,4 +1,4 @@
-using FedActors.Analyses.Glm;
+using FedActors.Analyses.StatisticalMethods.Glm;
 
 namespace FedActors.Analyses.Tests;
 

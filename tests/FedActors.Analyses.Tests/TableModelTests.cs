@@ -1,19 +1,19 @@
 using System.Globalization;
-using FedActors.Analyses.Additive;
-using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Features;
-using FedActors.Analyses.Inference;
+using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.Inference;
 using FedActors.Analyses.SavedModels.Planned;
-using FedActors.Analyses.TreeExports;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeExports;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Core;
 using FedActors.Data.Schemas;
 using FedActors.Data.Tables;
-using FedActors.Learning.Tables;
 using FedActors.Data.Tables.Options;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
+using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Onnx;
 
 namespace FedActors.Analyses.Tests;
@@ -126,16 +126,6 @@ public sealed class TableModelTests
         Assert.All([20, 100, 1000],
             rows => Assert.Empty(new TablePredictor(model, Open(model.Schema, [DrawAmounts(rows)]), []).Warnings));
     });
-
-    [Fact]
-    public void An_open_table_gets_one_prediction_for_each_row()
-    {
-        AutoModelFile file = DrawWinner(LabelKind.Number, Link.Identity, classes: 0, trees: 2);
-
-        using Scoring scoring = Scoring.Open(SavedModel.FromBytes(file.ToBytes(), "model"), Open(file.Schema, DrawColumns()));
-
-        Assert.Equal(Enumerable.Range(2, Rows), scoring.Predictor.Run().Select(row => (int)row.Line));
-    }
 
     /// <param name="columns">For each of the schema's columns: numbers, indices of levels, or NaN.</param>
     internal static Prediction[] RequireAgreement(TableModel model, double[][] columns)

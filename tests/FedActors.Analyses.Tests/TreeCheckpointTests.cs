@@ -1,8 +1,8 @@
 using System.Text.Json;
 using FedActors.Analyses.Catalogue;
+using FedActors.Analyses.SavedModels.TreeFiles;
 using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
-using FedActors.Analyses.TreeFiles;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables.Columns;
 using FedActors.Learning.Tables;

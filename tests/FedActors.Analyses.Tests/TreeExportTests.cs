@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using FedActors.Analyses.Boosting;
-using FedActors.Analyses.TreeExports;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.SavedModels.Planned;
+using FedActors.Analyses.SavedModels.TreeExports;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Federation.Tests.Tasks;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tests.Onnx;

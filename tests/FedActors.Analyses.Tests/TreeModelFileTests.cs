@@ -1,5 +1,5 @@
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Core;
 using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;

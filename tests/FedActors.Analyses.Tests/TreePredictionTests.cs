@@ -1,6 +1,6 @@
 using System.Numerics;
-using FedActors.Analyses.TreeModels;
 using FedActors.Analyses.SavedModels.Planned;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Tests;
 

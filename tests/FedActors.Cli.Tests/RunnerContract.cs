@@ -1,4 +1,4 @@
-using FedActors.Analyses.Inference;
+using FedActors.Analyses.SavedModels.Inference;
 using FedActors.Core.Lifecycle;
 using FedActors.Network.Admin;
 using FedActors.Runs.Jobs;

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 

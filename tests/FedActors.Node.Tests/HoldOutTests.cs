@@ -73,7 +73,8 @@ public sealed class HoldOutTests : IDisposable
         for (int table = 0; table < 500; table++)
         {
             (double cells, double skew) = (Math.Pow(10, 0.7 + (5 * random.NextDouble())), 1 + random.NextDouble());
-            ulong[] rows = [.. Enumerable.Range(0, random.Next(60, 1500)).Select(_ => (ulong)(cells * Math.Pow(random.NextDouble(), skew)))];
+            ulong[] rows =
+                [.. Enumerable.Range(0, random.Next(60, 1500)).Select(_ => (ulong)(cells * Math.Pow(random.NextDouble(), skew)))];
             Assert.False(RepeatedRows.AreCopies(rows), $"table {table}");
             Assert.True(RepeatedRows.AreCopies([.. rows, .. rows]), $"table {table}, appended twice");
         }
@@ -101,7 +102,8 @@ public sealed class HoldOutTests : IDisposable
         Assert.Equal(needs && hasEarlierNode, study.Findings is [Finding.EarlierSplit { Sites: ["south"] }]);
     }
 
-    private static ulong[] DrawRows(Random random, int count) => [.. Enumerable.Range(0, count).Select(_ => (ulong)random.NextInt64())];
+    private static ulong[] DrawRows(Random random, int count) =>
+        [.. Enumerable.Range(0, count).Select(_ => (ulong)random.NextInt64())];
 
     private static Side[] DrawSides(ulong[] rows) =>
         Array.ConvertAll(TestSplit.ByPosition(rows.Length, Share, seed: 1), isTest => isTest ? Side.Test : Side.Training);

@@ -1,8 +1,8 @@
 using FedActors.Analyses.Privacy;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Analyses.StudyResults;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
 using FedActors.Core.Randomness;
 using Shared.Privacy;
 

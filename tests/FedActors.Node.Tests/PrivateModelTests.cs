@@ -1,10 +1,10 @@
 using System.Text.Json;
 using Contracts;
-using FedActors.Analyses.AutoModels;
-using FedActors.Analyses.Inference;
+using FedActors.Analyses.Fitters.PrivateModels;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Privacy;
-using FedActors.Analyses.PrivateModels;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.Inference;
 using FedActors.Analyses.StudyResults;
 using FedActors.Core.Findings;
 using FedActors.Core.Queries;

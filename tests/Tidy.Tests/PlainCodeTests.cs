@@ -13,7 +13,7 @@ public sealed class PlainCodeTests
     // Add a folder or file when it has been rewritten.
     private static readonly Regex Model = new(
         @"FedActors\.Reports/Views/|Core/Findings/(Finding|LossCheck|Model)"
-        + @"|Analyses/(SavedModels|Inference|Features|Additive|AutoModels|Contests)/"
+        + @"|Analyses/(SavedModels/(Fitted|Planned|Inference|AutoModels|Rescoring)|Features|Fitters/(Additive|Contests))/"
         + @"|src/(\w+/)?FedActors\.(Runs|Jobs|Prediction|Torch\.Jobs)/"
         + @"|/(RunProgress|RunSnapshot|SiteStates|StoredResult|DisclosedScores|UnscoredRun|RunStatusText|SeedStatusText)\.cs");
 

@@ -1,8 +1,8 @@
-using FedActors.Analyses.Cox;
-using FedActors.Analyses.Glm;
 using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.StatisticalMethods.Cox;
+using FedActors.Analyses.StatisticalMethods.Glm;
 using FedActors.Bench.Harness;
 using FedActors.Core.Randomness;
 

@@ -1,7 +1,7 @@
-using FedActors.Analyses.Glm;
 using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.StatisticalMethods.Glm;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Python;
 using FedActors.Core.Randomness;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Trees;
 using FedActors.Core.Identity;

@@ -1,8 +1,8 @@
-using FedActors.Analyses.Boosting;
+using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Analyses.Studies;
-using FedActors.Analyses.TreeModels;
 using FedActors.Computations.InProcess;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;

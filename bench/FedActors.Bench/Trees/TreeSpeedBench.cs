@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using FedActors.Analyses.TreeExports;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeExports;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
 

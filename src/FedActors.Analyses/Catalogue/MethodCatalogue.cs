@@ -1,3 +1,13 @@
+using FedActors.Analyses.Fitters.Contests;
+using FedActors.Analyses.Fitters.PrivateModels;
+using FedActors.Analyses.Fitters.Trees;
+using FedActors.Analyses.SavedModels.Rescoring;
+using FedActors.Analyses.StatisticalMethods.Counting;
+using FedActors.Analyses.StatisticalMethods.Cox;
+using FedActors.Analyses.StatisticalMethods.Describe;
+using FedActors.Analyses.StatisticalMethods.Glm;
+using FedActors.Analyses.StatisticalMethods.KaplanMeier;
+
 namespace FedActors.Analyses.Catalogue;
 
 /// <summary>The analysis methods that are installed in a process.</summary>
@@ -6,15 +16,15 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
     /// <summary>The built-in methods. To add one, create a folder in this project and list the method here.</summary>
     public static MethodCatalogue BuiltIn { get; } = new(
     [
-        new Glm.GlmMethod(),
-        new Cox.CoxMethod(),
-        new KaplanMeier.KaplanMeierMethod(),
-        new Describe.DescribeMethod(),
-        new Counting.CountMethod(),
-        new Trees.TreesMethod(),
-        new Contests.AutoMethod(),
-        new PrivateModels.PrivateModelMethod(),
-        new Rescoring.ScoreMethod(new Glm.GlmMethod(), new Cox.CoxMethod(), new Trees.TreesMethod(), new Contests.AutoMethod()),
+        new GlmMethod(),
+        new CoxMethod(),
+        new KaplanMeierMethod(),
+        new DescribeMethod(),
+        new CountMethod(),
+        new TreesMethod(),
+        new AutoMethod(),
+        new PrivateModelMethod(),
+        new ScoreMethod(new GlmMethod(), new CoxMethod(), new TreesMethod(), new AutoMethod()),
     ]);
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;

@@ -1,4 +1,4 @@
-using FedActors.Analyses.Binning;
+using FedActors.Analyses.Pooling.Binning;
 
 namespace FedActors.Analyses.Pooling;
 

@@ -1,6 +1,6 @@
-using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Fitters.PrivateModels;
 using FedActors.Analyses.PrivateMethods;
-using FedActors.Analyses.PrivateModels;
+using FedActors.Analyses.StatisticalMethods.Formulas;
 
 namespace FedActors.Analyses.Privacy;
 

@@ -1,4 +1,4 @@
-using FedActors.Analyses.PrivateModels;
+using FedActors.Analyses.Fitters.PrivateModels;
 using FedActors.Data.Images;
 
 namespace FedActors.Analyses.Privacy;

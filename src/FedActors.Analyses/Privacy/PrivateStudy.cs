@@ -1,5 +1,5 @@
+using FedActors.Analyses.Fitters.PrivateModels;
 using FedActors.Analyses.PrivateMethods;
-using FedActors.Analyses.PrivateModels;
 
 namespace FedActors.Analyses.Privacy;
 

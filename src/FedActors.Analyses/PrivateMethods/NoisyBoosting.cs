@@ -1,5 +1,5 @@
-using FedActors.Analyses.TreeModels;
-using FedActors.Analyses.Trees;
+using FedActors.Analyses.Fitters.Trees;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.PrivateMethods;
 

@@ -1,3 +1,5 @@
+using FedActors.Analyses.StatisticalMethods.Counting;
+
 namespace FedActors.Analyses.PrivateMethods;
 
 /// <summary>Counts the selected people.</summary>
@@ -14,7 +16,7 @@ internal sealed class NoisyCount : SingleRelease
             + "A person at two sites counts twice.",
         Statistics = new Dictionary<string, double>
         {
-            [Counting.CountMethod.People] = Whole(state.Values[0]), [Margin] = Math.Ceiling(Z * state.Deviation),
+            [CountMethod.People] = Whole(state.Values[0]), [Margin] = Math.Ceiling(Z * state.Deviation),
         },
     };
 

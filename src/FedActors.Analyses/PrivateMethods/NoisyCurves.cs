@@ -1,6 +1,6 @@
-using FedActors.Analyses.Formulas;
 using FedActors.Analyses.Numerics;
-using FedActors.Analyses.Survival;
+using FedActors.Analyses.StatisticalMethods.Formulas;
+using FedActors.Analyses.StatisticalMethods.Survival;
 
 namespace FedActors.Analyses.PrivateMethods;
 

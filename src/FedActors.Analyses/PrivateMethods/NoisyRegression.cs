@@ -1,7 +1,7 @@
-using FedActors.Analyses.Formulas;
-using FedActors.Analyses.Glm;
-using FedActors.Analyses.Models;
 using FedActors.Analyses.Numerics;
+using FedActors.Analyses.SavedModels.FormulaModels;
+using FedActors.Analyses.StatisticalMethods.Formulas;
+using FedActors.Analyses.StatisticalMethods.Glm;
 
 namespace FedActors.Analyses.PrivateMethods;
 

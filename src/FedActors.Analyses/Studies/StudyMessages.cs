@@ -1,4 +1,4 @@
-using FedActors.Analyses.Preparation;
+using FedActors.Analyses.StatisticalMethods.Preparation;
 
 namespace FedActors.Analyses.Studies;
 

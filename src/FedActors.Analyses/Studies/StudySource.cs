@@ -1,5 +1,5 @@
 using System.Numerics;
-using FedActors.Analyses.Preparation;
+using FedActors.Analyses.StatisticalMethods.Preparation;
 
 namespace FedActors.Analyses.Studies;
 
@@ -116,7 +116,8 @@ internal sealed class StudySource : IStudySource
 
     private JsonElement WriteStudy(StudyState state)
     {
-        JsonElement Serialise() => JsonSerializer.SerializeToElement(AsBegun(state) with { Findings = null }, ResultJson.Default.Study);
+        JsonElement Serialise() =>
+            JsonSerializer.SerializeToElement(AsBegun(state) with { Findings = null }, ResultJson.Default.Study);
         return state.SharesHoldOut == _study.SharesHoldOut ? _studyJson ??= Serialise() : Serialise();
     }
 

@@ -1,4 +1,4 @@
-using FedActors.Analyses.Formulas;
+using FedActors.Analyses.StatisticalMethods.Formulas;
 
 namespace FedActors.Analyses.StudyResults;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using FedActors.Analyses.Counting;
 using FedActors.Analyses.PrivateMethods;
+using FedActors.Analyses.StatisticalMethods.Counting;
 
 namespace FedActors.Cli.Commands;
 

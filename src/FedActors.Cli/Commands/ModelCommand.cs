@@ -1,5 +1,5 @@
-using FedActors.Analyses.Models;
-using FedActors.Analyses.TreeFiles;
+using FedActors.Analyses.SavedModels.FormulaModels;
+using FedActors.Analyses.SavedModels.TreeFiles;
 
 namespace FedActors.Cli.Commands;
 

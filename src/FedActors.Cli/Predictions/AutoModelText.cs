@@ -1,5 +1,5 @@
-using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Features;
+using FedActors.Analyses.SavedModels.AutoModels;
 
 namespace FedActors.Cli.Predictions;
 

@@ -1,5 +1,5 @@
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Cli.Predictions;
 

@@ -33,9 +33,10 @@ internal partial record Finding
         public override string Describe()
         {
             string advice = Settings is null
-                ? "It records no test rows, so trust only scores on rows or sites that are newer than it; data.where selects rows."
+                ? "It records no test rows, so trust only its scores at new sites, or on later rows (data.where)."
                 : $"To use its own test rows, set {Settings}.";
-            return $"the model in model.from may have been trained on these test rows, so the scores can be too optimistic. {advice}";
+            return "the model in model.from may have been trained on these test rows, so the scores can be too optimistic. "
+                + advice;
         }
     }
 }

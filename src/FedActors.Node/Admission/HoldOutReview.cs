@@ -1,6 +1,8 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>Applies the site's <see cref="HoldOutHistory"/> to the rows of a run, for training in rounds and for studies.</summary>
+/// <summary>
+/// Applies the site's <see cref="HoldOutHistory"/> to the rows of a run, for training in rounds and for studies.
+/// </summary>
 /// <param name="isExact">Whether the run's project may ask close questions.</param>
 internal sealed class HoldOutReview(SiteLedgers ledgers, NodeOptions options, bool isExact, ILogger log)
 {
@@ -19,9 +21,9 @@ internal sealed class HoldOutReview(SiteLedgers ledgers, NodeOptions options, bo
         sides = history.Guard(rows, sides);
         if (sides.Count(side => side == Side.Withheld) is > 0 and var count)
         {
-            log.Event(LogLevel.Warning, "data", $"{Figures.Count(count, "row")} withheld from training and testing: the test rows "
-                + $"differ from those of an earlier run by fewer than {options.Rules.CellMin} (node.policy.cell-min). They will "
-                + "be used when more rows have changed");
+            log.Event(LogLevel.Warning, "data", $"{Figures.Count(count, "row")} withheld from training and testing: the test "
+                + $"rows differ from those of an earlier run by fewer than {options.Rules.CellMin} (node.policy.cell-min). They "
+                + "will be used when more rows have changed");
         }
 
         return sides;

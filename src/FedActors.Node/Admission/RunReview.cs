@@ -1,4 +1,4 @@
-using FedActors.Analyses.Preparation;
+using FedActors.Analyses.StatisticalMethods.Preparation;
 using FedActors.Core.Projects;
 
 namespace FedActors.Node.Admission;

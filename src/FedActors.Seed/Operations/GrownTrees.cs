@@ -1,4 +1,4 @@
-using FedActors.Analyses.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeFiles;
 
 namespace FedActors.Seed.Operations;
 

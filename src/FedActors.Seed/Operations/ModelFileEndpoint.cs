@@ -1,5 +1,5 @@
-using FedActors.Analyses.AutoModels;
-using FedActors.Analyses.Models;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.FormulaModels;
 using FedActors.Learning.Models;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -215,7 +215,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         var checks = SiteChecks.Collect(sites);
         if (run.Options.Data is { Split: SplitKind.Shared, TimeColumn: null })
         {
-            var split = new SplitAgreement([.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))]);
+            var split =
+                new SplitAgreement([.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))]);
             checks = checks with { OnSplit = split.CheckRounds() };
         }
 

@@ -1,5 +1,5 @@
 // Global usings for this project and the projects that reference it.
-global using FedActors.Analyses.Inference;
+global using FedActors.Analyses.SavedModels.Inference;
 global using FedActors.Runs.Jobs;
 global using FedActors.Runs.Local;
 global using FedActors.Runs.Messages;

@@ -1,6 +1,6 @@
-using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.Studies;
 using FedActors.Core;
 using FedActors.Core.Findings;

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Contracts;
-using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Catalogue;
-using FedActors.Analyses.Inference;
 using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.Inference;
 using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;

@@ -56,7 +56,8 @@ public sealed class ExtremeValueTests
         FeaturePlan plan =
             new ContestTrial($"{Linear}, data.time-column = time, model.horizon = 1h", AtSites(WriteSeries)).Run().Model.Plan;
 
-        IEnumerable<float> constants = plan.Features.SelectMany(each => (float[])[each.Mean, each.Deviation, .. each.Knots ?? []]);
+        IEnumerable<float> constants =
+            plan.Features.SelectMany(each => (float[])[each.Mean, each.Deviation, .. each.Knots ?? []]);
         Assert.InRange(constants.Append(plan.Label.Deviation).Max(), 0, 400);
     }
 
@@ -100,13 +101,15 @@ public sealed class ExtremeValueTests
         double[] centres = [.. Find(hidden.Model!.Value, "centres").Single().EnumerateArray().Select(each => each.GetDouble())];
         Assert.InRange(centres[^2], 5000, 5900);
         Assert.Equal(0.03, centres[^1], 1e-12);
-        Assert.All(exact.Terms!.Zip(hidden.Terms!), pair => Assert.Equal(1, (double)(pair.First.Estimate / pair.Second.Estimate)!, 1e-8));
+        Assert.All(exact.Terms!.Zip(hidden.Terms!),
+            pair => Assert.Equal(1, (double)(pair.First.Estimate / pair.Second.Estimate)!, 1e-8));
     }
 
     private static IEnumerable<JsonElement> Find(JsonElement json, string name) => json.ValueKind switch
     {
         JsonValueKind.Array => json.EnumerateArray().SelectMany(each => Find(each, name)),
-        JsonValueKind.Object => json.EnumerateObject().SelectMany(each => each.Name == name ? [each.Value] : Find(each.Value, name)),
+        JsonValueKind.Object =>
+            json.EnumerateObject().SelectMany(each => each.Name == name ? [each.Value] : Find(each.Value, name)),
         _ => [],
     };
 

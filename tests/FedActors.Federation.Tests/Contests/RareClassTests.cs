@@ -37,7 +37,8 @@ public sealed class RareClassTests
 
     [Fact]
     public void Another_second_class_must_be_declared() =>
-        Assert.Contains("model.trees.levels", Assert.Throws<AgreementException>(CreateTrial("auto", "moved", "home").Run).Message);
+        Assert.Contains(
+            "model.trees.levels", Assert.Throws<AgreementException>(CreateTrial("auto", "moved", "home").Run).Message);
 
     private static ContestTrial CreateTrial(string kind, string rare, params string[] usual)
     {

@@ -1,7 +1,7 @@
 using System.Text.Json;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Analyses.StudyResults;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
 using FedActors.Computations.Agreement;
 using FedActors.Core;
 using FedActors.Core.Identity;

@@ -82,7 +82,8 @@ internal static class ScoreChecks
         Job job = kind.CreateJob(later).With("model.from", trial.ModelFile).With("run.rounds", 0);
         bool Warns(Job scoring) => Trial.Score(later, scoring).Findings.Any(finding => finding.Kind == "seen-rows");
 
-        Promise.Require(Warns(job.With("data.test-share", 0.9)), Reason.NotNamed, $"{trial}: training rows are scored without a word.");
+        Promise.Require(
+            Warns(job.With("data.test-share", 0.9)), Reason.NotNamed, $"{trial}: training rows are scored without a word.");
         bool hasSeenAll = Exemption.NoTestRows.Covers(kind);
         Promise.Require(hasSeenAll || !Warns(job), Reason.FalseAlarm, $"{trial}: its own test rows count as seen.");
     }

@@ -58,7 +58,8 @@ internal sealed class Trial(string name, Kind kind, Problem problem, RunResult r
     public static RunResult Score(Problem problem, Job job)
     {
         var federation =
-            new SimulatedFederation(problem.Sites.Select(rows => SiteSources.Create(problem, rows))) { Logger = NullLogger.Instance };
+            new SimulatedFederation(
+                problem.Sites.Select(rows => SiteSources.Create(problem, rows))) { Logger = NullLogger.Instance };
         try
         {
             return federation.RunAsync(job, TestContext.Current.CancellationToken).GetAwaiter().GetResult();

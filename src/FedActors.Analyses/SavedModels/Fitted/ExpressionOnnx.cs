@@ -1,5 +1,5 @@
-using FedActors.Analyses.Formulas;
 using FedActors.Analyses.Numerics;
+using FedActors.Analyses.StatisticalMethods.Formulas;
 
 namespace FedActors.Analyses.SavedModels.Fitted;
 

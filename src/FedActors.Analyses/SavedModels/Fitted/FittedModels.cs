@@ -1,6 +1,6 @@
-using FedActors.Analyses.Formulas;
-using FedActors.Analyses.Glm;
-using FedActors.Analyses.Models;
+using FedActors.Analyses.SavedModels.FormulaModels;
+using FedActors.Analyses.StatisticalMethods.Formulas;
+using FedActors.Analyses.StatisticalMethods.Glm;
 
 namespace FedActors.Analyses.SavedModels.Fitted;
 

@@ -1,5 +1,5 @@
-using FedActors.Analyses.Formulas;
-using FedActors.Analyses.Models;
+using FedActors.Analyses.SavedModels.FormulaModels;
+using FedActors.Analyses.StatisticalMethods.Formulas;
 
 namespace FedActors.Analyses.SavedModels.Fitted;
 

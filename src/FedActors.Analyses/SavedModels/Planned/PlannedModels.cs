@@ -1,8 +1,8 @@
-using FedActors.Analyses.Additive;
-using FedActors.Analyses.AutoModels;
 using FedActors.Analyses.Features;
-using FedActors.Analyses.TreeFiles;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.SavedModels.Planned;
 

@@ -1,5 +1,5 @@
-using FedActors.Analyses.Additive;
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Additive;
 
 namespace FedActors.Analyses.SavedModels.Planned;
 

@@ -1,4 +1,4 @@
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.SavedModels.Planned;
 

@@ -1,5 +1,5 @@
-using FedActors.Analyses.AutoModels;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.SavedModels.Planned;
 

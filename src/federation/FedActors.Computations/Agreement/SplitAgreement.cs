@@ -25,7 +25,8 @@ internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies)
         {
             for (int at = 0; at < hashes.Length; at++)
             {
-                hashes[at] = RowFingerprints.Mix(hashes[at] + BitConverter.DoubleToUInt64Bits(values[table.CompleteRows[at]]) + 1);
+                hashes[at] =
+                    RowFingerprints.Mix(hashes[at] + BitConverter.DoubleToUInt64Bits(values[table.CompleteRows[at]]) + 1);
             }
         }
 
@@ -36,7 +37,9 @@ internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies)
 /// <summary>Decides from the sites' descriptions which test rows a run gets, and finds what makes them unreliable.</summary>
 internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table)> sites)
 {
-    /// <summary>A study that trains a model shares the hold-out if it asks for that or needs it, and if all nodes know it.</summary>
+    /// <summary>
+    /// A study that trains a model shares the hold-out if it asks for that or needs it, and if all nodes know it.
+    /// </summary>
     public Study Apply(StudyPlan plan, Study study)
     {
         if (!plan.HoldsOut)
@@ -53,7 +56,8 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
         }
 
         // Only an existing run file for trees keeps its bin edges.
-        return study with { SharesHoldOut = plan.SharesHoldOut || isNeeded, ProtectsEdges = plan.SharesHoldOut || !plan.TrainsTrees };
+        bool protectsEdges = plan.SharesHoldOut || !plan.TrainsTrees;
+        return study with { SharesHoldOut = plan.SharesHoldOut || isNeeded, ProtectsEdges = protectsEdges };
     }
 
     /// <summary>In rounds, an earlier node keeps its own split, which differs only if its table has groups.</summary>

@@ -1,6 +1,6 @@
-using FedActors.Analyses.Inference;
-using FedActors.Analyses.Rescoring;
-using FedActors.Analyses.TreeFiles;
+using FedActors.Analyses.SavedModels.Inference;
+using FedActors.Analyses.SavedModels.Rescoring;
+using FedActors.Analyses.SavedModels.TreeFiles;
 
 namespace FedActors.Configuration.Options;
 
@@ -45,7 +45,8 @@ internal static class EarlierModels
         StudyPlan plan = options.Study!;
         byte[][] pages = checkpoint is null ? [JsonOf(from, plan.ScoresModel)] : StudySource.PagesOf(checkpoint);
         byte[] json = Array.Find(pages, page => ModelFile.Digest(QueryBlob.Pack(page)) == from.Digest)
-            ?? throw new MalformedInputException(from.Path, "the file has changed since the run was configured. Start the run again.");
+            ?? throw new MalformedInputException(
+                from.Path, "the file has changed since the run was configured. Start the run again.");
         if (!plan.ScoresModel)
         {
             return new StudySource(plan.With("from", PageStore.KeyOf(json)), options.Methods, study, json);

@@ -1,5 +1,5 @@
-using FedActors.Analyses.Contests;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.Fitters.Contests;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Configuration.Options;
 

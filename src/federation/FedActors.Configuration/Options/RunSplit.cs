@@ -20,7 +20,8 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
     public static RunSplit ForStudy(FederationOptions run, Study study)
     {
         bool isRepeatable = study.SharesHoldOut || run.Data.TimeColumn is not null;
-        return new(isRepeatable ? SplitRecord.Describe(run.Data, SplitKind.Shared, run.Seed) : SplitRecord.Unknown, FindEarlier(run));
+        return new(
+            isRepeatable ? SplitRecord.Describe(run.Data, SplitKind.Shared, run.Seed) : SplitRecord.Unknown, FindEarlier(run));
     }
 
     /// <summary>Notes the split of the model in <c>model.from</c>, because a store keeps that model without its card.</summary>

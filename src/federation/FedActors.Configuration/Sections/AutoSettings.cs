@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using FedActors.Analyses.Contests;
+using FedActors.Analyses.Fitters.Contests;
 using static FedActors.Configuration.Declarations.Scopes;
 using static FedActors.Configuration.Reading.SettingType;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using FedActors.Analyses.TreeModels;
+using FedActors.Analyses.SavedModels.TreeModels;
 using static FedActors.Configuration.Declarations.Scopes;
 using static FedActors.Configuration.Reading.SettingType;
 

@@ -1,4 +1,4 @@
-using FedActors.Analyses.Contests;
+using FedActors.Analyses.Fitters.Contests;
 
 namespace FedActors.Configuration.Validation;
 

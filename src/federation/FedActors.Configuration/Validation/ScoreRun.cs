@@ -1,5 +1,5 @@
-using FedActors.Analyses.Inference;
-using FedActors.Analyses.Rescoring;
+using FedActors.Analyses.SavedModels.Inference;
+using FedActors.Analyses.SavedModels.Rescoring;
 
 namespace FedActors.Configuration.Validation;
 

@@ -1,4 +1,4 @@
-using FedActors.Analyses.Trees;
+using FedActors.Analyses.Fitters.Trees;
 using static FedActors.Reports.Results.ResultDocument;
 
 namespace FedActors.Reports.Results;

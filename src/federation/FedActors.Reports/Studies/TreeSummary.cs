@@ -1,5 +1,5 @@
-using FedActors.Analyses.AutoModels;
-using FedActors.Analyses.Trees;
+using FedActors.Analyses.Fitters.Trees;
+using FedActors.Analyses.SavedModels.AutoModels;
 
 namespace FedActors.Reports.Studies;
 

@@ -1,4 +1,4 @@
-using FedActors.Analyses.Trees;
+using FedActors.Analyses.Fitters.Trees;
 
 namespace FedActors.Reports.Studies;
 

@@ -6,7 +6,9 @@ internal enum Side : byte
     Training,
     Test,
 
-    /// <summary>The run neither learns from the row nor scores it, because a comparison with another run would reveal it.</summary>
+    /// <summary>
+    /// The run neither learns from the row nor scores it, because a comparison with another run would reveal it.
+    /// </summary>
     Withheld,
 }
 

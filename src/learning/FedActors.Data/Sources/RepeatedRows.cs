@@ -11,7 +11,8 @@ internal static class RepeatedRows
     private const double FrequentShare = 0.1;
 
     /// <summary>Whether so many rows equal an earlier one that holding equal rows out together would distort a model.</summary>
-    public static bool AreFrequent(ulong[] contents) => contents.Length - CountEach(contents).Count > FrequentShare * contents.Length;
+    public static bool AreFrequent(ulong[] contents) =>
+        contents.Length - CountEach(contents).Count > FrequentShare * contents.Length;
 
     /// <summary>Whether the table, or a large part of it, is in the source more than once.</summary>
     public static bool AreCopies(ulong[] contents)
@@ -34,7 +35,9 @@ internal static class RepeatedRows
         return distinct.Any(each => IsExcess(each.Key, each.Value));
     }
 
-    /// <summary>A table of a few categories has too few distinct rows for their counts to show a copy, but their order does.</summary>
+    /// <summary>
+    /// A table of a few categories has too few distinct rows for their counts to show a copy, but their order does.
+    /// </summary>
     private static bool HasEqualHalves(ulong[] contents)
     {
         int half = contents.Length / 2;

@@ -1,6 +1,8 @@
 namespace FedActors.Data.Sources;
 
-/// <summary>The settings that chose a model's test rows. A run with an equal record tests on rows that are new to the model.</summary>
+/// <summary>
+/// The settings that chose a model's test rows. A run with an equal record tests on rows that are new to the model.
+/// </summary>
 /// <param name="Settings">The settings as a run file states them. Model files store this text, so it must not change.</param>
 internal sealed record SplitRecord(string Settings)
 {

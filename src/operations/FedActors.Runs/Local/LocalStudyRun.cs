@@ -1,5 +1,5 @@
-using FedActors.Analyses.AutoModels;
-using FedActors.Analyses.Models;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.FormulaModels;
 using FedActors.Computations.InProcess;
 
 namespace FedActors.Runs.Local;

@@ -1,10 +1,10 @@
-using FedActors.Analyses.AutoModels;
-using FedActors.Analyses.Models;
-using FedActors.Analyses.PrivateModels;
+using FedActors.Analyses.Fitters.PrivateModels;
+using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.Fitted;
+using FedActors.Analyses.SavedModels.FormulaModels;
 using FedActors.Analyses.SavedModels.Planned;
-using FedActors.Analyses.TreeExports;
-using FedActors.Analyses.TreeFiles;
+using FedActors.Analyses.SavedModels.TreeExports;
+using FedActors.Analyses.SavedModels.TreeFiles;
 
 namespace FedActors.Runs.Models;
 

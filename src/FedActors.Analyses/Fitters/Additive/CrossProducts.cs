@@ -1,0 +1,89 @@
+using FedActors.Analyses.Features;
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Fitters.Additive;
+
+/// <summary>
+/// The sums of the products of a linear model's terms: all pairs among the leading terms, and only the squares of the others.
+/// They approximate the loss's curvature, so that a fit needs few rounds.
+/// </summary>
+/// <param name="Dense">The number of leading terms; 0 if a site may not disclose products of different terms.</param>
+/// <param name="Sums">The packed lower triangle, followed by the squares.</param>
+internal sealed record CrossProducts(int Dense, float[] Sums)
+{
+    public static int LengthOf(int dense, int width) => SymmetricSystem.PackedLength(dense) + width - dense;
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void Add(SparseRows design, int[] rows, int dense, Span<long> sums)
+    {
+        int squaresAt = SymmetricSystem.PackedLength(dense) - dense;
+        foreach (int row in rows)
+        {
+            ReadOnlySpan<int> terms = design.TermsOf(row);
+            ReadOnlySpan<short> values = design.ValuesOf(row);
+            for (int at = 0; at < terms.Length; at++)
+            {
+                long value = values[at];
+                if (terms[at] >= dense)
+                {
+                    sums[squaresAt + terms[at]] += value * value;
+                    continue;
+                }
+
+                Span<long> line = sums[SymmetricSystem.At(terms[at], 0)..];
+                for (int other = 0; other <= at; other++)
+                {
+                    line[terms[other]] += value * values[other];
+                }
+            }
+        }
+    }
+
+    public static float[] Read(long[] sums) =>
+        Array.ConvertAll(sums, sum => (float)((double)sum / SparseRows.One / SparseRows.One));
+
+    /// <summary>Returns a function that divides a gradient by the approximate curvature of a penalised loss.</summary>
+    /// <param name="weight">The typical second derivative of a row's loss.</param>
+    /// <param name="unused">The terms whose weights stay at zero.</param>
+    public Func<double[], double[]> CreateSolver(double weight, Penalty penalty, double strength, bool[] unused)
+    {
+        // The sums are rounded to float32, which must not make collinear terms look indefinite.
+        const double Inflation = 1 + 1e-5;
+
+        int squaresAt = SymmetricSystem.PackedLength(Dense);
+        int[] used = [.. Enumerable.Range(0, Dense).Where(term => !unused[term])];
+        var matrix = new double[SymmetricSystem.PackedLength(used.Length)];
+        for (int row = 0; row < used.Length; row++)
+        {
+            for (int column = 0; column <= row; column++)
+            {
+                int band = used[row] - used[column];
+                double product = weight * Sums[SymmetricSystem.At(used[row], used[column])] * (band == 0 ? Inflation : 1);
+                matrix[SymmetricSystem.At(row, column)] =
+                    product + (band < Penalty.Bands ? strength * penalty.At(used[row], band) : 0);
+            }
+        }
+
+        var system = new SymmetricSystem(matrix, used.Length);
+        return gradient =>
+        {
+            var solution = new double[gradient.Length];
+            for (int start = 0; start < gradient.Length; start += unused.Length)
+            {
+                double[] leading = system.Solve(Array.ConvertAll(used, term => gradient[start + term]));
+                for (int at = 0; at < used.Length; at++)
+                {
+                    solution[start + used[at]] = leading[at];
+                }
+
+                for (int term = Dense; term < unused.Length; term++)
+                {
+                    double curvature = (weight * Sums[squaresAt + term - Dense]) + (strength * penalty.At(term, 0));
+                    solution[start + term] = unused[term] || curvature == 0 ? 0 : gradient[start + term] / curvature;
+                }
+            }
+
+            return solution;
+        };
+    }
+}

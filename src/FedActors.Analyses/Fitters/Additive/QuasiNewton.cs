@@ -1,0 +1,122 @@
+namespace FedActors.Analyses.Fitters.Additive;
+
+/// <summary>
+/// Minimises a penalised convex loss with preconditioned L-BFGS. Each evaluation is one round. No sum is vectorised, so the
+/// result is the same on every processor.
+/// </summary>
+/// <param name="solve">Divides a gradient by the approximate curvature.</param>
+internal sealed class QuasiNewton(Penalty penalty, double strength, Func<double[], double[]> solve)
+{
+    private const int StepsKept = 6;
+
+    // A fit has converged when its next step promises less than this share of the objective.
+    private const double Tolerance = 1e-4;
+
+    public int RoundsMax { get; init; } = 30;
+
+    /// <summary>Continues a fit that has converged under another penalty.</summary>
+    public Descent Restart(Descent fit) => Propose(fit with { Rounds = 0 }, lastGain: double.PositiveInfinity);
+
+    public Descent Update(Descent fit, LossPoint trial)
+    {
+        fit = fit with { Rounds = fit.Rounds + 1 };
+        if (fit.Best is not { } best)
+        {
+            return Propose(fit with { Best = trial }, lastGain: double.PositiveInfinity);
+        }
+
+        var step = new DescentStep(Subtract(trial.Weights, best.Weights), Subtract(trial.Gradient, best.Gradient));
+        double gain = Objective(best) - Objective(trial);
+        if (gain > 0)
+        {
+            return Propose(fit with { Best = trial, Steps = [.. (fit.Steps ?? []).TakeLast(StepsKept - 1), step] }, gain);
+        }
+
+        // The step was too long. Go to the minimum of the parabola through both losses.
+        double slope = Dot(step.Weights, GradientAt(best));
+        double share = Math.Clamp(slope / (2 * (gain + slope)), 0.05, 0.5);
+        bool isDone = fit.Rounds >= RoundsMax || !(-slope * share > Tolerance * Objective(best) / 10);
+        return fit with { Trial =
+            isDone ? null : [.. best.Weights.Zip(step.Weights, (from, by) => (float)(from + (share * by)))] };
+    }
+
+    private Descent Propose(Descent fit, double lastGain)
+    {
+        LossPoint best = fit.Best!;
+        double[] gradient = GradientAt(best), direction = FindDirection(fit.Steps ?? [], gradient);
+        double promised = Dot(gradient, direction) / 2, enough = Tolerance * Objective(best);
+        bool isDone = fit.Rounds >= RoundsMax || !(promised > 0) || (promised < enough && lastGain < 10 * enough);
+        return fit with { Trial = isDone ? null : [.. best.Weights.Zip(direction, (from, by) => (float)(from - by))] };
+    }
+
+    /// <summary>The two-loop recursion of Nocedal (1980).</summary>
+    private double[] FindDirection(IReadOnlyList<DescentStep> steps, double[] gradient)
+    {
+        (double[] Step, double[] Change, double Product)[] pairs =
+        [
+            .. from step in steps
+               let change = AddPenalty(step.Gradient, step.Weights)
+               let product = Dot(step.Weights, change)
+               where product > 0
+               select (Array.ConvertAll(step.Weights, weight => (double)weight), change, product),
+        ];
+        double[] rest = [.. gradient], shares = new double[pairs.Length];
+        for (int at = pairs.Length - 1; at >= 0; at--)
+        {
+            shares[at] = Dot(pairs[at].Step, rest) / pairs[at].Product;
+            AddMultiple(rest, pairs[at].Change, -shares[at]);
+        }
+
+        double scale = pairs is [.., var last] ? last.Product / Dot(last.Change, solve(last.Change)) : 1;
+        double[] direction = Array.ConvertAll(solve(rest), value => scale * value);
+        for (int at = 0; at < pairs.Length; at++)
+        {
+            AddMultiple(direction, pairs[at].Step, shares[at] - (Dot(pairs[at].Change, direction) / pairs[at].Product));
+        }
+
+        return direction;
+    }
+
+    private double Objective(LossPoint at) => at.Loss + (Dot(at.Weights, penalty.Multiply(at.Weights, strength)) / 2);
+
+    private double[] GradientAt(LossPoint at) => AddPenalty(at.Gradient, at.Weights);
+
+    private double[] AddPenalty(float[] gradient, float[] weights)
+    {
+        double[] sum = penalty.Multiply(weights, strength);
+        for (int at = 0; at < sum.Length; at++)
+        {
+            sum[at] += gradient[at];
+        }
+
+        return sum;
+    }
+
+    private static float[] Subtract(float[] left, float[] right)
+    {
+        var difference = new float[left.Length];
+        System.Numerics.Tensors.TensorPrimitives.Subtract(left, right, difference);
+        return difference;
+    }
+
+    private static void AddMultiple(double[] sum, double[] values, double factor)
+    {
+        for (int at = 0; at < sum.Length; at++)
+        {
+            sum[at] += factor * values[at];
+        }
+    }
+
+    private static double Dot(float[] left, double[] right) => Dot(Array.ConvertAll(left, value => (double)value), right);
+
+    private static double Dot(double[] left, double[] right)
+    {
+        double sum = 0;
+        for (int at = 0; at < left.Length; at++)
+        {
+            sum += left[at] * right[at];
+        }
+
+        return sum;
+    }
+}

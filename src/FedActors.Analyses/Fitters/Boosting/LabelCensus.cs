@@ -1,0 +1,148 @@
+using FedActors.Analyses.Fitters.Histograms;
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.Fitters.Boosting;
+
+/// <summary>The result of the first round: the row counts, and either the class counts or the magnitude of the labels.</summary>
+/// <param name="Rows">The number of training rows.</param>
+/// <param name="TestRows">
+/// The number of held-out rows that are scored; 0 if their scores would disclose information about individual rows or sites.
+/// </param>
+/// <param name="Classes">The number of training rows of each class; empty for regression.</param>
+/// <param name="LabelBound">For regression, a power of two that is at least four times the magnitude of every label.</param>
+/// <param name="MostRowsRepeat">
+/// Whether most rows are duplicates of another row at the same site, which makes test scores unreliable.
+/// </param>
+internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, double LabelBound, bool MostRowsRepeat)
+{
+    // Label magnitudes are counted in coarse buckets, each spanning a factor of 16, so that the counts reveal little about an
+    // extreme label.
+    private const int StepBits = 4, ExponentMin = -64, ExponentMax = 52, Steps = ((ExponentMax - ExponentMin) / StepBits) + 1;
+
+    /// <summary>The mean label of the training rows. It is computed in the first round of the search for bin edges.</summary>
+    public double? Mean { get; init; }
+
+    /// <summary>The classes that only a few people in the training rows have; null if there are none.</summary>
+    public string[]? Scarce { get; init; }
+
+    public static SumLayout Layout(TreeProblem problem) =>
+        new SumLayout().Fixed("rows", 4).Fixed("labels", problem.Classes > 0 ? problem.Classes : Steps)
+            .WithPeople(problem.Study, 1 + problem.Classes);
+
+    /// <param name="capped">The labels that the model learns; null if they are those of the data.</param>
+    public static void Answer(TreeProblem problem, ISiteData data, TrainingRows rows, SumWriter sum, double[]? capped = null)
+    {
+        ReadOnlySpan<long> sizes = [rows.Training.Length, rows.Scored.Length, rows.Repeated, Math.Min(1, rows.Scored.Length)];
+        sizes.CopyTo(sum.Integers("rows"));
+        sum.WritePeople(problem.Study, () => [data.People.Subset(rows.Scored).All, .. data.People.Subset(rows.Training)
+            .CountByCell(problem.Classes, at => problem.Classes > 0 ? (int)data[problem.Label.Name][rows.Training[at]] : -1)]);
+        Span<long> counts = sum.Integers("labels");
+        ReadOnlySpan<double> labels = capped ?? data[problem.Label.Name];
+        if (problem.Classes > 0)
+        {
+            foreach (int row in rows.Training)
+            {
+                counts[(int)labels[row]]++;
+            }
+
+            return;
+        }
+
+        foreach (double label in labels)
+        {
+            counts[(Math.Clamp(Math.ILogB(label), ExponentMin, ExponentMax) - ExponentMin) / StepBits]++;
+        }
+    }
+
+    /// <summary>Removes the counts of the labels' magnitudes from an answer. Only trees need them.</summary>
+    public static void WithholdMagnitudes(SumWriter sum) => sum.Integers("labels").Clear();
+
+    public static long CountRows(SumReader total) => total.Span("rows")[0];
+
+    /// <summary>Returns the sum of the training labels, in the fixed-point units used for gradients.</summary>
+    public static long SumOfLabels(ReadOnlySpan<double> labels, int[] rows, double bound)
+    {
+        long sum = 0;
+        double scale = (1 << BoostSetup.GradientBits) / bound;
+        foreach (int row in rows)
+        {
+            sum += (long)Math.Round((float)labels[row] * scale);
+        }
+
+        return sum;
+    }
+
+    /// <exception cref="AnalysisException">The labels are unsuitable for training.</exception>
+    public static LabelCensus Read(TreeProblem problem, SumReader total)
+    {
+        long[] sizes = total.Integers("rows"), counts = total.Integers("labels");
+        int step = problem.Classes > 0 ? 0 : Array.FindLastIndex(counts, count => count > 0);
+
+        // Secure aggregation does not hide a site's scores if only one or two sites contribute.
+        bool isExposed = problem.Study is { IsMasked: true, CellMin: > 1 } && sizes[3] < SecAggSetting.CohortMin;
+        long[]? people = total.ReadPeople(problem.Study);
+        var census = new LabelCensus(
+            sizes[0], isExposed || (people?[0] ?? sizes[1]) < problem.Study.CellMin ? 0 : sizes[1],
+            problem.Classes > 0 ? counts : [],
+            Math.ScaleB(4, ExponentMin + ((step + 1) * StepBits)), 2 * sizes[2] > sizes[0] + sizes[1]);
+        string? problemFound = step == Steps - 1
+            ? $"\"{problem.Label.Name}\" has a value that is infinite or above 4.5e15 in magnitude. Correct or rescale the column."
+            : census.Obstacle(problem);
+        return problemFound is null
+            ? census.HideScarce(problem, people?[1..] ?? census.Classes)
+            : throw new AnalysisException(problemFound);
+    }
+
+    /// <summary>
+    /// Builds the training setup from the bin edges, the class weights and the base margins, which are computed as in XGBoost.
+    /// </summary>
+    public BoostSetup SetupWith(TreeProblem problem, float[][] edges)
+    {
+        bool countsRows = problem.LeafRowsMin > 1, hasFewRows = Rows <= BinFormat.PackedRowsMax;
+        if (problem.Classes == 0)
+        {
+            return new BoostSetup(edges, [(float)Mean!.Value], [], LabelBound, countsRows, hasFewRows);
+        }
+
+        TreeOptions options = problem.Options;
+        int present = Classes.Count(rows => rows > 0);
+        float[] weights = [.. Classes.Select((rows, level) => (float)(options.ClassWeights.Count > 0 ? options.ClassWeights[level]
+            : options.BalancesClasses && rows > 0 ? (double)Rows / (present * rows) : 1))];
+        double[] masses = [.. Classes.Zip(weights, (rows, weight) => (double)rows * weight)];
+        double[] logs = [.. masses.Select(mass => Math.Log(mass > 0 ? mass / masses.Sum() : 1e-6))];
+        float[] margins = problem.Objective == TreeObjective.Logistic ? [(float)(logs[1] - logs[0])]
+            : [.. logs.Select(log => (float)(log - logs.Average()))];
+        return new BoostSetup(edges, margins, weights, Math.ScaleB(2, Math.ILogB(float.BitDecrement(weights.Max()))), countsRows, hasFewRows);
+    }
+
+    public AnalysisResult AddWarnings(AnalysisResult result, TreeProblem problem)
+    {
+        string Describe(string name) =>
+            $"The class \"{name}\" of \"{problem.Label.Name}\" has fewer than {problem.Study.CellMin} {problem.Study.Unit} to "
+            + "train on at all sites together, so the model can hardly learn it. Merge it with another class, or add sites.";
+        return Scarce is null ? result : result with { Warnings = [.. result.Warnings ?? [], .. Scarce.Select(Describe)] };
+    }
+
+    /// <summary>A scarce class counts as if it had reached the threshold, because base margins disclose the counts.</summary>
+    private LabelCensus HideScarce(TreeProblem problem, long[] people)
+    {
+        bool IsScarce(int level) => Threshold.IsFew(people[level], problem.Study.CellMin);
+        string[] scarce = [.. (problem.Label.Levels ?? []).Where((_, level) => IsScarce(level))];
+        long[] shown = [.. Classes.Select((rows, level) => IsScarce(level) ? problem.Study.CellMin : rows)];
+        return scarce is [] ? this : this with { Classes = shown, Scarce = scarce };
+    }
+
+    private string? Obstacle(TreeProblem problem)
+    {
+        return Rows < problem.LeafRowsMin
+            ? $"there are fewer training rows than the minimum for one leaf ({problem.LeafRowsMin}). Add rows, or lower "
+                + "data.csv.test-share."
+            : Rows > BoostSetup.RowsMax ? $"there are {Rows} training rows; the limit is {BoostSetup.RowsMax}."
+            : Classes.Count(rows => rows > 0) == 1
+            ? $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class."
+            : TestRows == 0 && problem.Options.BestBy is not null
+            ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that at least three "
+                + "sites list \"test-scores\" in node.policy.metrics."
+            : null;
+    }
+}

@@ -1,0 +1,101 @@
+using System.Numerics.Tensors;
+using FedActors.Analyses.Fitters.Histograms;
+
+namespace FedActors.Analyses.Fitters.Boosting;
+
+/// <summary>
+/// Splits the tree nodes of one round. Each split node's histogram is cached, so the sites sum only one child and the sibling
+/// is derived by subtraction. Sums are exact, so losing a cached histogram costs one extra round but does not change the tree.
+/// </summary>
+internal sealed class LevelSplitter(SplitFinder finder)
+{
+    private const long KeptValuesMax = 1 << 24;
+
+    private readonly Dictionary<(int Iteration, int Output, int Node), long[]> _kept = [];
+
+    /// <summary>Splits the nodes of a batch and queues their children.</summary>
+    /// <param name="histograms">The summed histograms of the batch's requested nodes, in order.</param>
+    public void Split(TreeGrowth growth, int iteration, OpenSiblings[] batch, HistogramLayout layout, ReadOnlySpan<long> histograms)
+    {
+        // Keep this round's parent histograms until the next round, because a round is processed again if its commit fails.
+        Release([.. growth.Open.Select(open => (iteration, open.Output, open.Parent))]);
+        if (batch.Any(open => open.AsksBoth == 0 && !_kept.ContainsKey((iteration, open.Output, open.Parent))))
+        {
+            for (int i = 0; i < growth.Open.Count; i++)
+            {
+                growth.Open[i] = growth.Open[i] with { AsksBoth = 1 };
+            }
+
+            return;
+        }
+
+        growth.Open.RemoveRange(0, batch.Length);
+        foreach (OpenSiblings open in batch)
+        {
+            int[] asked = growth.AskedOf(open);
+            foreach (int node in growth.NodesOf(open))
+            {
+                long[] histogram = ArrayPool<long>.Shared.Rent(layout.Length);
+                if (Array.IndexOf(asked, node) is >= 0 and var at)
+                {
+                    histograms.Slice(at * layout.Length, layout.Length).CopyTo(histogram);
+                }
+                else
+                {
+                    long[] parent = _kept[(iteration, open.Output, open.Parent)];
+                    TensorPrimitives.Subtract(parent.AsSpan(0, layout.Length), histograms[..layout.Length], histogram);
+                }
+
+                if (!SplitNode(growth, (iteration, open.Output, node), histogram, layout))
+                {
+                    ArrayPool<long>.Shared.Return(histogram);
+                }
+            }
+
+            histograms = histograms[(asked.Length * layout.Length)..];
+        }
+    }
+
+    /// <summary>Splits a node if its best split has enough gain. Returns whether the node's histogram is cached.</summary>
+    private bool SplitNode(TreeGrowth growth, (int Iteration, int Output, int Node) key, long[] histogram, HistogramLayout layout)
+    {
+        GradientSum sum = GradientSum.At(histogram, 0, layout.Format);
+        if (key.Node == 0)
+        {
+            growth.SetRoot(key.Output, sum);
+        }
+
+        NodeTotals totals = growth.TotalsOf(key.Output, key.Node);
+        if (totals.Sum != sum)
+        {
+            throw new AnalysisException("the histograms of a tree node do not add up to the totals recorded when its parent "
+                + "was split. A site's rows changed during training, or an answer is corrupt. Start the run again.");
+        }
+
+        if (!finder.CanSplit(totals) || finder.Find(totals, histogram, layout) is not var (split, left, right))
+        {
+            return false;
+        }
+
+        growth.Split(key.Output, key.Node, split, left, right);
+        if (!finder.CanSplit(left) && !finder.CanSplit(right))
+        {
+            return false;
+        }
+
+        bool hasRoom = _kept.ContainsKey(key) || (_kept.Count + 1L) * histogram.Length <= KeptValuesMax;
+        growth.Open.Add(new OpenSiblings(key.Output, key.Node, hasRoom ? 0 : 1));
+        return hasRoom && _kept.TryAdd(key, histogram);
+    }
+
+    private void Release(HashSet<(int, int, int)> needed)
+    {
+        foreach (((int, int, int) key, long[] histogram) in _kept)
+        {
+            if (!needed.Contains(key) && _kept.Remove(key))
+            {
+                ArrayPool<long>.Shared.Return(histogram);
+            }
+        }
+    }
+}

@@ -1,0 +1,149 @@
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.Fitters.Boosting;
+
+/// <summary>
+/// Gives a fitter its training and validation rows. The test rows are those of <see cref="HoldOut"/>, or the latest ones with
+/// <c>data.time-column</c>. Without <see cref="Study.SharesHoldOut"/>, they are drawn like a fold, as in earlier releases.
+/// </summary>
+internal sealed class TrainingRows
+{
+    public const int TrialFolds = 5;
+
+    private static readonly double[] ValidationShares = [0.2, 0.3, 0.4, 0.5, 0.6, 0.7];
+
+    private TrainingRows(TreeProblem problem, ISiteData data)
+    {
+        TreeOptions options = problem.Options;
+        Training = Enumerable.Range(0, data.Rows).ToArray();
+        if (options is { TestShare: 0, RowShare: 1 })
+        {
+            return;
+        }
+
+        SamplingKeys = options.RowShare < 1 ? NumberRepeats(ContentsOf(problem, data)) : null;
+        if (options.TestShare == 0)
+        {
+            return;
+        }
+
+        if (problem.Study.SharesHoldOut && data.Sides is { } sides)
+        {
+            (HeldOut, Training) = HoldOut.Divide(sides);
+        }
+        else
+        {
+            ulong[] keys = KeysOf(problem, data);
+            (Training, HeldOut) = Divide(problem, Training, options.TestShare, data, keys, problem.Study.Seed + 2);
+            Repeated = keys.Length - keys.ToHashSet().Count;
+        }
+
+        Scored = MayScore(problem, data, HeldOut) ? HeldOut : [];
+    }
+
+    private TrainingRows(TreeProblem problem, ISiteData data, TrainingRows all, int fold)
+    {
+        (Training, SamplingKeys) = (all.Training, all.SamplingKeys);
+        if (fold > 0 && data.Times is not null && !problem.Options.SplitsByTimeAlone)
+        {
+            return;
+        }
+
+        ulong[] keys = KeysOf(problem, data);
+
+        // A small site holds out more to reach its threshold. That costs little, because the final model uses these rows too.
+        foreach (double share in ValidationShares)
+        {
+            (int[] rest, int[] held) = Divide(problem, Training, share, data, keys, problem.Study.Seed + 5, fold);
+            if (MayScore(problem, data, held) && (data.IsMasked || MayScore(problem, data, rest)))
+            {
+                (Training, HeldOut, Scored) = (rest, held, held);
+                break;
+            }
+        }
+    }
+
+    public int[] Training { get; }
+
+    public int[] HeldOut { get; } = [];
+
+    /// <summary>The held-out rows, or none if the site's policy or disclosure threshold does not allow test scores.</summary>
+    public int[] Scored { get; } = [];
+
+    /// <summary>The number of rows that share the side of an earlier row because they equal it.</summary>
+    public int Repeated { get; }
+
+    /// <summary>A distinct hash for each row, or null without row sampling.</summary>
+    public ulong[]? SamplingKeys { get; }
+
+    public static TrainingRows Of(TreeProblem problem, ISiteData data) =>
+        data.Cached((typeof(TrainingRows), problem.Label.Name, problem.Options.TestShare, problem.Options.RowShare),
+            () => new TrainingRows(problem, data));
+
+    /// <summary>
+    /// Divides the training rows again, for a trial model. A site that may not score the fold holds out no rows. A time split
+    /// has only one fold, except that a forecast also holds out earlier blocks.
+    /// </summary>
+    public static TrainingRows ForTrial(TreeProblem problem, ISiteData data, int fold)
+    {
+        TrainingRows all = Of(problem, data);
+        return data.Cached((all, fold), () => new TrainingRows(problem, data, all, fold));
+    }
+
+    /// <summary>
+    /// Whether the site may score its test rows. The final scores must use the same rule as the learning curve, because
+    /// otherwise the difference between the two would reveal a site's contribution.
+    /// </summary>
+    private static bool MayScore(TreeProblem problem, ISiteData data, int[] rows) =>
+        data.Permits(SitePermissions.TestScores) && data.People.Subset(rows) is var people && people.All >= data.CellMin
+        && (data.IsMasked || problem.Classes == 0 || data.CellMin == 1
+            || people.CountBy(at => data[problem.Label.Name][rows[at]]).All(level => level.Value >= data.CellMin));
+
+    /// <summary>Rows with equal keys stay together. Earlier releases gave identical rows equal keys.</summary>
+    private static ulong[] KeysOf(TreeProblem problem, ISiteData data) => data.Cached((nameof(KeysOf), problem.Label.Name), () =>
+    {
+        ulong[] contents = ContentsOf(problem, data);
+        return problem.Study.SharesHoldOut ? NumberRepeats(contents) : contents;
+    });
+
+    private static ulong[] ContentsOf(TreeProblem problem, ISiteData data) =>
+        FoldDraw.ContentsOf(problem.Study with { Columns = [problem.Label, .. problem.Features] }, data);
+
+    /// <summary>Holds out a share of the rows. Both parts are in ascending order.</summary>
+    private static (int[] Kept, int[] Held) Divide(
+        TreeProblem problem, int[] rows, double share, ISiteData data, ulong[] contents, ulong seed, int fold = 0)
+    {
+        if (data.Times is { } times)
+        {
+            People together = problem.Options.SplitsByTimeAlone ? People.OnePerRow(data.Rows) : data.People;
+            var split = new TimeSplit(times, together);
+            double skipped = (double)fold / TrialFolds;
+            int[] held =
+                [.. split.Divide(rows, Math.Min(0.9, skipped + share)).Latest.Except(split.Divide(rows, skipped).Latest).Order()];
+            return ([.. rows.Except(held).Order()], held);
+        }
+
+        bool[] isHeldOut = Draw(contents, FoldScheme.GroupsOf(data), share, seed, fold);
+        return (Array.FindAll(rows, row => !isHeldOut[row]), Array.FindAll(rows, row => isHeldOut[row]));
+    }
+
+    private static bool[] Draw(ulong[] contents, int[] groups, double share, ulong seed, int fold)
+    {
+        var units = new ulong[groups.Length == 0 ? 0 : groups.Max() + 1];
+        for (int row = 0; row < groups.Length; row++)
+        {
+            units[groups[row]] += contents[row];
+        }
+
+        ulong salt = RowFingerprints.Mix(seed), limit = (ulong)Math.ScaleB(share, 53);
+        ulong start = ulong.MaxValue / TrialFolds * (ulong)fold;
+        return Array.ConvertAll(groups, group => (RowFingerprints.Mix(units[group] + salt) - start) >> 11 < limit);
+    }
+
+    private static ulong[] NumberRepeats(ulong[] contents)
+    {
+        var seen = new Dictionary<ulong, uint>(contents.Length);
+        return Array.ConvertAll(
+            contents, content => RowFingerprints.Mix(content + CollectionsMarshal.GetValueRefOrAddDefault(seen, content, out _)++));
+    }
+}

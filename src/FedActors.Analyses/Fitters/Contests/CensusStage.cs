@@ -1,0 +1,149 @@
+using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Contests.States;
+using FedActors.Analyses.Pooling;
+using FedActors.Analyses.Pooling.Binning;
+using static FedActors.Analyses.Fitters.Contests.States.ContestState;
+
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>Counts the labels, the validation rows and the words, and finds each number's mean and standard deviation.</summary>
+internal sealed class CensusStage(ContestProblem problem) : IContestStage<TakingCensus>
+{
+    private const string Folds = "validation rows", Moments = "moments";
+    private const int RowsMin = 20, ValidationRowsWanted = 2000;
+
+    // Neighbouring rows of a series have similar errors, so one period is too little to choose a forecast.
+    private const int ForecastFolds = 3, ForecastRowsWanted = 20_000;
+
+    // Bound the buckets of all text columns, and the weights of all folds, because the seed node's state holds many copies.
+    private const int BucketsMax = 30_000, WordWeightsMax = 100_000, FoldWeightsMax = 30_000;
+
+    public string Describe(TakingCensus state) => "planning the features";
+
+    public ContestQuery Ask(TakingCensus state) => problem.AskWithPlan(state.Stage, state.Plan, state.Survey);
+
+    public SumLayout Layout(ContestQuery query)
+    {
+        FeaturePlan plan = problem.BasisOf(query).Plan;
+        SumLayout layout = LabelCensus.Layout(problem.Raw).Fixed(Folds, 3 * TrainingRows.TrialFolds)
+            .Exact(Moments, PooledMoments.Length * (plan.Features.Count + 1));
+        return ListTexts(plan).Aggregate(layout, (all, column) => all.Fixed(NameWords(column), HashedWords.Buckets));
+    }
+
+    public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
+    {
+        ContestRows rows = problem.RowsOf(query, data);
+        FeaturePlan plan = rows.Basis.Plan;
+        LabelCensus.Answer(problem.Raw, rows.Data, rows.Divide(ContestRows.NoFold), sum, rows.Labels);
+        if (PooledQuantiles.HidesSmallCells(data) && plan.Label.Classes == 0)
+        {
+            LabelCensus.WithholdMagnitudes(sum);
+        }
+
+        for (int fold = 0; fold < problem.Options.FoldsMax; fold++)
+        {
+            int[] scored = rows.SelectValidation(fold);
+            ReadOnlySpan<long> sizes = [scored.Length, rows.Data.People.Subset(scored).All, Math.Min(1, scored.Length)];
+            sizes.CopyTo(sum.Integers(Folds)[(3 * fold)..]);
+        }
+
+        Span<double> moments = sum.Values(Moments);
+        foreach (int at in plan.SelectNumbers())
+        {
+            PooledMoments.AddFeature(rows.PooledFeatures[at], rows.Training, rows.Data, moments[(PooledMoments.Length * at)..]);
+        }
+
+        if (plan.Label.Classes == 0)
+        {
+            PooledMoments.AddLabel(rows.Labels, rows.Training, rows.Data, moments[^PooledMoments.Length..]);
+        }
+
+        foreach (string column in ListTexts(plan))
+        {
+            CountWords(rows, column, sum.Integers(NameWords(column)));
+        }
+    }
+
+    public ContestState Update(TakingCensus state, SumReader total)
+    {
+        FeaturePlan plan = problem.LoadBasis(state.Plan).Plan;
+        RequireHistory(plan, LabelCensus.CountRows(total));
+        LabelCensus labels = LabelCensus.Read(problem.Raw, total);
+        (float Mean, float Deviation)[] moments =
+            [.. total.Values(Moments).Chunk(PooledMoments.Length).Select(PooledMoments.Read)];
+        int bucketsMax = Math.Min(BucketsMax, WordWeightsMax / plan.Label.Outputs) / Math.Max(1, ListTexts(plan).Count());
+        int rowsMin = Math.Max(2, problem.Study.RowsMin);
+        plan = plan with
+        {
+            Label = plan.Label with { Mean = moments[^1].Mean, Deviation = moments[^1].Deviation },
+            Features =
+                [.. plan.Features.Zip(moments, (feature, own) => feature with { Mean = own.Mean, Deviation = own.Deviation })],
+            Words = [.. ListTexts(plan).Select(
+                column => WordList.Choose(column, total.Integers(NameWords(column)), labels.Rows, rowsMin, bucketsMax))],
+        };
+        string key = problem.Store(plan);
+        FoldTrial[] folds = ChooseFolds(problem.LoadBasis(key).Width, labels.Rows, total.Integers(Folds));
+        EdgeSearch[] searches = [.. plan.SelectNumbers().Select(EdgeSearch.Start)];
+        var next = new FindingEdges(state.Survey, key, labels with { Mean = plan.Label.Mean }, folds, searches);
+        return EdgeStage.Continue(problem, next);
+    }
+
+    private static IEnumerable<string> ListTexts(FeaturePlan plan) =>
+        plan.Inputs.Where(column => column.IsText).Select(column => column.Name);
+
+    private static string NameWords(string column) => $"words of {column}";
+
+    private static void CountWords(ContestRows rows, string column, Span<long> counts)
+    {
+        foreach (int row in rows.Training)
+        {
+            foreach (int bucket in HashedWords.Hash(rows.Planned.Texts[column][row]).Distinct())
+            {
+                counts[bucket]++;
+            }
+        }
+
+        int rowsMin = PooledQuantiles.HidesSmallCells(rows.Data) ? rows.Data.People.RowsMin(rows.Data.CellMin) : 1;
+        foreach (ref long count in counts)
+        {
+            count = count < rowsMin ? 0 : count;
+        }
+    }
+
+    private static void RequireHistory(FeaturePlan plan, long rows)
+    {
+        if (plan.Series is { Horizon: > 0 } series && rows < RowsMin)
+        {
+            throw new AnalysisException($"the series are too short. Each row that the model learns from needs "
+                + $"{series.Describe(series.Horizon + series.Window)} of history, and fewer than {RowsMin} have that. Add "
+                + "earlier rows, or shorten the horizon.");
+        }
+    }
+
+    /// <summary>Takes folds whose scores may be disclosed, until they have enough rows to tell the candidates apart.</summary>
+    private FoldTrial[] ChooseFolds(int terms, long trainingRows, long[] counts)
+    {
+        int foldsMax = Math.Max(1, FoldWeightsMax / terms / problem.Raw.Outputs);
+        int rowsWanted = ValidationRowsWanted;
+        if (problem.Options.Horizon is not null)
+        {
+            (rowsWanted, foldsMax) = (ForecastRowsWanted, Math.Min(foldsMax, ForecastFolds));
+        }
+
+        List<FoldTrial> folds = [];
+        foreach ((int fold, long[] sizes) in counts.Chunk(3).Index())
+        {
+            (long rows, long people, long sites) = (sizes[0], sizes[1], sizes[2]);
+            bool isExposed = people < problem.Study.CellMin
+                || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < SecAggSetting.CohortMin);
+            bool isNeeded = folds.Sum(each => each.Rows) < rowsWanted && folds.Count < foldsMax;
+            if (!isExposed && isNeeded && trainingRows - rows >= Math.Max(RowsMin, problem.Raw.LeafRowsMin))
+            {
+                folds.Add(new FoldTrial(fold, rows, (int)sites));
+            }
+        }
+
+        return folds.Sum(fold => fold.Rows) < RowsMin ? [] : [.. folds];
+    }
+}

@@ -1,0 +1,126 @@
+using System.Text.Json.Serialization.Metadata;
+using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Contests.States;
+using FedActors.Analyses.Pooling;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>What all stages of a contest share. The seed node and all sites derive identical values.</summary>
+internal sealed class ContestProblem
+{
+    private const int TextColumnsMax = 16;
+
+    private ReadPlan? _lastPlan;
+
+    /// <exception cref="AnalysisException">The options do not match the study's columns.</exception>
+    public ContestProblem(AutoOptions options, Study study)
+    {
+        (Options, Study, Pages) = (options, study, study.Pages ?? new PageStore());
+        if (study.Columns.Count < 2)
+        {
+            IEnumerable<string> reasons = (study.Notes ?? []).Select(note => $" The {note}.");
+            throw new AnalysisException($"no column can be a feature for \"{options.Label}\".{string.Concat(reasons)}");
+        }
+
+        var split = new TreeOptions(options.Label, options.IsRegression)
+        {
+            TestShare = options.TestShare,  SplitsByTimeAlone = options.Horizon is not null,
+        };
+        Raw = new TreeProblem(split, study);
+        if (Raw.Features.Count(column => column.IsText) > TextColumnsMax)
+        {
+            throw new AnalysisException(
+                $"a model can read {TextColumnsMax} columns of free text. List the others in data.ignored.");
+        }
+
+        Time = options.TimeColumn is { } time && study.Find(time) is { Levels: null, IsText: false } found ? found : null;
+    }
+
+    public AutoOptions Options { get; }
+
+    public Study Study { get; }
+
+    /// <summary>The table's own columns, which decide the test and validation rows as they do for boosted trees.</summary>
+    public TreeProblem Raw { get; }
+
+    /// <summary>The time column; null if there is none, or if the run ignores it.</summary>
+    public StudyColumn? Time { get; }
+
+    public PageStore Pages { get; }
+
+    public string Store<T>(T value, JsonTypeInfo<T> json) => Pages.Put(JsonSerializer.SerializeToUtf8Bytes(value, json));
+
+    public T Load<T>(string key, JsonTypeInfo<T> json) => JsonSerializer.Deserialize(Pages.Get(key), json)!;
+
+    public string Store(FeaturePlan plan) => Store(plan, ContestJson.Default.FeaturePlan);
+
+    public AdditiveBasis LoadBasis(string plan) => Read(Pages.Get(plan));
+
+    public AdditiveBasis BasisOf(ContestQuery query) =>
+        Read(query.Plan ?? throw new DisclosureException("the query lacks its plan"));
+
+    public FeaturePlan PlanOf(ContestSetup setup) => LoadBasis(setup.Plan).Plan;
+
+    public ContestQuery AskWithPlan(ContestStage stage, ContestSetup setup) => AskWithPlan(stage, setup.Plan, setup.Survey);
+
+    public ContestQuery AskWithPlan(ContestStage stage, string plan, SiteSurvey survey) =>
+        new(stage) { Plan = Pages.Get(plan), LabelRange = survey.LabelRange };
+
+    /// <summary>Returns the labels of the site's whole table, capped if the query has their pooled range.</summary>
+    public double[] ReadLabels(ContestQuery query, ISiteData data) => data.Cached((this, query.LabelRange), () =>
+    {
+        double[] labels = data.ArrayOf(Raw.Label.Name);
+        return query.LabelRange is { } pooled ? Extremes.CapLabels(labels, data, pooled) : labels;
+    });
+
+    /// <summary>Returns the site's rows under a query's plan. Only those of the latest plan are kept.</summary>
+    public ContestRows RowsOf(ContestQuery query, ISiteData data)
+    {
+        AdditiveBasis basis = BasisOf(query);
+        StrongBox<ContestRows> kept = data.Cached(this, () => new StrongBox<ContestRows>());
+        double[] labels = ReadLabels(query, data);
+        return kept.Value is { } rows && rows.Matches(basis, labels) ? rows : kept.Value = new(Raw, basis, data, labels);
+    }
+
+    /// <summary>Returns the site's rows under the plan of a saved model.</summary>
+    public ContestRows ReadRows(FeaturePlan plan, ISiteData data) => plan.Validate() is { } flaw
+        ? throw new DisclosureException(flaw)
+        : new ContestRows(Raw, new AdditiveBasis(plan), data, data.ArrayOf(Raw.Label.Name));
+
+    /// <summary>Returns the linear model with some weights. Without weights, that is the best constant.</summary>
+    /// <param name="weights">In standardised units.</param>
+    public PlannedModel CreateLinear(ContestSetup setup, Link link, float[] weights)
+    {
+        FeaturePlan plan = PlanOf(setup);
+        double unit = new ModelLoss(plan.Label, link).MarginUnit;
+        float[] constants = link switch
+        {
+            Link.Logit => setup.Labels.SetupWith(Raw, []).BaseMargins,
+            _ when plan.HasLevel => [0],
+            Link.Log => [(float)Math.Log(Math.Max(plan.Label.Mean, plan.Label.Size / 100))],
+            _ => [plan.Label.Mean],
+        };
+        return new PlannedModel(link, constants, Array.ConvertAll(weights, weight => (float)(weight * unit)), []);
+    }
+
+    private AdditiveBasis Read(byte[] json)
+    {
+        if (_lastPlan is { } last && last.Json.AsSpan().SequenceEqual(json))
+        {
+            return last.Basis;
+        }
+
+        FeaturePlan plan = JsonSerializer.Deserialize(json, ContestJson.Default.FeaturePlan) ?? throw new JsonException();
+        if (plan.Validate() is { } flaw)
+        {
+            throw new DisclosureException(flaw);
+        }
+
+        return (_lastPlan = new ReadPlan(json, new AdditiveBasis(plan))).Basis;
+    }
+
+    private sealed record ReadPlan(byte[] Json, AdditiveBasis Basis);
+}

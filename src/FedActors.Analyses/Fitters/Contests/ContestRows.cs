@@ -1,0 +1,137 @@
+using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Pooling;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>A site's rows under a feature plan. Row numbers refer to the rows that a model can learn from.</summary>
+internal sealed class ContestRows
+{
+    /// <summary>Stands for all training rows.</summary>
+    public const int NoFold = -1;
+
+    private readonly TreeProblem _raw;
+    private readonly ISiteData _table;
+    private readonly double[] _labels;
+    private readonly bool _hidesSmallCells;
+
+    /// <param name="labels">The labels of the whole table, which may be capped. They do not decide a row's side.</param>
+    public ContestRows(TreeProblem raw, AdditiveBasis basis, ISiteData data, double[] labels)
+    {
+        (_raw, Basis, _hidesSmallCells) = (raw, basis, PooledQuantiles.HidesSmallCells(data) && data.CellMin > 1);
+        (_table, _labels) = (data, labels);
+        PlannedRows all = ComputeFeatures(ReadColumn);
+        History = all.History;
+        Sources = basis.Plan.Series is { Horizon: > 0 } ? FindForecastRows(data) : [.. Enumerable.Range(0, data.Rows)];
+        (Data, Planned) = Sources.Length == data.Rows ? (data, all) : (data.Subset(Sources), all.Subset(Sources));
+        Labels = Sources.Length == data.Rows ? labels : Array.ConvertAll(Sources, row => labels[row]);
+    }
+
+    public AdditiveBasis Basis { get; }
+
+    /// <summary>The table's own columns.</summary>
+    public ISiteData Data { get; }
+
+    public PlannedRows Planned { get; }
+
+    public double[] Labels { get; }
+
+    /// <summary>The past of the whole table; null if the rows have no order in time.</summary>
+    public SeriesHistory? History { get; }
+
+    /// <summary>Each row's number in the whole table.</summary>
+    public int[] Sources { get; }
+
+    public int[] Training => Divide(NoFold).Training;
+
+    /// <summary>A site that hides small cells leaves out the terms that only a few of its people have.</summary>
+    public SparseRows Design => field ??= new SparseRows(Basis, Planned, _hidesSmallCells ? FindRareTerms() : null);
+
+    /// <summary>
+    /// The features for pooled statistics. One extreme value enters the windows of many rows, where it would no longer look
+    /// rare, so the past is read from capped columns.
+    /// </summary>
+    public double[][] PooledFeatures => field ??= CapPast();
+
+    public bool Matches(AdditiveBasis basis, double[] labels) => Basis == basis && _labels == labels;
+
+    /// <summary>Divides the training rows for a fold. Without a fold, the test rows are held out.</summary>
+    public TrainingRows Divide(int fold) => fold switch
+    {
+        NoFold => TrainingRows.Of(_raw, Data),
+        >= 0 and < TrainingRows.TrialFolds => TrainingRows.ForTrial(_raw, Data, fold),
+        _ => throw new DisclosureException("the query names a fold that does not exist"),
+    };
+
+    /// <summary>Returns the validation rows that the site may score. They are never test rows.</summary>
+    public int[] SelectValidation(int fold) => fold == NoFold ? [] : Divide(fold).Scored;
+
+    public HeldOut PredictTestRows(PlannedModel model)
+    {
+        int[] test = Divide(NoFold).HeldOut;
+        double[] values = new PlannedScorer(Basis.Plan, model).Predict(Planned.Subset(test));
+        return HeldOut.Of(TrainedFolds.TargetOf(_raw.Classes), [new Predicted(values, SelectLabels(test))]).From(Data, test);
+    }
+
+    /// <summary>Returns a hash of each row's cells.</summary>
+    public ulong[] HashContents() => Array.ConvertAll(FoldDraw.ContentsOf(_raw.Study, Data), RowFingerprints.Mix);
+
+    public double[] SelectLabels(int[] rows) => Array.ConvertAll(rows, row => Labels[row]);
+
+    private double[] ReadColumn(string name) => name == _raw.Label.Name ? _labels : _table.ArrayOf(name);
+
+    private PlannedRows ComputeFeatures(Func<string, double[]> read)
+    {
+        string[] names = [.. Basis.Plan.Inputs.Select(column => column.Name).Union([_raw.Label.Name, Study.SeriesColumn])];
+        var columns = new SiteData(_table.Rows, names.ToDictionary(name => name, read))
+        {
+            Texts = names.Where(name => _table.TextsOf(name) is not null)
+                .ToDictionary(name => name, name => _table.TextsOf(name)!),
+        };
+        return PlannedRows.Compute(Basis.Plan, columns);
+    }
+
+    private double[][] CapPast()
+    {
+        Dictionary<string, double[]> capped = Basis.Plan.Features.Where(feature => feature.ReadsPast)
+            .Select(feature => feature.Column).Distinct().Where(name => _raw.Study.Column(name).Levels is null)
+            .ToDictionary(name => name, name => Extremes.Cap(ReadColumn(name), _table));
+        if (capped.All(column => column.Value == ReadColumn(column.Key)))
+        {
+            return Planned.Features;
+        }
+
+        PlannedRows past = ComputeFeatures(name => capped.GetValueOrDefault(name) ?? ReadColumn(name)).Subset(Sources);
+        return [.. Basis.Plan.Features.Select((feature, at) => (feature.ReadsPast ? past : Planned).Features[at])];
+    }
+
+    /// <summary>Keeps the rows with enough history, and one row for each time of a series, whatever the table's order.</summary>
+    private int[] FindForecastRows(ISiteData data)
+    {
+        ulong[] contents = FoldDraw.ContentsOf(_raw.Study, data);
+        return
+        [
+            .. Enumerable.Range(0, data.Rows).Where(History!.HasHistory).OrderBy(row => contents[row])
+                .DistinctBy(row => (History.SeriesOf(row), History.Times[row])).Order(),
+        ];
+    }
+
+    private bool[] FindRareTerms()
+    {
+        var all = new SparseRows(Basis, Planned);
+        int[] people = new int[all.Width], lastPerson = [.. Enumerable.Repeat(-1, all.Width)];
+        foreach (int row in Training.OrderBy(row => Data.People[row]))
+        {
+            foreach (int term in all.TermsOf(row))
+            {
+                people[term] += lastPerson[term] == Data.People[row] ? 0 : 1;
+                lastPerson[term] = Data.People[row];
+            }
+        }
+
+        return [.. people.Select((count, term) => term > 0 && count < Data.CellMin)];
+    }
+}

@@ -1,0 +1,53 @@
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>The wording of a contest's outcome.</summary>
+internal static class ContestText
+{
+    public static string DescribeWinner(ContestResult contest)
+    {
+        string model = contest.Winner.Kind switch
+        {
+            CandidateKind.Linear => "a linear model",
+            CandidateKind.Splines => "a linear model with splines",
+            CandidateKind.Trees => "boosted trees",
+            CandidateKind.LinearAndTrees => "a linear model with boosted trees on top",
+            _ => "the average of boosted trees and a linear model with trees on top",
+        };
+        string loss = contest.Winner.IsMultiplicative ? ", with the Poisson loss" : "";
+        return $"The run chose {model}{loss}, and trained that on all training rows.";
+    }
+
+    public static ResultTable Tabulate(ContestResult contest) => new(
+        $"Candidates on {contest.ValidationRows} validation rows",
+        ["Candidate", contest.Measure, "Trees", ""],
+        [.. contest.Candidates.Select(
+            each => new[] { Name(each), Format(each.Loss!.Value), $"{each.Trees}", Remark(contest, each) })])
+    {
+        Note = contest.Candidates.Count == 1
+            ? null
+            : "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
+    };
+
+    private static string Format(double loss) => loss is >= 1000 and < 1e9 ? $"{loss:0}" : $"{loss:G4}";
+
+    private static string Name(Candidate candidate)
+    {
+        string name = candidate.Kind switch
+        {
+            CandidateKind.Linear => "linear",
+            CandidateKind.Splines => "linear with splines",
+            CandidateKind.Trees => "trees",
+            CandidateKind.LinearAndTrees => "linear with trees on top",
+            _ => "average of the last two",
+        };
+        return candidate.IsMultiplicative ? $"{name}, Poisson" : name;
+    }
+
+    private static string Remark(ContestResult contest, Candidate candidate) => candidate switch
+    {
+        _ when candidate == contest.Winner => "chosen",
+        { End: GrowthEnd.Dropped } => "dropped early",
+        { End: GrowthEnd.Limit } => "still improving",
+        _ => "",
+    };
+}

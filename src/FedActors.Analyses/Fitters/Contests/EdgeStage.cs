@@ -1,0 +1,60 @@
+using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Contests.States;
+using FedActors.Analyses.Pooling;
+using FedActors.Analyses.Pooling.Binning;
+using FedActors.Analyses.SavedModels.TreeModels;
+using static FedActors.Analyses.Fitters.Contests.States.ContestState;
+
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>
+/// Finds the pooled quantiles of each number. They are the trees' bin edges, and some of them the splines' knots.
+/// </summary>
+internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingEdges>
+{
+    private readonly PooledQuantiles _quantiles = new(problem.Study);
+
+    /// <summary>Returns the same state while a search is open.</summary>
+    public static ContestState Continue(ContestProblem problem, FindingEdges state) =>
+        state.Searches.All(search => search.IsComplete) ? ProductStage.Begin(problem, CreateSetup(problem, state)) : state;
+
+    public string Describe(FindingEdges state) => "finding the bin edges";
+
+    public ContestQuery Ask(FindingEdges state) =>
+        problem.AskWithPlan(state.Stage, state.Plan, state.Survey) with { Edges = _quantiles.Ask(state.Searches) };
+
+    public SumLayout Layout(ContestQuery query) => _quantiles.AddTo(new SumLayout(), query.Edges!);
+
+    public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
+    {
+        ContestRows rows = problem.RowsOf(query, data);
+        double[][] features = rows.PooledFeatures;
+        _quantiles.Answer(query.Edges!, feature => features[feature], rows.Training, rows.Data, sum);
+    }
+
+    public ContestState Update(FindingEdges state, SumReader total) => Continue(
+        problem, state with { Searches = _quantiles.Update(state.Searches, total, TreeOptions.BinsMax, state.Labels.Rows) });
+
+    private static ContestSetup CreateSetup(ContestProblem problem, FindingEdges state)
+    {
+        FeaturePlan plan = problem.LoadBasis(state.Plan).Plan;
+        PlannedFeature[] features = [.. plan.Features];
+        float[][] edges = Array.ConvertAll(features, _ => Array.Empty<float>());
+        EdgeSearch[] varying = Array.FindAll(state.Searches, search => search.Edges() is not []);
+        var quantiles = new PooledQuantiles(problem.Study);
+        int knotsMax = Math.Min(AdditiveBasis.LimitKnots(varying.Length), (int)Math.Clamp(Math.Cbrt(state.Labels.Rows), 5, 25));
+        foreach (EdgeSearch search in varying)
+        {
+            PlannedFeature own = features[search.Feature];
+            (float mean, float deviation) = own.Deviation > 0 ? (own.Mean, own.Deviation) : PooledMoments.Estimate(search);
+            float[]? knots = quantiles.ChooseKnots(search, knotsMax);
+            features[search.Feature] = own with { Mean = mean, Deviation = deviation, Knots = knots };
+            edges[search.Feature] = TreeRecipe.ThinEdges(search.Edges(), state.Labels.Rows);
+        }
+
+        return new ContestSetup(
+            state.Survey, problem.Store(plan with { Features = features }), state.Labels, state.Folds,
+            problem.Store(edges, ContestJson.Default.SingleArrayArray));
+    }
+}

@@ -1,0 +1,41 @@
+using FedActors.Analyses.Fitters.Contests.States;
+using FedActors.Analyses.Pooling;
+using FedActors.Analyses.Pooling.Binning;
+using static FedActors.Analyses.Fitters.Contests.States.ContestState;
+
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>
+/// Finds the pooled range of a numeric label without its extremes. A label far outside it would show in every constant and
+/// weight of the model.
+/// </summary>
+internal sealed class LabelRangeStage(ContestProblem problem) : IContestStage<FindingLabelRange>
+{
+    private readonly PooledQuantiles _quantiles = new(problem.Study);
+
+    /// <summary>Nodes of earlier releases do not know this stage.</summary>
+    public static ContestState Begin(ContestProblem problem) => problem.Raw.Classes == 0 && problem.Study.ProtectsEdges
+        ? new FindingLabelRange(EdgeSearch.Start(feature: 0) with { FindsRange = true })
+        : new Surveying(LabelRange: null);
+
+    public string Describe(FindingLabelRange state) => "planning the features";
+
+    public ContestQuery Ask(FindingLabelRange state) => new(state.Stage) { Edges = _quantiles.Ask([state.Search]) };
+
+    public SumLayout Layout(ContestQuery query) => _quantiles.AddTo(new SumLayout(), query.Edges!);
+
+    public void Answer(ContestQuery query, ISiteData data, SumWriter sum) => _quantiles.Answer(
+        query.Edges!, _ => data.ArrayOf(problem.Raw.Label.Name), [.. Enumerable.Range(0, data.Rows)], data, sum);
+
+    public ContestState Update(FindingLabelRange state, SumReader total)
+    {
+        EdgeSearch search = _quantiles.Update([state.Search], total, bins: 2, state.Search.Rows)[0];
+        if (!search.IsComplete)
+        {
+            return state with { Search = search };
+        }
+
+        float[] bounds = search.LowerBounds();
+        return new Surveying(bounds is [] ? null : new NumberRange(bounds[0], bounds[^1]));
+    }
+}

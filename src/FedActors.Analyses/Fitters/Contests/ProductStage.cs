@@ -1,0 +1,45 @@
+using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Contests.States;
+using FedActors.Analyses.Pooling;
+using static FedActors.Analyses.Fitters.Contests.States.ContestState;
+
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>Sums the <see cref="CrossProducts"/> that all linear candidates share.</summary>
+internal sealed class ProductStage(ContestProblem problem) : IContestStage<SummingProducts>
+{
+    private const string Sums = "cross products";
+
+    public static ContestState Begin(ContestProblem problem, ContestSetup setup) =>
+        problem.Options.Candidates.Contains(AutoOptions.Linear)
+            ? new SummingProducts(setup)
+            : TreeStage.BeginRace(problem, setup, problem.PlanOf(setup).Label.Links[0], linear: null);
+
+    public string Describe(SummingProducts state) => "fitting the linear models";
+
+    public ContestQuery Ask(SummingProducts state) =>
+        problem.AskWithPlan(state.Stage, state.Setup) with { Dense = CountDense(state.Setup) };
+
+    public SumLayout Layout(ContestQuery query) =>
+        new SumLayout().Fixed(Sums, CrossProducts.LengthOf(query.Dense, problem.BasisOf(query).Width));
+
+    public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
+    {
+        // The product of two flags is a cell of a table, which can count a single row.
+        if (query.Dense > 0 && PooledQuantiles.HidesSmallCells(data))
+        {
+            throw new DisclosureException("the site's policy does not allow cross products without secure aggregation");
+        }
+
+        ContestRows rows = problem.RowsOf(query, data);
+        CrossProducts.Add(rows.Design, rows.Training, query.Dense, sum.Integers(Sums));
+    }
+
+    public ContestState Update(SummingProducts state, SumReader total)
+    {
+        var products = new CrossProducts(CountDense(state.Setup), CrossProducts.Read(total.Integers(Sums)));
+        return LinearStage.Begin(problem, state.Setup, problem.Store(products, ContestJson.Default.CrossProducts));
+    }
+
+    private int CountDense(ContestSetup setup) => setup.Survey.HidingSites > 0 ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
+}

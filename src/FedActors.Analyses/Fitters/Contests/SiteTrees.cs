@@ -1,0 +1,68 @@
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>A site's side of all trees in a contest. Trees that start from a model get its margins as offsets.</summary>
+internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
+{
+    private readonly Dictionary<(bool IsStacked, int Fold), SiteBooster> _boosters = [];
+    private readonly Dictionary<(bool IsStacked, int Fold), Concealment> _concealments = [];
+
+    /// <inheritdoc cref="SiteBooster.TryAnswer"/>
+    public bool TryAnswer(ContestQuery query, GrowthQuery growth, Memory<long> sums)
+    {
+        if (growth is { Fold: ContestRows.NoFold, Level.AsksMetrics: true })
+        {
+            throw new DisclosureException("the query asks for test scores before the contest has ended");
+        }
+
+        (bool, int) key = (growth.IsStacked, growth.Fold);
+        if (growth.Start is { } start && !_boosters.ContainsKey(key))
+        {
+            // The folds' trees are not needed once the final ones grow.
+            foreach (var done in _boosters.Keys.Where(each => growth.Fold == ContestRows.NoFold && each.Fold != growth.Fold)
+                .ToArray())
+            {
+                _boosters.Remove(done);
+            }
+
+            _boosters[key] = CreateBooster(problem.RowsOf(query, data), query.Rows, growth, start);
+        }
+
+        if (_boosters.TryGetValue(key, out SiteBooster? booster))
+        {
+            return booster.TryAnswer(growth.Level, sums);
+        }
+
+        _concealments.TryAdd(key, new Concealment());
+        _concealments[key].Fill(growth.Level.Step, sums.Span);
+        return false;
+    }
+
+    private static double[] ComputeOffsets(ContestRows rows, PlannedModel start, int output)
+    {
+        double[] offsets = [.. rows.Planned.Levels ?? new double[rows.Planned.Count]];
+        for (int row = 0; row < offsets.Length && start.Weights is not []; row++)
+        {
+            offsets[row] += rows.Design.Multiply(row, start.Weights.AsSpan(output * rows.Basis.Width, rows.Basis.Width));
+        }
+
+        return offsets;
+    }
+
+    private SiteBooster CreateBooster(ContestRows rows, long allRows, GrowthQuery growth, PlannedModel start)
+    {
+        TreeProblem trees = TreeRecipe.Create(problem.Study, rows.Basis.Plan, start.Link, allRows, growth.IsStacked);
+        Dictionary<string, double[]> columns = rows.Planned.NameFeatures();
+        columns[trees.Label.Name] = rows.Labels;
+        for (int output = 0; output < trees.Outputs && trees.Options.HasOffsets; output++)
+        {
+            columns[TreeOptions.NameOffsets(output)] = ComputeOffsets(rows, start, output);
+        }
+
+        var planned = new SiteData(rows.Planned.Count, columns) { Threads = data.Threads };
+        return new SiteBooster(trees, new TestMetrics(trees), planned, rows.Divide(growth.Fold));
+    }
+}

@@ -1,0 +1,41 @@
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.Fitters.Histograms;
+
+/// <summary>
+/// The training parameters that are fixed before the first tree is grown. Sites receive them once, and again after a restart.
+/// </summary>
+/// <param name="Edges">For each feature, the lower bounds of all bins but the first; empty for a category.</param>
+/// <param name="ClassWeights">One weight per class; empty for regression.</param>
+/// <param name="GradientBound">A power of two that is an upper bound on the magnitude of every weighted gradient.</param>
+/// <param name="CountsRows">Whether histograms have a row count in each bin.</param>
+/// <param name="HasFewRows">Whether the sites have at most <see cref="BinFormat.PackedRowsMax"/> rows in total.</param>
+internal sealed record BoostSetup(
+    float[][] Edges, float[] BaseMargins, float[] ClassWeights, double GradientBound, bool CountsRows, bool HasFewRows)
+{
+    /// <summary>In fixed point, the magnitude of a gradient is at most 2^30 and that of a Hessian at most 2^29.</summary>
+    public const int GradientBits = 30, HessianBits = GradientBits - 1;
+
+    /// <summary>The largest row count for which no int64 sum of gradients or Hessians can overflow.</summary>
+    public const long RowsMax = long.MaxValue >> GradientBits;
+
+    /// <summary>Whether the Hessians are in the label's unit, as the gradients are.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPoisson { get; init; }
+
+    /// <summary>The real value of one fixed-point gradient unit.</summary>
+    [JsonIgnore]
+    public double GradientUnit => Math.ScaleB(GradientBound, -GradientBits);
+
+    /// <summary>
+    /// The real value of one fixed-point Hessian unit. Hessians are 1 in regression, and otherwise at most half the gradient
+    /// bound.
+    /// </summary>
+    [JsonIgnore]
+    public double HessianUnit => ClassWeights.Length == 0 && !IsPoisson ? Math.ScaleB(1, -HessianBits) : GradientUnit;
+
+    [JsonIgnore]
+    public BinFormat Format => !CountsRows ? BinFormat.WithoutCounts : HasFewRows ? BinFormat.Packed : BinFormat.WithCounts;
+
+    public int BinsOf(TreeProblem problem, int feature) => problem.Features[feature].Levels?.Count ?? Edges[feature].Length + 1;
+}

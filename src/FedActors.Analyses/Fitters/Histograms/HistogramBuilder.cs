@@ -1,0 +1,188 @@
+using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
+
+namespace FedActors.Analyses.Fitters.Histograms;
+
+/// <summary>
+/// Sums the gradients of a node's rows by bin. Each chunk of rows is gathered once and then scanned for each group of features,
+/// so that the bins being updated stay in the L1 cache. One 128-bit addition updates the gradient, the Hessian and the count.
+/// </summary>
+internal sealed unsafe class HistogramBuilder
+{
+    private const int ChunkRows = 4096, Lookahead = 16, CacheLine = 64;
+
+    // The stride is 257 instead of 256, so that equal bin codes in different histograms fall into different cache sets.
+    private const int SlotStride = 257, GroupStride = SlotStride * BinnedRows.GroupSlots;
+
+    // The row count is stored in the high bits of the 64-bit word that holds the Hessian sum. The accumulators are flushed
+    // before the Hessian sum can overflow into the count.
+    private const int CountShift = BinFormat.PackedShift, BatchBits = CountShift - BoostSetup.HessianBits - 1;
+
+    private readonly BinnedRows _rows;
+    private readonly int _groups;
+
+    // The pinned array that this class's pointers point into.
+    private readonly byte[] _memory;
+    private readonly Vector128<long>* _cells;
+    private readonly Vector128<long>* _chunkPairs;
+    private readonly ulong* _chunkWords;
+
+    public HistogramBuilder(BinnedRows rows)
+    {
+        (_rows, _groups) = (rows, rows.Groups);
+        int bytes = (((_groups * GroupStride) + ChunkRows) * sizeof(Vector128<long>)) + (_groups * ChunkStride * sizeof(ulong));
+        _memory = GC.AllocateArray<byte>(bytes + CacheLine, pinned: true);
+        _chunkPairs = (Vector128<long>*)(((nuint)Unsafe.AsPointer(ref _memory[0]) + CacheLine - 1) & ~(nuint)(CacheLine - 1));
+        _cells = _chunkPairs + ChunkRows;
+        _chunkWords = (ulong*)(_cells + (_groups * GroupStride));
+    }
+
+    private static int ChunkStride => ChunkRows + 24;
+
+    /// <summary>Adds the gradient sums of the given rows to a histogram.</summary>
+    /// <param name="rows">Indices into the binned rows.</param>
+    /// <param name="pairs">
+    /// One 64-bit word per row, with the Hessian in the high 32 bits and the gradient in the low 32 bits, or 0 to skip the row.
+    /// </param>
+    public void Add(ReadOnlySpan<int> rows, ulong[] pairs, HistogramLayout layout, Span<long> histogram)
+    {
+        for (int start = 0; start < rows.Length; start += ChunkRows)
+        {
+            int end = Math.Min(start + ChunkRows, rows.Length), count = Gather(rows[start..], end - start, pairs);
+            for (int group = 0; group < _groups; group++)
+            {
+                int slots = Math.Min(BinnedRows.GroupSlots, _rows.Slots.Count - (group * BinnedRows.GroupSlots));
+                Accumulate((byte*)(_chunkWords + (group * ChunkStride)), _chunkPairs, count, _cells + (group * GroupStride), slots);
+            }
+
+            if (end == rows.Length || end % (1 << BatchBits) == 0)
+            {
+                Drain(layout, histogram);
+            }
+        }
+
+        GC.KeepAlive(_memory);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private static void Accumulate(byte* codes, Vector128<long>* pairs, int count, Vector128<long>* cells, int slots)
+    {
+        Vector128<long>* end = pairs + count;
+        if (slots == BinnedRows.GroupSlots)
+        {
+            for (; pairs < end; pairs++, codes += sizeof(ulong))
+            {
+                Vector128<long> pair = *pairs;
+                Bump(cells, codes, 0, pair);
+                Bump(cells, codes, 1, pair);
+                Bump(cells, codes, 2, pair);
+                Bump(cells, codes, 3, pair);
+                Bump(cells, codes, 4, pair);
+                Bump(cells, codes, 5, pair);
+                Bump(cells, codes, 6, pair);
+            }
+        }
+
+        for (; pairs < end; pairs++, codes += sizeof(ulong))
+        {
+            Vector128<long> pair = *pairs;
+            for (int slot = 0; slot < slots; slot++)
+            {
+                Bump(cells, codes, slot, pair);
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Bump(Vector128<long>* cells, byte* codes, nint slot, Vector128<long> pair)
+    {
+        byte* cell = (byte*)cells + ((nuint)codes[slot] << 4);
+        *(Vector128<long>*)(cell + (slot * SlotStride * 16)) = pair + *(Vector128<long>*)(cell + (slot * SlotStride * 16));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void AddCells(ReadOnlySpan<Vector128<long>> cells, BinFormat format, Span<long> bins)
+    {
+        Vector128<long> kept = Vector128.Create(-1, format == BinFormat.Packed ? -1 : (1L << CountShift) - 1);
+        if (format.Width == 2)
+        {
+            Span<Vector128<long>> pairs = MemoryMarshal.Cast<long, Vector128<long>>(bins)[..cells.Length];
+            for (int bin = 0; bin < pairs.Length; bin++)
+            {
+                pairs[bin] += cells[bin] & kept;
+            }
+
+            return;
+        }
+
+        for (int bin = 0; bin < cells.Length; bin++)
+        {
+            Span<long> values = bins.Slice(bin * 3, 3);
+            (Vector128.Create<long>(values) + (cells[bin] & kept)).CopyTo(values);
+            values[2] += cells[bin][1] >>> CountShift;
+        }
+    }
+
+    /// <summary>
+    /// Copies the next chunk of rows into the chunk buffer, and returns the number of sampled rows in the chunk.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private int Gather(ReadOnlySpan<int> rows, int length, ulong[] allPairs)
+    {
+        Vector128<long> one = Vector128.Create(0, 1L << CountShift);
+        Vector128<long>* chunkPairs = _chunkPairs;
+        ulong* chunkWords = _chunkWords;
+        nint groups = _groups, count = 0, prefetched = rows.Length - Lookahead;
+        fixed (ulong* words = _rows.Words, pairs = allPairs)
+        fixed (int* indices = rows)
+        {
+            for (nint i = 0; i < length; i++)
+            {
+                if (Sse.IsSupported && i < prefetched)
+                {
+                    nint ahead = indices[i + Lookahead];
+                    Sse.Prefetch0(words + (ahead * groups));
+                    Sse.Prefetch0(words + (ahead * groups) + groups - 1);
+                    Sse.Prefetch0(pairs + ahead);
+                }
+
+                nint row = indices[i];
+                ulong* from = words + (row * groups), end = from + groups;
+                for (ulong* to = chunkWords + count; from < end; to += ChunkStride)
+                {
+                    *to = *from++;
+                }
+
+                chunkPairs[count] = Vector128.WidenLower(Vector128.CreateScalarUnsafe(pairs[row]).AsInt32()) + one;
+                count += pairs[row] != 0 ? 1 : 0;
+            }
+        }
+
+        return (int)count;
+    }
+
+    /// <summary>Adds the accumulated sums to the histogram, and then clears the accumulators.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Drain(HistogramLayout layout, Span<long> histogram)
+    {
+        Vector128<long> total = default;
+        for (int code = 0; code <= byte.MaxValue; code++)
+        {
+            total += _cells[code];
+        }
+
+        AddCells([total], layout.Format, histogram);
+        for (int index = 0; index < _rows.Slots.Count; index++)
+        {
+            BinSlot slot = _rows.Slots[index];
+            var cells = new Span<Vector128<long>>(_cells + (index * SlotStride), slot.Bins);
+            if (layout.Offsets[slot.Feature] is >= 0 and var offset)
+            {
+                AddCells(cells, layout.Format, histogram[(offset + (slot.FirstBin * layout.Format.Width))..]);
+            }
+
+            cells.Clear();
+            _cells[(index * SlotStride) + byte.MaxValue] = default;
+        }
+    }
+}

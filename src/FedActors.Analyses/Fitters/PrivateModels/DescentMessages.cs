@@ -1,0 +1,31 @@
+using FedActors.Analyses.Features;
+using FedActors.Analyses.PrivateMethods;
+
+namespace FedActors.Analyses.Fitters.PrivateModels;
+
+internal enum DescentStage { Moments, Gradient, Test, Done }
+
+/// <summary>A query of <see cref="NoisyDescent"/>. The first one has only its stage.</summary>
+internal sealed record DescentQuery(DescentStage Stage)
+{
+    public DescentRecipe? Recipe { get; init; }
+
+    public InputScaling? Scaling { get; init; }
+
+    /// <summary>The margins of the best constant prediction.</summary>
+    public double[]? Constant { get; init; }
+
+    [JsonConverter(typeof(PackedFloats)), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public float[]? Parameters { get; init; }
+
+    /// <summary>The norm to which each row's gradient is clipped.</summary>
+    public double Clip { get; init; }
+}
+
+/// <param name="Step">The number of finished steps.</param>
+/// <param name="Rows">The noisy number of people who train.</param>
+internal sealed record DescentState(
+    DescentQuery Query, int Step = 0, double Rows = 0, AdamState? Adam = null, NoisySums? Test = null);
+
+[JsonSerializable(typeof(DescentState))]
+internal sealed partial class DescentJson : JsonSerializerContext;

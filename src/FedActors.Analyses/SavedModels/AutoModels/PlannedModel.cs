@@ -1,0 +1,36 @@
+using FedActors.Analyses.Features;
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.SavedModels.AutoModels;
+
+/// <summary>
+/// A model over a feature plan. A margin is the sum of the series' level, a constant, a linear model and boosted trees. Any part
+/// can be absent, so every candidate of a contest and every average of them has this form.
+/// </summary>
+/// <param name="Weights">The linear model's weights in units of the margin, output by output; empty if it has none.</param>
+/// <param name="Trees">Tree <c>t</c> contributes to margin <c>t % Outputs</c>.</param>
+internal sealed record PlannedModel(
+    Link Link, float[] BaseMargins, float[] Weights,
+    [property: JsonConverter(typeof(TreeCodec.Converter))] IReadOnlyList<Tree> Trees)
+{
+    /// <summary>Returns the model whose margins are the means of two models' margins. At most one has a linear part.</summary>
+    public static PlannedModel Average(PlannedModel trees, PlannedModel other) => other with
+    {
+        Weights = Array.ConvertAll(other.Weights, weight => weight / 2),
+        Trees = [.. trees.Trees.Concat(other.Trees).Select(tree => new Tree(Array.ConvertAll(tree.Nodes, Halve)))],
+    };
+
+    /// <summary>Removes the nodes' statistics, which would disclose other sites' rows.</summary>
+    public PlannedModel ForSites() => this with { Trees = TreeCodec.Decode(TreeCodec.ForSites(Trees)) };
+
+    /// <summary>Returns the columns that the trees read.</summary>
+    public static StudyColumn[] ListTreeColumns(FeaturePlan plan) =>
+    [
+        .. from at in plan.SelectForTrees()
+           let levels = plan.Features[at].Levels
+           select new StudyColumn(
+               PlannedRows.NameOf(at), levels > 0 ? [.. Enumerable.Range(0, levels).Select(level => $"{level}")] : null),
+    ];
+
+    private static TreeNode Halve(TreeNode node) => node.IsLeaf ? node with { Value = node.Value / 2 } : node;
+}

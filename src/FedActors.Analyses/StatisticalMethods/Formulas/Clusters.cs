@@ -1,0 +1,52 @@
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.StatisticalMethods.Formulas;
+
+/// <summary>Robust errors for people with several rows. Each site's <c>data.csv.group</c> identifies the person.</summary>
+internal static class Clusters
+{
+    private const int EnoughClusters = 30;
+
+    public static bool IsRobust(AnalysisSettings settings, Formula formula) =>
+        settings.Flag("robust", formula.Cluster is not null) || (formula.Cluster is null ? false
+            : throw new AnalysisException("cluster() asks for robust errors. Remove one of the two.") { Setting = "robust" });
+
+    /// <summary>Returns each row's cluster, numbered from 0.</summary>
+    public static int[] Of(ISiteData data) =>
+        data.Cached<int[]>(typeof(Clusters), () => [.. Enumerable.Range(0, data.Rows).Select(row => data.People[row])]);
+
+    public static int Count(ISiteData data) => data.People.All;
+
+    /// <summary>Returns the cross products of the clusters' scores.</summary>
+    /// <param name="scores">The sum of the scores of each cluster's rows, cluster by cluster.</param>
+    public static double[] Meat(ISiteData data, double[] scores, int terms)
+    {
+        if (!data.IsMasked && Threshold.IsFew(Count(data), data.CellMin))
+        {
+            throw new DisclosureException(
+                $"the site has fewer people (data.csv.group) than node.policy.cell-min = {data.CellMin}");
+        }
+
+        var products = new OuterProducts(terms);
+        for (int start = 0; start < scores.Length; start += terms)
+        {
+            products.Add(scores.AsSpan(start, terms), 1);
+        }
+
+        return products.Packed();
+    }
+
+    public static long RequireEnough(long clusters, Study study) => clusters >= Math.Max(2, study.CellMin) ? clusters
+        : throw new AnalysisException($"clustered errors need at least {Math.Max(2, study.CellMin)} groups. Check data.csv.group.")
+        {
+            Setting = "robust",
+        };
+
+    public static IEnumerable<string> Warnings(long rows, long clusters, bool isRobust) =>
+        clusters < rows && !isRobust
+            ? ["Some people have several rows (data.csv.group), but the standard errors treat all rows as "
+            + "independent. Set robust = true."]
+        : clusters < Math.Min(rows, EnoughClusters)
+            ? [$"With only {clusters} clusters, robust standard errors are often too small."]
+        : [];
+}
