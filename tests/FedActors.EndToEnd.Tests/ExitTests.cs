@@ -44,11 +44,12 @@ public sealed partial class ExitTests
             "CellMin ChecksEvents ChecksOutcomes Classes Columns GivesSums GroupName GroupSize GrowsTrial HasDependentRows "
             + "HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
             + "RowsPerPerson SeriesColumn SitesMin",
-        [typeof(SiteHoldOut)] = "HasCopies IsNeeded",
+        [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver Unit Words",
-        [typeof(JudgedModel)] = "CellMin Classes HasEnoughRows HasFourthPowers HasMetrics IsReversed Magnitudes Outputs",
+        [typeof(JudgedModel)] =
+            "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasMetrics IsReversed Magnitudes Outputs",
         [typeof(FedActors.Federation.Tasks.ColumnMagnitude)] = "Column IsLabel Magnitude",
         [typeof(SiteDecision)] = "Cause Decision Flaw HasOwnData Run Threshold",
     };

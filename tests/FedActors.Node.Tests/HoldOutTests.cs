@@ -27,7 +27,7 @@ public sealed class HoldOutTests : IDisposable
         for (int export = 0; export < 5; export++)
         {
             rows = [.. rows.Skip(random.Next(10)).Concat(DrawRows(random, 100)).Order()];
-            foreach ((ulong row, Side side) in rows.Zip(Open().Recall(rows, DrawSides(rows), Share)))
+            foreach ((ulong row, Side side) in rows.Zip(Open().Recall(rows, new RowKeys([]), DrawSides(rows), Share)))
             {
                 Assert.True(known.TryAdd(row, side) || known[row] == side, $"A row has changed sides in export {export}.");
             }
@@ -38,20 +38,44 @@ public sealed class HoldOutTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void No_two_runs_have_test_rows_that_differ_by_a_few(int seed)
+    public void No_two_runs_have_sides_that_differ_by_a_few(int seed)
     {
         var random = new Random(seed);
         ulong[] rows = DrawRows(random, 200);
-        List<ulong[]> tested = [];
+        List<ulong[]> used = [];
         for (int run = 0; run < 15; run++)
         {
             Side[] sides = Open().Guard(rows, DrawSides(rows));
-            ulong[] test = [.. rows.Where((_, row) => sides[row] == Side.Test)];
-            Assert.All(tested, earlier => Assert.NotInRange(CountDifferences(earlier, test), 1, CellMin - 1));
-            Assert.InRange(sides.Count(side => side == Side.Withheld), 0, CellMin - 1);
-            tested.Add(test);
-            rows = [.. rows, .. DrawRows(random, random.Next(CellMin, 30))];
+            foreach (Side side in new[] { Side.Training, Side.Test })
+            {
+                ulong[] own = [.. rows.Where((_, row) => sides[row] == side)];
+                Assert.All(used, earlier => Assert.NotInRange(CountDifferences(earlier, own), 1, CellMin - 1));
+                Assert.InRange(DrawSides(rows).Count(drawn => drawn == side) - own.Length, 0, CellMin - 1);
+                used.Add(own);
+            }
+
+            rows = [.. rows, .. DrawRows(random, random.Next(CellMin, 10))];
         }
+    }
+
+    [Fact]
+    public void A_node_recognises_sorted_rows_that_have_gained_a_column()
+    {
+        string path = Path.Combine(_state, "rows.csv");
+        Side[] Settle(string header, IEnumerable<string> lines)
+        {
+            File.WriteAllLines(path, lines.Prepend(header));
+            var source = new DataOptions { Source = DataSource.Csv, Csv = new() { File = path } };
+            using var rows = SiteRows.Open(source, new DataRequest { Label = "died" });
+            return Open().Recall(rows.Fingerprints, Open().Identify(rows), rows.DrawSides(), Share);
+        }
+
+        string[] first = [.. Enumerable.Range(0, 100).Select(row => $"{row * 37 % 101},{row % 2}")];
+        Side[] before = Settle("age,died", first);
+
+        Side[] after = Settle("age,died,ward", Enumerable.Reverse(first).Select(line => $"{line},surgery"));
+
+        Assert.Equal(before, Enumerable.Reverse(after));
     }
 
     [Fact]

@@ -33,10 +33,7 @@ internal sealed class RareClasses(string label, int cellMin, string declaration)
         return isYes ? [pair[0], only] : [only, pair[1]];
     }
 
-    public string DescribeLeftOut() =>
-        $"a class of \"{label}\" has fewer than {cellMin} people at every site, so no site may name it (node.policy.cell-min). "
-        + "Its rows are left out, and the model never predicts it. To keep them, list all classes in the run file: "
-        + declaration;
+    public Finding ReportLeftOut() => new Finding.RareClass(label, cellMin, declaration);
 
     public string DescribeTooFew(IReadOnlyList<string> named) =>
         "the sites report " + (named is [var only] ? $"only one class in \"{label}\": {only}" : $"no class in \"{label}\"")

@@ -80,6 +80,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool SharesHoldOut { get; init; }
 
+    /// <summary>Whether a site holds out whole groups.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool HasGroups { get; init; }
+
     /// <summary>What the model's file records of its test rows; null for nothing.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal SplitRecord? Split { get; init; }

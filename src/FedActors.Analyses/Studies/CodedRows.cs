@@ -26,6 +26,11 @@ internal sealed class CodedRows
                 : SiteValues(column, site.Name, table.AllRows);
             if (IsUnlisted[i] && ToleratesUnlisted(study, column))
             {
+                if (2 * coded[i].AsSpan().Count(-1) > Math.Max(table.AllRows, 2 * table.AllPeople.RowsMin(site.CellMin)))
+                {
+                    MostlyUnlisted ??= column.Name;
+                }
+
                 coded[i].AsSpan().Replace(-1, double.NaN);
             }
 
@@ -84,6 +89,9 @@ internal sealed class CodedRows
     /// column.
     /// </summary>
     public bool[] IsUnlisted { get; }
+
+    /// <summary>A column in which most rows have a level that the study does not list; null if there is none.</summary>
+    public string? MostlyUnlisted { get; }
 
     /// <summary>Whether an invalid value prevents any computation on these rows.</summary>
     public bool HasErrors { get; }

@@ -129,6 +129,12 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 + "Leave out the columns in which it has missing values, or run without this site");
         }
 
+        if (plan.ScoresModel && rows.MostlyUnlisted is { } misfit)
+        {
+            throw new QueryRefusedException($"most values of \"{misfit}\" are unknown to the model. If the site has other names "
+                + "for them, map those with data.csv.spellings");
+        }
+
         StudyPlan own = plan.HoldsOut ? plan.With("test-share", $"{table.TestShare}") : plan;
         Computation[] computations =
             [.. own.Analyses.Select((analysis, i) => Guard(i, () => StudyComputations.Create(analysis, plan, methods, study)))];

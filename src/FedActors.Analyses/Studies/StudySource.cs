@@ -100,6 +100,13 @@ internal sealed class StudySource : IStudySource
 
     private byte[] ResultOf(StudyState last, AnalysisResult[] unnamed)
     {
+        if (_plan.ScoresModel && last.Participants is { WithRareLevels: { } unknown } counts)
+        {
+            // These levels need not be rare, and no setting adds them to a saved model.
+            last = last with { Participants = counts with { WithRareLevels = null } };
+            unnamed = [unnamed[0] with { Warnings = [.. unknown.Select(DescribeUnknown)] }];
+        }
+
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
@@ -120,6 +127,9 @@ internal sealed class StudySource : IStudySource
             JsonSerializer.SerializeToElement(AsBegun(state) with { Findings = null }, ResultJson.Default.Study);
         return state.SharesHoldOut == _study.SharesHoldOut ? _studyJson ??= Serialise() : Serialise();
     }
+
+    private string DescribeUnknown(string column) => $"Some values of \"{column}\" are unknown to the model. "
+        + (column == _study.Label ? "Their rows are not scored." : "They count as missing.");
 
     private static bool IsWritable(AnalysisResult result)
     {

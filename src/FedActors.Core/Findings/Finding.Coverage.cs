@@ -4,6 +4,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(SitesDeparted), "sites-departed")]
 [JsonDerivedType(typeof(ModelPredatesJoin), "model-predates-join")]
 [JsonDerivedType(typeof(ScoreIncomplete), "score-incomplete")]
+[JsonDerivedType(typeof(RareClass), "rare-class")]
 [JsonDerivedType(typeof(FewRounds), "few-rounds")]
 internal partial record Finding
 {
@@ -125,6 +126,16 @@ internal partial record Finding
 
             return last.Control?.Protection?.Classes ?? [];
         }
+    }
+
+    /// <summary>It is raised when the sites agree on their classes.</summary>
+    /// <param name="Declaration">The setting that lists the label's classes.</param>
+    public sealed record RareClass(string Label, int CellMin, string Declaration) : Finding
+    {
+        public override string Describe() =>
+            $"a class of \"{Label}\" has fewer than {CellMin} people at every site, so no site may name it "
+            + "(node.policy.cell-min). Its rows are left out, and the model never predicts it. To keep them, list all classes in "
+            + $"the run file: {Declaration}.";
     }
 
     /// <summary>The stated rounds were too few for the method that automatic training prefers.</summary>

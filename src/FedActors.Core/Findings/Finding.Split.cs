@@ -27,13 +27,13 @@ internal partial record Finding
     }
 
     /// <summary>The model in <c>model.from</c> had other test rows than this run.</summary>
-    /// <param name="Settings">The settings that give its test rows; null if it records none.</param>
+    /// <param name="Settings">The settings that give its test rows; null if there are none.</param>
     public sealed record SeenRows(string? Settings) : Finding
     {
         public override string Describe()
         {
             string advice = Settings is null
-                ? "It records no test rows, so trust only its scores at new sites, or on later rows (data.where)."
+                ? "Its own test rows are not known, so trust only its scores at new sites, or on later rows (data.where)."
                 : $"To use its own test rows, set {Settings}.";
             return "the model in model.from may have been trained on these test rows, so the scores can be too optimistic. "
                 + advice;

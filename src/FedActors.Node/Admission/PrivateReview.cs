@@ -28,7 +28,7 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
         try
         {
-            refusal = new StudyReview(run, options, site.Tables).Validate()
+            refusal = new StudyReview(run, options, site).Validate()
                 ?? (hasPlace ? null : RunRefusal.Busy(options.RunsMax));
             return refusal is null ? Decide(options, new(run.Study, run.Data, options.Federation.Methods), isOffer)
                 : Decline(options, refusal);

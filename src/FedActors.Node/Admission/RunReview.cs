@@ -59,7 +59,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         bool bringsCode = !hasTrainer && BroughtCode.IsNeeded(description, options.Federation);
         bool mayReadFiles = options.State == site.Options.State && _project?.Terms.Columns is null;
         options = bringsCode ? BroughtCode.OptionsFor(description!, options, mayReadFiles) : options;
-        _study = description?.Study is null ? null : new StudyReview(description, options, site.Tables);
+        _study = description?.Study is null ? null : new StudyReview(description, options, site);
         RunRefusal? ofPolicy = _study is not null ? _study.Validate()
             : ValidatePolicy(options, run, description) is not { } broken ? GuardPrivateResults(options, description)
             : new(DeclineCause.Policy, $"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}");
@@ -242,7 +242,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         if (refusal is null && data.Rows is { Data.Split: SplitKind.Shared, TimeColumn: null } rows)
         {
             rows.SettledSides = new HoldOutReview(site.Ledgers, options, _project is { IsExact: true }, log)
-                .Settle(rows.Fingerprints, rows.DrawSides(), rows.Data.TestShare);
+                .Settle(rows.Fingerprints, site.Ledgers.HoldOuts(options).Identify(rows), rows.DrawSides(), rows.Data.TestShare);
         }
 
         return new(run, description, options)

@@ -3,7 +3,7 @@ namespace FedActors.Node.Admission;
 /// <summary>
 /// The steps of a <see cref="RunReview"/> that are specific to a run of analyses. <c>fedactors check</c> also uses them.
 /// </summary>
-internal sealed class StudyReview(RunDescription description, NodeOptions options, TableCache tables)
+internal sealed class StudyReview(RunDescription description, NodeOptions options, SiteContext site)
 {
     private readonly StudyPlan _plan = description.Study!;
     private readonly MethodCatalogue _methods = options.Federation.Methods;
@@ -70,7 +70,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     private RunData Read(DataRequest request, bool selectsNone)
     {
         DataOptions data = options.Federation.Data.WithFactors(StudyNeeds.Factors(_plan, Needs));
-        SiteRows rows = SiteRows.OpenForStudy(data, request, Needs.Columns, Needs.UsesFeatures, tables);
+        SiteRows rows = SiteRows.OpenForStudy(data, request, Needs.Columns, Needs.UsesFeatures, site.Tables);
         RunData? read = null;
         try
         {
@@ -97,9 +97,10 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
             Rows = table.Incomplete == 0 && !_plan.CountsPeople ? selected : RowHistory.Digest(table.Fingerprints),
         };
         IEnumerable<string> skipped = table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {column.Reason}");
+        RowKeys? keys = table.Sides is null ? null : site.Ledgers.HoldOuts(options).Identify(rows);
         return new RunData
         {
-            Study = new SiteStudy(table, entry), Owners = rows.Owners,
+            Study = new SiteStudy(table, entry) { Keys = keys }, Owners = rows.Owners,
             StudyNotes = [.. rows.Table.Profile.Notes, .. skipped, .. rows.TimeColumn is null ? [] : rows.Notes],
             Opened = description.Data is { Where: null, Derive: null } && Needs.Expressions.Count == 0 ? null : rows,
         };

@@ -268,12 +268,15 @@ internal sealed class SiteExit(
             && LabelCheck.IsReversed(LabelCheck.MeasureSkill(own), part.Description?.Sites?.Count ?? 0)
             && Record(Release(part, "message", "reported to the seed node that the model is worse than guessing at this site"));
         report = report with { IsReversed = isReversed };
-        if (_describedRun == part.Run || part.Data?.Rows is null || DescriptionOf(part, withSums: false) is not { } table)
+
+        // A run that only scores a model agrees on no columns, so the seed node keeps no description.
+        bool isKnown = _describedRun == part.Run && part.Description is not { Method.IsEvaluation: true };
+        if (isKnown || part.Data?.Rows is null || DescriptionOf(part, withSums: false) is not { } table)
         {
             return report;
         }
 
-        JudgedModel described = report with { Magnitudes = table.ListMagnitudes() };
+        JudgedModel described = report with { Magnitudes = table.ListMagnitudes(), GroupSize = table.GroupSize };
         SiteLogEntry entry = Release(part, "columns", "names and orders of magnitude of the numeric columns") with
         {
             Values = JsonSerializer.SerializeToElement(described, AgreementJson.Default.JudgedModel),

@@ -111,13 +111,20 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
     private StudyTable SettleSides(Study study, StudyTable table)
     {
         bool usesSides = study.SharesHoldOut || part.Description!.Study!.ScoresModel;
-        if (!usesSides || table.Sides is not { } drawn)
+        if (!usesSides || table.Sides is not { } drawn || _study.Keys is not { } keys)
         {
             return table;
         }
 
-        var review = new HoldOutReview(ledgers, part.Options, Entry.IsExact, log);
-        return table.WithSides(review.Settle(table.AllFingerprints, drawn, table.TestShare));
+        try
+        {
+            var review = new HoldOutReview(ledgers, part.Options, Entry.IsExact, log);
+            return table.WithSides(review.Settle(table.AllFingerprints, keys, drawn, table.TestShare));
+        }
+        catch (DataRequestException error)
+        {
+            throw new QueryRefusedException(error.Message);
+        }
     }
 
     /// <summary>Returns the rows of the run's latest answer, which may have been given before the node restarted.</summary>

@@ -212,12 +212,12 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
                 + "column is still used as a feature");
         string? series = SiteTable.SeriesWarning(sites.Select(site => site.Table));
         SeriesWarnings.Save(run.Store, run.Name, series);
-        var checks = SiteChecks.Collect(sites);
+        SiteChecks checks = SiteChecks.Collect(sites) with { OnTables = draft.Findings };
         if (run.Options.Data is { Split: SplitKind.Shared, TimeColumn: null })
         {
             var split =
                 new SplitAgreement([.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))]);
-            checks = checks with { OnSplit = split.CheckRounds() };
+            checks = checks with { OnTables = [.. draft.Findings, .. split.CheckRounds()] };
         }
 
         checks.Save(run.Store, run.Name);

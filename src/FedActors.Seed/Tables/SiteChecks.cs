@@ -12,9 +12,9 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? GroupSize { get; init; }
 
-    /// <summary>The findings on the shared hold-out; null if the run has another split.</summary>
+    /// <summary>What was found while the sites agreed on their columns; null from earlier releases.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public Finding[]? OnSplit { get; init; }
+    public Finding[]? OnTables { get; init; }
 
     public static SiteChecks Load(FederationStore store, string run) =>
         store.HasDocuments && store.Documents.Find(Kind, run) is { } json
@@ -37,6 +37,7 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
             known.Magnitudes[site] = [.. report.Magnitudes!.OfType<ColumnMagnitude>()];
         }
 
+        known = known with { GroupSize = reports.Select(each => each.Report.GroupSize).Append(known.GroupSize).Max() };
         (known with { Reversed = [.. reports.Where(each => each.Report.IsReversed).Select(each => each.Site)] }).Save(store, run);
     }
 

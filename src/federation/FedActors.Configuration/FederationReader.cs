@@ -119,7 +119,12 @@ internal static class FederationReader
             Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null, Local = usual.Run.Local },
         };
         options = options with { Study = null, PersonPrivacy = null, Validation = isNode ? null : options.Validation };
-        options = isNode ? options : WithCohort(root, RunSplit.NoteEarlier(StartedFrom(options)));
+        if (!isNode)
+        {
+            options = WithCohort(root, RunSplit.NoteEarlier(StartedFrom(options)));
+            ScoreRun.RequireRounds(root, options);
+        }
+
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;
         options = options.Run.RoundsMax == 0 ? EvaluationRun.Of(options, isNode) : options;
         options = AutomaticRun.Of(root, options, isNode);

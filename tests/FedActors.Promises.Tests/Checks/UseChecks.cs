@@ -81,7 +81,10 @@ internal static class UseChecks
         var trial = ClusterTrial.Run(kind, kind.Draw(Shape.Ordinary, seed));
         static double[] ListScores(JsonNode results) =>
             [.. results["summary"]?["scores"]?.AsArray().Select(score => (double)score!["estimate"]!) ?? []];
-        double[] scores = ListScores(trial.ScoreAtSites());
+        JsonNode later = trial.ScoreAtSites();
+        bool warns = later["summary"]?["findings"]?.AsArray().Any(finding => (string?)finding!["is"] == "seen-rows") == true;
+        Promise.Require(warns == Exemption.NoTestRows.Covers(kind), Reason.WrongOutput, $"The warning of seen rows is {warns}.");
+        double[] scores = ListScores(later);
         Promise.Require(scores is not [], Reason.NoScore, "The run of no rounds has no score.");
         if (ListScores(trial.Results) is [_, ..] earlier)
         {

@@ -15,19 +15,15 @@ internal sealed class TrainingRows
     private TrainingRows(TreeProblem problem, ISiteData data)
     {
         TreeOptions options = problem.Options;
-        Training = Enumerable.Range(0, data.Rows).ToArray();
-        if (options is { TestShare: 0, RowShare: 1 })
-        {
-            return;
-        }
-
+        Side[]? sides = problem.Study.SharesHoldOut ? data.Sides : null;
+        Training = [.. Enumerable.Range(0, data.Rows).Where(row => sides?[row] != Side.Withheld)];
         SamplingKeys = options.RowShare < 1 ? NumberRepeats(ContentsOf(problem, data)) : null;
         if (options.TestShare == 0)
         {
             return;
         }
 
-        if (problem.Study.SharesHoldOut && data.Sides is { } sides)
+        if (sides is not null)
         {
             (HeldOut, Training) = HoldOut.Divide(sides);
         }

@@ -12,4 +12,7 @@ internal sealed record SchemaDraft(Schema Schema, long RowsUnit)
 {
     /// <summary>Notes for the user, such as which columns are skipped and why.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>Those of the notes that the run's result repeats.</summary>
+    public Finding[] Findings { get; init; } = [];
 }

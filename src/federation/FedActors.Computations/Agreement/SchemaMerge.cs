@@ -16,6 +16,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     private const int CategoriesMax = 1000, RowsMagnitudeMax = 28, PercentMagnitude = 7;
 
     private readonly List<string> _notes = [];
+    private Finding[] _findings = [];
 
     // The name of the setting that maps a site's spellings to the common ones, for use in messages.
     private readonly string _spellings = sites.Any(each => each.Table.Picture is not null) ? "data.pictures.spellings" : "data.csv.spellings";
@@ -104,7 +105,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     private SchemaDraft Pictures()
     {
         IGrouping<PictureShape?, (string Site, SiteTable Table)>[] alike = [.. sites.GroupBy(each => PictureShape.Of(each.Table.Picture))];
-        return alike is [{ Key: { } shape }] ? new SchemaDraft(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit: 1) { Notes = _notes }
+        return alike is [{ Key: { } shape }] ? new SchemaDraft(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit: 1) { Notes = _notes, Findings = _findings }
             : throw new AgreementException(
                 "the sites' examples differ in shape: "
                 + $"{string.Join("; ", alike.Select(same => $"{Have(same.Select(each => each.Site))} {(same.Key is null ? "a table" : $"images of {same.Key} (channels, height, width)")}"))}. "
@@ -112,7 +113,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     }
 
     private SchemaDraft Draft(IReadOnlyList<SchemaColumn> columns, SchemaLabel label, IReadOnlyList<string> ignored) => new(
-        new Schema { Columns = columns, Label = label, Ignored = ignored, MissingWords = MissingWordsOf(columns, label) }, 1L << Math.Clamp(sites.Max(each => each.Table.RowsMagnitude), 0, RowsMagnitudeMax)) { Notes = _notes };
+        new Schema { Columns = columns, Label = label, Ignored = ignored, MissingWords = MissingWordsOf(columns, label) }, 1L << Math.Clamp(sites.Max(each => each.Table.RowsMagnitude), 0, RowsMagnitudeMax)) { Notes = _notes, Findings = _findings };
 
     private IReadOnlyList<string> MissingWordsOf(IReadOnlyList<SchemaColumn> columns, SchemaLabel label) =>
         written is { MissingWords: { Count: > 0 } said } ? said : MissingUnion.Of(sites, columns.SelectMany(column => column.Categories).Concat(label.Classes), _notes);
@@ -155,7 +156,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         // The rare class of a site that names fewer classes may be one that another site names.
         if (sites.Any(each => each.Table.HasRareClass && each.Table.Classes!.Count >= classes.Count))
         {
-            _notes.Add(rare.DescribeLeftOut());
+            _findings = [rare.ReportLeftOut()];
+            _notes.Add(_findings[0].Describe().TrimEnd('.'));
         }
 
         return new SchemaLabel(name) { Classes = classes, IsYesNo = isYesNo };

@@ -3,19 +3,20 @@ namespace FedActors.Computations.Agreement;
 /// <summary>What a node that knows the <see cref="HoldOut"/> says about its table.</summary>
 /// <param name="IsNeeded">Whether groups or frequent identical rows make the earlier split of studies wrong.</param>
 /// <param name="HasCopies">See <see cref="SiteRows.TestsOnCopies"/>.</param>
-internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies)
+internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies, bool HasGroups = false)
 {
     public static SiteHoldOut Describe(StudyTable table, int cellMin)
     {
+        bool hasGroups = table.Groups is not null;
         if (table.Sides is null)
         {
-            return new(IsNeeded: false, HasCopies: false);
+            return new(IsNeeded: false, HasCopies: false, hasGroups);
         }
 
         // Few people and nobody must give the same description.
         bool mayTell = table.People.All >= cellMin;
         bool hasEqualPeople = mayTell && !table.TestsOnCopies && RepeatedRows.AreFrequent(HashRows(table));
-        return new(table.Groups is not null || hasEqualPeople, mayTell && table.TestsOnCopies);
+        return new(hasGroups || hasEqualPeople, mayTell && table.TestsOnCopies, hasGroups);
     }
 
     private static ulong[] HashRows(StudyTable table)
@@ -49,7 +50,7 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
 
         bool isNeeded = sites.Any(each => each.Table.HoldOut?.IsNeeded ?? each.Table.RowsPerPerson > 1);
         string[] earlier = Name(table => table.HoldOut is null);
-        study = study.AddFindings(FindCopies());
+        study = study.AddFindings(FindCopies()) with { HasGroups = sites.Any(each => each.Table.HoldOut is { HasGroups: true }) };
         if (earlier is not [])
         {
             return isNeeded ? study.AddFindings(Finding.EarlierSplit.Find(earlier)) : study;

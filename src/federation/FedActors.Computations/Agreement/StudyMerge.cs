@@ -14,6 +14,7 @@ internal sealed class StudyMerge
     private readonly (string Site, SiteTable Table)[] _members, _sites;
     private readonly List<string> _notes = [];
     private readonly FeatureMerge? _features;
+    private readonly Finding[]? _scoredUnits;
 
     private StudyMerge(StudyPlan plan, AnalysisNeeds needs, IEnumerable<(string Site, SiteTable Table)> sites)
     {
@@ -23,6 +24,7 @@ internal sealed class StudyMerge
         if (plan.ScoresModel)
         {
             // The model dictates the columns, so the sites have nothing to agree on.
+            _scoredUnits = FindOtherUnits(needs.OptionalColumns);
             _needs = new AnalysisNeeds(needs.Summary, []);
             _sites = Array.ConvertAll(_sites, each => (each.Site, each.Table with { Label = "", Classes = null, Columns = [] }));
         }
@@ -77,11 +79,10 @@ internal sealed class StudyMerge
         RequireUsed(columns, StudySettings.Reference, _plan.References?.Keys);
         RequireUsed(columns, StudySettings.Levels, _plan.Levels?.Keys);
         NoteMissingWords();
-        Finding[] units = UnitCheck.Find(
-            _sites.Select(each => (each.Site, each.Table.ListMagnitudes())), columns.Select(column => column.Name));
+        Finding[] units = _scoredUnits ?? FindOtherUnits(columns.Select(column => column.Name));
 
         // Trees show their findings in the model's summary.
-        _notes.AddRange(_plan.TrainsModel ? [] : units.Select(finding => finding.Describe().TrimEnd('.')));
+        _notes.AddRange(_plan.HoldsOut ? [] : units.Select(finding => finding.Describe().TrimEnd('.')));
         string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
         if (regions.Length > 0)
         {
@@ -121,6 +122,9 @@ internal sealed class StudyMerge
     }
 
     private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);
+
+    private Finding[] FindOtherUnits(IEnumerable<string> columns) =>
+        UnitCheck.Find(_sites.Select(each => (each.Site, each.Table.ListMagnitudes())), columns);
 
     private void RequireUsed(List<StudyColumn> columns, string setting, IEnumerable<string>? stated)
     {

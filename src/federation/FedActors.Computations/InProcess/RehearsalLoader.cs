@@ -82,6 +82,7 @@ internal static class RehearsalLoader
         {
             Schema = sites[0].Schema,
             Names = names,
+            AgreedFindings = draft?.Findings ?? [],
             CopiedTables = [.. names.Where((_, site) => sites[site].CopiedTables.Count > 0)],
             SeriesColumn = sites.Select(site => site.SeriesColumn).FirstOrDefault(column => column is not null),
             TestKeys = [.. test.SelectMany((rows, site) => Enumerable.Repeat(names[site], rows.Count))],

@@ -7,21 +7,26 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
     /// <summary>What the run's model records; null if it may have learnt from any row.</summary>
     public SplitRecord? Recorded => Own == SplitRecord.Unknown || Differs ? null : Own;
 
-    private bool Differs => Earlier is not null && Earlier != Own;
+    /// <summary>
+    /// Whether the latest people are held out. One who returns then brings earlier training rows into the test.
+    /// </summary>
+    private bool MovesPeople { get; init; }
 
-    public static RunSplit ForRounds(FederationOptions run)
+    private bool Differs => Earlier is not null && (Earlier != Own || MovesPeople);
+
+    public static RunSplit ForRounds(FederationOptions run, bool hasGroups = false)
     {
         // A site splits its table with its own random seed, which is the same for all runs.
         ulong seed = run.Data.IsTable ? run.Seed : FederationOptions.SeedDefault;
-        return new(SplitRecord.Describe(run.Data, run.Data.Split, seed), FindEarlier(run));
+        return Compare(run, SplitRecord.Describe(run.Data, run.Data.Split, seed), hasGroups);
     }
 
-    /// <summary>The earlier split of studies depends on the chosen columns, so no settings describe it.</summary>
     public static RunSplit ForStudy(FederationOptions run, Study study)
     {
+        // The earlier split of studies depends on the chosen columns, so no settings describe it.
         bool isRepeatable = study.SharesHoldOut || run.Data.TimeColumn is not null;
-        return new(
-            isRepeatable ? SplitRecord.Describe(run.Data, SplitKind.Shared, run.Seed) : SplitRecord.Unknown, FindEarlier(run));
+        SplitRecord own = isRepeatable ? SplitRecord.Describe(run.Data, SplitKind.Shared, run.Seed) : SplitRecord.Unknown;
+        return Compare(run, own.NoteGroups(study.HasGroups), study.HasGroups);
     }
 
     /// <summary>Notes the split of the model in <c>model.from</c>, because a store keeps that model without its card.</summary>
@@ -40,9 +45,15 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
         return run with { Model = run.Model with { FromSplit = split } };
     }
 
-    public Finding[] FindSeenRows() =>
-        Differs ? [new Finding.SeenRows(Earlier == SplitRecord.Unknown ? null : Earlier?.Settings)] : [];
+    public Finding[] FindSeenRows()
+    {
+        bool canBeRepeated = Earlier != SplitRecord.Unknown && Earlier != Own;
+        return Differs ? [new Finding.SeenRows(canBeRepeated ? Earlier?.Settings : null)] : [];
+    }
 
-    private static SplitRecord? FindEarlier(FederationOptions run) =>
-        run is { Model.FromSplit: { } settings, Data.TestShare: > 0 } ? new SplitRecord(settings) : null;
+    private static RunSplit Compare(FederationOptions run, SplitRecord own, bool hasGroups)
+    {
+        SplitRecord? earlier = run is { Model.FromSplit: { } settings, Data.TestShare: > 0 } ? new(settings) : null;
+        return new(own, earlier) { MovesPeople = hasGroups && run.Data.TimeColumn is not null };
+    }
 }

@@ -48,6 +48,20 @@ internal static class ScoreRun
         };
     }
 
+    /// <exception cref="HoconException">A run file for training in rounds is to score the model of a study.</exception>
+    public static void RequireRounds(ConfigSection root, FederationOptions options)
+    {
+        if (options is not { Run.RoundsMax: 0, Model.From: { IsStored: false } from }
+            || ScoredModel.Read(SavedModel.Open(from.Path)) is not { Fit.Kind: var kind })
+        {
+            return;
+        }
+
+        string setting = StudyPlan.IsModelKind(kind) ? "model.kind" : "analysis.kind";
+        throw root.Error(
+            "model.from", $"{from.Path} holds another kind of model. Score it with a run that has {setting} = {kind}.");
+    }
+
     /// <summary>Given a setting that analyses ignore, explains why scoring ignores it too, or returns null.</summary>
     public static string? WhyIgnored(string path, StudyPlan plan) => path switch
     {

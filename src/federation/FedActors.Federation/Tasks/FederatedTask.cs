@@ -162,6 +162,9 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; init; }
 
+    /// <summary>What was found while the sites agreed on their columns.</summary>
+    public IReadOnlyList<Finding> AgreedFindings { get; init; } = [];
+
     /// <summary>The sites or files for which <see cref="SiteRows.TestsOnCopies"/> holds.</summary>
     public IReadOnlyList<string> CopiedTables { get; init; } = [];
 
@@ -186,7 +189,10 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
         schema.Columns.Select(each => each.Name));
 
     public Finding[] CheckData(FederationOptions run) =>
-        [.. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables), .. RunSplit.ForRounds(run).FindSeenRows()];
+    [
+        .. AgreedFindings, .. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables),
+        .. RunSplit.ForRounds(run, hasGroups: Groups is not null).FindSeenRows(),
+    ];
 
     /// <summary>Returns the examples that a site has held out or, if there are none, its part of the pooled ones.</summary>
     public (ExampleSet Rows, int[]? Groups) OwnTestOf(int site)

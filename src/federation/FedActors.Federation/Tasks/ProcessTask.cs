@@ -74,8 +74,11 @@ internal static class ProcessTask
             {
                 Evaluator = centres.Pooled(first.Dimension),
                 ClassNames = examples?.ClassNames,
-                Card =
-                    FederatedTaskFactory.CardOf(options) with { Schema = examples?.Schema ?? ImageSchemaOf(options, examples) },
+                Card = FederatedTaskFactory.CardOf(options) with
+                {
+                    Schema = examples?.Schema ?? ImageSchemaOf(options, examples),
+                    Split = examples?.Schema is { Picture: null } ? RunSplit.ForRounds(options).Recorded : null,
+                },
                 Picture = examples?.Picture(),
                 DataLines =
                 [

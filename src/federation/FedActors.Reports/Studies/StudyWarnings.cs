@@ -21,7 +21,7 @@ internal static class StudyWarnings
     ];
 
     private static string DescribeRare(Study study, string column) => column == study.Label
-        ? $"{StudyNumbers.Capitalised(RareClasses.InStudy(column, study.CellMin).DescribeLeftOut())}."
+        ? StudyNumbers.Capitalised(RareClasses.InStudy(column, study.CellMin).ReportLeftOut().Describe())
         : $"Column \"{column}\" has levels that no site may disclose, because no site has at least {study.CellMin} "
             + $"{study.Unit} with that level (node.policy.cell-min). These levels are treated as missing values. To use them, "
             + $"list all levels in the run file: model.trees.levels {{ \"{column}\" = [...] }}.";

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Reports.Summaries;
 
 internal sealed record ListedFinding(string Kind, string Message);
@@ -26,12 +28,18 @@ internal static class FindingList
         .. Name("time-series", sites?.SeriesWarning),
         .. ParticipationReport.Findings(sites?.Participation)
             .Select(site => new ListedFinding(site.IsLeftOut ? "site-left-out" : "site-slow", $"{site.Finding}. {site.Fix}")),
+        .. Describe(FindRareClass(study)),
         .. Describe(study?.Study.Findings).Union(study?.Analyses.SelectMany(Read) ?? []),
     ];
 
     /// <summary>Returns the warning of a leak, unless the final summary has it among its findings.</summary>
     public static LeakWarning? FindEarlyLeak(LeakWarning? leak, ModelSummary? summary) =>
         summary?.Has<Finding.LabelLeak>() == true ? null : leak;
+
+    private static Finding[] FindRareClass(StudyResult? result) =>
+        result is { Study.Label: { } label, Participants.WithRareLevels: { } columns } && columns.Contains(label)
+            ? [RareClasses.InStudy(label, result.Study.CellMin).ReportLeftOut()]
+            : [];
 
     private static IEnumerable<ListedFinding> Read(AnalysisResult analysis) =>
     [

@@ -152,6 +152,9 @@ internal sealed class SiteRows : IDisposable
         return all.Length == Table.Lines.Length ? all : Array.ConvertAll(Table.Lines, line => all[_source.RowOf(line)]);
     }
 
+    /// <inheritdoc cref="RowKeys.Find"/>
+    public RowKeys Identify(string[] first) => RowKeys.Find(_source, first);
+
     /// <summary>Returns each line's value in <see cref="TimeColumn"/>, or null if there is no such column.</summary>
     public double[]? TimesOf(IEnumerable<long> lines)
     {

@@ -25,4 +25,10 @@ internal sealed record SplitRecord(string Settings)
 
         return new(kind == SplitKind.Shared ? $"data.split = shared, {share}" : $"data.split = stable, {share}, seed = {seed}");
     }
+
+    public SplitRecord NoteGroups(bool hasGroups)
+    {
+        string groups = hasGroups ? "with data.csv.group" : "without data.csv.group";
+        return this == Unknown ? this : new($"{Settings}, {groups}");
+    }
 }

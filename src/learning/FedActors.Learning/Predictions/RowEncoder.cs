@@ -61,7 +61,7 @@ internal sealed class RowEncoder
             {
                 notes.Add(
                     $"{Count(_filled.Values.Sum(), "missing value")} "
-                    + (KeepsMissing ? "routed along the default branch learned for each split: " : "filled from the model's schema: ")
+                    + (KeepsMissing ? "treated as missing, as in training: " : "filled from the model's schema: ")
                     + $"{Named(_filled.Select(column => $"{column.Key} {column.Value}"))}");
             }
 

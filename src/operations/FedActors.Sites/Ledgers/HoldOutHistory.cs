@@ -11,12 +11,26 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
     private readonly Lock _gate = new();
     private readonly string _directory = Path.Combine(state, "hold-out");
 
+    private string ColumnsFile => Path.Combine(_directory, "columns");
+
+    /// <summary>
+    /// Identifies rows by the columns that the table had at first, so that a further column does not make them new.
+    /// </summary>
+    public RowKeys Identify(SiteRows rows)
+    {
+        string[] first = _gate.Read(() => File.Exists(ColumnsFile) ? File.ReadAllLines(ColumnsFile) : []);
+        return rows.Identify(first);
+    }
+
     /// <summary>Gives each row the side that it had before, even if it has moved in its file, and records the new rows.</summary>
     /// <param name="rows">The rows' fingerprints.</param>
     /// <exception cref="MalformedInputException">The record is damaged.</exception>
-    public Side[] Recall(ulong[] rows, Side[] drawn, double share)
+    public Side[] Recall(ulong[] rows, RowKeys keys, Side[] drawn, double share)
     {
         using Lock.Scope turn = _gate.EnterScope();
+        Directory.CreateDirectory(_directory);
+        DurableFile.Replace(ColumnsFile, file => file.Write(Encoding.UTF8.GetBytes(string.Join('\n', keys.Columns))));
+        rows = keys.Translate(rows);
         string trainingFile = Path.Combine(_directory, $"{share}.training"), testFile = Path.Combine(_directory, $"{share}.test");
         (ulong[] training, ulong[] test) = (Read(trainingFile), Read(testFile));
         Side Find(ulong row, Side fresh)
@@ -36,20 +50,20 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
     }
 
     /// <summary>Withholds rows until neither side is within a few people of an earlier one, and records both sides.</summary>
-    /// <inheritdoc cref="Recall"/>
+    /// <exception cref="DataRequestException">Withholding rows cannot make the run safe.</exception>
     public Side[] Guard(ulong[] rows, Side[] sides)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        sides = Withhold(rows, sides, Side.Test, "tested");
-
-        // The site's history has compared this table with other tables, but not with another split of the same one.
-        return Withhold(rows, sides, Side.Training, RowHistory.Digest(rows));
+        return Withhold(rows, Withhold(rows, sides, Side.Test, "tested"), Side.Training, "trained");
     }
 
     private Side[] Withhold(ulong[] rows, Side[] sides, Side side, string folder)
     {
+        const string Problem = "comparing the run's training or test rows with those of two earlier runs could reveal a few "
+            + "rows (node.policy.cell-min). Change data.where or data.test-share";
         RowHistory earlier = history.OpenAnother(Path.Combine(_directory, folder));
-        ulong[] wanted = Select(rows, sides, side), usable = earlier.Usable(wanted, filter: null) ?? [];
+        ulong[] wanted = Select(rows, sides, side);
+        ulong[] usable = earlier.Usable(wanted, filter: null) ?? throw new DataRequestException("data.split", Problem, Problem);
         earlier.Add(usable, filter: null);
         if (usable.Length == wanted.Length)
         {
@@ -74,7 +88,7 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
         return MemoryMarshal.Cast<byte, ulong>(bytes.AsSpan()).ToArray();
     }
 
-    private void Extend(string path, ulong[] known, ulong[] rows)
+    private static void Extend(string path, ulong[] known, ulong[] rows)
     {
         ulong[] all = [.. known, .. rows.Where(row => Array.BinarySearch(known, row) < 0)];
         if (all.Length == known.Length)
@@ -83,7 +97,6 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
         }
 
         Array.Sort(all);
-        Directory.CreateDirectory(_directory);
         DurableFile.Replace(path, file => file.Write(MemoryMarshal.AsBytes(all.AsSpan())));
     }
 }

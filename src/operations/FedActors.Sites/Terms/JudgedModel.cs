@@ -35,6 +35,10 @@ internal sealed record JudgedModel(int Classes, int Outputs)
     /// <summary>The magnitudes of a table that the site has not described, because it joined later; otherwise null.</summary>
     public ColumnMagnitude[]? Magnitudes { get; init; }
 
+    /// <summary>The <see cref="SiteTable.GroupSize"/> of such a table.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? GroupSize { get; init; }
+
     /// <summary>Whether the node can contribute to the sum of the model's test scores.</summary>
     public bool HasScores => Classes > 0 || Outputs > 0;
 }

@@ -11,6 +11,9 @@ internal sealed record RunColumns(Schema? Schema, ModelTerms? Model)
     /// <summary>The run's <c>model.settings</c> as JSON text; null for a built-in model.</summary>
     public string? Settings { get; init; }
 
+    /// <summary>The model's <see cref="SplitRecord"/>; null if it has none.</summary>
+    public string? Split { get; init; }
+
     /// <summary>The words that the schema has gained during training, which the models of earlier rounds lack.</summary>
     public IReadOnlyList<AddedWord>? Added { get; init; }
 }
