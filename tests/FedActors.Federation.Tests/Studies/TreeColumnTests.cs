@@ -26,7 +26,12 @@ public sealed class TreeColumnTests
         string Part(int first) =>
             StudyTrial.Table("y,x,colour", 100, row => Cells(first + row).Replace("dun", first == 100 ? "DUN" : "dun"));
 
-        Assert.Equal(DigestOf(new StudyTrial(Trees + Label, [pooled])),
+        string Plain(int first) => StudyTrial.Table("y,x,colour", 100, row => Cells(first + row));
+
+        // Many of these rows are identical, so each site holds out rows by their positions in its own table.
+        const string AllRows = Trees + Label + "data.test-share = 0\n";
+        Assert.Equal(DigestOf(new StudyTrial(AllRows, [pooled])), DigestOf(new StudyTrial(AllRows, [odd, Part(100), Part(200)])));
+        Assert.Equal(DigestOf(new StudyTrial(Trees + Label, [Plain(0), Plain(100), Plain(200)])),
             DigestOf(new StudyTrial(Trees + Label, [odd, Part(100), Part(200)])));
     }
 

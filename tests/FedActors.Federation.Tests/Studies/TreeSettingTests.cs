@@ -57,7 +57,7 @@ public sealed class TreeSettingTests
     [InlineData("run.patience = 3", "run.patience", "run.best-by")]
     [InlineData("run.best-by = r2, data.regression = false", "run.best-by", "predicts classes")]
     [InlineData("run.best-by = loss, data.test-share = 0", "run.best-by", "no test rows")]
-    [InlineData("run.rounds = 0", "run.rounds", "fedactors predict")]
+    [InlineData("run.rounds = 0", "run.rounds", "model.from is not set")]
     [InlineData("data.source = blobs, data.label = null", "data.source", "trees need a table")]
     [InlineData("analysis.kind = describe", "analysis", "cannot both")]
     [InlineData("model.kind = softmax, analysis.kind = trees", "analysis.kind", "model.kind = trees")]
