@@ -200,7 +200,7 @@ public sealed class BoostingTests
         var table = BoostTable.Untidy(3, 600, 2);
         TreeOptions options = table.Options with { Count = count, LearningRate = 0.4, TestShare = 0.3, BestBy = bestBy };
 
-        var result = Trees.TreeResult.Of(new TreeProblem(options, table.Study), table.Train(options), test: null);
+        var result = Fitters.Trees.TreeResult.Of(new TreeProblem(options, table.Study), table.Train(options), test: null);
 
         Assert.Equal(isReported, (result.Warnings ?? []).Any(warning => warning.StartsWith("The model overfits", StringComparison.Ordinal)));
     }

@@ -17,11 +17,11 @@ public sealed class RareClassTests
         ContestTrial.Trained declared =
             (trial with { Settings = $"{trial.Settings}, model.trees.levels {{ \"y\" = [back, home, moved] }}" }).Run();
 
-        Assert.Equal((177, 180), (without.Study.Participants.Analysed, declared.Study.Participants.Analysed));
+        Assert.Equal((171, 180), (without.Study.Participants.Analysed, declared.Study.Participants.Analysed));
         string warning = Assert.Single(StudyWarnings.Of(without.Study.Study, without.Study.Participants));
         Assert.Contains("model.trees.levels { \"y\"", warning);
         Assert.DoesNotContain("moved", warning);
-        Assert.Contains(declared.Result.Warnings!, each => each.Contains("\"moved\"", StringComparison.Ordinal));
+        Assert.Contains("moved", declared.Study.Study.Column("y").Levels!);
     }
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class RareClassTests
     private static ContestTrial CreateTrial(string kind, string rare, params string[] usual)
     {
         string WriteTable(int site) => ContestTrial.Table(
-            "x,y", Enumerable.Range(0, 60).Select(row => $"{(row + site) % 17},{(row == 0 ? rare : usual[row % usual.Length])}"));
+            "x,y", Enumerable.Range(0, 60).Select(row => $"{(row + site) % 17},{(row < 3 ? rare : usual[row % usual.Length])}"));
         string brief = kind == "trees" ? "model.trees.count = 2" : "model.candidates = [linear]";
         return new ContestTrial(brief, MadeUpTables.AtSites(WriteTable)) { Kind = kind };
     }

@@ -22,9 +22,6 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     /// <summary>The mean label of the training rows. It is computed in the first round of the search for bin edges.</summary>
     public double? Mean { get; init; }
 
-    /// <summary>The classes that only a few people in the training rows have; null if there are none.</summary>
-    public string[]? Scarce { get; init; }
-
     public static SumLayout Layout(TreeProblem problem) =>
         new SumLayout().Fixed("rows", 4).Fixed("labels", problem.Classes > 0 ? problem.Classes : Steps)
             .WithPeople(problem.Study, 1 + problem.Classes);
@@ -87,10 +84,8 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
             Math.ScaleB(4, ExponentMin + ((step + 1) * StepBits)), 2 * sizes[2] > sizes[0] + sizes[1]);
         string? problemFound = step == Steps - 1
             ? $"\"{problem.Label.Name}\" has a value that is infinite or above 4.5e15 in magnitude. Correct or rescale the column."
-            : census.Obstacle(problem);
-        return problemFound is null
-            ? census.HideScarce(problem, people?[1..] ?? census.Classes)
-            : throw new AnalysisException(problemFound);
+            : census.Obstacle(problem, people?[1..] ?? census.Classes);
+        return problemFound is null ? census : throw new AnalysisException(problemFound);
     }
 
     /// <summary>
@@ -115,31 +110,20 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         return new BoostSetup(edges, margins, weights, Math.ScaleB(2, Math.ILogB(float.BitDecrement(weights.Max()))), countsRows, hasFewRows);
     }
 
-    public AnalysisResult AddWarnings(AnalysisResult result, TreeProblem problem)
+    private string? Obstacle(TreeProblem problem, long[] people)
     {
-        string Describe(string name) =>
-            $"The class \"{name}\" of \"{problem.Label.Name}\" has fewer than {problem.Study.CellMin} {problem.Study.Unit} to "
-            + "train on at all sites together, so the model can hardly learn it. Merge it with another class, or add sites.";
-        return Scarce is null ? result : result with { Warnings = [.. result.Warnings ?? [], .. Scarce.Select(Describe)] };
-    }
-
-    /// <summary>A scarce class counts as if it had reached the threshold, because base margins disclose the counts.</summary>
-    private LabelCensus HideScarce(TreeProblem problem, long[] people)
-    {
-        bool IsScarce(int level) => Threshold.IsFew(people[level], problem.Study.CellMin);
-        string[] scarce = [.. (problem.Label.Levels ?? []).Where((_, level) => IsScarce(level))];
-        long[] shown = [.. Classes.Select((rows, level) => IsScarce(level) ? problem.Study.CellMin : rows)];
-        return scarce is [] ? this : this with { Classes = shown, Scarce = scarce };
-    }
-
-    private string? Obstacle(TreeProblem problem)
-    {
+        int cellMin = problem.Study.CellMin, rare = Array.FindIndex(people, count => Threshold.IsFew(count, cellMin));
         return Rows < problem.LeafRowsMin
             ? $"there are fewer training rows than the minimum for one leaf ({problem.LeafRowsMin}). Add rows, or lower "
                 + "data.csv.test-share."
             : Rows > BoostSetup.RowsMax ? $"there are {Rows} training rows; the limit is {BoostSetup.RowsMax}."
             : Classes.Count(rows => rows > 0) == 1
             ? $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class."
+            : rare >= 0
+            ? $"the class \"{problem.Label.Levels![rare]}\" of \"{problem.Label.Name}\" has fewer than {cellMin} "
+                    + (problem.Study.CountsPeople ? "people in the training rows " : "training rows ")
+                + "in total across all sites (node.policy.cell-min). Merge it with another class, or exclude its rows with "
+                + "data.where."
             : TestRows == 0 && problem.Options.BestBy is not null
             ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that at least three "
                 + "sites list \"test-scores\" in node.policy.metrics."

@@ -94,14 +94,13 @@ internal sealed class AutoTraining(ContestProblem problem)
     {
         HeldOutScoring scoring = CreateScoring();
         Decided contest = state.Decided;
-        AnalysisResult result = new AutoResult(problem, new(contest.Setup, contest.Ranking), LoadWinner(contest))
+        return new AutoResult(problem, new(contest.Setup, contest.Ranking), LoadWinner(contest))
         {
             Summary =
                 state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows,
             Test = scoring.DetailTest(state.Scores),
             Appraisal = state.Appraisal,
         }.Build();
-        return contest.Setup.Labels.AddWarnings(result, problem.Raw);
     }
 
     /// <summary>Until the winner is complete, the best linear model is the result of a run that ends early.</summary>

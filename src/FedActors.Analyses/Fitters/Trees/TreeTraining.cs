@@ -77,8 +77,7 @@ internal sealed class TreeTraining(TreeProblem problem)
             (summary, test) = (ModelSummary.None("the smallest sites have too few test rows. Raise data.test-share"), null);
         }
 
-        AnalysisResult result =
-            state.Boost.Labels.AddWarnings(TreeResult.Of(problem, _boost.Outcome(state.Boost), test), problem);
+        AnalysisResult result = TreeResult.Of(problem, _boost.Outcome(state.Boost), test);
         summary = summary with { IsOptimistic = problem.Options.BestBy is not null };
         return result with { Training = result.Training! with { Summary = summary } };
     }

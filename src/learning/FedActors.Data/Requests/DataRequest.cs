@@ -52,15 +52,6 @@ internal sealed record DataRequest
     [JsonIgnore]
     public bool SharesHoldOut { get; init; }
 
-    /// <summary>The requested split; null for the one in the table's settings.</summary>
-    [JsonIgnore]
-    public SplitKind? Split => this switch
-    {
-        { Shuffled: true } => SplitKind.Shuffled,
-        { SharesHoldOut: true } => SplitKind.Shared,
-        _ => null,
-    };
-
     /// <summary>
     /// Whether the request sets no options other than shuffling. Nodes running earlier releases can serve such a request,
     /// because they always shuffle; they would ignore any other option.

@@ -218,6 +218,13 @@ internal sealed class SiteRows : IDisposable
     /// </summary>
     private static bool TakesAll(DataRequest request) => request is { Where: null, Derive: null, Columns: [], Ignored: [] };
 
+    private static SplitKind ChooseSplit(DataRequest request, DataOptions own) => request switch
+    {
+        { Shuffled: true } => SplitKind.Shuffled,
+        { SharesHoldOut: true } => SplitKind.Shared,
+        _ => own.Split,
+    };
+
     private static void RequireValid(DataRequest request)
     {
         if (request.Validate() is var (setting, problem))
@@ -279,7 +286,7 @@ internal sealed class SiteRows : IDisposable
                 && (!DataRequest.Names(table.Options.Ignored, name)
                     || (DataRequest.Names(named, name) && DataRequest.Names(table.Options.Unused, name)));
             var rows = new SiteRows(source, ownsSource: true, table,
-                data with { Csv = csv, Split = request.Split ?? data.Split }, notes)
+                data with { Csv = csv, Split = ChooseSplit(request, data) }, notes)
             {
                 Offered = offered, Derived = derived, TimeColumn = time, _whole = whole,
                 _series = needsLabel && time is null && csv.TestShare > 0 ? new(() => TimeSeries.Find(whole, MayRead)) : null,
