@@ -8,7 +8,7 @@ namespace FedActors.Promises.Tests.Checks;
 internal static class UseChecks
 {
     // Most models compute in float32.
-    private const double Rounding = 1e-4;
+    private const double Rounding = 1e-5;
 
     private static readonly Memo<PredictionFile> Predicted = new();
 
