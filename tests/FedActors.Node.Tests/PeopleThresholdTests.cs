@@ -1,4 +1,5 @@
 using FedActors.Analyses.Results;
+using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Core.Queries;
@@ -32,8 +33,14 @@ public sealed class PeopleThresholdTests
         ["leverage"] = (sites, _) => Result(sites, Glm("age + I(age + flag)")).Terms is not null,
         ["cox events"] = (sites, _) => Result(sites, Survival("cox", "flag) ~ age")).Terms is not null,
         ["curve"] = (sites, _) => Result(sites, Survival("kaplan-meier", "flag) ~ 1")).Curves is [_],
-        ["tree class"] = (sites, _) => Result(sites, "data { label = flag, columns = [age], test-share = 0 }, "
-            + "model { kind = trees, trees { count = 1, levels.flag = [0, 1] } }") is not null,
+        ["tree class"] = (sites, _) =>
+        {
+            var model = TreeModel.Read(Result(sites, "data { label = flag, columns = [age], test-share = 0 }, "
+                + "model { kind = trees, trees { count = 1, levels.flag = [0, 1] } }").Model!.Value);
+
+            // A class without rows has the odds of one to a million.
+            return model.BaseMargins[0] > Math.Log(2e-6);
+        },
     };
 
     public static TheoryData<string> Names => [.. Disclosures.Keys];

@@ -2,7 +2,8 @@ namespace FedActors.Analyses.Pooling;
 
 /// <summary>
 /// The rule for a class that no site may name, for every kind of model. Its rows are left out with a warning, unless the run
-/// file lists it or it is the other answer of a yes-or-no label.
+/// file lists it or it is the other answer of a yes-or-no label. A study also leaves out a class that is scarce: too few people
+/// have it at all sites together, so a leaf would describe them.
 /// </summary>
 /// <param name="declaration">The setting that lists the label's classes.</param>
 internal sealed class RareClasses(string label, int cellMin, string declaration)
@@ -11,6 +12,37 @@ internal sealed class RareClasses(string label, int cellMin, string declaration)
 
     public static RareClasses InStudy(string label, int cellMin) =>
         new(label, cellMin, $"model.trees.levels {{ \"{label}\" = [...] }}");
+
+    /// <param name="people">The people of each class in the training rows of all sites.</param>
+    /// <exception cref="AnalysisException">A class is scarce, so the study must begin again without its rows.</exception>
+    public static void RequireNoneScarce(Study study, StudyColumn label, long[] people)
+    {
+        string[] scarce = [.. (label.Levels ?? []).Where((_, level) => Threshold.IsFew(people[level], study.CellMin))];
+        if (scarce is [])
+        {
+            return;
+        }
+
+        // A node of an earlier release keeps the rows, so a third attempt would fail too.
+        throw new AnalysisException($"the class \"{scarce[0]}\" of \"{label.Name}\" has fewer than {study.CellMin} "
+            + (study.CountsPeople ? "people in the training rows " : "training rows ")
+            + "in total across all sites (node.policy.cell-min). Merge it with another class, or exclude its rows with "
+            + "data.where.")
+        {
+            ScarceClasses = study.ScarceClasses is null ? scarce : null,
+        };
+    }
+
+    /// <summary>Returns a column's values, with those of <see cref="Study.ScarceClasses"/> as missing values.</summary>
+    public static double[] LeaveOutScarce(Study study, StudyColumn column, double[] values)
+    {
+        if (study.ScarceClasses is not { } scarce || column.Name != study.Label || column.Levels is not { } levels)
+        {
+            return values;
+        }
+
+        return Array.ConvertAll(values, level => level >= 0 && scarce.Contains(levels[(int)level]) ? double.NaN : level);
+    }
 
     /// <summary>Adds the other answer if the sites have a rare class, and name only "no" or only "yes".</summary>
     public IReadOnlyList<string> AddOtherAnswer(IReadOnlyList<string> named, List<string> notes)

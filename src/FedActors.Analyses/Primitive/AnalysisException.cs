@@ -5,6 +5,9 @@ public sealed class AnalysisException(string message) : Exception(message)
 {
     /// <summary>The setting to correct, such as <c>formula</c>, or null if no single setting is at fault.</summary>
     public string? Setting { get; init; }
+
+    /// <summary>The classes without whose rows the study can begin again; null if that would not help.</summary>
+    internal IReadOnlyList<string>? ScarceClasses { get; init; }
 }
 
 /// <summary>

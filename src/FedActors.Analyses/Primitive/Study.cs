@@ -80,6 +80,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool SharesHoldOut { get; init; }
 
+    /// <summary>The label's classes whose rows the sites leave out, because too few people have them; null for none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? ScarceClasses { get; init; }
+
     /// <summary>Whether a site holds out whole groups.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool HasGroups { get; init; }

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Pooling;
+
 namespace FedActors.Analyses.Studies;
 
 /// <summary>A site's table, encoded with the column types and levels that the sites have agreed on.</summary>
@@ -34,6 +36,7 @@ internal sealed class CodedRows
                 coded[i].AsSpan().Replace(-1, double.NaN);
             }
 
+            coded[i] = RareClasses.LeaveOutScarce(study, column, coded[i]);
             if (own >= 0 && table.IsRequired[own])
             {
                 Missing[i] = coded[i].Count(double.IsNaN);

@@ -15,6 +15,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SharesHoldOut { get; init; }
 
+    /// <inheritdoc cref="Study.ScarceClasses"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ScarceClasses { get; init; }
+
     /// <summary>The provisional counts, while sites decide whether to hold back rows; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Participants? Counted { get; init; }

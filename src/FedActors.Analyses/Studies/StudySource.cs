@@ -10,13 +10,13 @@ internal sealed class StudySource : IStudySource
     private const int CheckpointBytesPerRound = 1 << 13;
 
     private readonly StudyPlan _plan;
+    private readonly MethodCatalogue _methods;
     private readonly Study _study;
-    private readonly Computation[] _computations;
     private readonly int[] _roundsMax;
     private readonly Screening _screening;
     private readonly PageStore _pages = new();
     private Step? _lastStep;
-    private JsonElement? _studyJson;
+    private Edition _edition;
 
     /// <exception cref="AnalysisFailedException">The settings of an analysis do not match the study's columns.</exception>
     /// <param name="inputs">The binary inputs that the settings refer to by digest, such as a model to continue from.</param>
@@ -27,8 +27,8 @@ internal sealed class StudySource : IStudySource
             _pages.Put(page);
         }
 
-        (_plan, _study) = (plan, study);
-        _computations = Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, study with { Pages = _pages }));
+        (_plan, _methods, _study) = (plan, methods, study);
+        _edition = CreateEdition(study);
         _roundsMax = Each(i => StudyNeeds.MethodOf(plan.Analyses[i], methods).RoundsMax);
         _screening = new(study.Derived, StudyNeeds.Of(plan, methods).Expressions);
     }
@@ -45,15 +45,10 @@ internal sealed class StudySource : IStudySource
         if (_plan.CountsPeople && step.State.Participants is null && ParticipantCount.IsTooSmall(_study, sums))
         {
             // The run finishes here, with the same state for nobody and for a few.
-            return Write(new StudyState(1, new Participants(null, null), Each(i => _computations[i].Start())));
+            return Write(new StudyState(1, new Participants(null, null), StartAnalyses(step.State)));
         }
 
-        StudyState next = step.State.Participants is null
-            ? ParticipantCount.Advance(_study, step.State, sums, () => Each(i => _computations[i].Start()))
-                with { Screening = step.State.Screening, SharesHoldOut = step.State.SharesHoldOut }
-            : step.State.Screening is { IsOpen: true } known
-            ? step.State with { Screening = _screening.Update(known, sums, _study.CellMin) }
-            : step.State with { Rounds = step.State.Rounds + 1, Analyses = Advance(step, sums) };
+        StudyState next = Advance(step, sums);
 
         // An exception fails the run only if it is thrown from Update, so call Ask and Finish here to detect their errors
         // early.
@@ -84,15 +79,15 @@ internal sealed class StudySource : IStudySource
     public byte[] Finish(ReadOnlyMemory<byte> state)
     {
         StudyState last = Read(state);
-        return ResultOf(last, Each(i => _computations[i].Finish(last.Analyses[i])));
+        return ResultOf(last, Each(i => FindEdition(last).Computations[i].Finish(last.Analyses[i])));
     }
 
     public byte[]? FinishEarly(byte[] checkpoint)
     {
         StudyState last = Read(Restore(checkpoint).State);
         AnalysisResult[] results = last.Participants is null ? []
-            : [.. Each(i => _computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
-        return results.Length == _computations.Length ? ResultOf(last, results) : null;
+            : [.. Each(i => FindEdition(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
+        return results.Length == _plan.Analyses.Count ? ResultOf(last, results) : null;
     }
 
     /// <summary>Returns the pages of a checkpoint, which include the study's binary inputs.</summary>
@@ -107,26 +102,43 @@ internal sealed class StudySource : IStudySource
             unnamed = [unnamed[0] with { Warnings = [.. unknown.Select(DescribeUnknown)] }];
         }
 
+        Study study = FindEdition(last).Study;
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
-            return IsWritable(result) ? StudyEvidence.Assess(result, _study)
+            return IsWritable(result) ? StudyEvidence.Assess(result, study)
                 : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(
-            new StudyResult(AsBegun(last), last.Participants!, results), ResultJson.Default.StudyResult);
+            new StudyResult(study, last.Participants!, results), ResultJson.Default.StudyResult);
     }
 
-    /// <summary>A run in one process agrees on its study again when it is resumed, perhaps under a later release.</summary>
-    private Study AsBegun(StudyState state) =>
-        state.SharesHoldOut == _study.SharesHoldOut ? _study : _study with { SharesHoldOut = state.SharesHoldOut, Split = null };
-
-    private JsonElement WriteStudy(StudyState state)
+    /// <summary>
+    /// Returns the study with the rows that the state has settled on. That includes the split, because a run in one process
+    /// agrees on its study again when it is resumed, perhaps under a later release.
+    /// </summary>
+    private Edition FindEdition(StudyState state)
     {
-        JsonElement Serialise() =>
-            JsonSerializer.SerializeToElement(AsBegun(state) with { Findings = null }, ResultJson.Default.Study);
-        return state.SharesHoldOut == _study.SharesHoldOut ? _studyJson ??= Serialise() : Serialise();
+        IReadOnlyList<string> scarce = state.ScarceClasses ?? [];
+        Edition known = _edition;
+        if (known.Study.SharesHoldOut == state.SharesHoldOut && scarce.SequenceEqual(known.Study.ScarceClasses ?? []))
+        {
+            return known;
+        }
+
+        Finding[] findings = [.. scarce.Select(name => new Finding.ScarceClass(_study.Label!, name, _study.CellMin))];
+        return _edition = CreateEdition(_study.AddFindings(findings) with
+        {
+            SharesHoldOut = state.SharesHoldOut,
+            Split = state.SharesHoldOut == _study.SharesHoldOut ? _study.Split : null,
+            ScarceClasses = state.ScarceClasses,
+        });
     }
+
+    private Edition CreateEdition(Study study) => new(
+        study,
+        JsonSerializer.SerializeToElement(study with { Findings = null }, ResultJson.Default.Study),
+        Each(i => StudyComputations.Create(_plan.Analyses[i], _plan, _methods, study with { Pages = _pages })));
 
     private string DescribeUnknown(string column) => $"Some values of \"{column}\" are unknown to the model. "
         + (column == _study.Label ? "Their rows are not scored." : "They count as missing.");
@@ -160,20 +172,48 @@ internal sealed class StudySource : IStudySource
         }
 
         StudyState now = decoded ?? Read(state);
+        Computation[] computations = FindEdition(now).Computations;
         bool isScreening = now.Screening is { IsOpen: true };
         JsonElement?[] queries = now.Participants is null ? []
-            : Each(i => isScreening || now.Participants.Analysed is null ? null : _computations[i].Ask(now.Analyses[i]));
+            : Each(i => isScreening || now.Participants.Analysed is null ? null : computations[i].Ask(now.Analyses[i]));
         SumLayout layout = LayoutOf(queries, now.Screening);
         int[] asking = [.. Enumerable.Range(0, queries.Length).Where(i => queries[i] is not null)];
         Query? query = now.Participants is null ? QueryOf(now, queries, layout, "counting the participants")
             : isScreening ? QueryOf(now, queries, layout, "checking the expressions")
             : asking.Length == 0 ? null
             : QueryOf(now, queries, layout, $"{string.Join(", ", asking.Select(i => _plan.Analyses[i].Name))}: "
-                + (_computations[asking[0]].Progress(now.Analyses[asking[0]]) ?? $"step {now.Rounds}"));
+                + (computations[asking[0]].Progress(now.Analyses[asking[0]]) ?? $"step {now.Rounds}"));
         return _lastStep = new Step(state.ToArray(), now, queries, layout, query);
     }
 
-    private JsonElement[] Advance(Step step, SumReader sums) => Each(i =>
+    private JsonElement[] StartAnalyses(StudyState state) => Each(i => FindEdition(state).Computations[i].Start());
+
+    private StudyState Advance(Step step, SumReader sums)
+    {
+        StudyState now = step.State;
+        if (now.Participants is null)
+        {
+            return ParticipantCount.Advance(_study, now, sums, () => StartAnalyses(now))
+                with { Screening = now.Screening, SharesHoldOut = now.SharesHoldOut };
+        }
+
+        if (now.Screening is { IsOpen: true } known)
+        {
+            return now with { Screening = _screening.Update(known, sums, _study.CellMin) };
+        }
+
+        try
+        {
+            return now with { Rounds = now.Rounds + 1, Analyses = AdvanceAnalyses(step, sums) };
+        }
+        catch (AnalysisFailedException error) when (error.Cause.ScarceClasses is { } scarce)
+        {
+            StudyState again = now with { Rounds = now.Rounds + 1, ScarceClasses = scarce };
+            return again with { Analyses = StartAnalyses(again) };
+        }
+    }
+
+    private JsonElement[] AdvanceAnalyses(Step step, SumReader sums) => Each(i =>
     {
         JsonElement now = step.State.Analyses[i];
         if (step.Queries[i] is null)
@@ -181,7 +221,7 @@ internal sealed class StudySource : IStudySource
             return now;
         }
 
-        JsonElement next = _computations[i].Update(now, sums.Part(_plan.Analyses[i].Name));
+        JsonElement next = FindEdition(step.State).Computations[i].Update(now, sums.Part(_plan.Analyses[i].Name));
         return JsonMarshal.GetRawUtf8Value(next).SequenceEqual(JsonMarshal.GetRawUtf8Value(now))
             ? throw new AnalysisException("the analysis state is unchanged after a round, so the same query would be repeated "
                 + "forever. The state must keep its progress in public properties or fields, and the Ask method must return "
@@ -211,7 +251,7 @@ internal sealed class StudySource : IStudySource
             return ParticipantCount.Layout(_study);
         }
 
-        SumLayout?[] parts = Each(i => queries[i] is { } query ? _computations[i].Layout(query) : null);
+        SumLayout?[] parts = Each(i => queries[i] is { } query ? _edition.Computations[i].Layout(query) : null);
         try
         {
             return _screening.AddTo(StudyComputations.Layout(_plan, i => parts[i]), screened);
@@ -225,7 +265,8 @@ internal sealed class StudySource : IStudySource
     private Query QueryOf(StudyState now, JsonElement?[] queries, SumLayout layout, string purpose)
     {
         Participants? counts = now.Participants ?? now.Counted;
-        var query = new StudyQuery(WriteStudy(now), queries, counts?.Analysed, counts?.Incomplete) { Screening = now.Screening };
+        JsonElement study = FindEdition(now).Json;
+        var query = new StudyQuery(study, queries, counts?.Analysed, counts?.Incomplete) { Screening = now.Screening };
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
         return new(body, layout.Length) { Purpose = purpose, IsInSeries = layout.HasHistograms };
     }
@@ -244,6 +285,9 @@ internal sealed class StudySource : IStudySource
                     + (UserCodeError.AdviseOnPackage(error) ?? error.Message)));
         }
     })];
+
+    /// <param name="Json">The study as the sites get it.</param>
+    private sealed record Edition(Study Study, JsonElement Json, Computation[] Computations);
 
     /// <param name="Query">The next query, or null if all analyses have finished.</param>
     private sealed record Step(byte[] Bytes, StudyState State, JsonElement?[] Queries, SumLayout Layout, Query? Query);

@@ -119,6 +119,7 @@ internal sealed class StudyTable
             needs.PlansFeatures ? PlannedColumns.ReadTexts(table, choice.Skipped, permissions) : ([], choice.Skipped);
         bool[] isRequired = [.. chosen.Select(each => each.IsRequired), .. new bool[texts.Length]];
         bool drawsSides = plan.HoldsOut && rows.TimeColumn is null;
+        string? siteColumn = key is { NamesSites: true } ? key.Name : null;
         StudyTable read = new([.. columns, .. texts], isRequired, table.Lines, groups,
             new(() => plan.CountsPeople ? rows.FingerprintsOfPeople() : rows.Fingerprints), TermsOf(table, needs))
         {
@@ -128,7 +129,7 @@ internal sealed class StudyTable
                 : null,
             Times = rows.TimesOf(table.Lines), SeriesColumn = rows.SeriesColumn,
             RowsPerPerson = plan.CountsPeople ? 1 : rows.RowsPerPerson,
-            Sides = drawsSides ? rows.DrawSides(key is { NamesSites: true } ? key.Name : null) : null,
+            Sides = drawsSides ? rows.DrawSides(siteColumn) : null,
             TestsOnCopies = drawsSides && rows.TestsOnCopies,
         };
 

@@ -5,6 +5,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(ModelPredatesJoin), "model-predates-join")]
 [JsonDerivedType(typeof(ScoreIncomplete), "score-incomplete")]
 [JsonDerivedType(typeof(RareClass), "rare-class")]
+[JsonDerivedType(typeof(ScarceClass), "scarce-class")]
 [JsonDerivedType(typeof(FewRounds), "few-rounds")]
 internal partial record Finding
 {
@@ -136,6 +137,15 @@ internal partial record Finding
             $"a class of \"{Label}\" has fewer than {CellMin} people at every site, so no site may name it "
             + "(node.policy.cell-min). Its rows are left out, and the model never predicts it. To keep them, list all classes in "
             + $"the run file: {Declaration}.";
+    }
+
+    /// <summary>It is raised when a study has counted its classes.</summary>
+    public sealed record ScarceClass(string Label, string Class, int CellMin) : Finding
+    {
+        public override string Describe() =>
+            $"the class \"{Class}\" of \"{Label}\" has fewer than {CellMin} people to train on at all sites together "
+            + "(node.policy.cell-min), and a model of it would describe them. Its rows are left out of training and of the "
+            + "scores, and the model never predicts it. Merge it with another class, or add rows or sites.";
     }
 
     /// <summary>The stated rounds were too few for the method that automatic training prefers.</summary>

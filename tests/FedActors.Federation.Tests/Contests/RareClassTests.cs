@@ -1,4 +1,5 @@
 using FedActors.Computations.Agreement;
+using FedActors.Core.Findings;
 using FedActors.Reports.Studies;
 
 namespace FedActors.Federation.Tests.Contests;
@@ -33,6 +34,30 @@ public sealed class RareClassTests
 
         Assert.Equal([usual, rare], trained.Study.Study.Column("y").Levels);
         Assert.Equal(180, trained.Study.Participants.Analysed);
+    }
+
+    [Theory]
+    [InlineData("trees", true, "moved", "back", "home")]
+    [InlineData("auto", true, "moved", "back", "home")]
+    [InlineData("auto", false, "moved", "back", "home")]
+    [InlineData("trees", true, "yes", "no")]
+    [InlineData("auto", true, "yes", "no")]
+    public void A_class_of_three_people_leaves_no_trace_in_the_model(
+        string kind, bool isMasked, string rare, params string[] usual)
+    {
+        ContestTrial.Trained Train(int value)
+        {
+            string WriteRow(int row) => row == 0 ? $"{value},{rare}" : $"{row % 17},{usual[row % usual.Length]}";
+            string settings = $"model.trees.levels.y = [{string.Join(", ", usual)}, {rare}]";
+            var tables = MadeUpTables.AtSites(_ => ContestTrial.Table("x,y", Enumerable.Range(0, 60).Select(WriteRow)));
+            string brief = kind == "trees" ? "\nmodel.trees.count = 2" : "";
+            return new ContestTrial(settings + brief, tables) { Kind = kind, IsMasked = isMasked }.Run();
+        }
+
+        (ContestTrial.Trained low, ContestTrial.Trained high) = (Train(2), Train(15));
+
+        Assert.Equal(low.Result.Model!.Value.GetRawText(), high.Result.Model!.Value.GetRawText());
+        Assert.Contains(new Finding.ScarceClass("y", rare, 5), low.Result.TestSummary!.Findings!);
     }
 
     [Fact]

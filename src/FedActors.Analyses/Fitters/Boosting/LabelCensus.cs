@@ -1,4 +1,5 @@
 using FedActors.Analyses.Fitters.Histograms;
+using FedActors.Analyses.Pooling;
 using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Boosting;
@@ -82,10 +83,14 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
             sizes[0], isExposed || (people?[0] ?? sizes[1]) < problem.Study.CellMin ? 0 : sizes[1],
             problem.Classes > 0 ? counts : [],
             Math.ScaleB(4, ExponentMin + ((step + 1) * StepBits)), 2 * sizes[2] > sizes[0] + sizes[1]);
-        string? problemFound = step == Steps - 1
-            ? $"\"{problem.Label.Name}\" has a value that is infinite or above 4.5e15 in magnitude. Correct or rescale the column."
-            : census.Obstacle(problem, people?[1..] ?? census.Classes);
-        return problemFound is null ? census : throw new AnalysisException(problemFound);
+        if (step == Steps - 1)
+        {
+            throw new AnalysisException($"\"{problem.Label.Name}\" has a value that is infinite or above 4.5e15 in magnitude. "
+                + "Correct or rescale the column.");
+        }
+
+        census.RequireTrainable(problem, people?[1..] ?? census.Classes);
+        return census;
     }
 
     /// <summary>
@@ -110,23 +115,30 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         return new BoostSetup(edges, margins, weights, Math.ScaleB(2, Math.ILogB(float.BitDecrement(weights.Max()))), countsRows, hasFewRows);
     }
 
-    private string? Obstacle(TreeProblem problem, long[] people)
+    private void RequireTrainable(TreeProblem problem, long[] people)
     {
-        int cellMin = problem.Study.CellMin, rare = Array.FindIndex(people, count => Threshold.IsFew(count, cellMin));
-        return Rows < problem.LeafRowsMin
-            ? $"there are fewer training rows than the minimum for one leaf ({problem.LeafRowsMin}). Add rows, or lower "
-                + "data.csv.test-share."
-            : Rows > BoostSetup.RowsMax ? $"there are {Rows} training rows; the limit is {BoostSetup.RowsMax}."
-            : Classes.Count(rows => rows > 0) == 1
-            ? $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class."
-            : rare >= 0
-            ? $"the class \"{problem.Label.Levels![rare]}\" of \"{problem.Label.Name}\" has fewer than {cellMin} "
-                    + (problem.Study.CountsPeople ? "people in the training rows " : "training rows ")
-                + "in total across all sites (node.policy.cell-min). Merge it with another class, or exclude its rows with "
-                + "data.where."
-            : TestRows == 0 && problem.Options.BestBy is not null
-            ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that at least three "
-                + "sites list \"test-scores\" in node.policy.metrics."
-            : null;
+        if (Rows < problem.LeafRowsMin)
+        {
+            throw new AnalysisException($"there are fewer training rows than the minimum for one leaf ({problem.LeafRowsMin}). "
+                + "Add rows, or lower data.csv.test-share.");
+        }
+
+        if (Rows > BoostSetup.RowsMax)
+        {
+            throw new AnalysisException($"there are {Rows} training rows; the limit is {BoostSetup.RowsMax}.");
+        }
+
+        if (Classes.Count(rows => rows > 0) == 1 && problem.Study.ScarceClasses is null)
+        {
+            throw new AnalysisException(
+                $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class.");
+        }
+
+        RareClasses.RequireNoneScarce(problem.Study, problem.Label, people);
+        if (TestRows == 0 && problem.Options.BestBy is not null)
+        {
+            throw new AnalysisException("run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and "
+                + "check that at least three sites list \"test-scores\" in node.policy.metrics.");
+        }
     }
 }

@@ -136,6 +136,7 @@ internal sealed class TrainingRows
         return Array.ConvertAll(groups, group => (RowFingerprints.Mix(units[group] + salt) - start) >> 11 < limit);
     }
 
+    /// <summary>Released models with row sampling depend on these values, which differ from fingerprints.</summary>
     private static ulong[] NumberRepeats(ulong[] contents)
     {
         var seen = new Dictionary<ulong, uint>(contents.Length);
