@@ -49,7 +49,7 @@ public sealed partial class ExitTests
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver Unit Words",
         [typeof(JudgedModel)] =
-            "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasMetrics IsReversed Magnitudes Outputs",
+            "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasGroups HasMetrics IsReversed Magnitudes Outputs",
         [typeof(FedActors.Federation.Tasks.ColumnMagnitude)] = "Column IsLabel Magnitude",
         [typeof(SiteDecision)] = "Cause Decision Flaw HasOwnData Run Threshold",
     };

@@ -276,7 +276,10 @@ internal sealed class SiteExit(
             return report;
         }
 
-        JudgedModel described = report with { Magnitudes = table.ListMagnitudes(), GroupSize = table.GroupSize };
+        JudgedModel described = report with
+        {
+            Magnitudes = table.ListMagnitudes(), GroupSize = table.GroupSize, HasGroups = table.HoldOut?.HasGroups,
+        };
         SiteLogEntry entry = Release(part, "columns", "names and orders of magnitude of the numeric columns") with
         {
             Values = JsonSerializer.SerializeToElement(described, AgreementJson.Default.JudgedModel),

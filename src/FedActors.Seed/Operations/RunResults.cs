@@ -59,7 +59,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
 
     public JsonDocument? Schema(string run)
     {
-        if (runs.Find(run) is not { } known || StoredColumns.SchemaOf(known) is not { Model: not null } begun)
+        if (runs.Find(run) is not { } known
+            || StoredColumns.SchemaOf(known, SiteChecks.Load(runs.Store, run).HasGroups) is not { Model: not null } begun)
         {
             return null;
         }

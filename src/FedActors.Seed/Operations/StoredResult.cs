@@ -109,7 +109,7 @@ internal sealed class StoredResult
             OnData =
             [
                 .. RefusedWords.Load(Store, _run).Select(site => site.Refusal!), .. checks.FindOtherUnits(_card.Schema),
-                .. checks.OnTables ?? [], .. RunSplit.ForRounds(_options, checks.GroupSize is not null).FindSeenRows(),
+                .. checks.OnTables ?? [], .. RunSplit.ForRounds(_options, checks.HasGroups).FindSeenRows(),
             ],
             NameSite = site => sites.Rows.FirstOrDefault(row => row.Centre == site)?.Name ?? $"site {site}",
         };

@@ -12,6 +12,10 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? GroupSize { get; init; }
 
+    /// <summary>Whether any site holds out whole groups; null if none has said so.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? HasGroups { get; init; }
+
     /// <summary>What was found while the sites agreed on their columns; null from earlier releases.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Finding[]? OnTables { get; init; }
@@ -26,6 +30,7 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
         sites.Where(site => site.Table is not null).ToDictionary(site => site.Site, site => site.Table!.ListMagnitudes()), [])
     {
         GroupSize = sites.Max(site => site.Table?.GroupSize),
+        HasGroups = sites.Max(site => site.Table?.HoldOut?.HasGroups),
     };
 
     /// <summary>Adds the sites' reports on the exported model.</summary>
@@ -37,7 +42,11 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
             known.Magnitudes[site] = [.. report.Magnitudes!.OfType<ColumnMagnitude>()];
         }
 
-        known = known with { GroupSize = reports.Select(each => each.Report.GroupSize).Append(known.GroupSize).Max() };
+        known = known with
+        {
+            GroupSize = reports.Select(each => each.Report.GroupSize).Append(known.GroupSize).Max(),
+            HasGroups = reports.Select(each => each.Report.HasGroups).Append(known.HasGroups).Max(),
+        };
         (known with { Reversed = [.. reports.Where(each => each.Report.IsReversed).Select(each => each.Site)] }).Save(store, run);
     }
 

@@ -3,8 +3,8 @@ namespace FedActors.Seed.Tables;
 internal static class StoredColumns
 {
     /// <summary>Returns the schema that a run began with, whether configured or agreed.</summary>
-    public static RunColumns SchemaOf(RegisteredRun run) =>
-        OptionsOf(run) is { } options && FederatedTaskFactory.CardOf(options) is var card
+    public static RunColumns SchemaOf(RegisteredRun run, bool? hasGroups = null) =>
+        OptionsOf(run) is { } options && FederatedTaskFactory.CardOf(options, hasGroups) is var card
             ? new(card.Schema, ModelTerms.Of(options.Model) with { Loss = card.Architecture?.Loss })
             {
                 Code = card.Code, Settings = card.Settings, Split = card.Split?.Settings,

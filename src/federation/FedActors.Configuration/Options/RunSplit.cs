@@ -12,9 +12,10 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
     /// </summary>
     private bool MovesPeople { get; init; }
 
-    private bool Differs => Earlier is not null && (Earlier != Own || MovesPeople);
+    private bool Differs => Earlier is not null && (!Earlier.Matches(Own) || MovesPeople);
 
-    public static RunSplit ForRounds(FederationOptions run, bool hasGroups = false)
+    /// <param name="hasGroups">Null if the sites have not said so.</param>
+    public static RunSplit ForRounds(FederationOptions run, bool? hasGroups)
     {
         // A site splits its table with its own random seed, which is the same for all runs.
         ulong seed = run.Data.IsTable ? run.Seed : FederationOptions.SeedDefault;
@@ -26,7 +27,7 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
         // The earlier split of studies depends on the chosen columns, so no settings describe it.
         bool isRepeatable = study.SharesHoldOut || run.Data.TimeColumn is not null;
         SplitRecord own = isRepeatable ? SplitRecord.Describe(run.Data, SplitKind.Shared, run.Seed) : SplitRecord.Unknown;
-        return Compare(run, own.NoteGroups(study.HasGroups), study.HasGroups);
+        return Compare(run, own, study.HasGroups);
     }
 
     /// <summary>Notes the split of the model in <c>model.from</c>, because a store keeps that model without its card.</summary>
@@ -45,15 +46,35 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
         return run with { Model = run.Model with { FromSplit = split } };
     }
 
-    public Finding[] FindSeenRows()
+    /// <summary>A run in one process has no node that remembers the sides of rows, so it says what it relies on.</summary>
+    public static string[] DescribeAssumption(FederationOptions run, bool hasGroups)
     {
-        bool canBeRepeated = Earlier != SplitRecord.Unknown && Earlier != Own;
-        return Differs ? [new Finding.SeenRows(canBeRepeated ? Earlier?.Settings : null)] : [];
+        if (hasGroups || run is not { Model.FromSplit: not null, Data: { TestShare: > 0, TimeColumn: null } })
+        {
+            return [];
+        }
+
+        return
+        [
+            "note: a file's test rows are chosen by position. If rows were sorted, inserted or deleted since the run of "
+            + "model.from, that model knows some of them. Appending rows, or data.csv.group in both runs, avoids that",
+        ];
     }
 
-    private static RunSplit Compare(FederationOptions run, SplitRecord own, bool hasGroups)
+    public Finding[] FindSeenRows()
+    {
+        if (Earlier is null || !Differs)
+        {
+            return [];
+        }
+
+        bool canBeRepeated = Earlier != SplitRecord.Unknown && !Earlier.Matches(Own);
+        return [new Finding.SeenRows(canBeRepeated ? Earlier.Settings : null)];
+    }
+
+    private static RunSplit Compare(FederationOptions run, SplitRecord own, bool? hasGroups)
     {
         SplitRecord? earlier = run is { Model.FromSplit: { } settings, Data.TestShare: > 0 } ? new(settings) : null;
-        return new(own, earlier) { MovesPeople = hasGroups && run.Data.TimeColumn is not null };
+        return new(own.NoteGroups(hasGroups), earlier) { MovesPeople = hasGroups == true && run.Data.TimeColumn is not null };
     }
 }

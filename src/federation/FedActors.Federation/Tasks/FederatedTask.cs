@@ -171,6 +171,8 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     /// <summary>The <c>data.csv.group</c> value of each site's training examples; null if that setting is not used.</summary>
     public IReadOnlyList<int[]>? Groups { get; init; }
 
+    public bool HasGroups => Groups is not null;
+
     /// <summary>The sites' names, if each site corresponds to exactly one value of <c>data.csv.key</c>; otherwise null.</summary>
     public IReadOnlyList<string>? Names { get; init; }
 
@@ -191,7 +193,7 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     public Finding[] CheckData(FederationOptions run) =>
     [
         .. AgreedFindings, .. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables),
-        .. RunSplit.ForRounds(run, hasGroups: Groups is not null).FindSeenRows(),
+        .. RunSplit.ForRounds(run, HasGroups).FindSeenRows(),
     ];
 
     /// <summary>Returns the examples that a site has held out or, if there are none, its part of the pooled ones.</summary>

@@ -91,12 +91,16 @@ internal static class FederatedTaskFactory
             Part = part,
             Rest = part?.Rest(),
             ClassNames = examples.ClassNames,
-            Card = CardOf(options with { Data = options.Data with { AgreedSchema = examples.Schema } })
+            Card = CardOf(options with { Data = options.Data with { AgreedSchema = examples.Schema } }, examples.HasGroups)
                 with { Schema = examples.Schema },
             GroupSize = examples.GroupSize,
             IsInTimeOrder = options.Data.TimeColumn is not null,
             Picture = examples.Picture(),
-            DataLines = [.. examples.Notes, .. ValidationSplit.NotesOn(options, examples)],
+            DataLines =
+            [
+                .. examples.Notes, .. ValidationSplit.NotesOn(options, examples),
+                .. RunSplit.DescribeAssumption(options, examples.HasGroups),
+            ],
             DataFindings = examples.CheckData(options),
             Comparisons = options.SyntheticTraining ? null : new NetworkComparisons(options, examples),
             Table = options.Data.IsTable || (options.ReadsSiteData && examples.Train[0].Picture is null)
@@ -223,7 +227,7 @@ internal static class FederatedTaskFactory
     /// Returns the model file metadata that is derived from the run's settings. The schema of a local table is added later,
     /// when the table is read.
     /// </summary>
-    public static ModelCard CardOf(FederationOptions options)
+    public static ModelCard CardOf(FederationOptions options, bool? hasGroups = null)
     {
         bool isClassification = options.Data.SchemaInForce?.Label.IsClass ?? options.Data.Source switch
         {
@@ -245,7 +249,7 @@ internal static class FederatedTaskFactory
                 : ModelArchitecture.Of(ModelSpecs.Of(options.Model, features: 1, outputs: 2, isClassification)),
             Schema = options.Data.SchemaInForce,
             Split = options.Data.IsTable || options.Data.SchemaInForce is { Picture: null }
-                ? RunSplit.ForRounds(options).Recorded
+                ? RunSplit.ForRounds(options, hasGroups).Recorded
                 : null,
         };
     }

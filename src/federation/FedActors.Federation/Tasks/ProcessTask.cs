@@ -77,11 +77,14 @@ internal static class ProcessTask
                 Card = FederatedTaskFactory.CardOf(options) with
                 {
                     Schema = examples?.Schema ?? ImageSchemaOf(options, examples),
-                    Split = examples?.Schema is { Picture: null } ? RunSplit.ForRounds(options).Recorded : null,
+                    Split = examples?.Schema is { Picture: null }
+                        ? RunSplit.ForRounds(options, examples.HasGroups).Recorded
+                        : null,
                 },
                 Picture = examples?.Picture(),
                 DataLines =
                 [
+                    .. RunSplit.DescribeAssumption(options, examples is { HasGroups: true }),
                     .. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains",
                     .. TorchrunCommand.Describe(options), .. ValidationSplit.NotesOn(options, examples),
                 ],

@@ -26,9 +26,15 @@ internal sealed record SplitRecord(string Settings)
         return new(kind == SplitKind.Shared ? $"data.split = shared, {share}" : $"data.split = stable, {share}, seed = {seed}");
     }
 
-    public SplitRecord NoteGroups(bool hasGroups)
+    /// <param name="hasGroups">Null if the sites have not said so.</param>
+    public SplitRecord NoteGroups(bool? hasGroups)
     {
-        string groups = hasGroups ? "with data.csv.group" : "without data.csv.group";
-        return this == Unknown ? this : new($"{Settings}, {groups}");
+        string groups = hasGroups == true ? "with data.csv.group" : "without data.csv.group";
+        return this == Unknown || hasGroups is null ? this : new($"{Settings}, {groups}");
     }
+
+    /// <summary>Whether the records are equal. Groups count only if both mention them.</summary>
+    public bool Matches(SplitRecord other) => this == other || Extends(other) || other.Extends(this);
+
+    private bool Extends(SplitRecord other) => this == other.NoteGroups(true) || this == other.NoteGroups(false);
 }

@@ -32,7 +32,8 @@ internal sealed class StudyFile
 
         int count = _sites.Sites.Count;
         Options = options with { Data = options.Data with { Centres = count }, Run = options.Run with { Population = count } };
-        _sites.Notes.ToList().ForEach(messages.Inform);
+        bool hasGroups = _sites.Sites.All(each => each.Table.Groups is not null);
+        _sites.Notes.Concat(RunSplit.DescribeAssumption(options, hasGroups)).ToList().ForEach(messages.Inform);
         if (count == 1 && options.Data.Csv is { Files: [], Table.Key: null } && !root.HasValue("data.centres"))
         {
             messages.Inform(

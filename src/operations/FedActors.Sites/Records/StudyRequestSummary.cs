@@ -8,8 +8,13 @@ internal static class StudyRequestSummary
         StudyPlan plan = request.Description.Study!;
         foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
         {
-            yield return (plan.HoldsOut ? "Method" : plan.Analyses.Count == 1 ? "Analysis" : $"Analysis {i + 1}",
-                Analysis(analysis, request.Study?.Summaries.ElementAtOrDefault(i)));
+            string heading = plan switch
+            {
+                { HoldsOut: true } => "Method",
+                { Analyses.Count: 1 } => "Analysis",
+                _ => $"Analysis {i + 1}",
+            };
+            yield return (heading, Analysis(analysis, request.Study?.Summaries.ElementAtOrDefault(i)));
         }
 
         if (plan.Validation is { } validation)

@@ -39,6 +39,10 @@ internal sealed record JudgedModel(int Classes, int Outputs)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? GroupSize { get; init; }
 
+    /// <summary>Whether such a table has <c>data.csv.group</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? HasGroups { get; init; }
+
     /// <summary>Whether the node can contribute to the sum of the model's test scores.</summary>
     public bool HasScores => Classes > 0 || Outputs > 0;
 }
