@@ -52,6 +52,27 @@ public sealed class InitPrivacyTests : IDisposable
         Run($"{Confirmed} --distinct-classes");
     }
 
+    [Theory]
+    [InlineData(Confirmed, 40)]
+    [InlineData(Confirmed, 8)]
+    [InlineData($"{Init} --label paid", 8)]
+    [InlineData($"{Init} --label paid --model trees --set data.where=\"`ref`in('qa1','qb1','qc1')\"", 40)]
+    public void Codes_stay_at_the_sites_until_the_advice_is_followed(string command, int people)
+    {
+        foreach (string site in (string[])["a", "b", "c"])
+        {
+            File.WriteAllLines(_directory[$"{site}.csv"], Draw(site, 1500)
+                .Select((line, row) => row == 0 ? $"ref,{line}" : $"q{site}{row % people},{line}"));
+        }
+
+        CliOutcome guessed = Run(command);
+
+        Assert.Matches("\"ref\" is skipped: .*data.csv.group.*data.csv.categorical", guessed.Errors);
+        Assert.Matches("(?s)names public:.*town: .*Each row counts as one person", guessed.Output);
+        Assert.DoesNotContain("qa1", guessed.Output);
+        Assert.Contains("qa1", Run($"{command.Replace("study", "declared")} --set data.csv.categorical=[ref]").Output);
+    }
+
     [Fact]
     public void Declared_names_need_no_confirmation() => Assert.Equal(
         "", Run($"{Private} --set person-privacy.numbers=[income] --set person-privacy.levels.paid=[no,yes]").Errors);
@@ -108,6 +129,7 @@ public sealed class InitPrivacyTests : IDisposable
     {
         string said = Run($"{Confirmed} --set node.policy.colluders=1 --set data.csv.group=customer_id").Output;
 
+        Assert.Contains("the same \"customer_id\" count as one person", said);
         Assert.All([said, Run("simulate study").Output.ReplaceLineEndings(" ")], text =>
             Assert.Matches("omitting +one +person's +rows.*help +of +1 +site", text));
     }

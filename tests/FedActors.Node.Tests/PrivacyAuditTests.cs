@@ -55,6 +55,16 @@ public sealed class PrivacyAuditTests : IDisposable
         Assert.InRange(Audit(run), Tolerance / 2, Tolerance);
 
     [Fact]
+    public void A_site_says_nothing_of_rare_classes_or_copied_rows()
+    {
+        _sites.Write("q,20,0,1,none\n" + string.Concat(Enumerable.Repeat("r,20,0,1,drug\n", 200)));
+
+        var statement = _sites.Review(PrivateSites.Run($"{Trees}arm")).Data!.Private!.Statement;
+
+        Assert.Equal(new("", []) { GivesSums = false }, statement with { Privacy = null });
+    }
+
+    [Fact]
     public void The_audit_catches_halved_noise() => Assert.InRange(Audit(PrivateSites.Count, draws: 4), 1.8, 2.2);
 
     [Fact]

@@ -53,7 +53,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         StudyNeeds.IsSite(column.Name) ? "that name is reserved for the column that identifies each row's site. To use the "
             + "column, rename it with data.csv.spellings"
         : StudyNeeds.For(plan.Levels, column.Name) is not null || table.Options.Named.Contains(column.Name)
-            || (column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories)) ? null : column.PassedOver;
+            ? null : column.PassedOver;
 
     /// <summary>
     /// Creates the error for an unavailable column. The message for the operator does not reveal whether the column is absent

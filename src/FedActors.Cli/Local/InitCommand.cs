@@ -84,11 +84,11 @@ internal static class InitCommand
             {
                 HasRun = !parsed.GetValue(noRun),
             };
-            (long?[] rows, Schema? schema) = Check(plan, parsed.GetValue(InitClasses.Distinct));
+            (long?[] rows, Schema? schema, InitTable[] tables) = Check(plan, parsed.GetValue(InitClasses.Distinct));
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
             return Print(
-                Summary(federation, plan, rows, schema,
+                Summary(federation, plan, rows, schema, tables,
                     suggestsAuto: job is { Label: not null, Model: null, Horizon: null, Epsilon: null }));
         }));
     }
@@ -99,17 +99,22 @@ internal static class InitCommand
         return ExitCode.Done;
     }
 
-    private static (long?[] Rows, Schema? Schema) Check(InitPlan plan, bool hasDistinctClasses)
+    private static (long?[] Rows, Schema? Schema, InitTable[] Tables) Check(InitPlan plan, bool hasDistinctClasses)
     {
         if (plan.Run.PrivateStudy() is { } study)
         {
-            return (InitPrivacy.Check(plan, study), null);
+            return (InitPrivacy.Check(plan, study), null, []);
         }
 
-        long?[] rows = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
+        InitTable?[] bySite = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
+        InitTable[] tables = [.. bySite.OfType<InitTable>()];
+        InitDisclosure.SkipCodes(plan, tables);
         InitClasses.Agree(plan, hasDistinctClasses);
         Schema? schema = InitSchema.Of(plan);
-        return (plan.HasImages ? [.. plan.Sites.Select(site => InitImages.Check(plan, site, schema!))] : rows, schema);
+        long?[] rows = plan.HasImages
+            ? [.. plan.Sites.Select(site => InitImages.Check(plan, site, schema!))]
+            : [.. bySite.Select(table => table?.Rows)];
+        return (rows, schema, tables);
     }
 
     private static void RequireEmpty(string directory)
@@ -125,7 +130,7 @@ internal static class InitCommand
     }
 
     private static IEnumerable<string> Summary(
-        LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema, bool suggestsAuto)
+        LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema, InitTable[] tables, bool suggestsAuto)
     {
         yield return $"Created a federation of {Figures.Count(plan.Sites.Count, "site")} in {federation.Root}.";
         int width = plan.Sites.Max(site => site.Name.Length);
@@ -174,7 +179,7 @@ internal static class InitCommand
                 + "absent. To survive a dropout, add a site.";
         }
 
-        foreach (string line in InitPrivacy.Describe(plan))
+        foreach (string line in InitDisclosure.Describe(plan, tables).Concat(InitPrivacy.Describe(plan)))
         {
             yield return line;
         }

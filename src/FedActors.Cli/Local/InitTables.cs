@@ -5,9 +5,9 @@ internal static class InitTables
 {
     private const string GrantText = "To grant that at every site, add --set 'node.policy.permissions=[free-text]'.";
 
-    /// <summary>Returns the number of rows that the run will use at a site, or null if the site has no table yet.</summary>
+    /// <summary>Returns what the run will use of a site's table, or null if the site has no table yet.</summary>
     /// <exception cref="MalformedInputException">The table is damaged, or lacks a column that the run needs.</exception>
-    public static long? Check(InitPlan plan, InitSite site)
+    public static InitTable? Check(InitPlan plan, InitSite site)
     {
         if (!plan.UsesSiteData)
         {
@@ -23,7 +23,7 @@ internal static class InitTables
 
         try
         {
-            return site.File is null ? null : CountRows(plan.Run, needs, node.Federation.Data, node.Rules);
+            return site.File is null ? null : Read(plan.Run, needs, node.Federation.Data, node.Rules);
         }
         catch (DataRequestException error) when (error.Problem == DataProblem.TooManyClasses)
         {
@@ -79,7 +79,7 @@ internal static class InitTables
         }
     }
 
-    private static long CountRows(FederationOptions run, AnalysisNeeds? needs, DataOptions data, DataSetRules rules)
+    private static InitTable Read(FederationOptions run, AnalysisNeeds? needs, DataOptions data, DataSetRules rules)
     {
         DataRequest request = run.Data.RequestForSites;
         using SiteRows rows = needs is null ? SiteRows.Open(data, request)
@@ -92,7 +92,7 @@ internal static class InitTables
         if (needs is null)
         {
             RequireFeature(run, rows.Table);
-            return rows.Table.Lines.Length;
+            return InitTable.Inspect(rows.Table, rows.Table.Lines.Length, SiteTable.Of(rows, rules.CellMin), request, needs);
         }
 
         StudyTable table = StudyTable.Read(rows, run.Study!, needs, permissions: rules.Permissions);
@@ -103,7 +103,7 @@ internal static class InitTables
 
         ErrorLine.Warn(table.Skipped.Where(column => column.Reason == PlannedColumns.NoPermission)
             .Select(column => $"{data.Csv.File}: column \"{column.Name}\" is skipped: {column.Reason}. {GrantText}"));
-        return table.AllRows;
+        return InitTable.Inspect(rows.Table, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs);
     }
 
     /// <summary>A column that is constant at one site can still differ between sites.</summary>

@@ -61,8 +61,10 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         AnalysisNeeds needs = StudyNeeds.Of(run.Study!, run.Methods);
         string[] outcomes = [.. run.Study!.Analyses.SelectMany(PrivateCatalogue.Outcomes)];
         needs = needs with { Categorical = [.. needs.Categorical.Union(outcomes)] };
-        (string Site, SiteTable Table)[] tables =
-            [.. sites.Zip(_nodes, (site, node) => (site.Name, Describe(site, node, run, needs)))];
+        InitTable[] read = [.. sites.Zip(_nodes, (site, node) => Describe(site, node, run, needs))];
+        (string Site, SiteTable Table)[] tables = [.. sites.Zip(read, (site, table) => (site.Name, table.Description))];
+        string[] compared = InitDisclosure.CompareSites(read);
+        Array.ForEach(compared, name => _skipped.TryAdd(name, InitDisclosure.SingleSiteReason));
         if (run.Study.TrainsModel && !run.Data.IsRegression && !IsDeclared(needs.Outcome!))
         {
             RequireCommonClasses(node =>
@@ -81,10 +83,12 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
             }
         }
 
-        ErrorLine.Warn(_skipped.Select(each => $"column \"{each.Key}\" is skipped: {each.Value}."));
+        string[] codes = [.. read.SelectMany(table => table.Codes).Select(column => column.Name), .. compared];
+        ErrorLine.Warn(_skipped.Where(each => !IsDeclared(each.Key))
+            .Select(each => InitDisclosure.DescribeSkipped(each.Key, each.Value, codes.Contains(each.Key))));
         ErrorLine.Warn((agreed.Findings ?? []).Select(finding => finding.Describe()));
-        StudyColumn[] used =
-            [.. agreed.Columns.Where(column => !column.IsAuxiliary && !IsDeclared(column.Name) && FindObstacle(column) is null)];
+        StudyColumn[] used = [.. agreed.Columns.Where(column => !DataRequest.Names(compared, column.Name))
+            .Where(column => !column.IsAuxiliary && !IsDeclared(column.Name) && FindObstacle(column) is null)];
         return PublicNames.OfColumns(used) with { Formats = _formats };
     }
 
@@ -96,22 +100,23 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         return FederationReader.ReadAlone(RemoteRun.Parse(StudySettings.AreIn(_stated) ? exact : [.. exact, "model.kind=trees"]));
     }
 
-    private SiteTable Describe(InitSite site, NodeOptions node, FederationOptions run, AnalysisNeeds needs)
+    private InitTable Describe(InitSite site, NodeOptions node, FederationOptions run, AnalysisNeeds needs)
     {
         DataOptions data = node.Federation.Data.WithFactors(StudyNeeds.Factors(run.Study!, needs));
         using SiteRows rows = SiteRows.OpenForStudy(data, run.Data.RequestForSites, needs.Columns, needs.UsesFeatures);
         InitTables.RequireKindOfLabel(run.Data.RequestForSites, rows.Table, data);
-        if (rows.Table.Options.Group is null
-            && rows.Table.Profile.Columns.FirstOrDefault(each => each.RepeatsPersons) is { } person)
+        foreach (ColumnProfile person in rows.Table.Profile.Columns
+            .Where(each => each.RepeatsPersons && rows.Table.Options.Group is null && !IsDeclared(each.Name)))
         {
             ErrorLine.Warn([$"{site.File}: several rows have the same \"{person.Name}\", but the guarantee covers only a person "
-                + $"with one row. To protect whole people, add --set 'data.csv.group={HoconText.Quoted(person.Name)}'."]);
+                + $"with one row. If it identifies people, add --set 'data.csv.group={HoconText.Quoted(person.Name)}'."]);
         }
 
         var table = StudyTable.Read(rows, run.Study!, needs);
         _formats[site.Name] = [.. DescribeFormat(rows.Table)];
         table.Skipped.ToList().ForEach(column => _skipped.TryAdd(column.Name, column.Reason));
-        return StudyDescription.Of(table, node.Rules.CellMin);
+        SiteTable description = StudyDescription.Of(table, node.Rules.CellMin);
+        return InitTable.Inspect(rows.Table, table.AllRows, description, run.Data.RequestForSites, needs);
     }
 
     private PublicNames FindInImages()

@@ -42,6 +42,24 @@ public sealed class FreeTextTests
         Assert.Single(words.Weigh("PUMP"));
     }
 
+    [Fact]
+    public void A_person_s_code_in_their_notes_is_no_feature()
+    {
+        var letters = new Random(1);
+        string[] codes = [.. Enumerable.Range(0, 15).Select(_ => letters.GetString("BCDFGHJK", 5))];
+        string[] vocabulary = English.Split(' ', '|');
+        string[] tables = AtSites(seed => Draw(seed, 200, "x,note,y", random =>
+        {
+            string code = codes[random.Next(codes.Length)], note = string.Join(' ', random.GetItems(vocabulary, 9));
+            return $"{code},{note} ({code}),{(note.Contains("leak") ? "yes" : "no")}";
+        }));
+
+        WordList words = new ContestTrial("", tables) { Permissions = SitePermissions.FreeText }.Run().Model.Plan.Words.Single();
+
+        Assert.Empty(codes.SelectMany(words.Weigh));
+        Assert.Single(words.Weigh("leak"));
+    }
+
     [Theory]
     [InlineData("loud pump", 0.4)]
     [InlineData("故障", 1)]

@@ -61,8 +61,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
             return new SiteColumn(column.Name, ColumnKind.Category) { Words = declared ?? [] };
         }
 
-        // Do not skip a column only because it is constant at this site: it may still vary between sites.
-        string? reason = column.IsConstant && !Identifiers.TellWhose(column.Name, column.Categories) ? null : column.PassedOver;
+        string? reason = column.PassedOver;
         if (column.Kind is ColumnKind.Number or ColumnKind.Date)
         {
             return new SiteColumn(column.Name, column.Kind)

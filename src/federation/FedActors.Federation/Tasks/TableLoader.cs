@@ -126,7 +126,8 @@ internal static class TableLoader
     private static IEnumerable<string> OfGroups(Table table, TableRows rows, int[] test) => rows.Groups is { } groups
         ? [$"rows with the same \"{table.Options.Group}\" stay together: {test.DistinctBy(row => groups[row]).Count()} of "
             + $"{groups.Max() + 1} groups are held out for testing, with {Figures.Count(test.Length, "row")}"]
-        : table.Profile.Columns.Where(column => column is { RepeatsPersons: true, PassedOver: not null }).Take(1).Select(column =>
+        : table.Profile.Columns.Where(column => column is { RepeatsPersons: true, PassedOver: not null, MayHoldCodes: false })
+            .Take(1).Select(column =>
             $"several rows have the same \"{column.Name}\": the same people may appear in both the training and the test data, "
             + $"so test scores may be too optimistic. Set data.csv.group = \"{column.Name}\" to keep each person's rows "
             + "together");

@@ -29,7 +29,7 @@ internal static class FreeText
         where column is { Kind: ColumnKind.Category, PassedOver: not null } && !NamesPeople(column.Name)
         let cells = ReadCells(table, column.Name)
         where AreSentences(cells)
-        select new ValueColumn(column, Array.ConvertAll(cells, Hash), Words: null) { Texts = cells };
+        select new ValueColumn(column, Array.ConvertAll(cells, Hash), Words: null) { Texts = RemoveCodes(table, cells) };
 
     /// <summary>Returns a column's cells as they are written. A missing value is empty.</summary>
     public static string[] ReadCells(Table table, string column)
@@ -57,6 +57,25 @@ internal static class FreeText
 
     public static bool IsInWord(Rune rune) => Rune.IsLetterOrDigit(rune)
         || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
+
+    /// <summary>Removes each row's own codes from its text, because a word in several rows can become a feature.</summary>
+    private static string[] RemoveCodes(Table table, string[] texts) => table.Profile.Columns
+        .Where(column => column is { PassedOver: not null } and ({ MayHoldCodes: true } or { RepeatsPersons: true }))
+        .Select(column => column.Name).Append(table.Options.Group).OfType<string>()
+        .Select(column => ReadCells(table, column)).Where(codes => !AreSentences(codes))
+        .Aggregate(texts, (rest, codes) => [.. rest.Zip(codes, RemoveWord)]);
+
+    private static string RemoveWord(string text, string word)
+    {
+        bool IsOutside(int place) => place < 0 || place == text.Length || !char.IsLetterOrDigit(text[place]);
+        int start = 0;
+        while (word is not "" && text.IndexOf(word, start, StringComparison.OrdinalIgnoreCase) is >= 0 and var at)
+        {
+            (text, start) = IsOutside(at - 1) && IsOutside(at + word.Length) ? (text.Remove(at, word.Length), at) : (text, at + 1);
+        }
+
+        return text;
+    }
 
     private static bool NamesPeople(string column) =>
         Identifiers.NamesWhose(column)

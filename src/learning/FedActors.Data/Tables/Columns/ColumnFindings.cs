@@ -35,6 +35,9 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         float[] sample = [.. column.Sample.Where(value => !float.IsNaN(value))];
         Array.Sort(sample);
         long dashes = column.Words?.Values.Where(word => word.Kind == WordKind.Dash).Sum(word => word.Count) ?? 0;
+        bool isOpen = kind == ColumnKind.Number && !IsWanted(kind);
+        string? reason = isOpen ? WhyNoMeasurement(sample, spread) : null;
+        bool mayHoldCodes = isOpen && reason is null && column.Reading.Unit is null && PersonCodes.LookLikeCodes(sample);
         return new ColumnProfile(column.Name, kind)
         {
             Present = spread.Count,
@@ -43,9 +46,11 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             Squares = squares,
             Quantiles = QuantilesOf(sample, spread),
             Sample = sample,
-            PassedOver = IsWanted(kind) ? null : kind == ColumnKind.Number ? WhyNoMeasurement(sample, spread) : null,
+            PassedOver = mayHoldCodes ? PersonCodes.NumbersReason : reason,
+            MayHoldCodes = mayHoldCodes,
             Doubt = doubt,
-            RepeatsPersons = kind == ColumnKind.Number && spread.Greatest <= ExactMax && Identifiers.NamesWhose(column.Name) && Repeat(sample.Distinct().Count(), sample.Length),
+            RepeatsPersons = mayHoldCodes || (kind == ColumnKind.Number && spread.Greatest <= ExactMax
+                && Identifiers.NamesWhose(column.Name) && Repeat(sample.Distinct().Count(), sample.Length)),
             Unit = column.Reading.Unit,
             IsPercent = kind == ColumnKind.Number && (column.NumberSigns & NumberSigns.Percent) != 0,
         };
@@ -95,25 +100,32 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         bool areMany = categories.Length > ColumnScan.WordsMax || uncounted > 0;
         bool areYesNo = !areMany && categories.Length is 1 or 2 && categories.Select(category => Wording.YesOrNo(category.Value)) is var meant
             && !column.Reading.IsLiteral && meant.All(yes => yes is not null) && meant.Distinct().Count() == categories.Length;
+        bool isOpen = !IsWanted(ColumnKind.Category), areCodes = isOpen && PersonCodes.LookLikeCodes(categories);
+        bool namesPeople = Identifiers.NamesWhose(column.Name) && categories.All(each => each.Value.Any(char.IsAsciiDigit));
+        string? reason = areMany ? $"it has more than {ColumnScan.WordsMax} different values" : WhyNoCategory(categories, present);
+        bool mayHoldCodes = isOpen && reason is null && (areCodes || PersonCodes.AreScattered(categories));
         return new ColumnProfile(column.Name, areYesNo ? ColumnKind.YesNo : ColumnKind.Category)
         {
             Present = present,
             Missing = column.Missing + dashes.Sum(word => word.Count),
             Categories = areMany ? [] : categories,
-            RepeatsPersons = Identifiers.NamesWhose(column.Name) && categories.All(category => category.Value.Any(char.IsAsciiDigit)) && Repeat(categories.Length, present - uncounted),
+            RepeatsPersons = (areCodes || namesPeople) && Repeat(categories.Length, present - uncounted),
             IsTicked = areYesNo && column.Reading.AreTicks,
-            PassedOver = areMany ? $"it has more than {ColumnScan.WordsMax} different values"
-                : IsWanted(ColumnKind.Category) ? null
-                : present >= DifferentMin && categories.Length == present ? "every value is different"
-                : categories.Length > CodesMax && categories.Length * 2 > present ? "nearly every value is different"
-                : Identifiers.TellWhose(column.Name, categories) ? "it identifies a person or other subject"
-                    + (Identifiers.AreFrequentCodes(categories) ? " (to use it, list it in data.csv.categorical)" : "")
-                : categories.Length > CodesMax && Identifiers.AreNumbers(categories, present) ?
-                    "its values look like identifiers, each occurring in only a few rows"
-                : null,
+            PassedOver = mayHoldCodes ? PersonCodes.LevelsReason : reason,
+            MayHoldCodes = mayHoldCodes,
             Doubt = doubt ?? CaseDoubt(categories.Length),
         };
     }
+
+    private string? WhyNoCategory(CategoryCount[] categories, long present) => categories.Length switch
+    {
+        _ when IsWanted(ColumnKind.Category) => null,
+        >= DifferentMin when categories.Length == present => "every value is different",
+        > CodesMax when categories.Length * 2 > present => "nearly every value is different",
+        _ when Identifiers.TellWhose(column.Name, categories) => "it identifies a person or other subject"
+            + (Identifiers.AreFrequentCodes(categories) ? " (to use it, list it in data.csv.categorical)" : ""),
+        _ => null,
+    };
 
     /// <summary>Asks about short codes in which case seems to carry the meaning, such as the genotypes AA, Aa and aa.</summary>
     private string? CaseDoubt(int levels) =>

@@ -50,6 +50,9 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// </summary>
     public string? PassedOver { get; init; }
 
+    /// <summary>Whether the column is skipped until a setting says what it is; see <see cref="PersonCodes"/>.</summary>
+    public bool MayHoldCodes { get; init; }
+
     /// <summary>Whether the column holds personal identifiers, many of which occur in several rows.</summary>
     public bool RepeatsPersons { get; init; }
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Recognises identifier columns by their names, and by values that look like ID numbers.</summary>
+/// <summary>Recognises identifier columns by their names. <see cref="PersonCodes"/> needs no name.</summary>
 internal static partial class Identifiers
 {
     private const int RowsOfEachMax = 10, RowsOfOneMax = 20, ValuesMax = 20, WordMax = 4, GroupsMax = 10;
@@ -68,13 +68,6 @@ internal static partial class Identifiers
             && (values.Count > ValuesMax || values.All(value => value.Value.Length > 2 && value.Value.Any(char.IsAsciiDigit))
             || (whose.Groups["patient"].Success && values.Any(value => value.Value.ContainsAny(' ', ','))));
     }
-
-    /// <summary>
-    /// Whether values such as P00017 each occur in only a few rows, as the IDs of returning patients do. Diagnosis codes look
-    /// similar, but some of them occur in many rows.
-    /// </summary>
-    public static bool AreNumbers(IReadOnlyCollection<CategoryCount> values, long rows) =>
-        rows < values.Count * RowsOfEachMax && values.All(value => value.Count < RowsOfOneMax && value.Value.Any(char.IsAsciiDigit));
 
     /// <summary>
     /// Whether a few frequent levels describe kinds of people, as "day case" and "tier1" do. A few people can also have many

@@ -65,10 +65,13 @@ internal sealed class RowSelection
                 All: Whole.Computed.Contains(column.Name) ? column : Whole.Profile.Find(column.Name)))
                     .Where(pair => pair.All is not null)
             .Select(pair => IsLabel(pair.Own.Name, options) || options.Named.Contains(pair.Own.Name) ? pair.Own
-                : pair.Own with { PassedOver = pair.Own.PassedOver ?? pair.All!.PassedOver })],
+                : KeepSkipped(pair.Own, pair.All!))],
         Format = Whole.Profile.Format,
         Decisions = Whole.Profile.Decisions,
     };
+
+    private static ColumnProfile KeepSkipped(ColumnProfile own, ColumnProfile all) =>
+        own.PassedOver is null ? own with { PassedOver = all.PassedOver, MayHoldCodes = all.MayHoldCodes } : own;
 
     private static bool IsLabel(string name, TableOptions options) => options.Label is { } label && Wording.Key(label) == Wording.Key(name);
 }
