@@ -3,14 +3,15 @@ namespace FedActors.Cli.Local;
 /// <summary>Keeps codes of people out of the first run of <c>init</c>, and says what that run makes public.</summary>
 internal static class InitDisclosure
 {
-    public const string SingleSiteReason = $"the sites share hardly any value, so {PersonCodes.LevelsReason}";
+    private const string SingleSiteReason = $"the sites share hardly any value, so {PersonCodes.LevelsReason}";
 
     /// <summary>Finds the columns that look like people only when the files are compared, which no site can do.</summary>
-    public static string[] CompareSites(IEnumerable<InitTable> tables) =>
+    public static string[] CompareSites(IReadOnlyList<InitTable> tables) =>
     [
         .. from column in tables.SelectMany(table => table.Guessed)
            group column by Wording.Key(column.Name) into same
            where PersonCodes.AreOfSingleSites([.. same.Select(column => column.Words!)])
+               || tables.SelectMany(table => table.Skipped).Any(other => other.MayHoldCodes && Wording.Key(other.Name) == same.Key)
            select same.First().Name,
     ];
 
@@ -23,9 +24,7 @@ internal static class InitDisclosure
         }
 
         string[] compared = CompareSites(tables);
-        ErrorLine.Warn(tables.SelectMany(table => table.Codes).Select(column => (column.Name, Reason: column.PassedOver!))
-            .Concat(compared.Select(name => (Name: name, Reason: SingleSiteReason))).DistinctBy(each => Wording.Key(each.Name))
-            .Select(each => DescribeSkipped(each.Name, each.Reason, mayHoldCodes: true)));
+        ErrorLine.Warn(ListSkipped(tables, compared).Select(each => $"column \"{each.Name}\" is skipped: {each.Reason}."));
         if (compared is not [])
         {
             IEnumerable<string> ignored = plan.Run.Data.Request.Ignored.Concat(compared);
@@ -33,10 +32,17 @@ internal static class InitDisclosure
         }
     }
 
-    public static string DescribeSkipped(string column, string reason, bool mayHoldCodes)
+    /// <summary>Returns the columns that may hold codes, each with the options that say what it is.</summary>
+    /// <param name="compared">The result of <see cref="CompareSites"/>.</param>
+    public static IEnumerable<(string Name, string Reason)> ListSkipped(IEnumerable<InitTable> tables, string[] compared)
     {
-        (string skipped, string name) = ($"column \"{column}\" is skipped: {reason}.", HoconText.Quoted(column));
-        return mayHoldCodes ? $"{skipped} With init, add --set 'data.csv.group={name}' or --set 'SETTING=[{name}]'." : skipped;
+        static (string Name, string Reason) Advise(string name, string reason, ColumnKind kind) => (name,
+            $"{reason}. With init, add --set 'data.csv.group={HoconText.Quoted(name)}' or "
+            + $"--set 'data.csv.{(kind == ColumnKind.Number ? "numeric" : "categorical")}=[{HoconText.Quoted(name)}]'");
+        return tables.SelectMany(table => table.Skipped).Where(column => column.MayHoldCodes)
+            .Select(column => Advise(column.Name, column.PassedOver!, column.Kind))
+            .Concat(compared.Select(name => Advise(name, SingleSiteReason, ColumnKind.Category)))
+            .DistinctBy(each => Wording.Key(each.Name));
     }
 
     public static IEnumerable<string> Describe(InitPlan plan, IReadOnlyList<InitTable> tables)
@@ -47,7 +53,8 @@ internal static class InitDisclosure
         }
 
         string[] names = [.. PublicNames.OfColumns([.. ListColumns(plan, tables)]).Lines.Select(line => $"  {SafeText.Line(line)}")];
-        return names is [] ? [DescribePerson(plan)] : ["The run makes these names public:", .. names, DescribePerson(plan)];
+        string person = DescribePerson(plan, tables);
+        return names is [] ? [person] : ["The run makes these names public:", .. names, person];
     }
 
     private static IEnumerable<StudyColumn> ListColumns(InitPlan plan, IReadOnlyList<InitTable> tables)
@@ -73,15 +80,21 @@ internal static class InitDisclosure
     private static IEnumerable<SiteColumn> ListDeclared(Schema schema) => schema.Columns.Prepend(schema.Label.AsColumn())
         .Select(column => new SiteColumn(column.Name, column.Kind) { Words = column.HasCategories ? column.Categories : null });
 
-    private static string DescribePerson(InitPlan plan)
+    private static string DescribePerson(InitPlan plan, IReadOnlyList<InitTable> tables)
     {
         if (plan.HasImages)
         {
             return "Each image counts as one person.";
         }
 
-        return plan.NodeOf(plan.Sites[0]).Federation.Data.Csv.Table.Group is { } group
-            ? $"A site's rows with the same \"{group}\" count as one person."
-            : "Each row counts as one person. If a person can have several rows, add --set data.csv.group=COLUMN.";
+        if (plan.NodeOf(plan.Sites[0]).Federation.Data.Csv.Table.Group is { } group)
+        {
+            return $"A site's rows with the same \"{group}\" count as one person.";
+        }
+
+        string advice = tables.SelectMany(table => table.Skipped).FirstOrDefault(column => column.RepeatsPersons) is { } repeated
+            ? $"If \"{repeated.Name}\" identifies people, add --set 'data.csv.group={HoconText.Quoted(repeated.Name)}'."
+            : "If a person can have several rows, add --set data.csv.group=COLUMN.";
+        return $"Each row counts as one person. {advice}";
     }
 }

@@ -3,8 +3,8 @@ namespace FedActors.Cli.Local;
 /// <summary>What <c>init</c> has found in a site's table.</summary>
 /// <param name="Description">What the site's node would send to the seed node of an exact run.</param>
 /// <param name="Guessed">The categories that no setting or analysis names.</param>
-/// <param name="Codes">The columns that the site skips because their values may identify people.</param>
-internal sealed record InitTable(long Rows, SiteTable Description, SiteColumn[] Guessed, ColumnProfile[] Codes)
+/// <param name="Skipped">The columns that the site offers, but does not use as features.</param>
+internal sealed record InitTable(long Rows, SiteTable Description, SiteColumn[] Guessed, ColumnProfile[] Skipped)
 {
     /// <summary>The label and the columns that the site does not skip. A study has its label among the columns.</summary>
     public IEnumerable<SiteColumn> Disclosed => Description.Columns.Where(column => column.PassedOver is null)
@@ -17,8 +17,8 @@ internal sealed record InitTable(long Rows, SiteTable Description, SiteColumn[] 
         ColumnRole[] roles = ColumnRole.Of([.. description.Columns.Select(column => column.Name)], table.Options);
         SiteColumn[] guessed = [.. description.Columns.Where((column, place) =>
             column.Words is [_, ..] && !roles[place].IsNamed && !DataRequest.Names(named, column.Name))];
-        ColumnProfile[] codes = [.. description.Columns.Where(column => column.PassedOver is not null)
-            .Select(column => table.Profile.Find(column.Name)!).Where(column => column.MayHoldCodes)];
-        return new(rows, description, guessed, codes);
+        ColumnProfile[] skipped = [.. description.Columns.Where(column => column.PassedOver is not null)
+            .Select(column => table.Profile.Find(column.Name)!)];
+        return new(rows, description, guessed, skipped);
     }
 }

@@ -64,7 +64,11 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         InitTable[] read = [.. sites.Zip(_nodes, (site, node) => Describe(site, node, run, needs))];
         (string Site, SiteTable Table)[] tables = [.. sites.Zip(read, (site, table) => (site.Name, table.Description))];
         string[] compared = InitDisclosure.CompareSites(read);
-        Array.ForEach(compared, name => _skipped.TryAdd(name, InitDisclosure.SingleSiteReason));
+        foreach ((string name, string reason) in InitDisclosure.ListSkipped(read, compared))
+        {
+            _skipped[name] = reason;
+        }
+
         if (run.Study.TrainsModel && !run.Data.IsRegression && !IsDeclared(needs.Outcome!))
         {
             RequireCommonClasses(node =>
@@ -83,9 +87,8 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
             }
         }
 
-        string[] codes = [.. read.SelectMany(table => table.Codes).Select(column => column.Name), .. compared];
-        ErrorLine.Warn(_skipped.Where(each => !IsDeclared(each.Key))
-            .Select(each => InitDisclosure.DescribeSkipped(each.Key, each.Value, codes.Contains(each.Key))));
+        ErrorLine.Warn(
+            _skipped.Where(each => !IsDeclared(each.Key)).Select(each => $"column \"{each.Key}\" is skipped: {each.Value}."));
         ErrorLine.Warn((agreed.Findings ?? []).Select(finding => finding.Describe()));
         StudyColumn[] used = [.. agreed.Columns.Where(column => !DataRequest.Names(compared, column.Name))
             .Where(column => !column.IsAuxiliary && !IsDeclared(column.Name) && FindObstacle(column) is null)];
