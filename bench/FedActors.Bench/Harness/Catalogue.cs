@@ -173,6 +173,7 @@ internal static class Catalogue
         new("private-images", "the CNN of init --epsilon, compared with pooled DP-SGD", PrivateModelBench.Images),
         new("private-warnings", "whether private models of small tables warn if they are useless", PrivateModelBench.Warnings),
         new("private-epsilon", "the stated epsilon, compared with Google's accountant", StatedEpsilonBench.Run),
+        new("private-audit", "a lower bound on epsilon from whole private runs, also with planted faults", AuditBench.Run),
         new("private-trees", "test AUC of trees with person-privacy", PrivateResultsBench.Trees),
         new("private-intervals", "coverage of private regressions' intervals", PrivateResultsBench.Intervals),
         new("private-curves", "error of private survival curves", PrivateResultsBench.Curves),
