@@ -2,10 +2,11 @@ using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Privacy;
 
-/// <summary>Bounds epsilon from below by a <see cref="MembershipAudit"/>, at correct sites and at sites with a planted fault.</summary>
+/// <summary>Bounds epsilon from below by a <see cref="MembershipAudit"/>, also with planted faults.</summary>
 internal static class AuditBench
 {
-    private const string Linear = "model.kind = softmax", Network = "model.kind = mlp", Trees = "model.kind = trees";
+    private const string Linear = "model.kind = softmax", Network = "model.kind = mlp";
+    private const string Trees = "model { kind = trees, trees.count = 20 }";
 
     // Without assumptions, n runs cannot show more than about ln(n / 3.7), so that bound needs a small stated epsilon. A change
     // of the noise is easiest to see at a large one.
@@ -20,7 +21,7 @@ internal static class AuditBench
         {
             Measure(report, "linear model", Linear, Small, AuditFault.None);
             Measure(report, "network", Network, Large, AuditFault.None);
-            Measure(report, "trees", Trees, Large, AuditFault.None);
+            Measure(report, "20 trees", Trees, Large, AuditFault.None);
         }
     }
 

@@ -40,7 +40,7 @@ internal sealed class MembershipAudit(string model, double epsilon, AuditFault f
 
     private string Colluders => fault == AuditFault.Noise ? "0" : "all";
 
-    /// <exception cref="InvalidOperationException">The site declines, or its statement is wrong or depends on the person.</exception>
+    /// <exception cref="InvalidOperationException">The site declines, or its statement is wrong.</exception>
     public AuditOutcome Run(int runs)
     {
         string folder = Directory.CreateTempSubdirectory("fedactors-audit-").FullName;
@@ -85,7 +85,8 @@ internal sealed class MembershipAudit(string model, double epsilon, AuditFault f
             ["person,age,bill,died", .. others, .. Enumerable.Repeat("planted,120,9000,no", plantedRows)]);
         string file = Path.Combine(folder, $"{name}.conf");
         File.WriteAllText(file, $$"""
-            node { seeds = ["https://localhost:1"], example-privacy { epsilon-max = {{epsilon}}, delta = {{AuditOutcome.Delta}} } }
+            node { seeds = ["https://localhost:1"], example-privacy.epsilon-max = {{epsilon}} }
+            node.example-privacy.delta = {{AuditOutcome.Delta}}
             node.policy { runs = ["*"], analyses = ["*"], colluders = {{Colluders}} }
             data { source = csv, csv.file = {{name}}.csv{{(fault == AuditFault.Unit ? "" : ", csv.group = person")}} }
             """);
@@ -98,7 +99,7 @@ internal sealed class MembershipAudit(string model, double epsilon, AuditFault f
         {{model}}
         data { label = died, test-share = 0.2 }
         person-privacy { epsilon = {{epsilon}}, colluders = {{Colluders}}, rows-per-person = 1000 }
-        person-privacy { numbers = [age, bill], levels.died = [no, yes] }
+        person-privacy { delta = {{AuditOutcome.Delta}}, numbers = [age, bill], levels.died = [no, yes] }
         """, "run.conf").ForStudyOf(Sites.Length);
 
     /// <summary>Runs once at a new site. An odd seed has the person.</summary>
@@ -119,7 +120,8 @@ internal sealed class MembershipAudit(string model, double epsilon, AuditFault f
             long[] answer = site.Answer(query, CancellationToken.None);
             return [answer, .. Enumerable.Repeat(attacker.Observe(query, answer), Sites.Length - 1)];
         });
-        return (attacker.FindsPerson != (seed % 2 == 1), JsonSerializer.Serialize(part.Statement, AgreementJson.Default.SiteTable));
+        string statement = JsonSerializer.Serialize(part.Statement, AgreementJson.Default.SiteTable);
+        return (attacker.FindsPerson != (seed % 2 == 1), statement);
     }
 
     /// <summary>The likelihood ratio test. Its threshold is fixed before any run, as the confidence limits require.</summary>

@@ -11,7 +11,7 @@ internal static class InitDisclosure
         .. from column in tables.SelectMany(table => table.Guessed)
            group column by Wording.Key(column.Name) into same
            where PersonCodes.AreOfSingleSites([.. same.Select(column => column.Words!)])
-               || tables.SelectMany(table => table.Skipped).Any(other => other.MayHoldCodes && Wording.Key(other.Name) == same.Key)
+               || tables.SelectMany(table => table.Skipped).Any(each => each.MayHoldCodes && Wording.Key(each.Name) == same.Key)
            select same.First().Name,
     ];
 
@@ -52,7 +52,8 @@ internal static class InitDisclosure
             return [];
         }
 
-        string[] names = [.. PublicNames.OfColumns([.. ListColumns(plan, tables)]).Lines.Select(line => $"  {SafeText.Line(line)}")];
+        string[] names =
+            [.. PublicNames.OfColumns([.. ListColumns(plan, tables)]).Lines.Select(line => $"  {SafeText.Line(line)}")];
         string person = DescribePerson(plan, tables);
         return names is [] ? [person] : ["The run makes these names public:", .. names, person];
     }

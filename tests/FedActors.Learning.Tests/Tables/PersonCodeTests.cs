@@ -8,8 +8,8 @@ namespace FedActors.Learning.Tests.Tables;
 /// <summary>The heading is always "x", so only the values decide.</summary>
 public sealed class PersonCodeTests : IDisposable
 {
-    private const string Countries = "Austria|Brazil|Canada|Chile|China|Costa Rica|Egypt|France|Germany|Ghana|India|Italy|Japan|Kenya"
-        + "|Mexico|New Zealand|Norway|Peru|Poland|South Africa|Spain|Sweden|Thailand|United Kingdom|United States";
+    private const string Countries = "Austria|Brazil|Canada|Chile|China|Costa Rica|Egypt|France|Germany|Ghana|India|Italy|Japan"
+        + "|Kenya|Mexico|New Zealand|Norway|Peru|Poland|South Africa|Spain|Sweden|Thailand|United Kingdom|United States";
 
     private readonly TemporaryDirectory _directory = new();
     private readonly Random _random = new(1);
@@ -61,7 +61,8 @@ public sealed class PersonCodeTests : IDisposable
     [InlineData("2021Q1|2021Q2|2021Q3|2021Q4|2022Q1|2022Q2|2022Q3|2022Q4|2023Q1|2023Q2|2023Q3|2023Q4")]
     [InlineData("under_10000|10000-49999|over_50000")]
     [InlineData("202401|202402|202403|202404|202405|202406|202407|202408|202409|202410|202411|202412")]
-    public void Ordinary_categories_stay(string levels) => Assert.Null(Read(_random.GetItems(levels.Split('|'), 1000)).PassedOver);
+    public void Ordinary_categories_stay(string levels) =>
+        Assert.Null(Read(_random.GetItems(levels.Split('|'), 1000)).PassedOver);
 
     [Theory]
     [InlineData(100_000, 5000, 100)]

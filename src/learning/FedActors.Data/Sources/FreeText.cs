@@ -71,7 +71,8 @@ internal static class FreeText
         int start = 0;
         while (word is not "" && text.IndexOf(word, start, StringComparison.OrdinalIgnoreCase) is >= 0 and var at)
         {
-            (text, start) = IsOutside(at - 1) && IsOutside(at + word.Length) ? (text.Remove(at, word.Length), at) : (text, at + 1);
+            bool isWhole = IsOutside(at - 1) && IsOutside(at + word.Length);
+            (text, start) = isWhole ? (text.Remove(at, word.Length), at) : (text, at + 1);
         }
 
         return text;

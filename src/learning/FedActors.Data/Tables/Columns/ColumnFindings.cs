@@ -102,7 +102,8 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             && !column.Reading.IsLiteral && meant.All(yes => yes is not null) && meant.Distinct().Count() == categories.Length;
         bool isOpen = !IsWanted(ColumnKind.Category), areCodes = isOpen && PersonCodes.LookLikeCodes(categories);
         bool namesPeople = Identifiers.NamesWhose(column.Name) && categories.All(each => each.Value.Any(char.IsAsciiDigit));
-        string? reason = areMany ? $"it has more than {ColumnScan.WordsMax} different values" : WhyNoCategory(categories, present);
+        string? reason =
+            areMany ? $"it has more than {ColumnScan.WordsMax} different values" : WhyNoCategory(categories, present);
         bool mayHoldCodes = isOpen && reason is null && (areCodes || PersonCodes.AreScattered(categories));
         return new ColumnProfile(column.Name, areYesNo ? ColumnKind.YesNo : ColumnKind.Category)
         {

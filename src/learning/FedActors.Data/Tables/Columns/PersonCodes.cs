@@ -34,7 +34,7 @@ internal static partial class PersonCodes
             && (AreMost(values.Count(IsCodeOrName)) || AreMost(CountOfOneLength(values)));
     }
 
-    /// <summary>Whether many uncommon values share a third of the rows, as surnames do. Most categories have a short tail.</summary>
+    /// <summary>Whether many uncommon values share a third of the rows, as surnames do.</summary>
     public static bool AreScattered(IReadOnlyList<CategoryCount> levels)
     {
         long rows = levels.Sum(level => level.Count);
