@@ -1,0 +1,101 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>Keeps codes of people out of the first run of <c>init</c>, and says what that run makes public.</summary>
+internal static class InitDisclosure
+{
+    private const string SingleSiteReason = $"the sites share hardly any value, so {PersonCodes.LevelsReason}";
+
+    /// <summary>Finds the columns that look like people only when the files are compared, which no site can do.</summary>
+    public static string[] CompareSites(IReadOnlyList<InitTable> tables) =>
+    [
+        .. from column in tables.SelectMany(table => table.Guessed)
+           group column by Wording.Key(column.Name) into same
+           where PersonCodes.AreOfSingleSites([.. same.Select(column => column.Words!)])
+               || tables.SelectMany(table => table.Skipped).Any(each => each.MayHoldCodes && Wording.Key(each.Name) == same.Key)
+           select same.First().Name,
+    ];
+
+    /// <summary>Warns of the columns of an exact run that may hold codes, and leaves out those that no site would.</summary>
+    public static void SkipCodes(InitPlan plan, IReadOnlyList<InitTable> tables)
+    {
+        if (!plan.HasRun || plan.Run.Data.Schema is { IsPart: false } || plan.Run.Model.From is not null)
+        {
+            return;
+        }
+
+        string[] compared = CompareSites(tables);
+        ErrorLine.Warn(ListSkipped(tables, compared).Select(each => $"column \"{each.Name}\" is skipped: {each.Reason}."));
+        if (compared is not [])
+        {
+            IEnumerable<string> ignored = plan.Run.Data.Request.Ignored.Concat(compared);
+            plan.Add($"data.ignored=[{string.Join(", ", ignored.Select(HoconText.Quoted))}]");
+        }
+    }
+
+    /// <summary>Returns the columns that may hold codes, each with the options that say what it is.</summary>
+    /// <param name="compared">The result of <see cref="CompareSites"/>.</param>
+    public static IEnumerable<(string Name, string Reason)> ListSkipped(IEnumerable<InitTable> tables, string[] compared)
+    {
+        static (string Name, string Reason) Advise(string name, string reason, ColumnKind kind) => (name,
+            $"{reason}. With init, add --set 'data.csv.group={HoconText.Quoted(name)}' or "
+            + $"--set 'data.csv.{(kind == ColumnKind.Number ? "numeric" : "categorical")}=[{HoconText.Quoted(name)}]'");
+        return tables.SelectMany(table => table.Skipped).Where(column => column.MayHoldCodes)
+            .Select(column => Advise(column.Name, column.PassedOver!, column.Kind))
+            .Concat(compared.Select(name => Advise(name, SingleSiteReason, ColumnKind.Category)))
+            .DistinctBy(each => Wording.Key(each.Name));
+    }
+
+    public static IEnumerable<string> Describe(InitPlan plan, IReadOnlyList<InitTable> tables)
+    {
+        if (!plan.UsesSiteData)
+        {
+            return [];
+        }
+
+        string[] names =
+            [.. PublicNames.OfColumns([.. ListColumns(plan, tables)]).Lines.Select(line => $"  {SafeText.Line(line)}")];
+        string person = DescribePerson(plan, tables);
+        return names is [] ? [person] : ["The run makes these names public:", .. names, person];
+    }
+
+    private static IEnumerable<StudyColumn> ListColumns(InitPlan plan, IReadOnlyList<InitTable> tables)
+    {
+        if (plan.Run.PrivateStudy() is { } study)
+        {
+            return study.Columns.Where(column => !plan.HasImages || column.Levels is not null);
+        }
+
+        IEnumerable<SiteColumn> columns = plan.Run.Data.Schema is { } schema ? ListDeclared(schema) : [];
+        if (plan.HasRun && (plan.Run.Study is not null || plan.Run.SitesAgreeOnColumns))
+        {
+            columns = columns.Concat(tables.SelectMany(table => table.Disclosed));
+        }
+
+        return from column in columns
+               where column is { IsText: false, IsEmpty: false } && !DataRequest.Names(plan.Run.Data.Request.Ignored, column.Name)
+               group column by Wording.Key(column.Name) into same
+               let levels = same.SelectMany(column => column.Words ?? []).DistinctBy(CategoryKey.Of).ToArray()
+               select new StudyColumn(same.First().Name, levels is [] ? null : levels);
+    }
+
+    private static IEnumerable<SiteColumn> ListDeclared(Schema schema) => schema.Columns.Prepend(schema.Label.AsColumn())
+        .Select(column => new SiteColumn(column.Name, column.Kind) { Words = column.HasCategories ? column.Categories : null });
+
+    private static string DescribePerson(InitPlan plan, IReadOnlyList<InitTable> tables)
+    {
+        if (plan.HasImages)
+        {
+            return "Each image counts as one person.";
+        }
+
+        if (plan.NodeOf(plan.Sites[0]).Federation.Data.Csv.Table.Group is { } group)
+        {
+            return $"A site's rows with the same \"{group}\" count as one person.";
+        }
+
+        string advice = tables.SelectMany(table => table.Skipped).FirstOrDefault(column => column.RepeatsPersons) is { } repeated
+            ? $"If \"{repeated.Name}\" identifies people, add --set 'data.csv.group={HoconText.Quoted(repeated.Name)}'."
+            : "If a person can have several rows, add --set data.csv.group=COLUMN.";
+        return $"Each row counts as one person. {advice}";
+    }
+}
