@@ -20,23 +20,23 @@ internal sealed class AnswerBook(IEnumerable<NoisyAnswer> earlier, Action<NoisyA
     public bool Bind(IEnumerable<ClientId> cohort)
     {
         long[] peers = [.. cohort.Select(site => (long)site.Value).Order()];
-        return Answer("peers", shares: default, () => peers).SequenceEqual(peers);
+        return Answer("peers", shares: default, table: null, () => peers).SequenceEqual(peers);
     }
 
-    public long[] Answer(string query, Shares shares, Func<long[]> draw)
+    /// <param name="table">The people whom a new answer is about; null if it is about nobody.</param>
+    public long[] Answer(string query, Shares shares, PrivateTable? table, Func<long[]> draw)
     {
         lock (_answers)
         {
             if (!_answers.TryGetValue(query, out NoisyAnswer? answer))
             {
-                if (_answers.Values.Sum(each => each.Share) + shares.Training > StudyNoise.SharesMax
-                    || _answers.Values.Sum(each => each.TestShare ?? each.Share) + shares.Test > StudyNoise.SharesMax)
+                var planned = new NoisyAnswer(query, shares.Training, [])
                 {
-                    throw new QueryRefusedException("the queries exceed the question's epsilon. A method's shares must add "
-                        + "up to at most 1; to pay for new answers, start the run with another random seed");
-                }
-
-                answer = new(query, shares.Training, draw()) { TestShare = shares.Test == shares.Training ? null : shares.Test };
+                    TestShare = shares.Test == shares.Training ? null : shares.Test,
+                    Unit = table?.Counts.Unit, Table = table?.Version,
+                };
+                RequirePaid([.. _answers.Values, planned]);
+                answer = planned with { Values = draw() };
                 save(answer);
                 _answers[answer.Query] = answer;
             }
@@ -44,6 +44,25 @@ internal sealed class AnswerBook(IEnumerable<NoisyAnswer> earlier, Action<NoisyA
             return [.. answer.Values];
         }
     }
+
+    private static void RequirePaid(NoisyAnswer[] answers)
+    {
+        if (AddShares(answers) > StudyNoise.SharesMax)
+        {
+            throw new QueryRefusedException("the queries exceed the question's epsilon. A method's shares must add "
+                + "up to at most 1; to pay for new answers, start the run with another random seed");
+        }
+
+        // A person who trains in one version of the table may be tested in the next.
+        if (answers.GroupBy(answer => answer.Table).Sum(AddShares) > StudyNoise.SharesMax)
+        {
+            throw new QueryRefusedException("the site's table or release has changed since the run's first answers, so a person "
+                + "could pay for both training and testing. To pay for new answers, start the run with another random seed");
+        }
+    }
+
+    private static double AddShares(IEnumerable<NoisyAnswer> answers) =>
+        Math.Max(answers.Sum(each => each.Share), answers.Sum(each => each.TestShare ?? each.Share));
 }
 
 /// <param name="Share">The part of the budget that the answer costs the people who train.</param>
@@ -51,6 +70,12 @@ internal sealed record NoisyAnswer(string Query, double Share, long[] Values)
 {
     /// <summary>The part that it costs the people who are held out for testing; null if that is the same.</summary>
     public double? TestShare { get; init; }
+
+    /// <summary>Null in the answers of earlier releases.</summary>
+    public ProtectedUnit? Unit { get; init; }
+
+    /// <summary>See <see cref="PrivateTable.Version"/>; null in the answers of earlier releases.</summary>
+    public string? Table { get; init; }
 }
 
 /// <summary>What a query costs. Nobody both trains and tests, so each of the two groups has the whole budget.</summary>

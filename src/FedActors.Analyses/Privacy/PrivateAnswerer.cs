@@ -22,7 +22,7 @@ internal sealed class PrivateAnswerer(
         using Lock.Scope turn = _gate.EnterScope();
         (string question, (NoisyLayout Layout, Func<long[]> Sum)[] parts) = Admit(query.Span);
         _book ??= pay(question);
-        long[] answer = _book.Answer($"{Sha256Digest.Of(query.Span)}", Shares.Of(parts.Select(part => part.Layout)), () =>
+        long[] answer = _book.Answer($"{Sha256Digest.Of(query.Span)}", Shares.Of(parts.Select(part => part.Layout)), table, () =>
         [
             .. parts.SelectMany(part =>
             {

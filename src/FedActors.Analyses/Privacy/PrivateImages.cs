@@ -17,6 +17,7 @@ internal static class PrivateImages
         int[] classes = [.. folder.Classes.Select(name => declared.Of(name))];
         (string Path, int Class)[] all = [.. folder.Train, .. folder.Test],
         known = Array.FindAll(all, file => classes[file.Class] >= 0);
+        ulong HashName(string path) => RowFingerprints.Hash(Path.GetRelativePath(directory, path).Replace('\\', '/'));
         double[]? ReadRow((string Path, int Class) file)
         {
             var pixels = new float[filters.Picture.Length];
@@ -25,8 +26,7 @@ internal static class PrivateImages
                 return null;
             }
 
-            ulong name = RowFingerprints.Hash(Path.GetRelativePath(directory, file.Path).Replace('\\', '/'));
-            double draw = SeededRandom.FirstDouble(name ^ study.Privacy.Seed, 0, 0, RandomPurpose.Partition);
+            double draw = SeededRandom.FirstDouble(HashName(file.Path) ^ study.Privacy.Seed, 0, 0, RandomPurpose.Partition);
             return [.. filters.Apply(pixels), classes[file.Class], draw];
         }
 
@@ -37,7 +37,10 @@ internal static class PrivateImages
             known.Length < all.Length ? $"images of classes that the run does not declare: {all.Length - known.Length}" : null,
             people.Length < known.Length ? $"images that cannot be read: {known.Length - people.Length}" : null,
         ];
-        return new PrivateTable(
-            people) { Note = string.Join("; ", notes.OfType<string>()), HasDoubts = people.Length < all.Length };
+        return new PrivateTable(people)
+        {
+            Note = string.Join("; ", notes.OfType<string>()), HasDoubts = people.Length < all.Length,
+            Version = PrivateTable.ComputeVersion(all.Select(file => HashName(file.Path))),
+        };
     }
 }

@@ -82,12 +82,20 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
 
     private byte[] WriteResult(PrivateState state, AnalysisResult[] unnamed)
     {
-        AnalysisResult[] results = Each(i => StudyEvidence.Assess(run.NoteScales(unnamed[i], state.Scales), study) with
+        AnalysisResult[] results = Each(i => StudyEvidence.Assess(run.NoteScales(NoteTrust(unnamed[i]), state.Scales), study) with
         {
             Name = run.Plan.Analyses[i].Name, Kind = run.Plan.Analyses[i].Kind,
         });
         return JsonSerializer.SerializeToUtf8Bytes(
             new StudyResult(StageOf(state.Scales).Study, new(null, null), results), ResultJson.Default.StudyResult);
+    }
+
+    private AnalysisResult NoteTrust(AnalysisResult result)
+    {
+        bool isOverruled = run.Plan.TrainsModel && study.IsMasked && run.Privacy.Colluders < study.Privacy!.Colluders;
+        string warning = $"The run asked for {PersonPrivacy.Name}.colluders = {run.Privacy.Colluders}, but not every site allows that "
+            + $"in node.policy.colluders. The noise was sized for {study.Privacy!.Colluders}.";
+        return isOverruled ? result with { Warnings = [.. result.Warnings ?? [], warning] } : result;
     }
 
     private Stage StageOf(MeasuredScales? scales)

@@ -15,6 +15,28 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <summary>Whether cells may have been misread, as <see cref="Note"/> explains. This must not leave the site.</summary>
     public bool HasDoubts { get; init; }
 
+    /// <summary>What one of <see cref="People"/> is in the site's table.</summary>
+    public UnitCounts Counts { get; init; } = UnitCounts.Examples;
+
+    /// <summary>A digest that changes if anybody can have moved between training and testing. It stays at the site.</summary>
+    public string Version { get; init; } = "";
+
+    /// <summary>Returns a digest of hashes in any order.</summary>
+    public static string ComputeVersion(IEnumerable<ulong> hashes) =>
+        $"{hashes.Aggregate(0UL, (sum, hash) => unchecked(sum + RowFingerprints.Mix(hash))):x16}";
+
+    /// <summary>
+    /// Adds what a site records when it pays. The version covers all rows, so a refusal cannot tell whether a filter selects a
+    /// changed row. Without groups it also covers the draws, which depend on how the site's settings read the cells.
+    /// </summary>
+    public PrivateTable NoteOrigin(Table table) => this with
+    {
+        Counts = UnitCounts.Measure(table, new(table.Options.Group)),
+        Version = ComputeVersion(table.Options.Group is { } group
+            ? UnitCounts.HashGroups(table, group)
+            : RowFingerprints.Of(table).Concat(People.Select(person => BitConverter.DoubleToUInt64Bits(person[0][^1])))),
+    };
+
     /// <summary>Turns off the detection of footers and encodings, by which one row could change how others are read.</summary>
     public static DataOptions Source(DataOptions data)
     {

@@ -11,8 +11,20 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     public SiteTable Statement => new("", []) { GivesSums = false, Privacy = terms };
 
     /// <inheritdoc cref="PrivateLedger.Reserve"/>
-    public ReservationRefusal? Reserve(IReadOnlyList<string> sites, int colluders) =>
-        ledger.Reserve(run with { Question = study.QuestionOf(study.For(sites, run.IsMasked, colluders)) });
+    /// <param name="colluders">What the run's noise is sized for; null if the seed node does not say.</param>
+    /// <param name="statesGroups">Whether the result will state that it protects whole people.</param>
+    public ReservationRefusal? Reserve(IReadOnlyList<string> sites, int? colluders, bool statesGroups = false)
+    {
+        Study asked = study.For(sites, run.IsMasked, colluders ?? terms.Colluders);
+        bool trustsTooMuch = asked.Privacy!.Colluders < study.For(sites, run.IsMasked, terms.Colluders).Privacy!.Colluders;
+        if (trustsTooMuch || (statesGroups && run.Unit == ProtectedUnit.Row))
+        {
+            string setting = trustsTooMuch ? "node.policy.colluders" : "data.csv.group";
+            return new($"the run's terms no longer fit the site's {setting}. Start the run under another name", []);
+        }
+
+        return ledger.Reserve(run with { Question = study.QuestionOf(asked) });
+    }
 
     /// <summary>
     /// Returns the terms and the answerer for these sites. The noise is sized for their number, so the terms let no answer leave
@@ -22,8 +34,9 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     public (QuerySite Terms, IQueryAnswerer Answerer) Join(
         IReadOnlyList<string> sites, ISecretRandomness secrets, Action<IReadOnlyList<NoisyLayout>, long[]>? answered = null)
     {
-        AnswerBook Pay(string question) => ledger.Pay(run with { Question = question });
         Study agreed = study.For(sites, run.IsMasked, terms.Colluders);
+        int? colluders = agreed.Privacy!.Colluders < sites.Count - 1 ? agreed.Privacy.Colluders : null;
+        AnswerBook Pay(string question) => ledger.Pay(run with { Question = question, Colluders = colluders }, table.Counts);
         var answerer = new PrivateAnswerer(study, agreed, table, secrets, Pay) { Answered = answered };
         string? Admit(ClientId[] cohort) => answerer.Bind(cohort) ? null
             : $"{QueryWork.Refused}the sites that share masks are not those for which the noise was drawn. To pay for a new "

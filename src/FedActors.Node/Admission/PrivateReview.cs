@@ -58,27 +58,28 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
     private SiteRun Decide(NodeOptions options, PrivateStudy study, bool isOffer)
     {
-        var request = new SiteRequest(site.Federation, run, run.Data.Set ?? SiteRequest.DefaultDataSet, 1, SiteMetrics.None)
-        {
-            Columns = [.. study.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)],
-            Guarantee = run.Sites is { Count: > 0 } sites
-                ? study.StateGuarantee(sites, run.Protection.IsMasked, options.Rules, options.Federation.Data)
-                : null,
-        };
         var cost = new PaidRun(
             run.Run, study.Subject, study.Privacy.Epsilon, study.Privacy.Delta, run.Protection.IsMasked, isOffer)
         {
             Day = DateOnly.FromDateTime(site.Time.GetUtcNow().UtcDateTime), By = Project?.By ?? run.RequestedBy, Lane = lane,
+            Unit = ProtectedUnit.FindPerson(options.Federation.Data),
         };
+        LedgerCheck.RequireComplete(options.State);
         PrivateLedger ledger = site.Ledgers.Private(options);
-        SitePrivacy? terms = ledger.Quote(cost) is not { } quote ? null
-            : quote with { HasGroups = options.Federation.Data.Csv.Table.Group is not null };
+        int colluders = options.Rules.ChooseColluders(study.Plan);
+        SitePrivacy? terms = ledger.Quote(cost, colluders);
+        var request = new SiteRequest(site.Federation, run, run.Data.Set ?? SiteRequest.DefaultDataSet, 1, SiteMetrics.None)
+        {
+            Columns = [.. study.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)],
+            Colluders = Math.Max(colluders, study.Privacy.Colluders ?? 0), Guarantee = StateGuarantee(study, terms),
+        };
         RunRefusal? refusal = terms switch
         {
             // Without a limit, repeated runs would average the noise away, and no threshold would be left.
             null => Refuse(DeclineCause.Policy, "policy: budget: the site must first set node.example-privacy.epsilon-max"
                 + (options.Rules.Policy is null ? $". Also, {Listing}" : "")),
             _ when !isOffer && !options.Rules.AnswersPrivately => Refuse(DeclineCause.Policy, $"policy: analyses: {Listing}"),
+            _ when ledger.ValidateUnit(cost) is { } problem => Refuse(DeclineCause.Policy, $"policy: budget: {problem}"),
             { Excess: { } excess, Stored.Count: 0 } => Refuse(DeclineCause.Policy, $"policy: budget: {excess}"),
             _ => Project?.ValidateColumns(request),
         };
@@ -101,6 +102,17 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
                 Private = new(study, table, ledger, cost, terms!), StudyNotes = [table.Note],
             },
         };
+    }
+
+    private string? StateGuarantee(PrivateStudy study, SitePrivacy? terms)
+    {
+        if (terms is null || run.Sites is not { Count: > 0 } sites)
+        {
+            return null;
+        }
+
+        StudyGuarantee guarantee = study.For(sites, run.Protection.IsMasked, terms.Colluders).Privacy!;
+        return (guarantee with { HasGroups = terms.HasGroups }).Describe(sites.Count);
     }
 
     private PrivateTable? Read(NodeOptions options, PrivateStudy study, out RunRefusal? refusal)

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Privacy;
+
 namespace FedActors.Node.Admission;
 
 /// <summary>A site's table or images as used by one run. Every run gets the present contents of the source.</summary>
@@ -27,6 +29,10 @@ internal sealed class RunData : IDisposable
 
     /// <inheritdoc cref="SiteRows.Owners"/>
     public IEnumerable<(ulong Row, ulong Person)>? Owners { get => field ?? Rows?.Owners; init; }
+
+    /// <summary>How many rows one person can have. All offered rows count, so that a refusal reveals no selection.</summary>
+    public UnitCounts RowCounts =>
+        field ??= Opened is null ? UnitCounts.Examples : UnitCounts.Measure(Opened.Offered, ProtectedUnit.Row);
 
     /// <summary>How the table of a study was read. These notes must not leave the site.</summary>
     public IReadOnlyList<string> StudyNotes { get; init; } = [];

@@ -7,6 +7,7 @@ namespace FedActors.Node.Admission;
 internal sealed class SiteLedgers(ILogger log)
 {
     private readonly Dictionary<(Type Kind, string State), object> _opened = [];
+    private readonly Lock _charging = new();
 
     /// <summary>
     /// Returns the site's persistent record of rounds per day, unmasked sums and client-level privacy spending.
@@ -17,10 +18,10 @@ internal sealed class SiteLedgers(ILogger log)
 
     /// <exception cref="MalformedInputException">The ledger file is damaged.</exception>
     public ExampleLedger Examples(NodeOptions options) =>
-        Open(options, () => ExampleLedger.In(options.State));
+        Open(options, () => ExampleLedger.Open(options.State, options.Federation.Data, _charging));
 
     public PrivateLedger Private(NodeOptions options) =>
-        Open(options, () => new PrivateLedger(options.State, Examples(options), options.Rules));
+        Open(options, () => new PrivateLedger(options.State, Examples(options), options.Rules, options.Federation.Data));
 
     /// <inheritdoc cref="PrivateLedger.Release"/>
     public void Release(NodeOptions node, string lane, string? kept = null)

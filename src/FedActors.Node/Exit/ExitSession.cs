@@ -14,6 +14,9 @@ internal sealed class ExitSession(
     private volatile ClientMessage.TrainTask? _task;
     private volatile SiteLogEntry? _histograms;
 
+    // The run that has sent a task without noise. A later task with noise does not make its updates private.
+    private volatile SiteRun? _exact;
+
     // The last logged message of each kind. The client resends messages until they are answered, and repeats are not logged.
     private (SiteRun? Part, TaskKey Key, string? Reason) _answered;
     private (SiteRun? Part, TaskKey Key, Sha256Digest Body) _uploaded;
@@ -52,6 +55,7 @@ internal sealed class ExitSession(
                 return TellResult.Accepted;
             }
 
+            _exact = FindNoise(task) == ReleaseNoise.None ? part : _exact;
             _task = task;
             FollowUps?.OnTask(task);
         }
@@ -73,7 +77,7 @@ internal sealed class ExitSession(
         SiteLogEntry Entry(SiteRun run) =>
             exit.Release(run, "message", $"began to send a masked update of {update.Bytes} bytes") with
             {
-                Round = key.Round.Value, Masked = true,
+                Round = key.Round.Value, Masked = true, Noise = FindUpdateNoise(run, hasFigures: update.Metrics is not null),
                 Values = update.Metrics is not { } named ? null
                     : SiteExit.ElementOf(new JsonObject { ["metrics"] = ReleaseText.Of(named) }),
             };
@@ -260,6 +264,8 @@ internal sealed class ExitSession(
             Masked = update?.IsHidden,
             Values = values is null ? null : SiteExit.ElementOf(values),
         };
+        bool hasFigures = values is not null || note is not { TrainLoss: null, GlobalLoss: null, GlobalAccuracy: null, Score: null };
+        entry = sum is null ? entry with { Noise = FindUpdateNoise(part, hasFigures) } : entry;
         bool Write(SiteLogEntry written) => exit.Record(written, first: part.PrepareUpdate);
         if (sum is not { IsHistogram: true })
         {
@@ -272,6 +278,17 @@ internal sealed class ExitSession(
         FollowUps?.OnSent(key, _histograms is not null);
         return isWritten;
     }
+
+    /// <param name="hasFigures">Whether losses or metrics go with the update. No noise covers them.</param>
+    private ReleaseNoise FindUpdateNoise(SiteRun part, bool hasFigures) =>
+        hasFigures || _exact == part ? ReleaseNoise.None : FindNoise(_task);
+
+    private static ReleaseNoise FindNoise(ClientMessage.TrainTask? task) => task switch
+    {
+        { Local.ExamplePrivacy: not null } => ReleaseNoise.Row,
+        not null when SitePolicy.CostOf(task) > 0 => ReleaseNoise.Site,
+        _ => ReleaseNoise.None,
+    };
 
     private SiteLogEntry Request(SiteRun part, TaskKey key, string decision, string summary) =>
         new(time.GetUtcNow(), SiteLogEvent.Request, "task", summary)

@@ -317,7 +317,17 @@ internal sealed class SiteExit(
     internal const string ScoresKind = "test-scores";
 
     internal SiteLogEntry Release(SiteRun part, string kind, string summary) =>
-        new(time.GetUtcNow(), SiteLogEvent.Release, kind, summary) { Run = part.Run, DataSet = part.DataSet };
+        new(time.GetUtcNow(), SiteLogEvent.Release, kind, summary)
+        {
+            Run = part.Run, DataSet = part.DataSet,
+            Noise = (kind, part.Data?.Private) switch
+            {
+                _ when SiteLogEntry.IsOfProtocol(kind) => null,
+                ("columns", not null) => null,
+                (SumRelease.AnswerKind, not null) => ReleaseNoise.Person,
+                _ => ReleaseNoise.None,
+            },
+        };
 
     /// <summary>
     /// Writes an entry, or only flushes the queued entries if the entry is null. Returns false if the log cannot be written, in

@@ -245,7 +245,7 @@ internal static class NodeProgram
     {
         try
         {
-            return SiteLog.Open(state);
+            return SiteLog.Open(state, DisclosureLedger.Open(state).Record);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Privacy;
 using FedActors.Learning.Processes;
 
 namespace FedActors.Node.Sessions;
@@ -29,8 +30,8 @@ internal sealed class RunTraining : IDisposable
             processes.Troubled = why => log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         }
 
-        Trainer = new TimedTrainer(Charged(node, needsSlot && !options.Emulate.IsEmpty ? Emulated(task, options) : task), log,
-            TimeProvider.System, options.Rules.Metrics);
+        Trainer = new TimedTrainer(Charged(node, gate, needsSlot && !options.Emulate.IsEmpty ? Emulated(task, options) : task),
+            log, TimeProvider.System, options.Rules.Metrics);
         _memory = node.Site.Ledgers.Strategies(options);
         var site = new LocalCentre(needsSlot ? new QueuedTrainer(Trainer, node.Training, lane.Name, log) : Trainer)
         {
@@ -93,7 +94,7 @@ internal sealed class RunTraining : IDisposable
     private static NodeTask Emulated(NodeTask task, NodeOptions options) =>
         task with { Trainer = new EmulatedTrainer(task.Trainer, options.Emulate, TimeProvider.System) };
 
-    private static ChargedTrainer Charged(NodeContext node, NodeTask task)
+    private static ChargedTrainer Charged(NodeContext node, RunGate gate, NodeTask task)
     {
         DataSetRules rules = node.Options.Rules;
 
@@ -104,6 +105,7 @@ internal sealed class RunTraining : IDisposable
             text => node.Log.Event(LogLevel.Information, "example-privacy", text))
         {
             AddsNoise = task.AddsNoise,
+            CountRows = () => gate.Part?.Data?.RowCounts ?? UnitCounts.Examples,
             Reserved = rules.AnswersPrivately ? node.Site.Ledgers.Private(node.Options).ReservedCost : null,
         };
     }

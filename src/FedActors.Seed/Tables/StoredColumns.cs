@@ -7,7 +7,7 @@ internal static class StoredColumns
         OptionsOf(run) is { } options && FederatedTaskFactory.CardOf(options) is var card
             ? new(card.Schema, ModelTerms.Of(options.Model) with { Loss = card.Architecture?.Loss })
             {
-                Code = card.Code, Settings = card.Settings, Split = card.Split?.Settings,
+                Code = card.Code, Settings = card.Settings, Split = card.Split?.Settings, Privacy = card.Privacy,
             }
             : new(null, null);
 

@@ -53,10 +53,10 @@ internal static class DataSetSettings
         .Set("require-project", Flag, o => o.RequiresProject,
             "Whether the site declines every run not signed by a researcher of an approved project. Like approval, this setting "
             + "does not enable the policy. See docs/protect/projects.md.")
-        .Set("colluders", PersonPrivacySettings.Colluders, o => o.Colluders,
+        .Set("colluders", PersonPrivacySettings.Colluders.OrNull(1), o => o.Colluders,
             "How many other sites may collude with the seed node without weakening person-privacy. Each of k masked sites adds "
                 + "1 / (k - colluders) of the noise variance. With all, or without masks, each adds all of it. "
-                + "This setting does not enable the policy.")
+                + "null means all for models, and 1 for analyses and counts. This setting does not enable the policy.")
         .Set("sites-per-person", Whole(1, PersonPrivacy.CountMax), o => o.SitesPerPerson,
             "At how many sites one of this site's people may have rows. The site declines a run whose "
                 + "person-privacy.sites-per-person is lower, unless that covers all of run.sites. This setting does not enable "
@@ -94,7 +94,8 @@ internal static class DataSetSettings
         Name,
         "Additional named data sets, which a run selects with data.set. Each takes the settings of the data section and may "
         + "override policy and example-privacy, for example { cardiology { source = csv, csv { file = heart.csv }, "
-        + "policy.approval = manual } }. Each has its own privacy ledgers in node.state/data-sets/NAME.",
+        + "policy.approval = manual } }. Each has its own privacy ledgers in node.state/data-sets/NAME. "
+        + "Charges on the same file or query count towards the limit of each.",
         "sections by name", "{}", []);
 
     public static string[] NamesIn(ConfigSection node) => KeysOf(node, Name);

@@ -13,6 +13,9 @@ internal sealed record SitePrivacy(
     /// <summary>Whether <c>data.csv.group</c> identifies people. Otherwise the guarantee is for single rows.</summary>
     public bool HasGroups { get; init; }
 
+    /// <summary>Whether <see cref="HasGroups"/> also holds for the stored answers. Earlier releases do not know that.</summary>
+    public bool RecordsUnits { get; init; }
+
     /// <summary>Returns the study whose noise satisfies every site.</summary>
     /// <exception cref="MalformedInputException">A site cannot pay, so none should.</exception>
     public static Study Merge(PrivateStudy run, bool isMasked, IReadOnlyList<(string Site, SiteTable Table)> sites)
@@ -32,9 +35,12 @@ internal sealed record SitePrivacy(
         {
             Privacy = study.Privacy! with
             {
-                Budgets = all.ToDictionary(each => each.Site, BudgetOf), HasGroups = all.All(each => each.Terms.HasGroups),
+                Budgets = all.ToDictionary(each => each.Site, BudgetOf),
+                HasGroups = all.All(each => each.Terms.ProtectsGroups(question)),
                 StoredOn = all.Min(each => each.Terms.Stored.TryGetValue(question, out DateOnly day) ? day : (DateOnly?)null),
             },
         };
     }
+
+    private bool ProtectsGroups(string question) => HasGroups && (RecordsUnits || !Stored.ContainsKey(question));
 }

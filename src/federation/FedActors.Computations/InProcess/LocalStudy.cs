@@ -28,7 +28,7 @@ internal sealed class LocalStudy
         {
             Study = regionOf is not null ? throw new AgreementException("person-privacy does not support regions. Remove them.")
                 : run.For([.. _sites.Select(each => each.Site)], options.Run.Encryption is not null,
-                    options.Rehearsed.Select(site => site.Rules.Colluders)
+                    options.Rehearsed.Select(site => site.Rules.ChooseColluders(run.Plan))
                         .DefaultIfEmpty(run.Privacy.Colluders ?? PersonPrivacy.ColludersDefault).Max());
             bool hasGroups = options.ReadsSiteData
                 ? options.Rehearsed.All(site => site.Own.Data.Csv.Table.Group is not null)

@@ -39,8 +39,8 @@ internal sealed record DataSetRules
     /// </summary>
     public ExampleBudget? ExampleBudget { get; init; }
 
-    /// <summary>How many other sites may collude with the seed node in a run with <c>person-privacy</c>.</summary>
-    public int Colluders { get; init; } = PersonPrivacy.ColludersDefault;
+    /// <summary>How many other sites may collude with the seed node in a run with <c>person-privacy</c>, if stated.</summary>
+    public int? Colluders { get; init; }
 
     /// <summary>The total epsilon of noisy counts that need no approval; null if the site offers none.</summary>
     public double? CountOffer { get; init; }
@@ -63,6 +63,10 @@ internal sealed record DataSetRules
     /// <summary>The metrics that may be sent with updates. A site that answers privately must list counts.</summary>
     public MetricsPolicy Metrics => (MetricsPolicy.Of(Policy) with { CellMin = RowsMin })
         .Within(AnswersPrivately && Policy is null ? ~(SiteMetrics.Examples | SiteMetrics.Steps) : SiteMetrics.All);
+
+    /// <summary>A site shares the noise of a model only if it has said so. Analyses share theirs by default.</summary>
+    public int ChooseColluders(StudyPlan plan) =>
+        Colluders ?? (plan.TrainsModel ? PersonPrivacy.AllSites : PersonPrivacy.ColludersDefault);
 }
 
 internal enum ApprovalMode { Automatic, Manual }

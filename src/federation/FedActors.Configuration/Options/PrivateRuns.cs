@@ -27,14 +27,14 @@ internal static class PrivateRuns
         }
 
         using SiteRows rows = SiteRows.OpenForStudy(PrivateTable.Source(data), DataRequest.None, []);
-        return PrivateTable.Read(rows.Table, study);
+        return PrivateTable.Read(rows.Table, study).NoteOrigin(rows.Table);
     }
 
     /// <summary>Returns the statement of what a site with these rules and data can rely on.</summary>
     public static string StateGuarantee(
         this PrivateStudy study, IReadOnlyList<string> sites, bool isMasked, DataSetRules rules, DataOptions data)
     {
-        StudyGuarantee guarantee = study.For(sites, isMasked, rules.Colluders).Privacy!;
+        StudyGuarantee guarantee = study.For(sites, isMasked, rules.ChooseColluders(study.Plan)).Privacy!;
         return (guarantee with { HasGroups = data.Csv.Table.Group is not null }).Describe(sites.Count);
     }
 

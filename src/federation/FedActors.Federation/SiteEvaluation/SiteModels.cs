@@ -55,7 +55,8 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
 
     private void Keep(string runId, RoundNumber round, Sha256Digest digest, Strategy strategy, ModelShape shape, float[] own)
     {
-        var notes = new Dictionary<string, string>((Card with { RunId = runId, Round = round.Value }).ToNotes())
+        // A site adapts its own model without noise.
+        var notes = new Dictionary<string, string>((Card with { RunId = runId, Round = round.Value, Privacy = null }).ToNotes())
         {
             ["global_model"] = digest.ToString(),
             ["strategy"] = strategy.Name,

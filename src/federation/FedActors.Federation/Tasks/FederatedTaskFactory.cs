@@ -236,6 +236,7 @@ internal static class FederatedTaskFactory
         {
             RunId = options.Run.RunId,
             Code = options.Model.Code?.Identity,
+            Privacy = ExampleStatement.Describe(options.Run.Local),
             Settings = options.Model.IsOfSiteCode ? options.Model.Settings : null,
             Architecture = options.Model.Kind == ModelKind.None || options.Model.IsKnownToSites ? null
                 : options.Model.IsBuiltInNetwork ? new ModelArchitecture

@@ -42,6 +42,12 @@ internal static class PrivateJob
         yield return "Each site needs enough budget in node.example-privacy.epsilon-max, this run in node.policy.runs, and "
             + $"{kinds} in node.policy.analyses. If one declines, none is charged.";
         Study agreed = study.For(new string[Math.Max(1, sites)], run.ForStudyOf(sites).Run.Encryption is not null, colluders: 0);
+        if (study.Plan.TrainsModel && agreed.Privacy!.Colluders < sites - 1)
+        {
+            yield return "The sites share a model's noise only if each sets node.policy.colluders. Otherwise each adds all of it, "
+                + "and the run needs more people.";
+        }
+
         long needed = NoiseOutlook.CountPeopleNeeded(study, agreed);
         yield return $"With fewer than about {needed:#,0} people over all sites, the noise will drown the signal.";
     }

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Privacy;
+
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
@@ -7,7 +9,8 @@ namespace FedActors.Sites.Ledgers;
 /// <param name="budget">The site's budget; null to record the spending without a limit.</param>
 internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, ExampleBudget? budget, Action<string> report) : ITrainer
 {
-    private readonly RdpAccountant _accountant = new();
+    /// <summary>Returns how many of the trainer's examples one person can have. Only private tasks call it.</summary>
+    public Func<UnitCounts> CountRows { get; init; } = () => UnitCounts.Examples;
 
     /// <summary>
     /// Whether the trainer implements example-level privacy. The ledger would be wrong for a trainer that does not.
@@ -44,7 +47,7 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
         }
 
         int steps = task.Local.GradientOnly ? 1 : task.Local.StepsOn(Examples);
-        if (ledger.Charge(ExampleUse.Of(task.Local, Examples), _accountant, budget, Reserved) is { } refusal)
+        if (ledger.Charge(ExampleUse.Of(task.Local, Examples), CountRows(), budget, Reserved) is { } refusal)
         {
             report($"{task.Client} will not train in round {task.Round}: {refusal}; {Standing(privacy)}");
             return Refused(task, refusal);
@@ -59,7 +62,7 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
 
     private string Standing(ExamplePrivacy privacy)
     {
-        double delta = budget?.Delta ?? privacy.Delta, epsilon = _accountant.Epsilon(ledger.Spent, delta);
+        double delta = budget?.Delta ?? privacy.Delta, epsilon = GroupAccountant.ComputeEpsilon(ledger.ListCosts(), delta);
         string most = budget is null ? "" : FormattableString.Invariant($" of {budget.EpsilonMax}");
         return FormattableString.Invariant($"epsilon {epsilon:0.###}{most} at delta {delta} spent so far");
     }

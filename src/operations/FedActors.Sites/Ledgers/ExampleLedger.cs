@@ -1,11 +1,15 @@
+using FedActors.Analyses.Privacy;
+
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
 /// A thread-safe, durable record of the privacy cost of a site's examples. It is written before each use, so a crash can
 /// overcount but never undercount. The ledger is tied to the site, not to the data's content, because adding one row would
-/// otherwise reset the budget of all other rows.
+/// otherwise reset the budget of all other rows. Each charge keeps its unit, and counts at its cost for a person.
 /// </summary>
-internal sealed class ExampleLedger
+/// <param name="disk">The file system; null for the local disk.</param>
+/// <exception cref="MalformedInputException">The file is damaged. A damaged file is never treated as empty.</exception>
+internal sealed class ExampleLedger(string path, IDisk? disk = null)
 {
     /// <summary>
     /// The maximum number of distinct privacy configurations (sampled steps or noise trees) in one ledger file. A run adds one
@@ -13,44 +17,62 @@ internal sealed class ExampleLedger
     /// </summary>
     public const int KindsMax = 10_000;
 
-    private readonly string _path;
-    private readonly IDisk? _disk;
-    private Dictionary<PrivacyEvent, long> _steps = [];
-
-    /// <summary>Opens the ledger. A missing file means that nothing has been spent.</summary>
-    /// <param name="disk">The file system; null for the local disk.</param>
-    /// <exception cref="MalformedInputException">The file is damaged. A damaged file is never treated as empty.</exception>
-    public ExampleLedger(string path, IDisk? disk = null)
-    {
-        (_path, _disk) = (path, disk);
-        if (!File.Exists(path))
-        {
-            return;
-        }
-
-        try
-        {
-            byte[] json = DurableFile.ReadAllBytes(path);
-            foreach (LedgerLine line in JsonSerializer.Deserialize(json, LedgerJson.Default.LedgerLineArray) ?? [])
-            {
-                Add(_steps, line.Event());
-            }
-        }
-        catch (Exception error) when (error is JsonException or ArgumentException or OverflowException)
-        {
-            throw new MalformedInputException(
-                path, $"the file is not a valid privacy ledger ({error.Message}). Restore it from a backup; deleting it erases "
-                    + "the record of the privacy budget already spent.");
-        }
-    }
+    public const string FileName = "example-ledger.json";
 
     /// <summary>Held during each charge, so that a reservation cannot overlap with one.</summary>
-    public Lock Gate { get; } = new();
+    public Lock Gate { get; private init; } = new();
 
-    public IReadOnlyList<PrivacyEvent> Spent => Gate.Read(() => EventsOf(_steps));
+    public LedgerFile Contents { get; private set; } = LedgerFile.Read(path);
 
-    /// <summary>Opens the ledger in a data set's state directory.</summary>
-    public static ExampleLedger In(string state) => new(Path.Combine(state, "example-ledger.json"));
+    /// <summary>This ledger's own charges, whatever their units.</summary>
+    public IReadOnlyList<PrivacyEvent> Spent => [.. Contents.ListTotals().Select(line => line.Event())];
+
+    private ProtectedUnit Declared { get; init; } = ProtectedUnit.Row;
+
+    private string[] Sources { get; init; } = [];
+
+    /// <summary>The same ledger's path in each other data set, including those that are no longer offered.</summary>
+    private Func<IEnumerable<string>> ListOthers { get; init; } = () => [];
+
+    /// <summary>Opens a ledger in a data set's state directory.</summary>
+    /// <param name="data">Null if the data set is no longer offered.</param>
+    /// <param name="gate">Shared by all ledgers of a node, because one can limit another.</param>
+    public static ExampleLedger Open(string state, DataOptions? data, Lock gate, string name = FileName) =>
+        new(Path.Combine(state, name))
+        {
+            Gate = gate,
+            Declared = data is null ? ProtectedUnit.Row : ProtectedUnit.FindPerson(data),
+            Sources = NameSource(data) is { } source ? [PrivateQuery.DigestOf(source)] : [],
+            ListOthers = () => DataSetFolder.At(state).ListOthers().Select(other => Path.Combine(other.State, name)),
+        };
+
+    /// <summary>Returns whom the budget protects. Removing <c>data.csv.group</c> does not turn people back into rows.</summary>
+    public ProtectedUnit FindPerson() => Declared != ProtectedUnit.Row ? Declared
+        : ReadRelated().Append(Contents).SelectMany(file => file.People).LastOrDefault(Declared);
+
+    /// <summary>Returns what a person has paid, also under other names of the same source.</summary>
+    public GroupEvent[] ListCosts() => ListCosts(Contents);
+
+    /// <summary>Returns why no limit for a person can be kept with further charges of this unit, or null.</summary>
+    public string? ValidateUnit(UnitCounts counts)
+    {
+        ProtectedUnit person = FindPerson();
+        if (person != Declared)
+        {
+            return "the site's budget is for whole people, but it no longer identifies them. It must set data.csv.group again";
+        }
+
+        if (counts.CountFor(person) != 1)
+        {
+            return "training.example-privacy protects single rows, but the site's budget is for people who may have several. "
+                + "Use --epsilon, which protects whole people";
+        }
+
+        bool isUnknown = ReadRelated().Append(Contents).SelectMany(file => file.Charges)
+            .Any(each => each.Counts is { } earlier && earlier.CountFor(person) is null);
+        return !isUnknown ? null
+            : "the site's earlier charges have no known cost for its present data.csv.group. It must restore that setting";
+    }
 
     /// <summary>
     /// Charges a use of the site's examples to the privacy budget, unless the budget would be exceeded. The examples must not
@@ -61,101 +83,74 @@ internal sealed class ExampleLedger
     /// <returns>Null if the charge was recorded; otherwise the reason for the refusal.</returns>
     /// <exception cref="IOException">The ledger file could not be written, so the examples must not be used.</exception>
     public string? Charge(
-        IReadOnlyList<PrivacyEvent> uses, IPrivacyAccountant accountant, ExampleBudget? budget,
-        Func<PrivacyEvent[]>? reserved = null)
+        IReadOnlyList<PrivacyEvent> uses, UnitCounts counts, ExampleBudget? budget, Func<PrivacyEvent[]>? reserved = null)
     {
-        lock (Gate)
+        using Lock.Scope turn = Gate.EnterScope();
+        if (ValidateCharge(uses, counts, budget, reserved?.Invoke() ?? []) is { } refusal)
         {
-            var after = new Dictionary<PrivacyEvent, long>(_steps);
-            foreach (PrivacyEvent use in uses)
-            {
-                Add(after, use);
-            }
+            return refusal;
+        }
 
-            if (after.Count > KindsMax)
-            {
-                return $"this site's privacy ledger is full: it can record at most {KindsMax} distinct configurations of "
-                    + "private training";
-            }
+        Save(Contents.Add(uses.Select(LedgerLine.Of), counts));
+        return null;
+    }
 
-            PrivacyEvent[] held = reserved?.Invoke() ?? [];
-            if (budget is not null && !(accountant.Epsilon([.. EventsOf(after), .. held], budget.Delta) <= budget.EpsilonMax))
-            {
-                return "it would exceed this site's example-level privacy budget"
-                    + (held is [] ? "" : ", part of which another run has reserved");
-            }
+    /// <summary>Returns why <see cref="Charge"/> would refuse, or null.</summary>
+    public string? ValidateCharge(IReadOnlyList<PrivacyEvent> uses, UnitCounts counts, ExampleBudget? budget, PrivacyEvent[] held)
+    {
+        LedgerFile after = Contents.Add(uses.Select(LedgerLine.Of), counts);
+        if (after.ListTotals().Length > KindsMax)
+        {
+            return $"this site's privacy ledger is full: it can record at most {KindsMax} distinct configurations of "
+                + "private training";
+        }
 
-            LedgerLine[] lines = [.. EventsOf(after).Select(LedgerLine.Of)];
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(_path))!);
-            DurableFile.Replace(_path, file => JsonSerializer.Serialize(file, lines, LedgerJson.Default.LedgerLineArray), disk: _disk);
-            _steps = after;
+        if (budget is null)
+        {
             return null;
+        }
+
+        double total = GroupAccountant.ComputeEpsilon([.. ListCosts(after), .. held.Select(use => new GroupEvent(use))], budget.Delta);
+        string excess = "it would exceed this site's example-level privacy budget"
+            + (held is [] ? "" : ", part of which another run has reserved");
+        return ValidateUnit(counts) ?? (total <= budget.EpsilonMax ? null : excess);
+    }
+
+    /// <summary>Records that a question which is already paid for may continue on another table.</summary>
+    public void Widen(UnitCounts counts)
+    {
+        using Lock.Scope turn = Gate.EnterScope();
+        if (Contents.Charges.Any(each => each.Counts?.Unit == counts.Unit))
+        {
+            Save(Contents.Add([], counts));
         }
     }
 
-    /// <summary>
-    /// Adds a use of the examples to the counts, which are keyed by the privacy event of a single step or a single DP-FTRL
-    /// noise tree.
-    /// </summary>
-    private static void Add(Dictionary<PrivacyEvent, long> steps, PrivacyEvent use)
+    private static string? NameSource(DataOptions? data) => data switch
     {
-        (PrivacyEvent kind, long count) = use switch
-        {
-            PrivacyEvent.SampledGaussian s => ((PrivacyEvent)new PrivacyEvent.SampledGaussian(s.NoiseMultiplier, s.SamplingRate, 1), s.Count),
-            PrivacyEvent.Tree t => (new PrivacyEvent.Tree(t.NoiseMultiplier, t.Steps, 0, t.Participations, t.Separation), t.Restarts + 1L),
-            _ => throw new ArgumentException($"{use} is not an example-level privacy event.", nameof(use)),
-        };
-        long sum = checked(steps.GetValueOrDefault(kind) + count);
+        { Source: DataSource.Csv, Csv.File.Length: > 0 } => Path.GetFullPath(data.Csv.PathIn(null)),
+        { Source: DataSource.Sql } => data.Sql.Query,
+        { Source: DataSource.Pictures, Pictures.Directory: { Length: > 0 } directory } => Path.GetFullPath(directory),
+        _ => null,
+    };
 
-        // The number of noise trees of one kind must fit in 32 bits, because the accountant receives it as an integer number of
-        // restarts.
-        steps[kind] = kind is PrivacyEvent.Tree && sum > int.MaxValue ? throw new OverflowException(
-            "the number of noise trees of one kind exceeds the 32-bit limit") : sum;
+    private IEnumerable<LedgerFile> ReadRelated() =>
+        ListOthers().Select(LedgerFile.Read).Where(other => other.Sources.Intersect([.. Sources, .. Contents.Sources]).Any());
+
+    private GroupEvent[] ListCosts(LedgerFile own)
+    {
+        ProtectedUnit person = FindPerson();
+        return [.. ReadRelated().Append(own).SelectMany(file => file.Charges).SelectMany(each => each.ConvertTo(person))];
     }
 
-    /// <summary>Returns the events in a fixed order: sampled steps, then noise trees, each in ascending order.</summary>
-    private static PrivacyEvent[] EventsOf(Dictionary<PrivacyEvent, long> steps) =>
-    [
-        .. steps.Where(entry => entry.Key is PrivacyEvent.SampledGaussian).Select(entry => (Kind: (PrivacyEvent.SampledGaussian)entry.Key, Count: entry.Value))
-            .OrderBy(entry => (entry.Kind.NoiseMultiplier, entry.Kind.SamplingRate))
-            .Select(entry => new PrivacyEvent.SampledGaussian(entry.Kind.NoiseMultiplier, entry.Kind.SamplingRate, entry.Count)),
-        .. steps.Where(entry => entry.Key is PrivacyEvent.Tree).Select(entry => (Kind: (PrivacyEvent.Tree)entry.Key, Count: entry.Value))
-            .OrderBy(entry => (entry.Kind.NoiseMultiplier, entry.Kind.Steps, entry.Kind.Participations, entry.Kind.Separation))
-            .Select(entry => new PrivacyEvent.Tree(
-                entry.Kind.NoiseMultiplier, entry.Kind.Steps, (int)(entry.Count - 1), entry.Kind.Participations, entry.Kind.Separation)),
-    ];
-}
-
-/// <summary>One entry of an <see cref="ExampleLedger"/> file: the number of steps or noise trees of one kind.</summary>
-/// <param name="SamplingRate">
-/// The probability that a step included a given example; 1 for noise trees, which do not sample.
-/// </param>
-/// <param name="Tree">The shape of each noise tree; null for sampled steps.</param>
-internal sealed record LedgerLine(double NoiseMultiplier, double SamplingRate, long Steps, LedgerTree? Tree = null)
-{
-    public PrivacyEvent Event() => Tree is null
-        ? new PrivacyEvent.SampledGaussian(NoiseMultiplier, SamplingRate, Steps)
-        : new PrivacyEvent.Tree(NoiseMultiplier, Tree.Leaves, checked((int)(Steps - 1)), Tree.Participations, Tree.Separation);
-
-    public static LedgerLine Of(PrivacyEvent use) => use switch
+    private void Save(LedgerFile next)
     {
-        PrivacyEvent.Tree tree => new LedgerLine(
-            tree.NoiseMultiplier, 1, tree.Restarts + 1L, new LedgerTree(tree.Steps, tree.Participations, tree.Separation)),
-        PrivacyEvent.SampledGaussian steps => new LedgerLine(steps.NoiseMultiplier, steps.SamplingRate, steps.Count),
-        _ => throw new ArgumentException($"{use} is not an example-level privacy event.", nameof(use)),
-    };
+        next = next with
+        {
+            People = Declared == ProtectedUnit.Row ? next.People : [.. next.People.Except([Declared]), Declared],
+            Sources = [.. next.Sources.Union(Sources)],
+        };
+        next.Write(path, disk);
+        Contents = next;
+    }
 }
-
-/// <summary>The shape of a noise tree in an <see cref="ExampleLedger"/> file.</summary>
-internal sealed record LedgerTree(long Leaves, int Participations, long Separation);
-
-/// <summary>Source-generated JSON for <see cref="ExampleLedger"/>. Missing and unknown fields are rejected.</summary>
-[JsonSourceGenerationOptions(
-    WriteIndented = true,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-    RespectRequiredConstructorParameters = true,
-    RespectNullableAnnotations = true)]
-[JsonSerializable(typeof(LedgerLine[]))]
-internal sealed partial class LedgerJson : JsonSerializerContext;

@@ -7,20 +7,19 @@ namespace FedActors.Sites.Ledgers;
 /// full before its first answer, so a crash can overcount but never undercount. Thread-safe.
 /// </summary>
 /// <param name="all">The data set's ledger, which private training shares.</param>
-internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRules rules)
+/// <param name="data">Null if the data set is no longer offered.</param>
+internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRules rules, DataOptions? data)
 {
-    public const string Folder = "private";
-
-    private static readonly RdpAccountant Accountant = new();
+    public const string Folder = "private", OfferFile = $"{Folder}/count-offer-ledger.json";
 
     private readonly Lock _gate = all.Gate;
     private readonly Reservations _reservations = new(state);
-    private readonly ExampleLedger _offered = new(Path.Combine(state, Folder, "count-offer-ledger.json"));
+    private readonly ExampleLedger _offered = ExampleLedger.Open(state, data, all.Gate, OfferFile);
     private readonly Dictionary<string, WeakReference<AnswerBook>> _books = [];
 
     public double Delta => rules.ExampleBudget?.Delta ?? PersonPrivacy.DeltaDefault;
 
-    public double Spent => Accountant.Epsilon(all.Spent, Delta);
+    public double Spent => EpsilonOf(all, []);
 
     /// <summary>The state of the data set's budget; null if it has no limit.</summary>
     public BudgetBalance? Total => Balance(all, rules.ExampleBudget, []);
@@ -34,12 +33,28 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
     /// <summary>The runs that are about to be charged.</summary>
     public IReadOnlyList<PaidRun> Reserved => _reservations.Runs;
 
-    private List<PaidRun> Paid => field ??= [.. JsonLines.Read(PathOf("runs"), PrivateJson.Default.PaidRun).OfType<PaidRun>()];
+    private List<PaidRun> Paid => field ??= [.. ReadRuns(state)];
 
     private ExampleBudget? OfferBudget => rules.CountOffer is { } most ? new(most, Delta) : null;
 
+    public static string LocateRuns(string state) => Path.Combine(state, Folder, "runs.jsonl");
+
+    /// <summary>Skips lines that a crash has cut off. <see cref="LedgerCheck"/> notices if an answered question is lost.</summary>
+    public static IEnumerable<PaidRun> ReadRuns(string state) => JsonLines.Read(LocateRuns(state), PrivateJson.Default.PaidRun)
+        .OfType<PaidRun>().Where(run => run is { Run: not null, Question: not null } && new PersonPrivacy(run.Epsilon, run.Delta).IsValid());
+
+    /// <summary>Returns why the run's unit does not fit the stored answers or the charges so far, or null.</summary>
+    public string? ValidateUnit(PaidRun run)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        return Paid.Exists(each => each.Subject == run.Subject && each.Unit is not null && each.Unit != run.Unit)
+            ? "the site's stored answers to this run were drawn for another data.csv.group. To pay for new answers, start the run "
+                + "with another random seed"
+            : all.ValidateUnit(UnitCounts.Examples with { Unit = run.Unit! });
+    }
+
     /// <summary>Returns what a run would cost, or null if no budget limits it. It charges nothing.</summary>
-    public SitePrivacy? Quote(PaidRun run)
+    public SitePrivacy? Quote(PaidRun run, int colluders)
     {
         using Lock.Scope turn = _gate.EnterScope();
         (Account[] accounts, PrivacyEvent cost) = (AccountsOf(run), CostOf(run.Epsilon, run.Delta));
@@ -47,7 +62,11 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
             accounts.Select(each => Balance(each.Ledger, each.Budget, more)).MinBy(each => each?.Left ?? double.MaxValue);
         Dictionary<string, DateOnly> stored = Paid.Where(each => each.Subject == run.Subject && (each.IsOffer || !run.IsOffer))
             .DistinctBy(each => each.Question).ToDictionary(each => each.Question!, each => each.Day);
-        return Tightest() is { } before ? new(rules.Colluders, before, Tightest(cost)!, stored, Excess(accounts, run)) : null;
+        return Tightest() is not { } before ? null : new(colluders, before, Tightest(cost)!, stored, Excess(accounts, run))
+        {
+            HasGroups = run.Unit != ProtectedUnit.Row && Paid.TrueForAll(each => each.Subject != run.Subject || each.Unit == run.Unit),
+            RecordsUnits = true,
+        };
     }
 
     /// <summary>Makes sure that <see cref="Pay"/> will accept the run whatever other runs spend, or returns why not.</summary>
@@ -75,16 +94,30 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
 
     /// <summary>Pays for a run's question unless that is done, and returns its answers so far.</summary>
     /// <exception cref="QueryRefusedException">A budget is too small, or the run or the stored answers have changed.</exception>
-    public AnswerBook Pay(PaidRun run)
+    public AnswerBook Pay(PaidRun run, UnitCounts counts)
     {
         using Lock.Scope turn = _gate.EnterScope();
         List<PaidRun> same = Paid.FindAll(each => each.Question == run.Question);
         string? refusal = Refusal(run)?.Reason
-            ?? Due(run).Select(each => each.Ledger.Charge([CostOf(run.Epsilon, run.Delta)], Accountant, each.Budget))
+            ?? Due(run).Select(each => each.Ledger.Charge([CostOf(run.Epsilon, run.Delta)], counts, each.Budget))
                 .FirstOrDefault(why => why is not null);
-        AnswerBook book = refusal is null ? Open(run.Question!, isNew: same is []) : throw new QueryRefusedException(refusal);
-        run = same is [var first, ..] ? run with { IsRepeat = true, Day = first.Day } : run;
-        JsonLines.Append(PathOf("runs"), PrivateJson.Default.PaidRun, run);
+        if (refusal is not null)
+        {
+            throw new QueryRefusedException(refusal);
+        }
+
+        if (same is [var first, ..])
+        {
+            Array.ForEach(AccountsOf(run), account => account.Ledger.Widen(counts));
+            run = run with { IsRepeat = true, Day = first.Day, Unit = first.Unit };
+        }
+        else
+        {
+            new AnswerFile(state, run.Question!).Begin();
+        }
+
+        AnswerBook book = Open(run.Question!) ?? throw new QueryRefusedException(AnswerFile.Damage);
+        JsonLines.Append(LocateRuns(state), PrivateJson.Default.PaidRun, run);
         Paid.Add(run);
         _reservations.Remove(each => each.Run == run.Run);
         return book;
@@ -99,23 +132,20 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
     /// Opens a question's answers, which concurrent runs share. Lost answers are never drawn again, even for a charge: the peers
     /// would repeat theirs, and this site's noise would average out of their protection.
     /// </summary>
-    private AnswerBook Open(string question, bool isNew)
+    /// <returns>Null if answers are lost.</returns>
+    private AnswerBook? Open(string question)
     {
         if (_books.TryGetValue(question, out WeakReference<AnswerBook>? open) && open.TryGetTarget(out AnswerBook? book))
         {
             return book;
         }
 
-        void Save(NoisyAnswer answer) => JsonLines.Append(PathOf(question), PrivateJson.Default.NoisyAnswer, answer);
-        if (isNew)
+        book = new AnswerFile(state, question).Open();
+        if (book is not null)
         {
-            // This line tells a question without answers from an emptied file.
-            Save(new("paid", 0, []));
+            _books[question] = new(book);
         }
 
-        NoisyAnswer[] lines = [.. JsonLines.Read(PathOf(question), PrivateJson.Default.NoisyAnswer)!];
-        _books[question] = new(book = lines is not [] && lines.All(line => line is not null) ? new(lines, Save)
-            : throw new QueryRefusedException("the site's stored answers are damaged. Start the run with another random seed"));
         return book;
     }
 
@@ -136,9 +166,14 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
 
     private ReservationRefusal? Refusal(PaidRun run)
     {
+        if (Paid.Exists(each => each.Question == run.Question) && Open(run.Question!) is null)
+        {
+            return new(AnswerFile.Damage, []);
+        }
+
         string? final = Paid.Exists(each => each.Run == run.Run && each.Question != run.Question)
             ? "a run of this name has asked with other settings, sites or noise. Start it under another name"
-            : Excess(Due(run), run);
+            : ValidateUnit(run) ?? Excess(Due(run), run);
         return final is not null ? new(final, []) : (
             from account in Due(run)
             let holders = Holders(account.Ledger, run)
@@ -153,7 +188,8 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
         .Select(each => $"epsilon {run.Epsilon} would exceed {each.Setting} ({Balance(each.Ledger, each.Budget, [])})")
         .FirstOrDefault();
 
-    private double EpsilonOf(ExampleLedger ledger, PrivacyEvent[] more) => Accountant.Epsilon([.. ledger.Spent, .. more], Delta);
+    private double EpsilonOf(ExampleLedger ledger, PrivacyEvent[] more) =>
+        GroupAccountant.ComputeEpsilon([.. ledger.ListCosts(), .. more.Select(use => new GroupEvent(use))], Delta);
 
     private BudgetBalance? Balance(ExampleLedger ledger, ExampleBudget? budget, PrivacyEvent[] more)
     {
@@ -175,8 +211,6 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
         return new(Math.Ceiling(100 * EpsilonOf(ledger, more)) / 100, budget.EpsilonMax, Delta, low == none ? 0 : low / 100.0);
     }
 
-    private string PathOf(string name) => Path.Combine(state, Folder, $"{name}.jsonl");
-
     private sealed record Account(string Setting, ExampleLedger Ledger, ExampleBudget? Budget);
 }
 
@@ -197,6 +231,12 @@ internal sealed record PaidRun(string Run, string Subject, double Epsilon, doubl
 
     /// <summary>Whether the question had been paid for before.</summary>
     public bool IsRepeat { get; init; }
+
+    /// <summary>What the question's noise protects; null if an earlier release first answered it.</summary>
+    public ProtectedUnit? Unit { get; init; }
+
+    /// <summary>The fewest colluders that shared noise withstands; null if the site added all of it, or did not record that.</summary>
+    public int? Colluders { get; init; }
 
     public bool IsValid() => Run is not null && Lane is not null && new PersonPrivacy(Epsilon, Delta).IsValid();
 }

@@ -20,8 +20,10 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     // Secure aggregation guarantees that every disclosed sum covers at least three sites.
     private const int HiddenSitesMin = 3;
 
+    private const string FileName = "answered-studies.jsonl";
+
     private readonly Lock _gate = new();
-    private readonly string _path = Path.Combine(state, "answered-studies.jsonl");
+    private readonly string _path = Path.Combine(state, FileName);
     private readonly Dictionary<string, AnsweredStudy> _lastByRun = [];
 
     // The studies that have settled their rows but sent no sums yet. Concurrent studies must keep their distance from them.
@@ -34,6 +36,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     private List<AnsweredStudy> All =>
         field ??= JsonLines.Read(_path, RowHistoryJson.Default.AnsweredStudy).OfType<AnsweredStudy>()
             .Aggregate(new List<AnsweredStudy>(), Remember);
+
+    public static IEnumerable<string> ListRuns(string state) =>
+        JsonLines.Read(Path.Combine(state, FileName), RowHistoryJson.Default.AnsweredStudy).Select(each => each?.Run).OfType<string>();
 
     /// <summary>Whether totals may decide. They may not if <see cref="TrySum"/> has refused the same study before.</summary>
     public bool TrustsTotals(AnsweredStudy study) => _gate.Read(() => !All.Any(earlier =>

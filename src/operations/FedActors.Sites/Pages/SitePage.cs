@@ -162,7 +162,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
             Code = requests.Where(each => each.Request?.Code is not null && (each.IsCurrent || each.Digest == whole))
                 .DistinctBy(each => each.Digest)
                 .ToDictionary(each => each.Digest, each => site.Review(each.Request!.Code!.Digest, each.Digest == whole)),
-            Version = VersionOf(requests), Results = site.Results(),
+            Version = VersionOf(requests), Results = site.Results(), Account = AccountView.Render(site),
             More = entries.Length == query.Last && query.Last < EntriesMax ? Math.Min(10 * entries.Length, EntriesMax) : null,
         };
         context.Response.ContentType = "text/html; charset=utf-8";

@@ -17,6 +17,8 @@ internal sealed record SitePageView(
 
     public IReadOnlyList<SiteResult> Results { get; init; } = [];
 
+    public Html Account { get; init; }
+
     /// <summary>The code to show, by the digest of its request. A value is null if the site no longer has the files.</summary>
     public Dictionary<string, CodeDifference?> Code { get; init; } = [];
 
@@ -62,6 +64,7 @@ internal sealed record SitePageView(
             {Notes.Select(note => Of($"""<section class="notice"><p>{note}</p></section>"""))}
             {If(!waits, $"<section><p>No request is waiting for a decision.</p></section>")}
             {current.Select(Current)}
+            {Account}
             {SiteResultsView.Section(Results)}
             {If(earlier.Length > 0, $"""<section id="earlier"><h2>Earlier requests</h2>{earlier.Select(Earlier)}</section>""")}
             {Log()}

@@ -52,18 +52,20 @@ internal static class RequestSummary
         .. StudyRequestSummary.Analyses(request),
         (ProtectionHeading, $"differential privacy for each person at up to {Figures.Count(privacy.SitesPerPerson, "site")}, "
             + $"epsilon {privacy.Epsilon} at delta {privacy.Delta:0.##e0}; "
-            + DescribeSharing(request.Description.Protection.IsMasked, privacy)),
+            + DescribeSharing(request.Description.Protection.IsMasked, request.Colluders ?? privacy.Colluders)),
         .. request.Guarantee is { } statement
         ? [("Guarantee", $"the result will state: {statement}")]
         : Array.Empty<(string, string)>(),
         (LeavingHeading, "sums with noise; whether the site offers these columns; the state of its privacy budget"),
     ];
 
-    private static string DescribeSharing(bool isMasked, PersonPrivacy privacy) => (isMasked, privacy.Colluders) switch
+    private static string DescribeSharing(bool isMasked, int? colluders) => (isMasked, colluders) switch
     {
         (false, _) => "answers are not masked, so this site adds all of the noise",
         (true, PersonPrivacy.AllSites) => "answers are masked, and this site adds all of the noise",
-        _ => "answers are masked, and the sites share the noise (node.policy.colluders)",
+        (true, { } count) => "answers are masked, and the sites share the noise, which holds while at most "
+            + $"{Figures.Count(count, "other site")} may help the seed node (node.policy.colluders)",
+        _ => "answers are masked, and node.policy.colluders decides whether the sites share the noise",
     };
 
     private static (string Heading, string Text)[] OfTraining(SiteRequest request)

@@ -17,6 +17,7 @@ internal sealed class SiteLog : IDisposable
     private readonly List<SiteLogEntry> _pending = [];
     private readonly ArrayBufferWriter<byte> _lines = new(), _entry = new();
     private readonly Utf8JsonWriter _json;
+    private Action<SiteLogEntry>? _writing;
     private Sha256Digest _head;
     private long _burstEnd;
     private bool _isCutOff, _isDisposed;
@@ -25,19 +26,20 @@ internal sealed class SiteLog : IDisposable
         (_file, _buffer, _json) = (file, buffer, new Utf8JsonWriter(_entry, new JsonWriterOptions { SkipValidation = true }));
 
     /// <summary>Opens the log in a node's state directory. The calling process must hold the directory's lock.</summary>
-    public static SiteLog Open(string state)
+    /// <param name="writing">Gets each entry of <see cref="Write"/> first, one at a time. It may throw to prevent it.</param>
+    public static SiteLog Open(string state, Action<SiteLogEntry>? writing = null)
     {
         string path = PathIn(state);
         FileStream file = JsonLines.OpenForAppend(path, LogBuffer.Read(path));
         Sha256Digest head = HashChain.HeadOf(path);
         try
         {
-            return new(file, new LogBuffer(path)) { _head = head };
+            return new(file, new LogBuffer(path)) { _head = head, _writing = writing };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             // Some file systems do not support memory mapping. Entries are then written directly to the log.
-            return new(file) { _head = head };
+            return new(file) { _head = head, _writing = writing };
         }
     }
 
@@ -85,6 +87,7 @@ internal sealed class SiteLog : IDisposable
     {
         lock (_gate)
         {
+            _writing?.Invoke(entry);
             _pending.Add(entry);
             WritePending(mayBuffer: !isDurable && entry.Round is not null && Environment.TickCount64 < _burstEnd);
             if (isDurable)

@@ -36,7 +36,16 @@ internal sealed record SiteLogEntry(DateTimeOffset Time, SiteLogEvent Event, str
 
     /// <summary>The disclosed names and values.</summary>
     public JsonElement? Values { get; init; }
+
+    /// <summary>Null if the entry holds no figure about the rows, if a command wrote it, or if an earlier release did.</summary>
+    public ReleaseNoise? Noise { get; init; }
+
+    /// <summary>Whether releases of a kind only serve to conduct a run.</summary>
+    public static bool IsOfProtocol(string kind) => kind is "presence" or "key-exchange" or "message";
 }
+
+/// <summary>The differential privacy of a release: none, example-level, <c>person-privacy</c> or client-level.</summary>
+internal enum ReleaseNoise { None, Row, Person, Site }
 
 internal enum SiteLogEvent
 {
@@ -55,7 +64,8 @@ internal enum SiteLogEvent
 
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true, Converters = [typeof(Kebab<SiteLogEvent>), typeof(Kebab<Verdict>)])]
+    RespectRequiredConstructorParameters = true,
+    Converters = [typeof(Kebab<SiteLogEvent>), typeof(Kebab<Verdict>), typeof(Kebab<ReleaseNoise>)])]
 [JsonSerializable(typeof(SiteLogEntry))]
 [JsonSerializable(typeof(Approval))]
 internal sealed partial class SiteJson : JsonSerializerContext;

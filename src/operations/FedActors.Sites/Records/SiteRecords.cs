@@ -7,7 +7,7 @@ namespace FedActors.Sites.Records;
 /// </summary>
 /// <param name="state">The node's state directory.</param>
 /// <param name="modes">The approval mode of each data set that the node offers.</param>
-internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, ApprovalMode Mode)> modes)
+internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, ApprovalMode Mode)> modes, Func<NodeOptions> readNode)
 {
     private readonly HashSet<string> _manual = new(
         modes.Where(set => set.Mode == ApprovalMode.Manual).Select(set => set.DataSet), StringComparer.OrdinalIgnoreCase);
@@ -17,6 +17,9 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     public string State => state;
 
     public SiteProjects Projects => field ??= new(state, _approvals);
+
+    /// <summary>Reads and validates all of the node's settings.</summary>
+    public NodeOptions ReadNode() => readNode();
 
     /// <inheritdoc cref="Approvals.Trusts"/>
     public IReadOnlyList<Approval> Trusts() => _approvals.Trusts();
@@ -55,7 +58,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
 
     public static SiteRecords Of(NodeOptions node) => new(
         node.State,
-        [(SiteRequest.DefaultDataSet, node.Rules.Approval), .. node.DataSets.Select(set => (set.Name, set.Rules.Approval))]);
+        [(SiteRequest.DefaultDataSet, node.Rules.Approval), .. node.DataSets.Select(set => (set.Name, set.Rules.Approval))],
+        () => node);
 
     /// <summary>
     /// Reads only the directories and the approval modes from a node's configuration. Other settings are not validated.
@@ -75,7 +79,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         string directory =
             ConfigurationLoader.Resolved(node, "state", HostSettings.Place.Read(node, "state", NodeSettings.Defaults.State));
         FileOwner.RequireOwnState(directory, HostSettings.Place.Read(node, "kit", NodeSettings.Defaults.Kit));
-        return new SiteRecords(directory, [(SiteRequest.DefaultDataSet, usual), .. named]);
+        return new SiteRecords(directory, [(SiteRequest.DefaultDataSet, usual), .. named],
+            () => NodeReader.Read(ConfigurationLoader.Load(file, settings), hasTrainer: true));
     }
 
     /// <summary>Whether the node has ever run with this state directory.</summary>

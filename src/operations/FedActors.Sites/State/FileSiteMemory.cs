@@ -8,19 +8,39 @@ internal static class FileSiteMemory
 {
     private const string FileName = "memory.json";
 
+    // A copy of the client-level cost, which must outlast a history that is deleted to restart a run.
+    private const string SpentName = "client-ledger.json";
+
     /// <param name="policy">The site's policy, whose <c>total-epsilon-max</c> limits the spending of all runs together.</param>
     public static SiteMemory Open(string directory, Func<DateOnly> today, Action<string> report, SitePolicy? policy = null)
     {
         Directory.CreateDirectory(directory);
         string path = Path.Combine(directory, FileName);
-        return new SiteMemory(today, Load(path), state => Save(path, state, report))
+        SiteState state = (Load(path) ?? SiteState.Empty) with { Spent = ReadSpent(directory) };
+        SpentPrivacy copied = default;
+        bool SaveBoth(SiteState next)
+        {
+            if (next.Spent != copied && Save(Path.Combine(directory, SpentName), SiteState.Empty with { Spent = next.Spent }, report))
+            {
+                copied = next.Spent;
+            }
+
+            return Save(path, next, report) && copied == next.Spent;
+        }
+
+        return new SiteMemory(today, state, SaveBoth)
         {
             Affords = policy?.TotalEpsilonMax is { } most ? spent => spent.Epsilon(policy.TotalDelta) <= most : null,
         };
     }
 
     /// <summary>Returns what client-level privacy has cost so far, without changing the directory.</summary>
-    public static SpentPrivacy ReadSpent(string directory) => Load(Path.Combine(directory, FileName))?.Spent ?? default;
+    public static SpentPrivacy ReadSpent(string directory) =>
+        new(((string[])[FileName, SpentName]).Max(name => Load(Path.Combine(directory, name))?.Spent.InverseSquares ?? 0));
+
+    /// <summary>Returns the latest runs in which the node has begun a round.</summary>
+    public static string[] ListRuns(string directory) =>
+        [.. Load(Path.Combine(directory, FileName))?.Runs.Select(run => run.RunId) ?? []];
 
     private static SiteState? Load(string path)
     {

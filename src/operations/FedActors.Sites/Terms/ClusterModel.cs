@@ -28,7 +28,7 @@ internal static class ClusterModel
         return known with
         {
             Architecture = read.Architecture, Schema = schema, Code = FindText("code"), Settings = FindText("settings"),
-            Split = FindText("split") is { } split ? new SplitRecord(split) : null,
+            Split = FindText("split") is { } split ? new SplitRecord(split) : null, Privacy = FindText("privacy"),
         };
     }
 

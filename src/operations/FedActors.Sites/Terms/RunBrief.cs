@@ -58,6 +58,9 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>For <see cref="RunStage.Compute"/> with <c>person-privacy</c>: the number that the queries will state.</summary>
     public int? Colluders { get; init; }
 
+    /// <summary>Whether a private result will state that it protects whole people; null for other runs.</summary>
+    public bool? HasGroups { get; init; }
+
     /// <summary>
     /// For <see cref="RunStage.Compute"/> in a region: the region's name and the sites of the parent run. Otherwise null.
     /// </summary>

@@ -14,6 +14,9 @@ internal sealed record RunColumns(Schema? Schema, ModelTerms? Model)
     /// <summary>The model's <see cref="SplitRecord"/>; null if it has none.</summary>
     public string? Split { get; init; }
 
+    /// <inheritdoc cref="ModelCard.Privacy"/>
+    public string? Privacy { get; init; }
+
     /// <summary>The words that the schema has gained during training, which the models of earlier rounds lack.</summary>
     public IReadOnlyList<AddedWord>? Added { get; init; }
 }

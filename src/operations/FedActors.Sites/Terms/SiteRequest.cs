@@ -33,9 +33,12 @@ internal sealed record SiteRequest(string Federation, RunDescription Description
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Guarantee { get; init; }
 
+    /// <summary>The fewest colluders for which this site sizes the noise of <c>person-privacy</c>; null for other runs.</summary>
+    public int? Colluders { get; init; }
+
     /// <summary>Returns a copy without the fields that may change while an approval remains valid.</summary>
     public SiteRequest Lasting() =>
-        this with { Rows = null, CloseTo = null, Guarantee = null, Study = Study?.Lasting(),
+        this with { Rows = null, CloseTo = null, Guarantee = null, Colluders = null, Study = Study?.Lasting(),
             Code = Code is null ? null : new(Code.Digest) };
 
     /// <summary>Returns the digest that an approval is bound to.</summary>

@@ -27,15 +27,23 @@ internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPri
 
     public string Name => "rdp";
 
-    public double Epsilon(IReadOnlyList<PrivacyEvent> events, double delta)
+    public double Epsilon(IReadOnlyList<PrivacyEvent> events, double delta) => Compose(ListDivergences(events), delta);
+
+    /// <summary>Returns each distinct release's divergences by order, and how often it happened.</summary>
+    public IEnumerable<(double[] OfOne, double Count)> ListDivergences(IReadOnlyList<PrivacyEvent> events) =>
+        from same in events.GroupBy(Once)
+        let count = same.Sum(each => (double)Count(each))
+        where count > 0
+        select (DivergencesOf(same.Key), count);
+
+    public double Compose(IEnumerable<(double[] OfOne, double Count)> releases, double delta)
     {
         Check.Delta(delta);
         var divergences = new double[_orders.Count];
         bool revealsNothing = true;
-        foreach ((PrivacyEvent happened, double count) in events.GroupBy(Once).Select(group => (group.Key, group.Sum(e => (double)Count(e)))).Where(item => item.Item2 > 0))
+        foreach ((double[] ofOne, double count) in releases)
         {
             revealsNothing = false;
-            double[] ofOne = DivergencesOf(happened);
             for (int i = 0; i < divergences.Length; i++)
             {
                 divergences[i] += count * ofOne[i];
