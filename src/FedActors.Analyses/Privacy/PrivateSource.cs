@@ -93,8 +93,8 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
     private AnalysisResult NoteTrust(AnalysisResult result)
     {
         bool isOverruled = run.Plan.TrainsModel && study.IsMasked && run.Privacy.Colluders < study.Privacy!.Colluders;
-        string warning = $"The run asked for {PersonPrivacy.Name}.colluders = {run.Privacy.Colluders}, but not every site allows that "
-            + $"in node.policy.colluders. The noise was sized for {study.Privacy!.Colluders}.";
+        string warning = $"The run asked for {PersonPrivacy.Name}.colluders = {run.Privacy.Colluders}, but not every site "
+            + $"allows that in node.policy.colluders. The noise was sized for {study.Privacy!.Colluders}.";
         return isOverruled ? result with { Warnings = [.. result.Warnings ?? [], warning] } : result;
     }
 

@@ -12,7 +12,8 @@ internal sealed record ProtectedUnit(string? Column = null)
     private string Key => Wording.Key(Column ?? "");
 
     /// <summary>Returns what a site's settings take a person to be.</summary>
-    public static ProtectedUnit FindPerson(DataOptions data) => data.Source == DataSource.Pictures ? Row : new(data.Csv.Table.Group);
+    public static ProtectedUnit FindPerson(DataOptions data) =>
+        data.Source == DataSource.Pictures ? Row : new(data.Csv.Table.Group);
 
     public bool Equals(ProtectedUnit? other) => Kind == other?.Kind && Key == other.Key;
 

@@ -10,14 +10,25 @@ internal sealed class StudyNoise(Study study, int analyses, double left = 1)
 
     // Extra noise that covers rounding errors in norms and shares, and the gap between a sum of discrete Gaussians and one.
     private const double Margin = 1 + 1e-6;
-    private const int ValuesMax = 1 << 18;
+    private const int ValuesMax = 1 << 18, KnownMax = 1024;
+
+    // Each review of a run searches for the epsilon that is left, and mostly tries the same values.
+    private static readonly ConcurrentDictionary<(double Epsilon, double Delta), double> s_multipliers = new();
 
     private readonly StudyGuarantee _privacy = study.Privacy!;
     private readonly double _multiplier = Multiplier(study.Privacy!.Epsilon, study.Privacy.Delta);
 
     /// <summary>Returns the noise multiplier of the single Gaussian release that costs as much as a whole run.</summary>
-    public static double Multiplier(double epsilon, double delta) => NoiseCalibration.NoiseMultiplier(
-        new RdpAccountant(), noise => [new PrivacyEvent.SampledGaussian(noise, 1, 1)], epsilon, delta);
+    public static double Multiplier(double epsilon, double delta)
+    {
+        if (s_multipliers.Count >= KnownMax)
+        {
+            s_multipliers.Clear();
+        }
+
+        return s_multipliers.GetOrAdd((epsilon, delta), _ => NoiseCalibration.NoiseMultiplier(
+            new RdpAccountant(), noise => [new PrivacyEvent.SampledGaussian(noise, 1, 1)], epsilon, delta));
+    }
 
     /// <exception cref="AnalysisException">The query declares no sensitivity, or is too large.</exception>
     public NoisyLayout For(SumLayout layout)

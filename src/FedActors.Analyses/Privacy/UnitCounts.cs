@@ -54,10 +54,13 @@ internal sealed record UnitCounts(ProtectedUnit Unit, IReadOnlyDictionary<string
     private static GroupColumn OpenColumn(Table table, string name) =>
         new(table.PlaceOf(SchemaFit.Require(table.Profile, name).Name)!.Value, new Cells(table.Options.MissingWords));
 
-    private static ulong? HashKey(GroupColumn column, CellRows row) => column.KeyOf(row) is { } key ? RowFingerprints.Hash(key) : null;
+    private static ulong? HashKey(GroupColumn column, CellRows row) =>
+        column.KeyOf(row) is { } key ? RowFingerprints.Hash(key) : null;
 
     private sealed class Tally(Table table, string name)
     {
+        private const ulong Unnamed = 0;
+
         private readonly GroupColumn _column = OpenColumn(table, name);
         private readonly bool _isGroup = new ProtectedUnit(name) == new ProtectedUnit(table.Options.Group);
         private readonly HashSet<(ulong Person, ulong Unit)> _pairs = [];
@@ -65,18 +68,25 @@ internal sealed record UnitCounts(ProtectedUnit Unit, IReadOnlyDictionary<string
 
         public string Key => Wording.Key(name);
 
-        /// <summary>Returns false if the column is not worth counting. A row without a value belongs to no other unit.</summary>
+        /// <summary>Returns false if the column is not worth counting.</summary>
         public bool TryAdd(CellRows row, ulong unit)
         {
             string? key = _column.KeyOf(row);
-            ulong person = key is null ? unit : RowFingerprints.Hash(key);
+            ulong person = key is null ? Unnamed : RowFingerprints.Hash(key);
             ref int count = ref CollectionsMarshal.GetValueRefOrAddDefault(_counts, person, out _);
             count += _pairs.Add((person, unit)) ? 1 : 0;
-            bool isFraction = double.TryParse(key, CultureInfo.InvariantCulture, out double number) && Math.Abs(number % 1) > 0.001;
+            bool isFraction = double.TryParse(key, CultureInfo.InvariantCulture, out double number) && Math.Abs(number % 1) > 0;
             return _isGroup || (count <= PersonPrivacy.CountMax && !isFraction);
         }
 
-        /// <summary>If people share a unit, omitting one replaces its contribution, which moves a sum twice as far.</summary>
-        public int CountPerPerson(int units) => _counts.Values.DefaultIfEmpty(1).Max() * (_pairs.Count > units ? 2 : 1);
+        /// <summary>
+        /// A row without a value could be anybody's. If people share a unit, omitting one replaces its contribution, which moves
+        /// a sum twice as far.
+        /// </summary>
+        public int CountPerPerson(int units)
+        {
+            int named = _counts.Where(each => each.Key != Unnamed).Select(each => each.Value).DefaultIfEmpty(1).Max();
+            return (named + _counts.GetValueOrDefault(Unnamed)) * (_pairs.Count > units ? 2 : 1);
+        }
     }
 }

@@ -53,7 +53,8 @@ internal static class PrivacyErrorCommand
                         each => $"{each.Of.Analysis}: {each.Of.Figure}", each => $"± {StudyNumbers.Value(each.Of.Margin)}")
                         .Select(row => (string[])[row.Key, .. row]),
                 ]),
-                isMasked ? "The highest node.policy.colluders of any site applies; the default is all for models, and otherwise 1."
+                isMasked
+                    ? "The highest node.policy.colluders of any site applies; the default is all for models, and otherwise 1."
                     : "Without masks, each site adds the full noise.",
             ]);
     });

@@ -140,7 +140,8 @@ internal static class InitPrivacy
                 + $"{PrivateJob.Section}.levels and data.where.");
         }
 
-        Study agreed = study.For(plan.Run.Run.Sites, IsMasked(plan), plan.NodeOf(plan.Sites[0]).Rules.ChooseColluders(study.Plan));
+        int colluders = plan.NodeOf(plan.Sites[0]).Rules.ChooseColluders(study.Plan);
+        Study agreed = study.For(plan.Run.Run.Sites, IsMasked(plan), colluders);
         if (NoiseOutlook.CountPeopleNeeded(study, agreed) is var needed && people < needed)
         {
             ErrorLine.Warn([$"the noise is likely to drown the signal: the sites have {people:#,0} people, and epsilon "

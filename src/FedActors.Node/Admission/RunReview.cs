@@ -196,7 +196,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         SiteRequest? request = description is null ? null
             : RequestOf(description, rules, data.Rows?.Table, hasRows: ofRows is null);
         request = _study?.Complete(request!, data.Study!, site.Ledgers.Studies(options), hasRows: ofRows is null) ?? request;
-        if ((_project?.ValidateColumns(request!) ?? ExampleReview.Validate(site.Ledgers, options, description, data)) is { } outside)
+        RunRefusal? outside =
+            _project?.ValidateColumns(request!) ?? ExampleReview.Validate(site.Ledgers, options, description, data);
+        if (outside is not null)
         {
             data.Dispose();
             return new(run, description, options) { Request = request, Refusal = outside };

@@ -264,7 +264,8 @@ internal sealed class ExitSession(
             Masked = update?.IsHidden,
             Values = values is null ? null : SiteExit.ElementOf(values),
         };
-        bool hasFigures = values is not null || note is not { TrainLoss: null, GlobalLoss: null, GlobalAccuracy: null, Score: null };
+        bool hasFigures =
+            values is not null || note is not { TrainLoss: null, GlobalLoss: null, GlobalAccuracy: null, Score: null };
         entry = sum is null ? entry with { Noise = FindUpdateNoise(part, hasFigures) } : entry;
         bool Write(SiteLogEntry written) => exit.Record(written, first: part.PrepareUpdate);
         if (sum is not { IsHistogram: true })

@@ -13,7 +13,8 @@ internal static class ExampleStatement
         }
 
         string mechanism = privacy.Mechanism == ExampleMechanism.Ftrl ? "DP-FTRL" : "DP-SGD";
-        return $"Each site trained with {mechanism}, at noise multiplier {privacy.NoiseMultiplier} and clip norm {privacy.ClipNorm}. "
+        return $"Each site trained with {mechanism}, at noise multiplier {privacy.NoiseMultiplier} "
+            + $"and clip norm {privacy.ClipNorm}. "
             + "On a cluster, this gives differential privacy to one training row, and less to a person with several. Epsilon "
             + "depends on a site's rows and rounds, and `fedactors site budget` shows it there. The noise does not cover the "
             + "schema, the numbers of rows, or the model that the run started from.";

@@ -44,8 +44,8 @@ internal static class PrivateJob
         Study agreed = study.For(new string[Math.Max(1, sites)], run.ForStudyOf(sites).Run.Encryption is not null, colluders: 0);
         if (study.Plan.TrainsModel && agreed.Privacy!.Colluders < sites - 1)
         {
-            yield return "The sites share a model's noise only if each sets node.policy.colluders. Otherwise each adds all of it, "
-                + "and the run needs more people.";
+            yield return "The sites share a model's noise only if each sets node.policy.colluders. Otherwise each adds "
+                + "all of it, and the run needs more people.";
         }
 
         long needed = NoiseOutlook.CountPeopleNeeded(study, agreed);

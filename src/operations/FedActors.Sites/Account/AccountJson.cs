@@ -16,7 +16,8 @@ internal static class AccountJson
             ["assumptions"] = WriteList(AccountText.ListAssumptions(account), text => text),
         },
         ["charges"] = WriteList(account.Charges, WriteCharge),
-        ["disclosures"] = WriteList(account.Disclosures, each => JsonSerializer.SerializeToNode(each, DisclosureJson.Default.Disclosure)),
+        ["disclosures"] = WriteList(account.Disclosures,
+            each => JsonSerializer.SerializeToNode(each, DisclosureJson.Default.Disclosure)),
         ["dataSets"] = WriteList(account.DataSets, set => WriteDataSet(account, set)),
     };
 
@@ -47,7 +48,8 @@ internal static class AccountJson
 
     private static JsonNode? WriteRun(PaidRun run) => JsonSerializer.SerializeToNode(run, PrivateJson.Default.PaidRun);
 
-    private static JsonNode? WriteUnit(ProtectedUnit? unit) => JsonSerializer.SerializeToNode(unit, PrivateJson.Default.ProtectedUnit!);
+    private static JsonNode? WriteUnit(ProtectedUnit? unit) =>
+        JsonSerializer.SerializeToNode(unit, PrivateJson.Default.ProtectedUnit!);
 
     private static JsonArray WriteList<T>(IEnumerable<T> items, Func<T, JsonNode?> write) => [.. items.Select(write)];
 }

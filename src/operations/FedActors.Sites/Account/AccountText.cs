@@ -24,7 +24,8 @@ internal static class AccountText
 
         if (account.Charges.Any(charge => charge.IsOfSite))
         {
-            yield return "Client-level noise relies on those who add it: the seed node, or the other sites.";
+            yield return "Client-level noise relies on those who add it: the seed node, or the other sites. A masked "
+                + "round counts only if this site helped to unmask it.";
         }
 
         if (account.Disclosures.Any(each => each.Noise is ReleaseNoise.Row or ReleaseNoise.Site))
@@ -73,8 +74,8 @@ internal static class AccountText
             _ when !set.IsOffered => "no longer offered",
             ({ } total, _) => $"{exact}{total}",
             (null, 0) => "no limit for a person. To set one, use node.example-privacy.epsilon-max",
-            (null, var spent) => $"{exact}epsilon {FormatEpsilon(spent)} spent at delta {set.Ledger.Delta:0.##e0}. To limit it, set "
-                + "node.example-privacy.epsilon-max",
+            (null, var spent) => $"{exact}epsilon {FormatEpsilon(spent)} spent at delta {set.Ledger.Delta:0.##e0}. "
+                + "To limit it, set node.example-privacy.epsilon-max",
         };
     }
 
@@ -87,7 +88,8 @@ internal static class AccountText
 
         foreach (PaidRun run in set.Ledger.Reserved)
         {
-            yield return $"Of what is left, run {SafeText.Line(run.Run)} has reserved epsilon {run.Epsilon} until it is answered or ends.";
+            yield return $"Of what is left, run {SafeText.Line(run.Run)} has reserved epsilon {run.Epsilon} "
+                + "until it is answered or ends.";
         }
 
         double delta = set.Policy.TotalDelta, spent = set.SiteLevel.Epsilon(delta);
@@ -109,7 +111,8 @@ internal static class AccountText
     private static IEnumerable<string[]> ListUnits(SiteAccount account, DataSetAccount set) =>
         from charge in account.Charges
         where charge.DataSet == set.Name
-        group charge by (Unit: charge.IsOfSite ? DescribeNoise(ReleaseNoise.Site) : DescribeUnit(charge.Unit), charge.Factor) into same
+        let unit = charge.IsOfSite ? DescribeNoise(ReleaseNoise.Site) : DescribeUnit(charge.Unit)
+        group charge by (Unit: unit, charge.Factor) into same
         select new[]
         {
             same.Key.Unit, FormatEpsilon(account.Compose([.. same.Select(charge => charge with { Factor = 1 })])),
@@ -118,10 +121,11 @@ internal static class AccountText
 
     private static IEnumerable<string[]> ListRuns(DataSetAccount set) =>
     [
-        .. set.Disclosures.Where(each => each.Noise != ReleaseNoise.Person).Select(each => new[]
+        .. set.Disclosures.Where(each => !IsPaidRun(set, each)).Select(each => new[]
         {
             SafeText.Line(each.Run), "-", each.Noise == ReleaseNoise.None ? "unbounded" : "see above",
-            each.Noise == ReleaseNoise.None ? "exact" : "training", DescribeNoise(each.Noise), $"{each.Time:yyyy-MM-dd}",
+            each.Noise switch { ReleaseNoise.None => "exact", ReleaseNoise.Person => "", _ => "training" },
+            DescribeNoise(each.Noise), $"{each.Time:yyyy-MM-dd}",
         }),
         .. set.Ledger.Runs.Select(run => new[]
         {
@@ -130,6 +134,9 @@ internal static class AccountText
             DescribeUnit(run.Unit), $"{run.Day:yyyy-MM-dd}",
         }),
     ];
+
+    private static bool IsPaidRun(DataSetAccount set, Disclosure disclosure) =>
+        disclosure.Noise == ReleaseNoise.Person && set.Ledger.Runs.Any(run => run.Run == disclosure.Run);
 
     private static string DescribeUnit(ProtectedUnit? unit) => unit?.ToString() ?? "not recorded";
 
@@ -141,7 +148,8 @@ internal static class AccountText
     };
 
     /// <summary>Rounds up, so that the figure remains a bound.</summary>
-    private static string FormatEpsilon(double? epsilon) => epsilon is { } known ? $"{Math.Ceiling(100 * known) / 100}" : "unknown";
+    private static string FormatEpsilon(double? epsilon) =>
+        epsilon is { } known ? $"{Math.Ceiling(100 * known) / 100}" : "unknown";
 
     private static IEnumerable<string> Tabulate(string[] header, IEnumerable<string[]> rows) =>
         rows.ToArray() is [_, ..] all ? ["", .. StudyText.Table([header, .. all])] : [];

@@ -3,7 +3,8 @@ using FedActors.Analyses.Privacy;
 namespace FedActors.Sites.Account;
 
 /// <summary>One data set's part of a <see cref="SiteAccount"/>.</summary>
-internal sealed record DataSetAccount(string Name, DataSetRules Rules, PrivateLedger Ledger, LedgerFile Contents, ProtectedUnit Person)
+internal sealed record DataSetAccount(
+    string Name, DataSetRules Rules, PrivateLedger Ledger, LedgerFile Contents, ProtectedUnit Person)
 {
     // Omitting a person replaces the site's clipped update by another, which moves a sum by up to two clip norms.
     private const int SiteFactor = 2;

@@ -31,7 +31,8 @@ internal sealed record SiteAccount(IReadOnlyList<DataSetAccount> DataSets, IRead
     {
         Disclosure[] disclosures = DisclosureLedger.ReadAll(node.State);
         IEnumerable<string> names = node.DataSets.Select(set => set.Name).Prepend(DataSetRules.DefaultName)
-            .Concat(DataSetFolder.ListAll(node.State).Select(folder => folder.Name)).Concat(disclosures.Select(each => each.DataSet))
+            .Concat(DataSetFolder.ListAll(node.State).Select(folder => folder.Name))
+            .Concat(disclosures.Select(each => each.DataSet))
             .Distinct(StringComparer.OrdinalIgnoreCase);
         IEnumerable<DataSetAccount> sets = names.Select(name => DataSetAccount.Read(node, name, disclosures));
         return new([.. sets.Where(set => set.IsOffered || set.HasDisclosed).OrderBy(set => !set.IsOffered)], disclosures);
@@ -52,7 +53,8 @@ internal sealed record SiteAccount(IReadOnlyList<DataSetAccount> DataSets, IRead
 
     /// <summary>Returns the cost of charges for one person, or null if that of any is unknown.</summary>
     public double? Compose(IReadOnlyList<PersonCharge> charges) => charges.Any(charge => charge.Factor is null) ? null
-        : GroupAccountant.ComputeEpsilon(charges.Select(charge => new GroupEvent(charge.Line.Event(), charge.Factor!.Value)), Delta);
+        : GroupAccountant.ComputeEpsilon(
+            charges.Select(charge => new GroupEvent(charge.Line.Event(), charge.Factor!.Value)), Delta);
 
     private static bool LacksSiteCharge(DataSetAccount set) =>
         set.SiteLevel.InverseSquares == 0 && set.Disclosures.Any(each => each.Noise == ReleaseNoise.Site);

@@ -7,8 +7,8 @@ internal sealed record Disclosure(string Run, string DataSet, ReleaseNoise Noise
 {
     /// <summary>An entry of no run, such as a catalogue's, is named by its kind.</summary>
     public static Disclosure Summarise(SiteLogEntry entry, ReleaseNoise noise) => new(
-        SiteLogQuery.MainRun(entry.Run ?? $"({entry.Kind})"), (entry.DataSet ?? DataSetRules.DefaultName).ToLowerInvariant(), noise,
-        entry.Time);
+        SiteLogQuery.MainRun(entry.Run ?? $"({entry.Kind})"), (entry.DataSet ?? DataSetRules.DefaultName).ToLowerInvariant(),
+        noise, entry.Time);
 
     public Disclosure OmitTime() => this with { Time = null };
 }
@@ -76,11 +76,13 @@ internal sealed class DisclosureLedger(string state)
         }
 
         // A new file appears whole. An emptied one keeps a blank line, so that its damage still shows.
-        IEnumerable<string> lines = disclosures.Select(each => $"{JsonSerializer.Serialize(each, DisclosureJson.Default.Disclosure)}\n");
+        IEnumerable<string> lines =
+            disclosures.Select(each => $"{JsonSerializer.Serialize(each, DisclosureJson.Default.Disclosure)}\n");
         DurableFile.Write(file.FullName, string.Concat(lines.Prepend(file.Exists ? "\n" : "")));
     }
 
-    private static IEnumerable<Disclosure?> ReadLines(string state) => JsonLines.Read(Locate(state), DisclosureJson.Default.Disclosure);
+    private static IEnumerable<Disclosure?> ReadLines(string state) =>
+        JsonLines.Read(Locate(state), DisclosureJson.Default.Disclosure);
 
     private static string Locate(string state) => Path.Combine(state, "disclosures.jsonl");
 }

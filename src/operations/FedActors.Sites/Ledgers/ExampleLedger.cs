@@ -110,7 +110,8 @@ internal sealed class ExampleLedger(string path, IDisk? disk = null)
             return null;
         }
 
-        double total = GroupAccountant.ComputeEpsilon([.. ListCosts(after), .. held.Select(use => new GroupEvent(use))], budget.Delta);
+        double total =
+            GroupAccountant.ComputeEpsilon([.. ListCosts(after), .. held.Select(use => new GroupEvent(use))], budget.Delta);
         string excess = "it would exceed this site's example-level privacy budget"
             + (held is [] ? "" : ", part of which another run has reserved");
         return ValidateUnit(counts) ?? (total <= budget.EpsilonMax ? null : excess);
@@ -129,7 +130,7 @@ internal sealed class ExampleLedger(string path, IDisk? disk = null)
     private static string? NameSource(DataOptions? data) => data switch
     {
         { Source: DataSource.Csv, Csv.File.Length: > 0 } => Path.GetFullPath(data.Csv.PathIn(null)),
-        { Source: DataSource.Sql } => data.Sql.Query,
+        { Source: DataSource.Sql, Sql: { Query: { } query } sql } => $"{sql.Service} {sql.ConnectionFile} {query}",
         { Source: DataSource.Pictures, Pictures.Directory: { Length: > 0 } directory } => Path.GetFullPath(directory),
         _ => null,
     };

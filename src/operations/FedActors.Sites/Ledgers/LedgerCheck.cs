@@ -2,7 +2,7 @@ using FedActors.Analyses.Privacy;
 
 namespace FedActors.Sites.Ledgers;
 
-/// <summary>Compares a data set's records with each other, so that a lost or shortened ledger does not count as unspent.</summary>
+/// <summary>Compares a data set's records with each other, so that a lost or shortened ledger never counts as unspent.</summary>
 internal static class LedgerCheck
 {
     // Platforms may round the calibration of noise differently.

@@ -20,12 +20,14 @@ internal sealed record LedgerFile(UnitCharges[] Charges, ProtectedUnit[] People,
         LedgerFile file = Parse(LocateUnits(path), LedgerJson.Default.LedgerFile, IsValid) ?? new([], [], []);
         Dictionary<LedgerLine, long> known = file.ListTotals().ToDictionary(line => line.ToKind(), line => line.Steps);
         LedgerLine[] earlier = [.. LedgerLine.Merge(totals)
-            .Select(line => line with { Steps = line.Steps - known.GetValueOrDefault(line.ToKind()) }).Where(line => line.Steps > 0)];
+            .Select(line => line with { Steps = line.Steps - known.GetValueOrDefault(line.ToKind()) })
+            .Where(line => line.Steps > 0)];
         return earlier is [] ? file : file.Add(earlier, counts: null);
     }
 
     public static MalformedInputException ReportDamage(string path, string problem) => new(
-        path, $"the file is not a valid privacy ledger ({problem}). Restore it from a backup; until then, what was spent is unknown.");
+        path, $"the file is not a valid privacy ledger ({problem}). Restore it from a backup; until then, what was spent is "
+            + "unknown.");
 
     public LedgerLine[] ListTotals() => LedgerLine.Merge(Charges.SelectMany(each => each.Lines));
 
@@ -39,8 +41,10 @@ internal sealed record LedgerFile(UnitCharges[] Charges, ProtectedUnit[] People,
     public void Write(string path, IDisk? disk)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        DurableFile.Replace(LocateUnits(path), file => JsonSerializer.Serialize(file, this, LedgerJson.Default.LedgerFile), disk: disk);
-        DurableFile.Replace(path, file => JsonSerializer.Serialize(file, ListTotals(), LedgerJson.Default.LedgerLineArray), disk: disk);
+        DurableFile.Replace(
+            LocateUnits(path), file => JsonSerializer.Serialize(file, this, LedgerJson.Default.LedgerFile), disk: disk);
+        DurableFile.Replace(
+            path, file => JsonSerializer.Serialize(file, ListTotals(), LedgerJson.Default.LedgerLineArray), disk: disk);
     }
 
     private static string LocateUnits(string path) => Path.ChangeExtension(path, ".units.json");
@@ -50,7 +54,8 @@ internal sealed record LedgerFile(UnitCharges[] Charges, ProtectedUnit[] People,
         lines.All(line => line?.Event() is not null) && LedgerLine.Merge(lines) is not [];
 
     private static bool IsValid(LedgerFile file) => file.Charges is not [] && file.People.All(person => person is not null)
-        && file.Charges.All(each => each is not null && AreValid(each.Lines) && each.Counts?.PerPerson.Values.Any(n => n < 1) != true);
+        && file.Charges.All(each =>
+            each is not null && AreValid(each.Lines) && each.Counts?.PerPerson.Values.Any(n => n < 1) != true);
 
     private static T? Parse<T>(string path, JsonTypeInfo<T> type, Func<T, bool> isValid)
         where T : class

@@ -25,7 +25,8 @@ internal static class LegacyDisclosures
     {
         try
         {
-            return FileSiteMemory.ListRuns(state).Select(SiteLogQuery.MainRun).Except(PrivateLedger.ReadRuns(state).Select(run => run.Run));
+            return FileSiteMemory.ListRuns(state).Select(SiteLogQuery.MainRun)
+                .Except(PrivateLedger.ReadRuns(state).Select(run => run.Run));
         }
         catch (MalformedInputException)
         {
@@ -60,7 +61,8 @@ internal static class LegacyDisclosures
         (string Words, ReleaseNoise Noise)[] phrases =
         [
             ("no differential privacy", ReleaseNoise.None), ("without differential privacy", ReleaseNoise.None),
-            ("differential privacy for the whole site", ReleaseNoise.Site), ("differential privacy for each row", ReleaseNoise.Row),
+            ("differential privacy for the whole site", ReleaseNoise.Site),
+            ("differential privacy for each row", ReleaseNoise.Row),
             ("differential privacy for each person", ReleaseNoise.Person),
         ];
         return Array.Find(phrases, phrase => summary.Contains(phrase.Words, StringComparison.Ordinal)).Noise;
@@ -73,7 +75,8 @@ internal static class LegacyDisclosures
         ("columns", _) when Has(entry.Values, "privacy") => null,
         (PublicationLog.Kind, _) when !DescribesRows(entry.Values) => null,
         ("sums", ReleaseNoise.Person) => promised,
-        ("update", ReleaseNoise.Row or ReleaseNoise.Site) when !entry.Summary.Contains("loss", StringComparison.Ordinal) => promised,
+        ("update", ReleaseNoise.Row or ReleaseNoise.Site)
+            when !entry.Summary.Contains("loss", StringComparison.Ordinal) => promised,
         _ => ReleaseNoise.None,
     };
 

@@ -39,17 +39,18 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
 
     public static string LocateRuns(string state) => Path.Combine(state, Folder, "runs.jsonl");
 
-    /// <summary>Skips lines that a crash has cut off. <see cref="LedgerCheck"/> notices if an answered question is lost.</summary>
+    /// <summary>Skips lines cut off by a crash. <see cref="LedgerCheck"/> notices if an answered question is lost.</summary>
     public static IEnumerable<PaidRun> ReadRuns(string state) => JsonLines.Read(LocateRuns(state), PrivateJson.Default.PaidRun)
-        .OfType<PaidRun>().Where(run => run is { Run: not null, Question: not null } && new PersonPrivacy(run.Epsilon, run.Delta).IsValid());
+        .OfType<PaidRun>()
+        .Where(run => run is { Run: not null, Question: not null } && new PersonPrivacy(run.Epsilon, run.Delta).IsValid());
 
     /// <summary>Returns why the run's unit does not fit the stored answers or the charges so far, or null.</summary>
     public string? ValidateUnit(PaidRun run)
     {
         using Lock.Scope turn = _gate.EnterScope();
         return Paid.Exists(each => each.Subject == run.Subject && each.Unit is not null && each.Unit != run.Unit)
-            ? "the site's stored answers to this run were drawn for another data.csv.group. To pay for new answers, start the run "
-                + "with another random seed"
+            ? "the site's stored answers to this run were drawn for another data.csv.group. To pay for new answers, "
+                + "start the run with another random seed"
             : all.ValidateUnit(UnitCounts.Examples with { Unit = run.Unit! });
     }
 
@@ -64,7 +65,8 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
             .DistinctBy(each => each.Question).ToDictionary(each => each.Question!, each => each.Day);
         return Tightest() is not { } before ? null : new(colluders, before, Tightest(cost)!, stored, Excess(accounts, run))
         {
-            HasGroups = run.Unit != ProtectedUnit.Row && Paid.TrueForAll(each => each.Subject != run.Subject || each.Unit == run.Unit),
+            HasGroups = run.Unit != ProtectedUnit.Row
+                && Paid.TrueForAll(each => each.Subject != run.Subject || each.Unit == run.Unit),
             RecordsUnits = true,
         };
     }
@@ -235,7 +237,7 @@ internal sealed record PaidRun(string Run, string Subject, double Epsilon, doubl
     /// <summary>What the question's noise protects; null if an earlier release first answered it.</summary>
     public ProtectedUnit? Unit { get; init; }
 
-    /// <summary>The fewest colluders that shared noise withstands; null if the site added all of it, or did not record that.</summary>
+    /// <summary>The fewest colluders that shared noise withstands; null if no sharing is on record.</summary>
     public int? Colluders { get; init; }
 
     public bool IsValid() => Run is not null && Lane is not null && new PersonPrivacy(Epsilon, Delta).IsValid();

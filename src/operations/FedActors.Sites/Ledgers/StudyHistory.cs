@@ -38,7 +38,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
             .Aggregate(new List<AnsweredStudy>(), Remember);
 
     public static IEnumerable<string> ListRuns(string state) =>
-        JsonLines.Read(Path.Combine(state, FileName), RowHistoryJson.Default.AnsweredStudy).Select(each => each?.Run).OfType<string>();
+        JsonLines.Read(Path.Combine(state, FileName), RowHistoryJson.Default.AnsweredStudy)
+            .Select(each => each?.Run).OfType<string>();
 
     /// <summary>Whether totals may decide. They may not if <see cref="TrySum"/> has refused the same study before.</summary>
     public bool TrustsTotals(AnsweredStudy study) => _gate.Read(() => !All.Any(earlier =>

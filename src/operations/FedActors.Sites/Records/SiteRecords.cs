@@ -7,7 +7,8 @@ namespace FedActors.Sites.Records;
 /// </summary>
 /// <param name="state">The node's state directory.</param>
 /// <param name="modes">The approval mode of each data set that the node offers.</param>
-internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, ApprovalMode Mode)> modes, Func<NodeOptions> readNode)
+internal sealed class SiteRecords(
+    string state, IEnumerable<(string DataSet, ApprovalMode Mode)> modes, Func<NodeOptions> readNode)
 {
     private readonly HashSet<string> _manual = new(
         modes.Where(set => set.Mode == ApprovalMode.Manual).Select(set => set.DataSet), StringComparer.OrdinalIgnoreCase);

@@ -15,12 +15,12 @@ internal static class FileSiteMemory
     public static SiteMemory Open(string directory, Func<DateOnly> today, Action<string> report, SitePolicy? policy = null)
     {
         Directory.CreateDirectory(directory);
-        string path = Path.Combine(directory, FileName);
+        string path = Path.Combine(directory, FileName), copy = Path.Combine(directory, SpentName);
         SiteState state = (Load(path) ?? SiteState.Empty) with { Spent = ReadSpent(directory) };
         SpentPrivacy copied = default;
         bool SaveBoth(SiteState next)
         {
-            if (next.Spent != copied && Save(Path.Combine(directory, SpentName), SiteState.Empty with { Spent = next.Spent }, report))
+            if (next.Spent != copied && Save(copy, SiteState.Empty with { Spent = next.Spent }, report))
             {
                 copied = next.Spent;
             }

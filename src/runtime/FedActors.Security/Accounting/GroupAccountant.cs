@@ -40,7 +40,8 @@ internal static class GroupAccountant
     private static PrivacyEvent DivideNoise(PrivacyEvent happened, int size) => happened switch
     {
         PrivacyEvent.SampledGaussian g => new PrivacyEvent.SampledGaussian(g.NoiseMultiplier / size, g.SamplingRate, g.Count),
-        PrivacyEvent.Tree t => new PrivacyEvent.Tree(t.NoiseMultiplier / size, t.Steps, t.Restarts, t.Participations, t.Separation),
+        PrivacyEvent.Tree t =>
+            new PrivacyEvent.Tree(t.NoiseMultiplier / size, t.Steps, t.Restarts, t.Participations, t.Separation),
         _ => throw new NotSupportedException($"Group accounting does not support {happened.GetType().Name}."),
     };
 
