@@ -95,7 +95,7 @@ public sealed class PrivateRunTests : IDisposable
     {
         string[] rules = ["node.policy.analyses=[]", $"node.policy.{rule}"];
         FederationOptions training = FederationReader.ReadText("""
-            training.example-privacy.noise-multiplier = 1
+            training.example-privacy.noise-multiplier = 9
             data { source = declared, label = died, where = "age > 50" }
             data.schema { label = died, classes = [0, 1], columns = [{ name = age, kind = number }] }
             """, "run.conf");
@@ -111,7 +111,7 @@ public sealed class PrivateRunTests : IDisposable
     public void Example_privacy_is_refused_with_a_time_column_of_the_run_or_of_the_site()
     {
         const string Cause = "one added row can move", Training = """
-            training.example-privacy.noise-multiplier = 1
+            training.example-privacy.noise-multiplier = 9
             data { source = declared, label = died }
             data.schema { label = died, classes = [0, 1], columns = [{ name = age, kind = number }] }
             """;
