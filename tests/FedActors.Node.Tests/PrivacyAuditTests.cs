@@ -27,7 +27,7 @@ public sealed class PrivacyAuditTests : IDisposable
         string.Concat(Enumerable.Repeat("q,89,900,1,none\n", 2000)),
     ];
 
-    private readonly PrivateSites _sites = new();
+    private readonly PrivateSites _sites = new("node.policy.colluders=1");
 
     public void Dispose() => _sites.Dispose();
 
