@@ -1,7 +1,6 @@
 using FedActors.Analyses.Privacy;
 using FedActors.Core.Privacy.Accounting;
 using FedActors.Core.Queries;
-using FedActors.Security.Accounting;
 using static FedActors.Node.Tests.PrivateSites;
 
 namespace FedActors.Node.Tests;
@@ -67,8 +66,8 @@ public sealed class PrivateReservationTests : IDisposable
     [Fact]
     public void Training_leaves_what_is_reserved()
     {
-        string? Train(double epsilon) => ExampleLedger.In(_sites.StateOfA).Charge(
-            [new PrivacyEvent.SampledGaussian(StudyNoise.Multiplier(epsilon, 1e-6), 1, 1)], new RdpAccountant(), new(1.2, 1e-6),
+        string? Train(double epsilon) => ExampleLedger.Open(_sites.StateOfA, data: null, new()).Charge(
+            [new PrivacyEvent.SampledGaussian(StudyNoise.Multiplier(epsilon, 1e-6), 1, 1)], UnitCounts.Examples, new(1.2, 1e-6),
             Ledger.ReservedCost);
         Reserve("first");
 

@@ -45,6 +45,9 @@ internal sealed class PrivateSites : IDisposable
 
     public static MethodCatalogue Methods { get; } = MethodCatalogue.BuiltIn.With(new Totals());
 
+    /// <summary>Settings that the stewards have added since the sites were made.</summary>
+    public List<string> Changes { get; } = [];
+
     public string StateOfA => _directory["a"];
 
     /// <summary>A run that has <see cref="Measured"/> declares no bounds.</summary>
@@ -66,7 +69,7 @@ internal sealed class PrivateSites : IDisposable
 
     public SiteContext Open(string site = "a", params string[] settings)
     {
-        NodeOptions node = NodeProgram.Read(_directory[$"{site}.conf"], [.. _settings, .. settings]);
+        NodeOptions node = NodeProgram.Read(_directory[$"{site}.conf"], [.. _settings, .. Changes, .. settings]);
         return new(node with { SiteName = site, Federation = node.Federation with { Methods = Methods } }, "", _record,
             new(NullLogger.Instance), HasTrainer: false);
     }

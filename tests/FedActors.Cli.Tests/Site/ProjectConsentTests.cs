@@ -9,7 +9,8 @@ public sealed class ProjectConsentTests : IDisposable
 {
     private static readonly Project Heart = new("heart", "Length of stay", [new("anna", "00")], new DateOnly(2099, 1, 1));
 
-    private readonly SiteRecords _site = new(Directory.CreateTempSubdirectory("fedactors-consent-").FullName, []);
+    private readonly SiteRecords _site =
+        new(Directory.CreateTempSubdirectory("fedactors-consent-").FullName, [], () => throw new NotSupportedException());
 
     public void Dispose() => Directory.Delete(_site.State, recursive: true);
 

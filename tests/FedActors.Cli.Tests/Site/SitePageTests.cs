@@ -70,6 +70,17 @@ public sealed partial class SitePageTests : IDisposable
     }
 
     [Fact]
+    public async Task The_page_has_the_privacy_account_and_outlives_a_damaged_ledger()
+    {
+        _site.Submit(Request("heart", "age >= 18"));
+        Says(await _browser.GetStringAsync(_link, Stop), "Disclosed about one person: nothing.");
+
+        File.WriteAllText(Path.Combine(_site.Kit, "state", "example-ledger.json"), "[]");
+
+        Says(await GetAsync("/site"), "about one person is unknown", "Waiting for your decision");
+    }
+
+    [Fact]
     public async Task A_steward_approves_a_project_on_the_page()
     {
         SiteRecords records = SiteRecords.Read(Path.Combine(_site.Kit, "node.conf"), []);

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Privacy;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Clients;
@@ -23,9 +24,9 @@ public sealed class ExampleLedgerTests : IDisposable
     public void What_was_spent_is_there_after_a_restart()
     {
         var first = new ExampleLedger(File);
-        Assert.Null(first.Charge([new PrivacyEvent.SampledGaussian(1.1, 0.01, 100)], new RdpAccountant(), null));
-        Assert.Null(first.Charge([new PrivacyEvent.SampledGaussian(1.1, 0.01, 20)], new RdpAccountant(), null));
-        Assert.Null(first.Charge([new PrivacyEvent.SampledGaussian(2, 1, 1)], new RdpAccountant(), null));
+        Assert.Null(first.Charge([new PrivacyEvent.SampledGaussian(1.1, 0.01, 100)], UnitCounts.Examples, null));
+        Assert.Null(first.Charge([new PrivacyEvent.SampledGaussian(1.1, 0.01, 20)], UnitCounts.Examples, null));
+        Assert.Null(first.Charge([new PrivacyEvent.SampledGaussian(2, 1, 1)], UnitCounts.Examples, null));
         Assert.Equal([new PrivacyEvent.SampledGaussian(1.1, 0.01, 120), new PrivacyEvent.SampledGaussian(2, 1, 1)], new ExampleLedger(File).Spent);
     }
 
@@ -74,8 +75,8 @@ public sealed class ExampleLedgerTests : IDisposable
         var tree = new PrivacyEvent.Tree(4, 4, 0, 1, 3);
         var budget = new ExampleBudget(new RdpAccountant().Epsilon([tree], 1e-5) * 1.01, 1e-5);
         var ledger = new ExampleLedger(File);
-        Assert.Null(ledger.Charge([tree], new RdpAccountant(), budget));
-        Assert.Contains("budget", ledger.Charge([tree], new RdpAccountant(), budget), StringComparison.Ordinal);
+        Assert.Null(ledger.Charge([tree], UnitCounts.Examples, budget));
+        Assert.Contains("budget", ledger.Charge([tree], UnitCounts.Examples, budget), StringComparison.Ordinal);
         Assert.Equal([tree], new ExampleLedger(File).Spent);
     }
 
@@ -101,6 +102,9 @@ public sealed class ExampleLedgerTests : IDisposable
 
     [Theory]
     [InlineData("")]
+    [InlineData("[]")]
+    [InlineData("null")]
+    [InlineData("[null]")]
     [InlineData("[{\"noiseMultiplier\":1,\"samplingRate\":2,\"steps\":1}]")]
     [InlineData("[{\"noiseMultiplier\":1,\"samplingRate\":0.5}]")]
     [InlineData("[{\"noiseMultiplier\":1,\"samplingRate\":0.5,\"steps\":-3}]")]
