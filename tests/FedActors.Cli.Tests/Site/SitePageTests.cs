@@ -73,9 +73,10 @@ public sealed partial class SitePageTests : IDisposable
     public async Task The_page_has_the_privacy_account_and_outlives_a_damaged_ledger()
     {
         _site.Submit(Request("heart", "age >= 18"));
+        File.WriteAllText(Path.Combine(_site.Kit, "node.conf"), """node { seeds = ["https://localhost:1"], state = kept }""");
         Says(await _browser.GetStringAsync(_link, Stop), "Disclosed about one person: nothing.");
 
-        File.WriteAllText(Path.Combine(_site.Kit, "state", "example-ledger.json"), "[]");
+        File.WriteAllText(Path.Combine(_site.State, "example-ledger.json"), "[]");
 
         Says(await GetAsync("/site"), "about one person is unknown", "Waiting for your decision");
     }
