@@ -24,7 +24,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
         new TreesMethod(),
         new AutoMethod(),
         new PrivateModelMethod(),
-        new ScoreMethod(new GlmMethod(), new CoxMethod(), new TreesMethod(), new AutoMethod()),
+        new ScoreMethod(new GlmMethod(), new CoxMethod(), new TreesMethod(), new AutoMethod(), new PrivateModelMethod()),
     ]);
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;

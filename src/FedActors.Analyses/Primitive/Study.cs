@@ -118,6 +118,13 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal StudyGuarantee? Privacy { get; init; }
 
+    /// <summary>The rules of a private study. They are fixed with its sites, so a resumed run keeps them.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal PrivateRecipe Recipe { get; init; }
+
+    /// <summary>In a private study, this site's place in <see cref="Sites"/>; null if it gives no figures by site.</summary>
+    internal int? OwnPlace { get; init; }
+
     /// <summary>Receives training progress at the seed node; null if there is no observer.</summary>
     internal Action<IterationReport>? Observe { get; init; }
 

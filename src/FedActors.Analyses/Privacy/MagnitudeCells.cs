@@ -7,10 +7,10 @@ internal static class MagnitudeCells
 {
     public const int Count = 1 + (2 * Powers);
 
-    private const int PowerMin = -12, Powers = 36, PeakWidthMax = 3;
+    private const int PowerMin = -12, Powers = 36;
 
-    // In standard deviations of the noise: a peak must stand out among all cells, but its neighbours need less evidence.
-    private const double PeakMin = 4.5, NeighbourMin = 1.5, ZerosMin = 3;
+    // In standard deviations of the noise. A peak's neighbours need less evidence than the peak.
+    private const double NeighbourMin = 1.5, ZerosMin = 3;
 
     /// <summary>Returns null for a missing value.</summary>
     public static int? Find(double value)
@@ -32,11 +32,11 @@ internal static class MagnitudeCells
     public static bool HasZeros(double[] counts, double noise) => counts[0] > ZerosMin * noise;
 
     /// <summary>Returns bounds around the values, or null if the noise hides all but zeros.</summary>
-    public static double[]? FindBounds(double[] counts, double noise, double people)
+    public static double[]? FindBounds(double[] counts, double noise, double people, int peaksMax)
     {
         double rare = EqualCells.OutlierShare * people;
-        double[] positive = FindRange(counts[1..(1 + Powers)], noise, rare), negative = FindRange(counts[^Powers..], noise, rare);
-        double[] ends = [.. positive, .. negative.Select(end => -end)];
+        IEnumerable<double> ListEnds(double[] side) => FindRanges(side, noise, rare).Take(peaksMax).SelectMany(range => range);
+        double[] ends = [.. ListEnds(counts[1..(1 + Powers)]), .. ListEnds(counts[^Powers..]).Select(end => -end)];
         if (ends is [])
         {
             return null;
@@ -46,30 +46,24 @@ internal static class MagnitudeCells
         return [ends.Min(), ends.Max()];
     }
 
-    /// <summary>Returns the lowest and highest magnitude around the clearest peak, or nothing if there is none.</summary>
-    private static double[] FindRange(double[] counts, double noise, double rare)
+    /// <summary>Returns the lowest and highest magnitude around each peak, the clearest first, and clears its counts.</summary>
+    private static IEnumerable<double[]> FindRanges(double[] counts, double noise, double rare)
     {
-        (int first, int last, double signal) = (
-            from width in Enumerable.Range(1, PeakWidthMax)
-            from start in Enumerable.Range(0, Powers - width + 1)
-            select (start, start + width - 1, Signal: counts[start..(start + width)].Sum() / Math.Sqrt(width)))
-            .MaxBy(peak => peak.Signal);
-        if (signal < Math.Max(PeakMin * noise, rare))
-        {
-            return [];
-        }
-
         double least = Math.Max(NeighbourMin * noise, rare);
-        while (first > 0 && counts[first - 1] > least)
+        while (HistogramPeak.Find(counts, noise, rare) is var (first, last, _))
         {
-            first--;
-        }
+            while (first > 0 && counts[first - 1] > least)
+            {
+                first--;
+            }
 
-        while (last < Powers - 1 && counts[last + 1] > least)
-        {
-            last++;
-        }
+            while (last < Powers - 1 && counts[last + 1] > least)
+            {
+                last++;
+            }
 
-        return [Math.Pow(4, PowerMin + first), Math.Pow(4, PowerMin + last + 1)];
+            Array.Clear(counts, first, last + 1 - first);
+            yield return [Math.Pow(4, PowerMin + first), Math.Pow(4, PowerMin + last + 1)];
+        }
     }
 }

@@ -1,5 +1,6 @@
 using FedActors.Analyses.Fitters.PrivateModels;
 using FedActors.Analyses.PrivateMethods;
+using FedActors.Analyses.SavedModels.Rescoring;
 using FedActors.Analyses.StatisticalMethods.Formulas;
 
 namespace FedActors.Analyses.Privacy;
@@ -18,6 +19,7 @@ internal static class PrivateCatalogue
             StudyPlan.CountKind => new NoisyCount().ToAnalysis(),
             StudyPlan.TreesKind => new NoisyBoosting(settings, study, testsAtEnd: privacy.Numbers is not null).ToAnalysis(),
             StudyPlan.PrivateModelKind => new NoisyDescent(settings, study).ToAnalysis(),
+            StudyPlan.ScoreKind => new NoisyScoring(settings, study).ToAnalysis(),
             "describe" => new NoisyDescription(settings, study, privacy.Bins).ToAnalysis(),
             "kaplan-meier" => new NoisyCurves(settings, study, privacy.Bins).ToAnalysis(),
             "glm" => new NoisyRegression(settings, study).ToAnalysis(),

@@ -20,6 +20,10 @@ internal sealed record PrivateQuery(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MeasuredScales? Scales { get; init; }
 
+    /// <summary>Another recipe asks other queries, so it is another question.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public PrivateRecipe Recipe { get; init; }
+
     public static string DigestOf(params IEnumerable<string> parts) =>
         $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(string.Concat(parts.Select(part => $"{part.Length}:{part}"))))}";
 
@@ -31,7 +35,11 @@ internal sealed record PrivateQuery(
     public byte[] ToBytes() => [.. Prefix, .. JsonSerializer.SerializeToUtf8Bytes(this, PrivacyJson.Default.PrivateQuery)];
 
     /// <summary>Returns the digest that all queries of a run share. A site pays once for each question.</summary>
-    public string Question() => DigestOf([Subject, $"{IsMasked} {Colluders}", .. Sites]);
+    public string Question()
+    {
+        string first = DigestOf([Subject, $"{IsMasked} {Colluders}", .. Sites]);
+        return Recipe == PrivateRecipe.First ? first : DigestOf(first, $"recipe {(int)Recipe}");
+    }
 }
 
 internal sealed record PrivateState(int Round, IReadOnlyList<JsonElement> Analyses)

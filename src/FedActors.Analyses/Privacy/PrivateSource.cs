@@ -11,7 +11,8 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
     private Stage? _stage;
     private Step? _last;
 
-    public byte[] Start() => Write(run.Survey is { } survey ? new(1, []) { Survey = survey.Start() } : Begin(1, scales: null));
+    public byte[] Start() =>
+        Write(run.Survey is { } survey ? new(1, []) { Survey = survey.Start(study.Recipe) } : Begin(1, scales: null));
 
     public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;
 
@@ -110,7 +111,10 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
         }
 
         PrivateState now = JsonSerializer.Deserialize(state.Span, PrivacyJson.Default.PrivateState)!;
-        var asked = new PrivateQuery(run.Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, now.Round, []);
+        var asked = new PrivateQuery(run.Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, now.Round, [])
+        {
+            Recipe = study.Recipe,
+        };
         if (now.Survey?.Query is { } survey)
         {
             NoisyLayout?[] part = [new StudyNoise(study, analyses: 1).For(run.Survey!.Layout(survey))];

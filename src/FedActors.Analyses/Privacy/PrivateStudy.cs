@@ -18,6 +18,7 @@ internal sealed class PrivateStudy
     {
         (Plan, _methods, Filter) = (plan, methods, data.Where is { } where ? RowFilter.Parse(where) : null);
         AnalysisNeeds needs = StudyNeeds.Of(plan, methods);
+        needs = plan.ScoresModel ? needs with { UsesFeatures = false } : needs;
         if (Problem(data, needs) is { } problem)
         {
             throw new AnalysisException(problem);
@@ -26,10 +27,15 @@ internal sealed class PrivateStudy
         Columns = DeclaredColumns.Of(
             plan, needs with { Categorical = [.. needs.Categorical, .. plan.Analyses.SelectMany(PrivateCatalogue.Outcomes)] },
             data);
-        Label = plan.TrainsModel ? needs.Outcome : null;
-        _surveyed = [.. Enumerable.Range(0, Columns.Count).Where(i => DataRequest.Names(Privacy.Numbers ?? [], Columns[i].Name))];
-        Survey = _surveyed is [] ? null : new ScaleSurvey(_surveyed);
-        if (plan.TrainsModel)
+        Label = plan.HoldsOut ? needs.Outcome : null;
+        int[] numbers =
+            [.. Enumerable.Range(0, Columns.Count).Where(i => DataRequest.Names(Privacy.Numbers ?? [], Columns[i].Name))];
+        int[] outcomes = Array.FindAll(numbers, i => needs.Outcome is not { } name || DataRequest.Names([name], Columns[i].Name));
+
+        // A saved model brings the scales of its inputs.
+        _surveyed = plan.ScoresModel ? outcomes : numbers;
+        Survey = _surveyed is [] ? null : new ScaleSurvey(_surveyed, outcomes);
+        if (plan.HoldsOut)
         {
             var settings = new AnalysisSettings(plan.Analyses[0].Settings);
             _testShare = settings.Number("test-share", CsvOptions.TestShareDefault);
@@ -69,17 +75,21 @@ internal sealed class PrivateStudy
     /// <summary>A digest of what the run asks, whatever its name and its sites.</summary>
     public string Subject { get; }
 
+    /// <summary>The latest recipe that changes this run's queries.</summary>
+    public PrivateRecipe Recipe =>
+        Survey is not null || (Plan.HoldsOut && Privacy.Numbers is not null) ? PrivateRecipe.Reviewed : PrivateRecipe.First;
+
     private string? Label { get; }
 
     /// <param name="colluders">The highest number that a site demands.</param>
     public Study For(IReadOnlyList<string> sites, bool isMasked, int colluders) => new(Columns, sites)
     {
-        IsMasked = isMasked, Seed = Privacy.Seed, Label = Label,
+        IsMasked = isMasked, Seed = Privacy.Seed, Label = Label, Recipe = Recipe,
         Privacy = new(Privacy.Epsilon, Privacy.Delta,
             Math.Min(sites.Count - 1, isMasked ? Math.Max(colluders, Privacy.Colluders ?? 0) : int.MaxValue),
             Privacy.RowsPerPerson, Privacy.SitesPerPerson)
         {
-            AveragesRows = Plan.TrainsModel && Privacy.Numbers is not null, IsOfImages = Pictures is not null,
+            AveragesRows = Plan.HoldsOut && Privacy.Numbers is not null, IsOfImages = Pictures is not null,
         },
     };
 
@@ -139,7 +149,8 @@ internal sealed class PrivateStudy
 
     /// <inheritdoc cref="PrivateQuery.Question"/>
     public string QuestionOf(Study study) =>
-        new PrivateQuery(Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, 0, []).Question();
+        new PrivateQuery(Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, 0, []) { Recipe = study.Recipe }
+            .Question();
 
     public PrivateAnalysis[] Create(Study study) =>
         [.. Plan.Analyses.Select(analysis => PrivateCatalogue.Create(analysis, _methods, study, Privacy))];

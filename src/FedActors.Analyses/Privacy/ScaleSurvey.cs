@@ -5,7 +5,12 @@ namespace FedActors.Analyses.Privacy;
 /// <summary>A request for one histogram of each surveyed column.</summary>
 /// <param name="Columns">Positions in <c>person-privacy.numbers</c>. Without any, the query counts the people.</param>
 /// <param name="Bounds">The range of each column's equal cells; null for cells by order of magnitude.</param>
-internal sealed record SurveyQuery(double Share, int[] Columns, double[][]? Bounds = null);
+internal sealed record SurveyQuery(double Share, int[] Columns, double[][]? Bounds = null)
+{
+    /// <summary>What a row adds to each histogram; null for 1.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double[]? Weights { get; init; }
+}
 
 /// <summary>What a survey has found.</summary>
 /// <param name="Bounds">The bounds of each column in <c>person-privacy.numbers</c>.</param>
@@ -21,14 +26,19 @@ internal sealed record MeasuredScales(double[][] Bounds, double Left, int[] Hidd
 /// <param name="Noise">The standard deviation of the noise in a count that gets the whole budget.</param>
 /// <param name="HasZeros">Whether a column has many zeros. The equal cells leave zeros out, or they would hide the rest.</param>
 internal sealed record SurveyState(
-    SurveyQuery? Query, MeasuredScales Scales, double People, double Noise, bool[] HasZeros, int Zooms = 0);
+    SurveyQuery? Query, MeasuredScales Scales, double People, double Noise, bool[] HasZeros, int Zooms = 0)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public PrivateRecipe Recipe { get; init; }
+}
 
 /// <summary>
 /// Finds the bounds of numeric columns from noisy histograms. It counts the people, then the values of each order of magnitude,
 /// and then zooms in with equal cells. The more people there are, the less of the budget it takes.
 /// </summary>
 /// <param name="places">The position of each surveyed column in a row.</param>
-internal sealed class ScaleSurvey(int[] places)
+/// <param name="outcomes">The positions of the columns whose means are results, so that their few large values matter.</param>
+internal sealed class ScaleSurvey(int[] places, int[] outcomes)
 {
     private const double CountShare = 0.005, ShareMin = 0.004, MagnitudeShareMax = 0.15, ZoomShareMax = 0.06,
     LaterShareMax = 0.02;
@@ -36,12 +46,18 @@ internal sealed class ScaleSurvey(int[] places)
     // A histogram gets enough budget to keep its noise below this part of the people, if the limits above allow.
     private const double NoiseWanted = 1.0 / 200;
 
+    // The same for the outcomes, and the limit on their share of one query.
+    private const double OutcomeNoiseWanted = 1.0 / 1000, OutcomeShareMax = 0.04;
+
     // Another zoom follows for each column whose range has shrunk by this factor.
     private const double ShrinkageMin = 3;
     private const int ZoomsMax = 4;
 
-    public SurveyState Start() =>
-        new(new SurveyQuery(CountShare, []), new MeasuredScales([], Left: 1, []), People: 0, Noise: 0, HasZeros: []);
+    public SurveyState Start(PrivateRecipe recipe) =>
+        new(new SurveyQuery(CountShare, []), new MeasuredScales([], Left: 1, []), People: 0, Noise: 0, HasZeros: [])
+        {
+            Recipe = recipe,
+        };
 
     /// <exception cref="AnalysisException">The query does not fit the run.</exception>
     public SumLayout Layout(SurveyQuery query)
@@ -49,13 +65,16 @@ internal sealed class ScaleSurvey(int[] places)
         bool hasColumns = query.Columns.All(column => column >= 0 && column < places.Length);
         bool hasBounds = query.Bounds is null
             || (query.Bounds.Length == query.Columns.Length && query.Bounds.All(PersonPrivacy.AreBounds));
-        if (!hasColumns || !hasBounds)
+        bool hasWeights = query.Weights is null
+            || (query.Weights.Length == query.Columns.Length && query.Weights.All(weight => weight is >= 1 and <= 1e6));
+        if (!hasColumns || !hasBounds || !hasWeights)
         {
             throw new AnalysisException("the query does not fit person-privacy.numbers.");
         }
 
         int length = Math.Max(1, query.Columns.Length * CountCells(query));
-        return NoisySums.Declare(length, Math.Sqrt(Math.Max(1, query.Columns.Length)), query.Share);
+        double squares = query.Weights?.Sum(weight => weight * weight) ?? query.Columns.Length;
+        return NoisySums.Declare(length, Math.Sqrt(Math.Max(1, squares)), query.Share);
     }
 
     public RowAnswer Answer(SurveyQuery query)
@@ -74,7 +93,7 @@ internal sealed class ScaleSurvey(int[] places)
                 int? cell = query.Bounds is null ? MagnitudeCells.Find(value) : EqualCells.Find(value, query.Bounds[i]);
                 if (cell is not null)
                 {
-                    sum.Add((i * cells) + cell.Value, 1);
+                    sum.Add((i * cells) + cell.Value, query.Weights?[i] ?? 1);
                 }
             }
         };
@@ -89,27 +108,47 @@ internal sealed class ScaleSurvey(int[] places)
             state = state with { People = Math.Max(sums.Deviation, sums.Values[0]),
                 Noise = sums.Deviation * Math.Sqrt(asked.Share) };
             int[] all = [.. Enumerable.Range(0, places.Length)];
-            return state with { Query = new SurveyQuery(ChooseShare(state, all.Length, MagnitudeShareMax), all) };
+            return state with { Query = PlanQuery(state, all, MagnitudeShareMax) };
         }
 
-        double[][] histograms = [.. sums.Values.Chunk(CountCells(asked))];
-        return asked.Bounds is null
-            ? ReadMagnitudes(state, histograms, sums.Deviation)
-            : ReadZoom(state, histograms, sums.Deviation);
+        NoisySums Divide(double[] totals, double weight) => new([.. totals.Select(sum => sum / weight)], sums.Deviation / weight);
+        NoisySums[] histograms =
+            [.. sums.Values.Chunk(CountCells(asked)).Select((own, i) => Divide(own, asked.Weights?[i] ?? 1))];
+        return asked.Bounds is null ? ReadMagnitudes(state, histograms) : ReadZoom(state, histograms);
     }
 
     private static int CountCells(SurveyQuery query) => query.Bounds is null ? MagnitudeCells.Count : EqualCells.Count;
 
-    private static double ChooseShare(SurveyState state, int columns, double shareMax) =>
-        Math.Clamp(columns * Math.Pow(state.Noise / (NoiseWanted * state.People), 2), ShareMin, shareMax);
-
-    private static SurveyState ReadMagnitudes(SurveyState state, double[][] histograms, double noise)
+    private Coverage ChooseCoverage(SurveyState state, int column) => state.Recipe switch
     {
-        double[]?[] found = Array.ConvertAll(histograms, counts => MagnitudeCells.FindBounds(counts, noise, state.People));
+        PrivateRecipe.First => Coverage.Bulk,
+        _ => outcomes.Contains(places[column]) ? Coverage.Tails : Coverage.Peaks,
+    };
+
+    private SurveyQuery PlanQuery(SurveyState state, int[] columns, double shareMax)
+    {
+        double ShareFor(double noise) => Math.Pow(state.Noise / (noise * state.People), 2);
+        bool IsOutcome(int column) => ChooseCoverage(state, column) == Coverage.Tails;
+        double share = Math.Clamp(columns.Length * ShareFor(NoiseWanted), ShareMin, shareMax), usual = share / columns.Length;
+        if (!columns.Any(IsOutcome))
+        {
+            return new(share, columns);
+        }
+
+        double raised = Math.Min(ShareFor(OutcomeNoiseWanted), Math.Min(shareMax, OutcomeShareMax) / columns.Count(IsOutcome));
+        double[] shares = Array.ConvertAll(columns, column => IsOutcome(column) ? Math.Max(usual, raised) : usual);
+        return new(shares.Sum(), columns) { Weights = Array.ConvertAll(shares, own => Math.Sqrt(own / usual)) };
+    }
+
+    private SurveyState ReadMagnitudes(SurveyState state, NoisySums[] histograms)
+    {
+        int peaksMax = state.Recipe == PrivateRecipe.First ? 1 : MagnitudeCells.Count;
+        double[]?[] found =
+            Array.ConvertAll(histograms, own => MagnitudeCells.FindBounds(own.Values, own.Deviation, state.People, peaksMax));
         int[] all = [.. Enumerable.Range(0, found.Length)];
         state = state with
         {
-            HasZeros = Array.ConvertAll(histograms, counts => MagnitudeCells.HasZeros(counts, noise)),
+            HasZeros = Array.ConvertAll(histograms, own => MagnitudeCells.HasZeros(own.Values, own.Deviation)),
             Scales = state.Scales with
             {
                 // Clamped to these bounds, a column still tells zero from positive values.
@@ -120,13 +159,13 @@ internal sealed class ScaleSurvey(int[] places)
         return Zoom(state, [.. all.Except(state.Scales.Hidden)], ZoomShareMax);
     }
 
-    private static SurveyState ReadZoom(SurveyState state, double[][] histograms, double noise)
+    private SurveyState ReadZoom(SurveyState state, NoisySums[] histograms)
     {
         double[][] bounds = [.. state.Scales.Bounds];
         List<int> shrunk = [];
-        foreach ((int column, double[] counts) in state.Query!.Columns.Zip(histograms))
+        foreach ((int column, (double[] counts, double noise)) in state.Query!.Columns.Zip(histograms))
         {
-            double[] before = bounds[column], after = EqualCells.Trim(before, counts, noise);
+            double[] before = bounds[column], after = EqualCells.Trim(before, counts, noise, ChooseCoverage(state, column));
             bounds[column] = after = state.HasZeros[column] ? [Math.Min(0, after[0]), Math.Max(0, after[1])] : after;
             if (ShrinkageMin * (after[1] - after[0]) < before[1] - before[0])
             {
@@ -137,7 +176,7 @@ internal sealed class ScaleSurvey(int[] places)
         return Zoom(state with { Scales = state.Scales with { Bounds = bounds } }, [.. shrunk], LaterShareMax);
     }
 
-    private static SurveyState Zoom(SurveyState state, int[] columns, double shareMax)
+    private SurveyState Zoom(SurveyState state, int[] columns, double shareMax)
     {
         if (columns is [] || state.Zooms == ZoomsMax)
         {
@@ -145,6 +184,6 @@ internal sealed class ScaleSurvey(int[] places)
         }
 
         double[][] bounds = Array.ConvertAll(columns, column => state.Scales.Bounds[column]);
-        return state with { Query = new(ChooseShare(state, columns.Length, shareMax), columns, bounds), Zooms = state.Zooms + 1 };
+        return state with { Query = PlanQuery(state, columns, shareMax) with { Bounds = bounds }, Zooms = state.Zooms + 1 };
     }
 }

@@ -12,6 +12,8 @@ internal static class BoundedColumns
     public static double Clamp(this StudyColumn column, double value) =>
         column.Bounds is [var lower, var upper] ? Math.Clamp(value, lower, upper) : value;
 
+    public static bool IsNonNegative(this StudyColumn column) => column.Bounds is [>= 0, _];
+
     /// <summary>Maps the bounds to -1 and 1, and clamps.</summary>
     public static double Scale(this StudyColumn column, double value) =>
         Math.Clamp((value - column.Middle()) / column.Radius(), -1, 1);

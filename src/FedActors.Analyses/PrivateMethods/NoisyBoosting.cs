@@ -12,12 +12,28 @@ internal sealed record BoostingQuery(int Step, int[] Leaves, float[] Values, flo
     /// <summary>The margins of the best constant, if a last query compares the model with it; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double[]? Constant { get; init; }
+
+    /// <inheritdoc cref="ReviewState.Reserved"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double Reserved { get; init; }
+
+    /// <summary>The scaled value of zero, if lower predictions are raised to it; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? Floor { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ReviewQuery? Review { get; init; }
 }
 
 /// <param name="Hessians">The mean of each leaf's noisy Hessians so far.</param>
 /// <param name="Mean">The mean of the values over the later iterations.</param>
 /// <param name="Scores">The mean of the test rows' totals so far.</param>
-internal sealed record BoostingState(BoostingQuery Query, double Rows, float[] Hessians, float[] Mean, NoisySums? Scores = null);
+internal sealed record BoostingState(BoostingQuery Query, double Rows, float[] Hessians, float[] Mean, NoisySums? Scores = null)
+{
+    /// <summary>Null in <see cref="PrivateRecipe.First"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ReviewState? Review { get; init; }
+}
 
 /// <summary>
 /// Boosting with one feature per tree. Noisy counts fix each feature's leaves once. Each iteration then adds a tree for every
@@ -28,9 +44,13 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 {
     private const double CountsShare = 0.1, LeafSignalMin = 3, BurnIn = 0.3, Untested = 0.6;
 
+    // The effect of a typical feature on the log odds of a rare class.
+    private const double RareEffect = 0.3;
+
     private readonly TreeProblem _problem;
     private readonly NoisyScores _scores;
     private readonly NoisyTest? _test;
+    private readonly NoisyReview _review;
     private readonly List<FeatureGrid> _grids = [];
     private readonly int[] _places;
     private readonly int _cells, _outputs;
@@ -57,6 +77,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         double unit = _problem.Classes == 0 ? _problem.Label.Radius() : 1;
         (_scores, _outputs) = (new(_problem.Classes, unit), _problem.Outputs);
         _test = testsAtEnd && options.TestShare > 0 ? new NoisyTest(_problem.Classes, unit) : null;
+        _review = new NoisyReview(study, _problem.Label);
         _places = [.. _problem.Features.Append(_problem.Label).Select(study.PlaceOf)];
         foreach ((StudyColumn column, float[]? edges) in _problem.Features.Zip(_problem.StatedEdges))
         {
@@ -72,6 +93,9 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     private TreeOptions Options => _problem.Options;
 
+    private (double Middle, double Unit) Scale =>
+        _problem.Classes == 0 ? (_problem.Label.Middle(), _problem.Label.Radius()) : (0, 1);
+
     // All features move at once. Above this rate, strongly correlated features would overshoot together.
     private double Rate => Math.Min(Options.LearningRate, 2.0 / _grids.Count);
 
@@ -79,27 +103,39 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     public override BoostingQuery? Ask(BoostingState state)
     {
+        if (state.Review is { } review && state.Query.Step > Options.Count)
+        {
+            return review.IsDone ? null : state.Query with { Tested = state.Mean, Review = review.Query };
+        }
+
         int lastStep = _test is null ? Options.Count : Options.Count + 1;
         return state.Query.Step <= lastStep ? state.Query : null;
     }
 
     public override SumLayout Layout(BoostingQuery query)
     {
+        if (query.Review is { } review)
+        {
+            return _review.Layout(review);
+        }
+
         if (IsTest(query))
         {
             return _test!.Layout();
         }
 
+        double share = (1 - CountsShare - query.Reserved) / Options.Count;
         SumLayout layout = query.Step == 0
             ? Vector(_cells + 1 + Math.Max(1, _problem.Classes), Math.Sqrt(_grids.Count + 2), CountsShare)
-            : Vector((2 * (query.Values.Length - _outputs)) + _scores.Length, _norm, (1 - CountsShare) / Options.Count);
+            : Vector((2 * (query.Values.Length - _outputs)) + _scores.Length, _norm, share);
         return _test is null ? layout : layout.From(AskedPeople.Training);
     }
 
-    /// <summary>Returns the cell of each feature, the label, and 1 for a test row or else 0.</summary>
+    /// <summary>Returns the cell of each feature, the row itself, the label, and 1 for a test row or else 0.</summary>
     public override double[] Encode(double[] row) =>
     [
         .. _grids.Select((grid, i) => (double)grid.CellOf(row[_places[i]])),
+        .. row,
         _problem.Classes == 0 ? _problem.Label.Scale(row[_places[^1]]) : row[_places[^1]], row[^1] < Options.TestShare ? 1 : 0,
     ];
 
@@ -110,41 +146,33 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
     {
         int done = Math.Min(Options.Count, state.Query.Step - 1);
         PartialTrees? partial = Ask(state) is not null ? new(done, Options.Count) : null;
-        string whyUnscored = partial is null ? "the privacy noise hides it" : "the run ended before it had measured one";
-        (double middle, double unit) = _problem.Classes == 0 ? (_problem.Label.Middle(), _problem.Label.Radius()) : (0, 1);
+        (double middle, double unit) = Scale;
+        double[] shifts = state.Review?.Query.Shifts ?? new double[_outputs];
         var model = new TreeModel(
             _problem.Objective, _problem.Label, _problem.Features,
-            [.. state.Mean[^_outputs..].Select(value => (float)(middle + (unit * value)))],
+            [.. state.Mean[^_outputs..].Zip(shifts, (value, shift) => (float)(middle + (unit * value) + shift))],
             [.. _grids.SelectMany((grid, feature) => Enumerable.Range(0, _outputs).Select(output => grid.ToTree(
                 feature, state.Query.Leaves, leaf => unit * state.Mean[(leaf * _outputs) + output],
-                leaf => Math.Max(0.01, state.Hessians[(leaf * _outputs) + output]))))]);
-        HeldOutScores? test = state.Scores is null ? null : ReadScores(state.Scores);
-        return new($"Boosted trees for {_problem.Label.Name}{(partial is null ? "" : " (partial)")}")
+                leaf => Math.Max(0.01, state.Hessians[(leaf * _outputs) + output]))))])
+        {
+            IsNonNegative = state.Review is not null && _review.IsFloored,
+        };
+        NoisyVerdict verdict = Conclude(state, isPartial: partial is not null);
+        bool isAveraged = verdict.Scores is not null && _test is null;
+        var result = new AnalysisResult($"Boosted trees for {_problem.Label.Name}{(partial is null ? "" : " (partial)")}")
         {
             Method = $"Trees of one feature each were boosted on noisy sums for {done} iterations at a learning rate of "
                 + $"{Rate:0.####}, and added up to one tree per feature. The model has no interactions. Counts include noise."
-                + (test is null || _test is not null ? "" : " The test score is a noisy mean over the last iterations' models."),
+                + (isAveraged ? " The test score is a noisy mean over the last iterations' models." : ""),
             Statistics = new Dictionary<string, double>
             {
                 ["trees"] = model.Trees.Count, ["leaves"] = state.Hessians.Length, ["features"] = _grids.Count,
                 ["trainingRows"] = Whole(state.Rows),
             },
-            Training = new(done, done, TreeResult.ImportanceOf(model))
-            {
-                TestRows = test?.Rows ?? 0, Partial = partial,
-                Summary = test switch
-                {
-                    not null => Summarise(state, test),
-                    null when Options.TestShare == 0 => ModelSummaries.NoTestRows,
-                    null => ModelSummary.None(whyUnscored),
-                },
-            },
-            Validation = test is null ? null : [new(TreeResult.TestScheme, test)],
-            Evidence = test?.Rows is { } rows ? GatherEvidence(state, model, rows) : null,
-            Warnings = Options.TestShare == 0 || test is not null || partial is not null ? null
-                : [HiddenScore],
+            Training = new(done, done, TreeResult.ImportanceOf(model)) { Partial = partial },
             Model = model.ToJson(),
         };
+        return verdict.AddTo(result, StudyEvidence.DescribeFit(_problem.Label.Name, result.Training.Importance));
     }
 
     public override IEnumerable<(string Figure, double Margin)> Errors(double people, Func<SumLayout, double> deviationOf)
@@ -155,7 +183,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         [
             ($"the {figure} for a tenth of the people, from one feature",
                 10 * unit * margin / Math.Sqrt(Options.Count) / (1 - Options.TestShare)),
-            .. _test?.Errors(people * Options.TestShare, deviationOf) ?? [],
+            .. _test is null ? [] : _review.Errors(people * Options.TestShare, deviationOf),
             .. Options.TestShare == 0 || _test is not null ? []
                 : _scores.Errors(margin / _norm / Math.Sqrt((1 - Untested) * Options.Count) / Options.TestShare),
         ];
@@ -169,6 +197,17 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             int at = (2 * (query.Values.Length - _outputs)) + score.Cell;
             sum.Add(at, _norm * score.Part);
             sum.Add(at ^ 1, _norm * (1 - score.Part));
+        }
+
+        if (query.Review is { } review)
+        {
+            (double middle, double unit) = Scale;
+            return _review.Answer(review, row =>
+            {
+                Predict(query.Leaves, query.Tested!, row, leaves, margins);
+                margins[0] = middle + (unit * margins[0]);
+                return new PredictedRow(row.AsMemory(_grids.Count), row[_grids.Count + _places[^1]], margins);
+            });
         }
 
         if (IsTest(query))
@@ -186,6 +225,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             if (row[^1] == 0)
             {
                 Predict(query.Leaves, query.Values, row, leaves, margins);
+                margins[0] = query.Floor is { } floor && margins[0] < floor ? floor : margins[0];
                 AddGradients(leaves, margins, row[^2], sum);
             }
             else if (query.Tested is { } tested)
@@ -198,6 +238,11 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     protected override BoostingState Update(BoostingState state, NoisySums sums)
     {
+        if (state.Review is { } review && state.Query.Step > Options.Count)
+        {
+            return state with { Review = _review.Update(review, sums) };
+        }
+
         if (IsTest(state.Query))
         {
             return state with { Query = state.Query with { Step = state.Query.Step + 1 }, Scores = sums };
@@ -208,24 +253,19 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
 
     private bool IsTest(BoostingQuery query) => _test is not null && query.Step > Options.Count;
 
-    private HeldOutScores? ReadScores(NoisySums sums) => _test is null ? _scores.Read(sums) : _test.ReadScores(sums);
-
-    private ModelSummary Summarise(BoostingState state, HeldOutScores test) =>
-        _test?.Summarise(state.Scores!, test, state.Query.Constant!) ?? ModelSummaries.OfNoisy(test);
-
-    private ModelEvidence GatherEvidence(BoostingState state, TreeModel model, long testRows) => new()
+    private NoisyVerdict Conclude(BoostingState state, bool isPartial) => state switch
     {
-        Fit = StudyEvidence.DescribeFit(_problem.Label.Name, TreeResult.ImportanceOf(model)) with
-        {
-            Scores = _test is null ? [] : [_test.ScoreFit(state.Scores!, testRows, state.Query.Constant!)],
-            Source = ColumnSource.Declaration,
-        },
+        { Review: { } review } => _review.Conclude(review),
+        { Scores: { } sums } when _test is not null => _test.Conclude(sums, state.Query.Constant!),
+        { Scores: { } sums } when _scores.Read(sums) is { } test => new(ModelSummaries.OfNoisy(test), test),
+        { Scores: { } sums } when !isPartial => NoisyVerdict.Hidden(sums),
+        _ => NoisyVerdict.Unmeasured(hasTestRows: Options.TestShare > 0),
     };
 
     private void AddCounts(double[] row, PersonContribution sum)
     {
         double weight = 1 - row[^1];
-        foreach (double cell in row.AsSpan(..^2))
+        foreach (double cell in row.AsSpan(0, _grids.Count))
         {
             sum.Add((int)cell, weight);
         }
@@ -277,20 +317,51 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
     private BoostingState FixLeaves(NoisySums sums)
     {
         (double rows, List<int> leaves) = (Math.Max(sums.Deviation, sums.Values[_cells]), []);
-        _grids.ForEach(
-            grid => grid.AddLeaves(sums.Values, Math.Max(LeafSignalMin * sums.Deviation, rows / Options.Bins), leaves));
         float[] logs = [.. sums.Values[(_cells + 1)..].Select(count => (float)Math.Log(Math.Max(sums.Deviation, count) / rows))];
         float[] margins = _problem.Classes == 0 ? [(float)Math.Clamp(sums.Values[^1] / rows, -1, 1)]
             : logs is [var no, var yes] ? [yes - no] : logs;
+        double signal = MeasureSignal(rows, sums), leavesMax = Options.Bins;
+        ReviewState? review = PlanReview(margins, rows, signal);
+        if (FindRareShare(review) is { } rare)
+        {
+            // Only the rare rows inform a leaf. This balances the noise of many leaves against the coarseness of few.
+            leavesMax = Math.Min(leavesMax, 2 + Math.Sqrt(RareEffect * rare * signal / _norm));
+        }
+
+        _grids.ForEach(grid => grid.AddLeaves(sums.Values, Math.Max(LeafSignalMin * sums.Deviation, rows / leavesMax), leaves));
         float[] zeros = new float[(leaves[^1] + 1) * _outputs], values = [.. zeros, .. margins];
         double[]? constant = _test is null ? null : [.. margins.Select(margin => (double)margin)];
-        return new(new(1, [.. leaves], values) { Constant = constant }, rows, zeros, values);
+        var query = new BoostingQuery(1, [.. leaves], values)
+        {
+            Constant = constant, Reserved = review?.Reserved ?? 0,
+            Floor = review is not null && _review.IsFloored ? -Scale.Middle / Scale.Unit : null,
+        };
+        return new(query, rows, zeros, values) { Review = review };
+    }
+
+    private ReviewState? PlanReview(float[] margins, double rows, double signal)
+    {
+        if (_problem.Study.Recipe == PrivateRecipe.First)
+        {
+            return null;
+        }
+
+        double[] constant = [.. margins.Select(margin => Scale.Middle + (Scale.Unit * margin))];
+        return _review.Plan(constant, rows, signal, scoreShare: Options.TestShare > 0 ? 1 : 0, correctsMean: true);
+    }
+
+    /// <summary>Returns null unless a number or one of two classes is lopsided, and the recipe allows for that.</summary>
+    private double? FindRareShare(ReviewState? review)
+    {
+        LabelBalance? balance = review is not null && _outputs == 1 ? new(_problem.Label, review.Query.Constant) : null;
+        return balance is { IsLopsided: true } ? balance.Rarest : null;
     }
 
     private BoostingState Boost(BoostingState state, NoisySums sums)
     {
         (int step, float[] values, double noise) =
             (state.Query.Step, [.. state.Query.Values], sums.Deviation / Math.Sqrt(Options.Count));
+        double prior = _problem.Classes == 0 || FindRareShare(state.Review) is null ? _prior : RareEffect;
         float[] hessians = [.. state.Hessians.Select(
             (mean, at) => (float)(mean + (((sums.Values[(2 * at) + 1] / _hessianWeight) - mean) / step)))];
         for (int output = 0; output < _outputs; output++)
@@ -303,7 +374,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             {
                 // The penalty shrinks a leaf as a Gaussian prior would, so a leaf that noise dominates stays near 0.
                 double hessian = Math.Max(0, hessians[at]),
-                penalty = Options.L2 + (Math.Pow(noise / _prior, 2) / (hessian + (noise / 3)));
+                penalty = Options.L2 + (Math.Pow(noise / prior, 2) / (hessian + (noise / 3)));
                 values[at] -= (float)(Rate * (sums.Values[2 * at] - (shared * hessian) + (penalty * values[at])) / (hessian
                     + penalty + noise));
             }
@@ -315,6 +386,6 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         _problem.Study.Observe?.Invoke(new(step, Options.Count, new Dictionary<string, double>()));
         bool isTested = Options.TestShare > 0 && step >= (_test is null ? (int)(Untested * Options.Count) : Options.Count);
         BoostingQuery next = state.Query with { Step = step + 1, Values = values, Tested = isTested ? means : null };
-        return new(next, state.Rows, hessians, means);
+        return state with { Query = next, Hessians = hessians, Mean = means };
     }
 }

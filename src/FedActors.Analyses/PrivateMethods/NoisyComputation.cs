@@ -28,12 +28,7 @@ internal interface IPredictsError
 internal abstract class NoisyComputation<TState, TQuery> : IComputation<TState, TQuery>, IAnswersByRow, IPredictsError
     where TQuery : class
 {
-    /// <summary>Advice for a result that the noise hides. Sites cannot report a wrong declaration.</summary>
-    protected const string CheckAdvice = "If there are fewer rows than you expect, check the declarations first: rows with "
-        + "another level, or with text in a bounded column, can be left out. The sites' logs have the details.";
-
-    protected const string HiddenScore = "The noise hides the test score, so the model may be no better than a constant "
-        + $"prediction. {CheckAdvice} Otherwise raise epsilon, or set data.test-share = 0 to train on all rows.";
+    protected const string CheckAdvice = NoisyVerdict.CheckAdvice;
 
     protected const double Z = Distributions.Normal95;
 
@@ -70,6 +65,14 @@ internal abstract class NoisyComputation<TState, TQuery> : IComputation<TState, 
         {
             throw new AnalysisException($"a private run does not support {what}. Remove it.");
         }
+    }
+
+    /// <summary>Returns a number of people in deviations of the noise of a count that gets the whole budget.</summary>
+    /// <param name="first">The totals of the method's first query.</param>
+    protected double MeasureSignal(double people, NoisySums first)
+    {
+        Sensitivity paid = Layout(Ask(Start())!).Sensitivity!.Value;
+        return people * paid.Norm / first.Deviation / Math.Sqrt(paid.Share);
     }
 
     protected abstract RowAnswer Answer(TQuery query);

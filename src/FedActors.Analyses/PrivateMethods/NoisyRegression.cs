@@ -7,10 +7,19 @@ namespace FedActors.Analyses.PrivateMethods;
 
 /// <param name="Step">0 for the means and deviations of the design columns, and then the number of the Newton step.</param>
 /// <param name="Coefficients">The coefficients of the standardised columns.</param>
-internal sealed record RegressionQuery(int Step, double[] Centres, double[] Scales, double[] Coefficients);
+internal sealed record RegressionQuery(int Step, double[] Centres, double[] Scales, double[] Coefficients)
+{
+    /// <summary>The part of the budget for a last query that counts the clamped outcomes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double Reserved { get; init; }
+}
 
 /// <param name="Last">The totals of the last step; null until then.</param>
-internal sealed record RegressionState(RegressionQuery Query, double Rows, double OutcomeVariance, NoisySums? Last);
+internal sealed record RegressionState(RegressionQuery Query, double Rows, double OutcomeVariance, NoisySums? Last)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NoisySums? Clamped { get; init; }
+}
 
 /// <summary>
 /// Linear and logistic regression by a fixed number of noisy Newton steps. Rows with extreme covariates get smaller weights,
@@ -21,6 +30,9 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
 {
     private const int TermsMax = 50, LogisticSteps = 6;
     private const double MomentsShare = 0.1, ApproachShare = 0.4, SquaresWeight = 0.3;
+
+    // Near separation, information below this multiple of its noise counts as hidden.
+    private const double SignalMin = 3;
 
     private readonly Design _design;
     private readonly Study _study;
@@ -56,17 +68,29 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
 
     public override RegressionState Start() => new(new(0, [], [], []), 0, 0, null);
 
-    public override RegressionQuery? Ask(RegressionState state) => state.Last is null ? state.Query : null;
+    public override RegressionQuery? Ask(RegressionState state) => state switch
+    {
+        { Last: null } => state.Query,
+        { Query.Reserved: > 0, Clamped: null } => state.Query with { Step = Steps + 1 },
+        _ => null,
+    };
 
-    public override SumLayout Layout(RegressionQuery query) => query.Step == 0
-        ? Vector(2 * (_size + 1), Math.Sqrt(2 * (_size + 1)), MomentsShare)
-        : Vector(_size + SymmetricSystem.PackedLength(_size) + 1, IsLogistic ? 1 : 1.21, !IsLogistic ? 1 - MomentsShare
-            : query.Step < Steps ? ApproachShare / (Steps - 1) : 1 - MomentsShare - ApproachShare);
+    public override SumLayout Layout(RegressionQuery query)
+    {
+        int length = _size + SymmetricSystem.PackedLength(_size) + 1;
+        return query.Step switch
+        {
+            0 => Vector(2 * (_size + 1), Math.Sqrt(2 * (_size + 1)), MomentsShare),
+            _ when query.Step > Steps => ClampedLabels.Layout(ClampedLabels.Share),
+            _ when !IsLogistic => Vector(length, 1.21, 1 - MomentsShare - query.Reserved),
+            _ => Vector(length, 1, query.Step < Steps ? ApproachShare / (Steps - 1) : 1 - MomentsShare - ApproachShare),
+        };
+    }
 
-    /// <summary>Returns the design columns and the outcome, each from -1 to 1.</summary>
+    /// <summary>Returns the design columns and the outcome, each from -1 to 1, and then the unclamped outcome.</summary>
     public override double[] Encode(double[] row)
     {
-        var encoded = new double[_size + 1];
+        var encoded = new double[_size + 2];
         for (int i = 0; i < _size; i++)
         {
             double product = 1;
@@ -79,7 +103,8 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
             encoded[i] = _terms[i].Scale(product);
         }
 
-        encoded[^1] = _events?[(int)row[_outcome]] ?? _study.Columns[_outcome].Scale(row[_outcome]);
+        encoded[_size] = _events?[(int)row[_outcome]] ?? _study.Columns[_outcome].Scale(row[_outcome]);
+        encoded[^1] = row[_outcome];
         return encoded;
     }
 
@@ -107,6 +132,7 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
             statistics["nullDeviance"] = state.Rows * state.OutcomeVariance * unit * unit;
         }
 
+        bool isNoisy = double.IsNaN(step.Error(fitted, dispersion, SignalMin));
         return new($"{(IsLogistic ? "Logistic" : "Linear")} regression of {_design.Frame.OutcomeLabel}")
         {
             Formula = _design.Frame.Formula.Text, Terms = terms, RatioName = IsLogistic ? "odds ratio" : null,
@@ -114,11 +140,8 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
             Method = "The model was fitted to noisy sums, with numbers clamped to their declared bounds and smaller weights for "
                 + "rows with extreme covariates. Wald intervals and tests include the noise, but no bias from clamping or "
                 + "from a wrong model.",
-            Warnings = terms.All(term => term.Note is null) ? null
-                : !hasConverged ? ["The fit has not converged in its fixed number of steps, so it has no intervals. Remove terms "
-                    + "that almost determine the outcome, or raise epsilon."]
-                : ["The noise hides some terms, so their estimates are unreliable and have no interval. Remove rare levels and "
-                    + "correlated terms, narrow the bounds, or raise epsilon. " + CheckAdvice],
+            Warnings = terms.All(term => term.Note is null) ? null : [Advise(hasConverged, isNoisy)],
+            Evidence = new ModelEvidence { OnData = FindClamping(state, fitted[0]) },
             Model = JsonSerializer.SerializeToElement(
                 new(_design.Coding, [.. terms.Select(term => term.Estimate!.Value)]), ResultJson.Default.FittedCoefficients),
         };
@@ -131,6 +154,11 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
 
     protected override RowAnswer Answer(RegressionQuery query)
     {
+        if (query.Step > Steps)
+        {
+            return (row, sum) => ClampedLabels.Add(_study.Columns[_outcome], row[^1], sum);
+        }
+
         (double[] x, double matrixWeight, double root) = (new double[_size], MatrixWeight, Math.Sqrt(2));
         return query.Step == 0 ? AddMoments : (row, sum) =>
         {
@@ -145,19 +173,24 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
             (double curvature, int at) = (matrixWeight * weight * (IsLogistic ? mean * (1 - mean) : 1), x.Length);
             for (int i = 0; i < x.Length; i++)
             {
-                sum.Add(i, weight * (row[^1] - mean) * x[i] / _radius);
+                sum.Add(i, weight * (row[_size] - mean) * x[i] / _radius);
                 for (int j = 0; j <= i; j++)
                 {
                     sum.Add(at++, curvature * x[i] * x[j] * (i == j ? 1 : root));
                 }
             }
 
-            sum.Add(at, IsLogistic ? 0 : SquaresWeight * weight * row[^1] * row[^1]);
+            sum.Add(at, IsLogistic ? 0 : SquaresWeight * weight * row[_size] * row[_size]);
         };
     }
 
     protected override RegressionState Update(RegressionState state, NoisySums sums)
     {
+        if (state.Last is not null)
+        {
+            return state with { Clamped = sums };
+        }
+
         RegressionQuery query = state.Query;
         if (query.Step == 0 || query.Step == Steps)
         {
@@ -171,6 +204,18 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
         return state with { Query = query with { Step = query.Step + 1, Coefficients = next } };
     }
 
+    private static string Advise(bool hasConverged, bool isNoisy)
+    {
+        if (hasConverged)
+        {
+            return "The noise hides some terms, so their estimates are unreliable and have no interval. Remove rare levels and "
+                + $"correlated terms, narrow the bounds, or raise epsilon. {CheckAdvice}";
+        }
+
+        return "The fit has not converged in its fixed number of steps, so it has no intervals. Remove terms that almost "
+            + $"determine the outcome{(isNoisy ? ", or raise epsilon" : "")}.";
+    }
+
     private static double NormOf(double[] values) => Math.Sqrt(values.Sum(value => value * value));
 
     /// <summary>
@@ -180,12 +225,12 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
     private static bool HasConverged(NoisyNewtonStep step, double[] fitted)
     {
         double norm = NormOf(fitted), growth = fitted.Zip(step.Change, (a, b) => a * b).Sum() / norm;
-        return norm < 2 || growth * growth < step.Error(fitted, dispersion: 1, Math.Clamp(norm / 2, 1.25, 3)) / 2;
+        return norm < 2 || growth * growth < step.Error(fitted, dispersion: 1, Math.Clamp(norm / 2, 1.25, SignalMin)) / 2;
     }
 
     private static void AddMoments(double[] row, PersonContribution sum)
     {
-        for (int i = 0; i < row.Length; i++)
+        for (int i = 0; i < row.Length - 1; i++)
         {
             sum.Add(2 * i, row[i]);
             sum.Add((2 * i) + 1, (2 * row[i] * row[i]) - 1);
@@ -201,7 +246,24 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
             [.. pairs.Zip(means, (pair, mean) => Math.Clamp((((pair[1] / rows) + 1) / 2) - (mean * mean), doubt, 1))];
         double least = Math.Min(0.5, doubt), events = Math.Clamp(means[^1], least, 1 - least);
         double[] start = [IsLogistic ? Math.Log(events / (1 - events)) : 0, .. new double[_size - 1]];
-        return new(new(1, [0, .. means[..^1]], [1, .. variances[..^1].Select(Math.Sqrt)], start), rows, variances[^1], null);
+        var query = new RegressionQuery(1, [0, .. means[..^1]], [1, .. variances[..^1].Select(Math.Sqrt)], start)
+        {
+            Reserved = IsLogistic || _study.Recipe == PrivateRecipe.First ? 0 : ClampedLabels.Share,
+        };
+        return new(query, rows, variances[^1], null);
+    }
+
+    /// <param name="intercept">That of the centred terms, which is the scaled outcome's mean.</param>
+    private Finding[] FindClamping(RegressionState state, double intercept)
+    {
+        if (state.Clamped is not { } counts)
+        {
+            return [];
+        }
+
+        StudyColumn outcome = _study.Columns[_outcome];
+        var balance = new LabelBalance(outcome, [outcome.Middle() + (outcome.Radius() * intercept)]);
+        return new ClampedLabels(outcome, counts, state.Rows).Find(balance);
     }
 
     private NoisyNewtonStep StepOf(NoisySums sums) => new(

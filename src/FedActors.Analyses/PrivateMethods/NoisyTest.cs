@@ -8,7 +8,7 @@ namespace FedActors.Analyses.PrivateMethods;
 /// </summary>
 /// <param name="classes">The number of classes, or 0 for regression.</param>
 /// <param name="unit">See <see cref="NoisyScores"/>.</param>
-internal sealed class NoisyTest(int classes, double unit)
+internal sealed class NoisyTest(int classes, double unit, MarginRanks? ranks = null)
 {
     // The bounds on one row's gain in log loss, and in squared error.
     private const double LogGainMax = 3, SquaredGainMax = 0.25;
@@ -16,11 +16,17 @@ internal sealed class NoisyTest(int classes, double unit)
     // The gain has the weight 1. Its square and the constant's squared error matter less, so they take less of the norm.
     private const double MinorWeight = 0.5;
 
+    // In standard errors. A useless model has such a lead once in 200 runs.
+    private const double ClearLead = 2.58;
+
+    // A model that removes this part of a constant's loss would be worth more budget.
+    private const double UsefulLead = 0.1;
+
     private static readonly double Norm = Math.Sqrt(2 + (2 * MinorWeight * MinorWeight));
 
-    private readonly NoisyScores _scores = new(classes, unit);
+    private readonly NoisyScores _scores = new(classes, unit, ranks);
 
-    public SumLayout Layout() => NoisySums.Declare(_scores.Length + 3, Norm, share: 1).From(AskedPeople.Test);
+    public SumLayout Layout(double share = 1) => NoisySums.Declare(_scores.Length + 3, Norm, share).From(AskedPeople.Test);
 
     /// <param name="margins">The model's outputs: one for regression and for two classes, and otherwise one per class.</param>
     /// <param name="constant">The same for the best constant.</param>
@@ -37,36 +43,19 @@ internal sealed class NoisyTest(int classes, double unit)
         sum.Add(_scores.Length + 2, classes == 0 ? MinorWeight * ((2 * Math.Min(1, baseline)) - 1) : 0);
     }
 
-    /// <summary>Returns null if the noise hides the score.</summary>
-    public HeldOutScores? ReadScores(NoisySums sums) => _scores.Read(sums with { Values = sums.Values[.._scores.Length] });
-
-    public ModelSummary Summarise(NoisySums sums, HeldOutScores test, double[] constant)
+    public NoisyVerdict Conclude(NoisySums sums, double[] constant)
     {
-        (double gain, double error) = MeasureGain(sums, test.Rows!.Value);
-        ModelSummary summary = ModelSummaries.OfNoisy(test);
-        double? guess = classes switch
+        if (_scores.Read(sums with { Values = sums.Values[.._scores.Length] }) is not { Rows: { } rows } test)
         {
-            0 => unit * Math.Sqrt(MeasureVariance(sums, test.Rows.Value)),
-            2 => summary.Scores[0].Constant,
-            _ => Math.Exp(constant.Max()) / constant.Sum(Math.Exp),
-        };
-        return summary with
-        {
-            Scores = [summary.Scores[0] with { Constant = guess }],
-            AgainstConstant = (gain / error) switch
-            {
-                > Distributions.Normal95 => ConstantComparison.Better,
-                > 0 => ConstantComparison.Unclear,
-                _ => ConstantComparison.NoBetter,
-            },
-        };
-    }
+            return NoisyVerdict.Hidden(sums);
+        }
 
-    /// <summary>Scores the model by its gain over the constant, which has far less noise than the AUC.</summary>
-    public FitScore ScoreFit(NoisySums sums, long rows, double[] constant)
-    {
-        FitScore score = classes == 0 ? ScoreValues(sums, rows) : ScoreClasses(sums, rows, constant);
-        return score with { Rows = rows, IsHeldOut = true, IsApproximate = true };
+        // The gain over the constant has far less noise than the AUC, so it shows a leak sooner.
+        FitScore fit = classes == 0 ? ScoreValues(sums, rows) : ScoreClasses(sums, rows, constant);
+        return new(Summarise(sums, test, constant), test)
+        {
+            Fit = [fit with { Rows = rows, IsHeldOut = true, IsApproximate = true }],
+        };
     }
 
     /// <inheritdoc cref="NoisyScores.Errors"/>
@@ -94,11 +83,40 @@ internal sealed class NoisyTest(int classes, double unit)
     private FitScore ScoreClasses(NoisySums sums, double rows, double[] constant)
     {
         (double gain, double error) = MeasureGain(sums, rows);
-        double entropy =
-            Enumerable.Range(0, classes).Select(label => ComputeLoss(constant, label)).Sum(own => own * Math.Exp(-own));
+        double entropy = ComputeEntropy(constant);
         double loss = Math.Max(0, entropy - (LogGainMax * gain));
         return new(FitMeasure.Loss, loss) { Constant = entropy, Worst = loss + (Distributions.Normal95 * LogGainMax * error) };
     }
+
+    private ModelSummary Summarise(NoisySums sums, HeldOutScores test, double[] constant)
+    {
+        double rows = test.Rows!.Value, noise = sums.Deviation / rows, variance = MeasureVariance(sums, rows);
+        (double gain, double error) = MeasureGain(sums, rows);
+        ModelSummary summary = ModelSummaries.OfNoisy(test);
+        double? guess = classes switch
+        {
+            0 when variance < noise => null,
+            0 => unit * Math.Sqrt(variance),
+            2 => summary.Scores[0].Constant,
+            _ => Math.Exp(constant.Max()) / constant.Sum(Math.Exp),
+        };
+
+        // The noise is to blame if it is most of the error, and if that error leaves room for a useful model.
+        double constantLoss = classes == 0 ? variance / SquaredGainMax : ComputeEntropy(constant) / LogGainMax;
+        double usefulGain = test.Auc?.Lower > 0.5 ? 0 : UsefulLead * constantLoss;
+        bool isClear = gain > ClearLead * error;
+        bool isHidden = !isClear && 2 * noise * noise > error * error && gain + (ClearLead * error) > usefulGain;
+        ConstantComparison doubt = gain > 0 || isHidden ? ConstantComparison.Unclear : ConstantComparison.NoBetter;
+        return summary with
+        {
+            Scores = [summary.Scores[0] with { Constant = guess }],
+            AgainstConstant = isClear ? ConstantComparison.Better : doubt,
+            Privacy = summary.Privacy! with { NoiseHidesLead = isHidden },
+        };
+    }
+
+    private double ComputeEntropy(double[] constant) =>
+        Enumerable.Range(0, classes).Select(label => ComputeLoss(constant, label)).Sum(own => own * Math.Exp(-own));
 
     private double ComputeLoss(double[] margins, double label)
     {

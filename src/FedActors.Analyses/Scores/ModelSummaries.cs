@@ -111,6 +111,7 @@ internal static class ModelSummaries
         ["The privacy budget pays for this score only. The score, its interval and the number of rows include noise."])
     {
         Rows = test.Rows,
+        Privacy = new(IsClamped: test.Rmse is not null),
         AgainstConstant = test.Auc is not { } auc ? null
             : auc.Lower > 0.5 ? ConstantComparison.Better
             : auc.Estimate > 0.5 ? ConstantComparison.Unclear : ConstantComparison.NoBetter,

@@ -54,7 +54,9 @@ internal static class StudyEvidence
             Classes = study.Label is { } label ? study.Find(label)?.Levels : null,
 
             // Analyses share their tables, so their study states these findings once for all of them.
-            OnData = result is { Training: null, Summary: null } ? [] : study.Findings ?? [],
+            OnData = result is { Training: null, Summary: null }
+                ? evidence.OnData
+                : [.. study.Findings ?? [], .. evidence.OnData],
         };
     }
 

@@ -31,6 +31,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ColumnShare>? Importance { get; init; }
 
+    /// <summary>Null unless the scores come from a run with <c>person-privacy</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScorePrivacy? Privacy { get; init; }
+
     /// <summary>Whether the test rows have also chosen the model.</summary>
     public bool IsOptimistic { get; init; }
 
@@ -98,6 +102,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
 /// <param name="Constant">The score of the best constant prediction on the same rows; null if it is withheld.</param>
 internal sealed record SummaryScore(
     SummaryMetric Metric, double Estimate, double? Lower = null, double? Upper = null, double? Constant = null);
+
+/// <param name="IsClamped">Whether the score is that of clamped labels, and so is not the error on new rows.</param>
+/// <param name="NoiseHidesLead">Whether noise is the reason why the comparison with a constant is unclear.</param>
+internal sealed record ScorePrivacy(bool IsClamped, bool NoiseHidesLead = false);
 
 internal sealed record ColumnShare(string Column, double Share);
 

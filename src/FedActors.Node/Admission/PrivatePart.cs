@@ -7,12 +7,16 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
 {
     public PrivateTable Table => table;
 
+    /// <summary>The site's name, if its policy allows figures by site; otherwise null.</summary>
+    public string? ComparedAs { get; init; }
+
     /// <summary>What the site sends instead of a description of its table.</summary>
-    public SiteTable Statement => new("", []) { GivesSums = false, Privacy = terms };
+    public SiteTable Statement => new("", []) { GivesSums = false, Privacy = terms with { Recipe = study.Recipe } };
 
     /// <inheritdoc cref="PrivateLedger.Reserve"/>
-    public ReservationRefusal? Reserve(IReadOnlyList<string> sites, int colluders) =>
-        ledger.Reserve(run with { Question = study.QuestionOf(study.For(sites, run.IsMasked, colluders)) });
+    public ReservationRefusal? Reserve(IReadOnlyList<string> sites, int colluders, PrivateRecipe recipe = default) =>
+        ledger.Reserve(
+            run with { Question = study.QuestionOf(study.For(sites, run.IsMasked, colluders) with { Recipe = recipe }) });
 
     /// <summary>
     /// Returns the terms and the answerer for these sites. The noise is sized for their number, so the terms let no answer leave
@@ -24,6 +28,8 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     {
         AnswerBook Pay(string question) => ledger.Pay(run with { Question = question });
         Study agreed = study.For(sites, run.IsMasked, terms.Colluders);
+        int place = sites.ToList().FindIndex(name => name == ComparedAs);
+        agreed = agreed with { OwnPlace = place < 0 ? null : place };
         var answerer = new PrivateAnswerer(study, agreed, table, secrets, Pay) { Answered = answered };
         string? Admit(ClientId[] cohort) => answerer.Bind(cohort) ? null
             : $"{QueryWork.Refused}the sites that share masks are not those for which the noise was drawn. To pay for a new "

@@ -92,13 +92,15 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
         PrivateTable? table = refusal is null && (approval is null || approval() == Verdict.Approved)
             ? Read(options, study, out refusal) : null;
+        bool isCompared = StudyPolicy.PermissionsOf(options.Rules).HasFlag(SitePermissions.FiguresBySite);
         return new(run.Run, run, options)
         {
             Request = request, Approval = approval, IsReady = table is not null,
             Refusal = table is null ? refusal : Project?.Accept(request, rows: null),
             Data = table is null ? null : new()
             {
-                Private = new(study, table, ledger, cost, terms!), StudyNotes = [table.Note],
+                Private = new(study, table, ledger, cost, terms!) { ComparedAs = isCompared ? options.SiteName : null },
+                StudyNotes = [table.Note],
             },
         };
     }

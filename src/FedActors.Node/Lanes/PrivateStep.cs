@@ -55,7 +55,8 @@ internal static class PrivateStep
         long began = TimeProvider.System.GetTimestamp();
         while (true)
         {
-            ReservationRefusal? refusal = own.Reserve(brief.Sites!, brief.Colluders ?? PersonPrivacy.ColludersDefault);
+            ReservationRefusal? refusal =
+                own.Reserve(brief.Sites!, brief.Colluders ?? PersonPrivacy.ColludersDefault, brief.Recipe);
             TimeSpan left = (refusal is not { Holders: [_, ..] holders } ? TimeSpan.Zero
                 : holders.Any(other => string.CompareOrdinal(other, brief.Run) < 0) ? ShortWait : LongWait)
                 - TimeProvider.System.GetElapsedTime(began);

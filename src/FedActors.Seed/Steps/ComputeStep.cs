@@ -30,7 +30,7 @@ internal sealed class ComputeStep : IRunStep
             AggregatorHost host = run.Aggregator.Start(options);
             run.Brief(new RunBrief(run.Name, RunStage.Compute)
             {
-                Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders,
+                Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders, Recipe = study.Recipe,
             });
             RunEnd end = await host.Result.WaitAsync(cancellation);
             string done = StoredEnds.DescribeEnd(run.Options.Study!);

@@ -17,7 +17,10 @@ internal sealed class PrivateTrial(string settings, int colluders = 0)
 
     public PrivateStudy Study { get; } = FederationReader.ReadText(settings, "private.conf").PrivateStudy()!;
 
-    public Study Agreed => Study.For(Sites, isMasked: true, colluders);
+    /// <summary>Null for the latest.</summary>
+    public PrivateRecipe? Recipe { get; init; }
+
+    public Study Agreed => Study.For(Sites, isMasked: true, colluders) with { Recipe = Recipe ?? Study.Recipe };
 
     public static PrivateTrial Regression(bool isLogistic, int colluders = 0) => new($$"""
         analysis { kind = glm, family = {{(isLogistic ? "binomial" : "gaussian")}}, formula = "y ~ a + b + c + d + e" }
@@ -97,7 +100,8 @@ internal sealed class PrivateTrial(string settings, int colluders = 0)
     {
         Study agreed = Agreed;
         return (new(Study, agreed), [.. Sites.Select((_, site) => new PrivateAnswerer(
-            Study, agreed, new([.. rows.Where((_, row) => row % Sites.Length == site).Select(row => new[] { row })]),
+            Study, agreed with { OwnPlace = site },
+            new([.. rows.Where((_, row) => row % Sites.Length == site).Select(row => new[] { row })]),
             new SeededSecrets((ulong)seed, 0, site), _ => AnswerBook.InMemory())
         {
             Answered = site == 0 && answered is not null ? (parts, _) => answered(parts) : null,

@@ -3,7 +3,7 @@ using FedActors.Analyses.PrivateMethods;
 
 namespace FedActors.Analyses.Fitters.PrivateModels;
 
-internal enum DescentStage { Moments, Gradient, Test, Done }
+internal enum DescentStage { Moments, Gradient, Test, Done, Review }
 
 /// <summary>A query of <see cref="NoisyDescent"/>. The first one has only its stage.</summary>
 internal sealed record DescentQuery(DescentStage Stage)
@@ -20,12 +20,28 @@ internal sealed record DescentQuery(DescentStage Stage)
 
     /// <summary>The norm to which each row's gradient is clipped.</summary>
     public double Clip { get; init; }
+
+    /// <summary>If set, <see cref="Clip"/> bounds the gradient per unit of error, and this bounds the error.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? ErrorMax { get; init; }
+
+    /// <inheritdoc cref="ReviewState.Reserved"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double Reserved { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ReviewQuery? Review { get; init; }
 }
 
 /// <param name="Step">The number of finished steps.</param>
 /// <param name="Rows">The noisy number of people who train.</param>
 internal sealed record DescentState(
-    DescentQuery Query, int Step = 0, double Rows = 0, AdamState? Adam = null, NoisySums? Test = null);
+    DescentQuery Query, int Step = 0, double Rows = 0, AdamState? Adam = null, NoisySums? Test = null)
+{
+    /// <summary>Null in <see cref="PrivateRecipe.First"/>, which ends with <see cref="DescentStage.Test"/> instead.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ReviewState? Review { get; init; }
+}
 
 [JsonSerializable(typeof(DescentState))]
 internal sealed partial class DescentJson : JsonSerializerContext;

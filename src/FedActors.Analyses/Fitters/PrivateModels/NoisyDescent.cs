@@ -1,4 +1,3 @@
-using FedActors.Analyses.Fitters.Trees;
 using FedActors.Analyses.PrivateMethods;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
@@ -21,10 +20,17 @@ internal sealed class NoisyDescent
     // Beside its gradient, whose norm is at most 1, a row adds this weight if it was not clipped, and else subtracts it.
     private const double VoteWeight = 0.2;
 
+    // Weights that ignore the label cause no bias, so more rows may get one than may be clipped.
+    private const double UnweightedShare = 0.6;
+
+    // The bound on a lopsided number's error, in its deviations: the least one, and the signal that pays for each.
+    private const double ErrorBoundMin = 1.5, SignalPerDeviation = 600;
+
     private readonly Study _study;
     private readonly StudyColumn _label;
     private readonly IModelInputs _inputs;
     private readonly ModelLayers _layers;
+    private readonly NoisyReview _review;
     private readonly double _testShare;
     private readonly int _classes;
 
@@ -40,6 +46,7 @@ internal sealed class NoisyDescent
 
         _inputs = FixedFilters.Read(settings) is { } filters ? new ImageInputs(filters, _label) : new TableInputs(study, _label);
         _layers = new ModelLayers(settings, _inputs, _classes);
+        _review = new NoisyReview(study, _label);
         _testShare = settings.Number("test-share", CsvOptions.TestShareDefault);
     }
 
@@ -58,7 +65,13 @@ internal sealed class NoisyDescent
 
     public override DescentState Start() => new(new DescentQuery(DescentStage.Moments));
 
-    public override DescentQuery? Ask(DescentState state) => state.Query.Stage == DescentStage.Done ? null : state.Query;
+    public override DescentQuery? Ask(DescentState state) => state.Query.Stage switch
+    {
+        DescentStage.Done => null,
+        DescentStage.Review when state.Review!.IsDone => null,
+        DescentStage.Review => state.Query with { Review = state.Review.Query },
+        _ => state.Query,
+    };
 
     public override SumLayout Layout(DescentQuery query) => query switch
     {
@@ -66,7 +79,10 @@ internal sealed class NoisyDescent
             Vector(_inputs.Moments.Length + Counts, double.Hypot(_inputs.Moments.Norm, Math.Sqrt(2)), MomentsShare)
                 .From(AskedPeople.Training),
         { Stage: DescentStage.Gradient, Parameters: { } parameters, Recipe.Steps: var steps } =>
-            Vector(parameters.Length + 1, double.Hypot(1, VoteWeight), (1 - MomentsShare) / steps).From(AskedPeople.Training),
+            Vector(parameters.Length + 1, double.Hypot(1, VoteWeight), (1 - MomentsShare - query.Reserved) / steps)
+                .From(AskedPeople.Training),
+        { Stage: DescentStage.Review, Parameters: not null, Recipe: not null, Scaling: not null, Review: { } review } =>
+            _review.Layout(review),
         { Stage: DescentStage.Test, Parameters: not null, Recipe: not null } => new NoisyTest(_classes, unit: 1).Layout(),
         _ => throw new AnalysisException("the query is incomplete."),
     };
@@ -84,33 +100,35 @@ internal sealed class NoisyDescent
     public override AnalysisResult Finish(DescentState state)
     {
         (DescentRecipe recipe, InputScaling scaling) = (state.Query.Recipe!, state.Query.Scaling!);
-        ModelSpec spec = _layers.Describe(recipe);
-        double unit = _classes == 0 ? TableInputs.Limit * scaling.Deviations[_study.PlaceOf(_label)] : 1;
-        var test = new NoisyTest(_classes, unit);
-        HeldOutScores? scores = state.Test is null ? null : test.ReadScores(state.Test);
+        float[] parameters = [.. state.Adam!.Mean];
+        double[] shifts = state.Review?.Query.Shifts ?? [];
+        for (int output = 1; output <= shifts.Length; output++)
+        {
+            parameters[^output] += (float)(shifts[^output] / FindScale(scaling).Deviation);
+        }
+
+        var (tensors, card) = _inputs.Complete(_layers.Describe(recipe), parameters, scaling);
+        card = card with { IsNonNegative = state.Review is not null && _review.IsFloored };
         PartialTrees? partial = Ask(state) is null ? null : new(state.Step, recipe.Steps) { CountsSteps = true };
-        return new AnalysisResult($"Private model for {_label.Name}{(partial is null ? "" : " (partial)")}")
+        var result = new AnalysisResult($"Private model for {_label.Name}{(partial is null ? "" : " (partial)")}")
         {
             Method = $"{_layers.Explain(recipe)} It took {state.Step} steps of Adam on noisy sums of clipped gradients, at a "
                 + $"learning rate of {recipe.Rate:0.###}. Counts include noise.",
             Statistics = new Dictionary<string, double> { ["trainingRows"] = Whole(state.Rows) },
-            Training = new TrainingResult(state.Step, state.Step, [])
-            {
-                TestRows = scores?.Rows ?? 0,
-                Partial = partial,
-                Summary = scores is null ? ExplainNoScore(state) : test.Summarise(state.Test!, scores, state.Query.Constant!),
-            },
-            Validation = scores is null ? null : [new(TreeResult.TestScheme, scores)],
-            Evidence = scores?.Rows is { } rows && _inputs is TableInputs ? GatherEvidence(state, spec, rows) : null,
-            Warnings = state.Test is not null && scores is null ? [HiddenScore] : null,
-            Model = PrivateModelFile.ToJson(_inputs.Complete(spec, state.Adam!.Mean, scaling)),
+            Training = new TrainingResult(state.Step, state.Step, []) { Partial = partial },
+            Model = PrivateModelFile.ToJson((tensors, card)),
         };
+        var fit = new TableFit(_label.Name)
+        {
+            RankColumns = () => ColumnReliance.Measure(card, () => tensors)?.ListShares() ?? [],
+        };
+        return Conclude(state).AddTo(result, _inputs is TableInputs ? fit : null);
     }
 
     public override IEnumerable<(string Figure, double Margin)> Errors(double people, Func<SumLayout, double> deviationOf) =>
     [
         ("the mean gradient over all steps, in clipping norms", Z * deviationOf(Vector(1, 1)) / people / (1 - _testShare)),
-        .. new NoisyTest(_classes, unit: 1).Errors(people * _testShare, deviationOf),
+        .. _review.Errors(people * _testShare, deviationOf),
     ];
 
     protected override RowAnswer Answer(DescentQuery query)
@@ -121,6 +139,11 @@ internal sealed class NoisyDescent
         }
 
         var model = new RowGradient(_layers.Describe(query.Recipe!), query.Parameters!);
+        if (query.Stage == DescentStage.Review)
+        {
+            return _review.Answer(query.Review!, CreatePredictor(model, query.Scaling!));
+        }
+
         var test = new NoisyTest(_classes, unit: 1);
         return (row, sum) =>
         {
@@ -128,9 +151,7 @@ internal sealed class NoisyDescent
             (double[] margins, double label) = (model.Predict(), _inputs.ReadLabel(row, query.Scaling!));
             if (query.Stage == DescentStage.Gradient)
             {
-                double norm = model.Backpropagate(label);
-                model.AddTo(sum, 1 / Math.Max(norm, query.Clip));
-                sum.Add(query.Parameters!.Length, norm <= query.Clip ? VoteWeight : -VoteWeight);
+                AddGradient(model, label, query, sum);
             }
             else if (_classes == 0)
             {
@@ -147,30 +168,49 @@ internal sealed class NoisyDescent
     {
         DescentStage.Moments => Prepare(sums),
         DescentStage.Gradient => Descend(state, sums),
+        DescentStage.Review => state with { Review = _review.Update(state.Review!, sums) },
         _ => state with { Query = state.Query with { Stage = DescentStage.Done }, Test = sums },
     };
 
-    private ModelEvidence GatherEvidence(DescentState state, ModelSpec spec, long testRows)
+    /// <summary>
+    /// Clipping would shorten exactly the gradients of a rare outcome. With a bound on the error, a row instead gets a weight
+    /// that follows from its inputs alone.
+    /// </summary>
+    private static void AddGradient(RowGradient model, double label, DescentQuery query, PersonContribution sum)
     {
-        var (tensors, card) = _inputs.Complete(spec, state.Adam!.Mean, state.Query.Scaling!);
-        var fit = new TableFit(_label.Name)
+        (double norm, double divisor) = (model.Backpropagate(label), 1);
+        if (query.ErrorMax is { } errorMax && model.Error is > 0 and var error)
         {
-            Scores = [new NoisyTest(_classes, unit: 1).ScoreFit(state.Test!, testRows, state.Query.Constant!)],
-            RankColumns = () => ColumnReliance.Measure(card, () => tensors)?.ListShares() ?? [],
-            Source = ColumnSource.Declaration,
-        };
-        return new ModelEvidence { Fit = fit };
-    }
-
-    private ModelSummary ExplainNoScore(DescentState state)
-    {
-        if (_testShare == 0)
-        {
-            return ModelSummaries.NoTestRows;
+            (norm, divisor) = (norm / error, Math.Max(error, errorMax));
         }
 
-        return ModelSummary.None(state.Test is null ? "the run ended before it had measured one" : "the privacy noise hides it");
+        model.AddTo(sum, 1 / Math.Max(norm, query.Clip) / divisor);
+        sum.Add(query.Parameters!.Length, norm <= query.Clip ? VoteWeight : -VoteWeight);
     }
+
+    /// <summary>Returns what converts an output to a margin, which for a number is in the label's unit.</summary>
+    private (double Mean, double Deviation) FindScale(InputScaling scaling) =>
+        _classes == 0 ? (scaling.Means[_study.PlaceOf(_label)], scaling.Deviations[_study.PlaceOf(_label)]) : (0, 1);
+
+    private Func<double[], PredictedRow> CreatePredictor(RowGradient model, InputScaling scaling)
+    {
+        ((double mean, double deviation), int place) = (FindScale(scaling), _study.PlaceOf(_label));
+        return row =>
+        {
+            _inputs.Write(row, scaling, model.Inputs);
+            double[] margins = model.Predict();
+            margins[0] = mean + (deviation * margins[0]);
+            return new PredictedRow(row, _classes == 0 ? row[place] : _inputs.ReadLabel(row, scaling), margins);
+        };
+    }
+
+    private NoisyVerdict Conclude(DescentState state) => state switch
+    {
+        { Review: { } review } => _review.Conclude(review),
+        { Test: { } sums } => new NoisyTest(_classes, TableInputs.Limit * FindScale(state.Query.Scaling!).Deviation)
+            .Conclude(sums, state.Query.Constant!),
+        _ => NoisyVerdict.Unmeasured(hasTestRows: _testShare > 0),
+    };
 
     private void AddMoments(double[] row, PersonContribution sum)
     {
@@ -184,23 +224,40 @@ internal sealed class NoisyDescent
 
     private DescentState Prepare(NoisySums sums)
     {
-        double rows = Math.Max(sums.Deviation, sums.Values[^Counts]);
-        double[] logs = [.. sums.Values[^_classes..].Select(count => Math.Log(Math.Max(sums.Deviation, count) / rows))];
-        double[] constant = logs switch
-        {
-            [] => [0],
-            [var no, var yes] => [yes - no],
-            _ => logs,
-        };
-        Sensitivity paid = Layout(Start().Query).Sensitivity!.Value;
-        var recipe = DescentRecipe.Choose(rows * paid.Norm / sums.Deviation / Math.Sqrt(paid.Share), _layers.HasHidden);
-        float[] parameters = _layers.Initialise(recipe, constant, _study.Seed);
+        double rows = Math.Max(sums.Deviation, sums.Values[^Counts]), signal = MeasureSignal(rows, sums);
         var query = new DescentQuery(DescentStage.Gradient)
         {
-            Recipe = recipe, Scaling = _inputs.ReadMoments(sums, rows), Constant = constant, Parameters = parameters,
-            Clip = _inputs.Norm * (recipe.HasHiddenLayers ? 0.6 : 0.9),
+            Scaling = _inputs.ReadMoments(sums, rows),
+            Constant = _classes == 0 ? [0] : LabelBalance.FitConstant(sums.Values[^_classes..], sums.Deviation, rows),
         };
-        return new DescentState(query, Step: 0, rows, AdamState.Start(parameters));
+        if (_study.Recipe == PrivateRecipe.First)
+        {
+            return Begin(query, rows, signal);
+        }
+
+        (double mean, double deviation) = FindScale(query.Scaling);
+        double[] constant = _classes == 0 ? [mean] : query.Constant;
+        var balance = new LabelBalance(_label, constant);
+
+        // A model of images has so many parameters that its gradients need all the budget that they can get.
+        bool correctsMean = _inputs is TableInputs || balance.IsLopsided;
+        ReviewState review = _review.Plan(constant, rows, signal, scoreShare: _testShare > 0 ? 1 : 0, correctsMean);
+        double errorMax = _classes switch
+        {
+            0 => Math.Min(balance.Reach / deviation, Math.Max(ErrorBoundMin, signal / SignalPerDeviation)),
+            2 => 1,
+            _ => Math.Sqrt(2),
+        };
+        query = query with { Reserved = review.Reserved, ErrorMax = balance.IsLopsided ? errorMax : null };
+        return Begin(query, rows, _classes == 2 ? signal * balance.Evenness : signal) with { Review = review };
+    }
+
+    private DescentState Begin(DescentQuery query, double rows, double signal)
+    {
+        var recipe = DescentRecipe.Choose(signal, _layers.HasHidden);
+        float[] parameters = _layers.Initialise(recipe, query.Constant!, _study.Seed);
+        double clip = _inputs.Norm * (recipe.HasHiddenLayers ? 0.6 : 0.9);
+        return new(query with { Recipe = recipe, Parameters = parameters, Clip = clip }, 0, rows, AdamState.Start(parameters));
     }
 
     private DescentState Descend(DescentState state, NoisySums sums)
@@ -209,10 +266,10 @@ internal sealed class NoisyDescent
         double[] gradient = [.. sums.Values[..^1].Select(total => total / state.Rows)];
         (AdamState adam, float[] parameters) = state.Adam!.Step(query.Parameters!, gradient, step, recipe);
         _study.Observe?.Invoke(new IterationReport(step, recipe.Steps, new Dictionary<string, double>()) { CountsSteps = true });
-        DescentStage afterTraining = _testShare > 0 ? DescentStage.Test : DescentStage.Done;
+        DescentStage firstEnding = _testShare > 0 ? DescentStage.Test : DescentStage.Done;
         query = step < recipe.Steps
             ? query with { Parameters = parameters, Clip = AdaptClip(state, sums) }
-            : query with { Parameters = adam.Mean, Stage = afterTraining };
+            : query with { Parameters = adam.Mean, Stage = state.Review is null ? firstEnding : DescentStage.Review };
         return state with { Query = query, Step = step, Adam = adam };
     }
 
@@ -221,6 +278,7 @@ internal sealed class NoisyDescent
     {
         double scale = 2 * VoteWeight * state.Rows;
         double unclipped = 0.5 + (sums.Values[^1] / scale), speed = Math.Min(1, 0.04 * scale / sums.Deviation);
-        return state.Query.Clip * Math.Exp(speed * (UnclippedShare - unclipped));
+        double wanted = state.Query.ErrorMax is null ? UnclippedShare : UnweightedShare;
+        return state.Query.Clip * Math.Exp(speed * (wanted - unclipped));
     }
 }

@@ -24,14 +24,40 @@ internal sealed record PrivateModelFile(ModelVector Tensors, ModelCard Card) : I
             return null;
         }
 
-        using var file = new MemoryStream(json.GetBytesFromBase64());
-        var card = ModelCard.Read(SafetensorsReader.ReadNotes(file, Source), Source);
-        return new PrivateModelFile(SafetensorsReader.ReadModel(file, Source), card with
+        (ModelVector tensors, ModelCard card) = Read(json);
+        return new PrivateModelFile(tensors, card with
         {
             Schema = card.Schema! with { MissingWords = missingWords ?? [] },
             Privacy = result.Study.DescribePrivacy(),
+            Split = result.Study.Split,
             Partial = result.Partial?.DescribeProgress(),
         });
+    }
+
+    /// <summary>Reads the output of <see cref="ToJson"/>.</summary>
+    public static PrivateModelFile Read(JsonElement json)
+    {
+        using var file = new MemoryStream(json.GetBytesFromBase64());
+        var card = ModelCard.Read(SafetensorsReader.ReadNotes(file, Source), Source);
+        return new(SafetensorsReader.ReadModel(file, Source), card);
+    }
+
+    /// <summary>Returns a function from a row to its margins.</summary>
+    /// <param name="study">A study of the columns from <see cref="TableInputs.ListColumns"/>.</param>
+    public Func<double[], double[]> CreatePredictor(Study study)
+    {
+        var trained = TrainedModel.Of(Tensors, Card, Source);
+        var inputs = new TableInputs(study, study.Columns[0]);
+        var layers = new RowGradient(trained.Spec, [.. trained.Parameters.Values]);
+        ((double mean, double deviation), IReadOnlyList<SchemaColumn> columns) = (trained.OutputScale, Card.Schema!.Columns);
+        var scaling = new InputScaling(
+            [mean, .. columns.Select(column => column.Mean)], [deviation, .. columns.Select(column => column.Deviation)]);
+        return row =>
+        {
+            inputs.Write(row, scaling, layers.Inputs);
+            double[] margins = layers.Predict();
+            return trained.IsClassifier ? margins : trained.Link.Apply([mean + (deviation * margins[0])]);
+        };
     }
 
     public byte[] ToBytes() => SafetensorsWriter.ToArray(Tensors, Card.ToNotes());

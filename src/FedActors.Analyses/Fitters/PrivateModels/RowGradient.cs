@@ -34,6 +34,9 @@ internal sealed class RowGradient
 
     public double[] Inputs => _values[0];
 
+    /// <summary>The norm of the outputs' errors in the last backpropagation.</summary>
+    public double Error => _errors[^1] is [var only] ? Math.Abs(only) : TensorPrimitives.Norm<double>(_errors[^1]);
+
     private int Layers => _values.Length - 1;
 
     /// <summary>Returns the margins for <see cref="Inputs"/>. The next call overwrites them.</summary>

@@ -38,6 +38,18 @@ internal sealed class TableInputs : IModelInputs
 
     public (int Length, double Norm) Moments => (3 * _numbers.Length, Math.Sqrt(2.25 * _numbers.Length));
 
+    /// <summary>Returns the label and the features from which <see cref="Complete"/> has made a schema.</summary>
+    public static StudyColumn[] ListColumns(Schema schema) =>
+    [
+        new(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null),
+        .. schema.Columns.Select(column => new StudyColumn(column.Name, column switch
+        {
+            { HasCategories: false } => null,
+            _ when Wording.AreYesNo(column.Categories) => column.Categories,
+            _ => [.. column.Categories.SkipLast(1)],
+        })),
+    ];
+
     /// <summary>
     /// Each number adds whether it is present, its value and its square, centred so that they need little norm.
     /// </summary>

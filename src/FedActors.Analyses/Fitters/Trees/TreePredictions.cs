@@ -29,7 +29,7 @@ internal static class TreePredictions
             outcomes[at] = labels[rows[at]];
             if (probabilities.Length == 0)
             {
-                values[at] = margins[0][at];
+                values[at] = model.IsNonNegative ? Math.Max(0, margins[0][at]) : margins[0][at];
                 continue;
             }
 

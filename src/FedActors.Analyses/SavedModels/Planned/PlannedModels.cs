@@ -20,7 +20,8 @@ internal static class PlannedModels
                 new PlannedFeature(FeatureKind.Value, each.Name) { Levels = each.Levels?.Count ?? 0 })],
             Words: [], Series: null);
         var features = new PlanFeatures(plan, file.Schema, written: []);
-        OutputLink link = isClass ? OutputLink.CreateSoftmax(trees.Outputs) : OutputLink.Identity;
+        OutputLink ofNumber = trees.IsNonNegative ? OutputLink.NonNegative : OutputLink.Identity;
+        OutputLink link = isClass ? OutputLink.CreateSoftmax(trees.Outputs) : ofNumber;
         return new TableModel(file.Card, features, [new TreeSum(features, trees)], link) { Ranges = SplitRanges.List(trees) };
     }
 

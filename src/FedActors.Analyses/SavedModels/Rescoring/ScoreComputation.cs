@@ -12,6 +12,8 @@ internal sealed record ScoreQuery(byte[] Model, HeldOutQuery Scores);
 [JsonSerializable(typeof(HeldOutState))]
 [JsonSerializable(typeof(ScoreQuery))]
 [JsonSerializable(typeof(ScoredModel))]
+[JsonSerializable(typeof(NoisyScoreState))]
+[JsonSerializable(typeof(NoisyScoreQuery))]
 internal sealed partial class ScoreJson : JsonSerializerContext;
 
 /// <summary>Sends a saved model to the sites, and pools its scores as its own run did.</summary>
@@ -36,6 +38,11 @@ internal sealed class ScoreComputation : IComputation<HeldOutState, ScoreQuery>
             : TrainedFolds.TargetOf(Classes?.Count ?? 0);
     }
 
+    public static AnalysisResult EmptyResult { get; } = new("Scores of a saved model")
+    {
+        Method = "Each site predicted its test rows with the model in model.from. Nothing was trained.",
+    };
+
     private string Digest => _settings.Text(ScoreMethod.Digest);
 
     private IReadOnlyList<string>? Classes => _study.Label is { } label ? _study.Column(label).Levels : null;
@@ -55,9 +62,8 @@ internal sealed class ScoreComputation : IComputation<HeldOutState, ScoreQuery>
     public AnalysisResult Finish(HeldOutState state)
     {
         HeldOutScoring scorer = CreateScorer();
-        return new AnalysisResult("Scores of a saved model")
+        return EmptyResult with
         {
-            Method = "Each site predicted its test rows with the model in model.from. Nothing was trained.",
             Validation = scorer.DetailTest(state) is { } test ? [test with { Scheme = TreeResult.TestScheme }] : null,
             Summary = scorer.Summarise(state, Classes),
         };

@@ -1,5 +1,6 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Contests;
+using FedActors.Analyses.Fitters.PrivateModels;
 using FedActors.Analyses.Fitters.Trees;
 using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.FormulaModels;
@@ -45,6 +46,20 @@ internal sealed record ScoredModel(AnalysisSpec Fit, IReadOnlyList<StudyColumn> 
         return saved.ReadFitted() is FittedModel { Note: var note }
             ? new(note.Analysis, note.Columns, note.Result.Model!.Value) { Derived = note.Derived }
             : null;
+    }
+
+    /// <summary>Returns null unless the file holds a linear model or network of a table from <c>person-privacy</c>.</summary>
+    /// <inheritdoc cref="Read"/>
+    public static ScoredModel? ReadPrivateLayers(SavedModel saved)
+    {
+        if (saved.Card is not { Privacy: not null, Round: null, Architecture: not null, Schema: { Picture: null } schema })
+        {
+            return null;
+        }
+
+        StudyColumn[] columns = TableInputs.ListColumns(schema);
+        JsonElement model = PrivateModelFile.ToJson((saved.ReadDense().Parameters, saved.Card));
+        return new(DescribeFit(StudyPlan.PrivateModelKind, columns[0]), columns, model) { Label = schema.Label.Name };
     }
 
     /// <exception cref="MalformedInputException">The bytes are not from <see cref="ToBytes"/>.</exception>

@@ -41,7 +41,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <inheritdoc cref="ModelCard.Split"/>
     public SplitRecord? Split { get; init; }
 
-    public ModelCard Card => new() { Schema = Schema, Privacy = Privacy, Split = Split };
+    public ModelCard Card => new() { Schema = Schema, Privacy = Privacy, Split = Split, IsNonNegative = Model.IsNonNegative };
 
     public Sha256Digest Digest => ModelFile.Digest(TreeTensors.Of(Model));
 
@@ -84,9 +84,9 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
             Schema schema = card.Schema is { Picture: null } table ? table
                 : throw new InvalidDataException("the column schema is missing");
             var label = new StudyColumn(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null);
-            return new TreeModelFile(
-                TreeTensors.Read(SafetensorsReader.ReadModel(file, source), label, [.. schema.Columns.Select(ColumnOf)]),
-                schema.MissingWords)
+            TreeModel trees =
+                TreeTensors.Read(SafetensorsReader.ReadModel(file, source), label, [.. schema.Columns.Select(ColumnOf)]);
+            return new TreeModelFile(trees with { IsNonNegative = card.IsNonNegative }, schema.MissingWords)
             {
                 Partial = PartialOf(notes.GetValueOrDefault(PartialNote)), Derived = schema.Derived, Privacy = card.Privacy,
                 Split = card.Split,

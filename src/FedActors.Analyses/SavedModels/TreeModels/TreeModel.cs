@@ -31,6 +31,10 @@ internal sealed record TreeModel(
     [JsonIgnore]
     public int Outputs => BaseMargins.Length;
 
+    /// <inheritdoc cref="ModelCard.IsNonNegative"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsNonNegative { get; init; }
+
     /// <summary>Converts a cell to the value that trees compare: a float32, a level index, or NaN for a missing value.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static float FeatureValue(double cell) =>

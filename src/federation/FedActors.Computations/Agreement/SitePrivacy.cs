@@ -13,6 +13,10 @@ internal sealed record SitePrivacy(
     /// <summary>Whether <c>data.csv.group</c> identifies people. Otherwise the guarantee is for single rows.</summary>
     public bool HasGroups { get; init; }
 
+    /// <summary>The latest recipe that the node knows for this run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public PrivateRecipe Recipe { get; init; }
+
     /// <summary>Returns the study whose noise satisfies every site.</summary>
     /// <exception cref="MalformedInputException">A site cannot pay, so none should.</exception>
     public static Study Merge(PrivateStudy run, bool isMasked, IReadOnlyList<(string Site, SiteTable Table)> sites)
@@ -20,6 +24,7 @@ internal sealed record SitePrivacy(
         (string Site, SitePrivacy Terms)[] all = [.. sites.Select(each =>
             (each.Site, each.Table.Privacy ?? throw new MalformedInputException(each.Site, "the site has stated no budget.")))];
         Study study = run.For([.. all.Select(each => each.Site)], isMasked, all.Max(each => each.Terms.Colluders));
+        study = AgreeOnRecipe(run, study, all);
         string question = run.QuestionOf(study);
         BudgetBalance BudgetOf((string Site, SitePrivacy Terms) each) => each.Terms switch
         {
@@ -36,5 +41,15 @@ internal sealed record SitePrivacy(
                 StoredOn = all.Min(each => each.Terms.Stored.TryGetValue(question, out DateOnly day) ? day : (DateOnly?)null),
             },
         };
+    }
+
+    /// <summary>Falls back to the first recipe if a node knows no other, or if a site has already paid for it.</summary>
+    private static Study AgreeOnRecipe(PrivateStudy run, Study study, (string Site, SitePrivacy Terms)[] all)
+    {
+        Study first = study with { Recipe = PrivateRecipe.First };
+        string[] earlier = [.. all.Where(each => each.Terms.Recipe < study.Recipe).Select(each => each.Site)];
+        bool IsPaid(Study asked) => all.Any(each => each.Terms.Stored.ContainsKey(run.QuestionOf(asked)));
+        bool fallsBack = earlier is not [] || (IsPaid(first) && !IsPaid(study));
+        return fallsBack ? first.AddFindings([new Finding.EarlierRecipe(earlier)]) : study;
     }
 }

@@ -34,10 +34,10 @@ internal sealed class LocalStudy
                 ? options.Rehearsed.All(site => site.Own.Data.Csv.Table.Group is not null)
                 : options.Data.Csv.Table.Group is not null;
             Study = Study with { Privacy = Study.Privacy! with { HasGroups = hasGroups } };
-            Source = new PrivateSource(run, Study with { Observe = report => Observe?.Invoke(report) });
+            Source = options.QueriesFor(Study with { Observe = report => Observe?.Invoke(report) });
             ISecretRandomness FindNoise(int site) => options.Rehearsed.ElementAtOrDefault(site)?.Noise ?? SystemRandomness.Instance;
-            _private = [.. people!.Select(
-                (table, site) => new PrivateAnswerer(run, Study, table, FindNoise(site), _ => AnswerBook.InMemory()))];
+            _private = [.. people!.Select((table, site) =>
+                new PrivateAnswerer(run, Study with { OwnPlace = site }, table, FindNoise(site), _ => AnswerBook.InMemory()))];
             return;
         }
 

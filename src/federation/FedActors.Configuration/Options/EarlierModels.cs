@@ -56,7 +56,8 @@ internal static class EarlierModels
         return new StudySource(plan, options.Methods, study with { Columns = model.Columns, Label = model.Label }, json);
     }
 
-    private static byte[] JsonOf(StartingModel from, bool isScored)
+    /// <summary>Returns the model in the form that a study uses.</summary>
+    public static byte[] JsonOf(StartingModel from, bool isScored)
     {
         WeightsFile file = from.Open();
         if (from.IsStored)
@@ -64,7 +65,8 @@ internal static class EarlierModels
             return QueryBlob.Unpack(file.Read(ModelShape.Flat(file.Stored.Tensors[0].Dimensions[0])));
         }
 
-        if (isScored && ScoredModel.Read(SavedModel.Open(from.Path)) is { } scored)
+        SavedModel? saved = isScored ? SavedModel.Open(from.Path) : null;
+        if (saved is not null && (ScoredModel.Read(saved) ?? ScoredModel.ReadPrivateLayers(saved)) is { } scored)
         {
             return scored.ToBytes();
         }

@@ -38,6 +38,25 @@ internal static class PrivateRuns
         return (guarantee with { HasGroups = data.Csv.Table.Group is not null }).Describe(sites.Count);
     }
 
-    public static IStudySource QueriesFor(this FederationOptions options, Study study, byte[]? checkpoint = null) =>
-        options.PrivateStudy() is { } run ? new PrivateSource(run, study) : options.SourceFor(study, checkpoint);
+    public static IStudySource QueriesFor(this FederationOptions options, Study study, byte[]? checkpoint = null)
+    {
+        if (options.PrivateStudy() is not { } run)
+        {
+            return options.SourceFor(study, checkpoint);
+        }
+
+        if (run is { Plan.HoldsOut: true, Pictures: null } && study.Recipe != PrivateRecipe.First)
+        {
+            var split = RunSplit.ForPeople(options, study.Privacy!.HasGroups);
+            study = study.AddFindings(split.FindSeenRows()) with { Split = split.Recorded };
+        }
+
+        if (run.Plan.ScoresModel)
+        {
+            study = study with { Pages = new PageStore() };
+            study.Pages.Put(EarlierModels.JsonOf(options.Model.From!, isScored: true));
+        }
+
+        return new PrivateSource(run, study);
+    }
 }

@@ -29,6 +29,12 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
         return Compare(run, own.NoteGroups(study.HasGroups), study.HasGroups);
     }
 
+    public static RunSplit ForPeople(FederationOptions run, bool hasGroups)
+    {
+        var own = new SplitRecord($"person-privacy.epsilon, data.test-share = {run.Data.TestShare}, seed = {run.Seed}");
+        return Compare(run, run.Data.TestShare == 0 ? SplitRecord.Unknown : own.NoteGroups(hasGroups), hasGroups);
+    }
+
     /// <summary>Notes the split of the model in <c>model.from</c>, because a store keeps that model without its card.</summary>
     public static FederationOptions NoteEarlier(FederationOptions run)
     {

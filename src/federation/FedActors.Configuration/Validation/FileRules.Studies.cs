@@ -42,8 +42,6 @@ internal sealed partial class FileRules
         rules.With("Evaluation without training", scores)
             .Refuse("run.rounds = 0 without model.from", Model.From is null,
                 "found 0, which evaluates a model without training it, but model.from is not set. Set it to the model file.")
-            .Refuse("run.rounds = 0 with person-privacy", options.PersonPrivacy is not null,
-                "found 0, which gives exact scores, but person-privacy promises noise. Remove one of the two.")
             .Refuse("run.rounds = 0 without test rows", Data.TestShare == 0,
                 "found 0, which scores a model on the test rows, but there are none. Raise data.test-share.")
             .Refuse("validation", options.Validation is not null,

@@ -25,6 +25,7 @@ internal static class ScoreRun
     public static FederationOptions Complete(ConfigSection root, FederationOptions stated, FederationOptions study)
     {
         (StartingModel from, DataOptions data) = (stated.Model.From!, stated.Data with { Split = SplitKind.Shared });
+        PersonPrivacy? privacy = stated.PersonPrivacy;
         AnalysisSpec analysis;
         if (from.IsStored)
         {
@@ -34,18 +35,20 @@ internal static class ScoreRun
         }
         else
         {
-            ScoredModel model = ReadModel(root, from);
+            ScoredModel model = privacy is null ? ReadModel(root, from) : PrivateScoreRun.ReadModel(root, from);
+            privacy = privacy is null ? null : PrivateScoreRun.Declare(privacy, model);
             from = EarlierModels.Identify(from, isScored: true);
             (analysis, data) = (model.PlanScoring(), data with { Request = CreateRequest(root, data, model) });
         }
 
-        return study with
+        FederationOptions options = study with
         {
             Model = study.Model with { From = from, FromSplit = stated.Model.FromSplit },
             Data = data,
             Validation = null,
             Study = new StudyPlan([analysis]) { SharesHoldOut = true },
         };
+        return privacy is null ? options : PrivateScoreRun.Protect(root, options, privacy);
     }
 
     /// <exception cref="HoconException">A run file for training in rounds is to score the model of a study.</exception>

@@ -54,6 +54,12 @@ internal static class FindingList
 
     private static string? CompareWithConstant(ModelSummary summary) => summary.AgainstConstant switch
     {
+        ConstantComparison.Unclear when summary.Privacy is { NoiseHidesLead: true } =>
+            "the model may be no better than a constant prediction: the privacy noise in the test score is too large to tell. "
+            + "Raise epsilon or data.test-share.",
+        ConstantComparison.NoBetter when summary.Privacy is not null =>
+            "the model is no better than a constant prediction on the test rows. Check that the declared columns can predict "
+            + "the label, and that their levels are spelt as at the sites.",
         ConstantComparison.NoBetter when ModelSummaries.SeparatesClasses(summary.Scores) =>
             "the model tells the classes apart, but its probabilities are no better than a constant prediction. Do not read "
             + "them as risks. Usual causes are too much training and class weights.",

@@ -32,8 +32,9 @@ internal sealed record SummaryText(
         ];
         bool mayBeSeen = summary.Has<Finding.SeenRows>() || summary.Has<Finding.CopiedRows>();
         string novelty = mayBeSeen ? "may have been" : "was not";
+        string meaning = summary.Privacy is { IsClamped: true } ? DescribeClamped(main) : Meaning(main);
         return new(
-            $"It was scored on {Basis(summary)}, which it {novelty} trained on.{rarity} {Meaning(main)}{verdict}",
+            $"It was scored on {Basis(summary)}, which it {novelty} trained on.{rarity} {meaning}{verdict}",
             hasCutOffs ? [ScoresOf(summary), CutOffsOf(summary.RareEvent!, summary.Rows!.Value)] : [ScoresOf(summary)],
             [.. notes.OfType<string>()], warnings);
     }
@@ -73,6 +74,9 @@ internal sealed record SummaryText(
             score.Lower is null ? "" : $"; on new rows like these, expect {Shown(score.Lower)} to {Shown(score.Upper)}";
         return $"{model}{range}.{(score.Constant is null ? "" : $" {guess}")}";
     }
+
+    private static string DescribeClamped(SummaryScore score) =>
+        $"Their labels were clamped, so the error on new rows can be larger. {Meaning(score with { Lower = null })}";
 
     private static ResultTable ScoresOf(ModelSummary summary) => new(
         "Scores on the test rows", ["score", "model", "95 % interval", "constant guess", "perfect"],

@@ -9,7 +9,7 @@ internal sealed record ModelCard
 {
     private const string CodeNote = "code", PartialNote = "partial", PrivacyNote = "privacy", SettingsNote = "fedactors.settings";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
-    private const string SplitNote = "fedactors.split";
+    private const string SplitNote = "fedactors.split", NonNegativeNote = "non-negative";
 
     public string? RunId { get; init; }
 
@@ -40,6 +40,9 @@ internal sealed record ModelCard
     /// <summary>How the model's test rows were chosen; null if it may have learnt from any row.</summary>
     public SplitRecord? Split { get; init; }
 
+    /// <summary>Whether a predicted number below zero is raised to zero.</summary>
+    public bool IsNonNegative { get; init; }
+
     public IReadOnlyDictionary<string, string> ToNotes()
     {
         (string Name, string? Value)[] notes =
@@ -49,6 +52,7 @@ internal sealed record ModelCard
             (CodeNote, Code),
             (PartialNote, Partial),
             (PrivacyNote, Privacy),
+            (NonNegativeNote, IsNonNegative ? "true" : null),
             (SettingsNote, Settings),
             (SplitNote, Split?.Settings),
             (ArchitectureNote, Architecture?.ToJson()),
@@ -66,6 +70,7 @@ internal sealed record ModelCard
         Code = notes.GetValueOrDefault(CodeNote),
         Partial = notes.GetValueOrDefault(PartialNote),
         Privacy = notes.GetValueOrDefault(PrivacyNote),
+        IsNonNegative = notes.GetValueOrDefault(NonNegativeNote) == "true",
         Settings = notes.TryGetValue(SettingsNote, out string? settings) ? RequireObject(settings, source) : null,
         Split = notes.TryGetValue(SplitNote, out string? split) ? new SplitRecord(split) : null,
         Round = int.TryParse(notes.GetValueOrDefault(RoundNote), CultureInfo.InvariantCulture, out int round) ? round : null,

@@ -19,6 +19,12 @@ internal sealed record OutputLink(MarginKind Kind, int Margins, Func<double[], d
 {
     public static readonly OutputLink Identity = new(MarginKind.Value, 1, margins => margins);
 
+    public static readonly OutputLink NonNegative =
+        new(MarginKind.Value, 1, margins => Array.ConvertAll(margins, margin => Math.Max(0, margin)))
+        {
+            Bounds = (0, double.PositiveInfinity),
+        };
+
     public static readonly OutputLink Logistic = new(MarginKind.Logits, 1, ApplyLogistic);
 
     /// <summary>The range to which <see cref="Apply"/> clamps a margin; null if there is none.</summary>

@@ -14,6 +14,7 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
     {
         Loss.BinaryCrossEntropy => OutputLink.Logistic,
         Loss.CrossEntropy => OutputLink.CreateSoftmax(Spec.Outputs),
+        _ when Card.IsNonNegative => OutputLink.NonNegative,
         _ => OutputLink.Identity with { Margins = Spec.Outputs },
     };
 

@@ -292,6 +292,11 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
                 .Where(each => each.First.Name != each.Second)
                 .Select(each => $"\"{each.First.Name}\" to \"{each.Second}\""),
         ];
+        if (trees.Model.IsNonNegative)
+        {
+            messages.ReportStatus("note: XGBoost has no lower bound, so raise its negative predictions to 0, as this model does");
+        }
+
         if (renamed is not [])
         {
             messages.ReportStatus("note: XGBoost does not allow '[', ']' or '<' in feature names, so the export renames "

@@ -58,6 +58,10 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>For <see cref="RunStage.Compute"/> with <c>person-privacy</c>: the number that the queries will state.</summary>
     public int? Colluders { get; init; }
 
+    /// <summary>Likewise, the recipe that they will state.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public PrivateRecipe Recipe { get; init; }
+
     /// <summary>
     /// For <see cref="RunStage.Compute"/> in a region: the region's name and the sites of the parent run. Otherwise null.
     /// </summary>

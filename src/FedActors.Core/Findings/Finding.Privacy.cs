@@ -1,0 +1,38 @@
+namespace FedActors.Core.Findings;
+
+// Findings on runs with person-privacy. They are raised from paid answers, or from the sites' terms.
+[JsonDerivedType(typeof(LabelClamped), "label-clamped")]
+[JsonDerivedType(typeof(EarlierRecipe), "earlier-recipe")]
+internal partial record Finding
+{
+    /// <summary>A numeric label has values far beyond its bounds, or a tail in which the noise can hide them.</summary>
+    /// <param name="Share">The noisy share of the people whose label was clamped.</param>
+    /// <param name="ShareMax">The upper end of its 95 % interval.</param>
+    public sealed record LabelClamped(string Label, double Lower, double Upper, double Share, double ShareMax) : Finding
+    {
+        public override string Describe() =>
+            $"the {DescribeShare()} The label has a long tail or values beyond that range, so predicted totals can be biased, "
+            + "and the error on new rows can be far larger than on clamped labels. If you know a wider range, declare it in "
+            + "person-privacy.bounds.";
+
+        /// <summary>Returns a sentence without its article.</summary>
+        public string DescribeShare() =>
+            $"label \"{Label}\" was clamped to the range from {Format(Lower)} to {Format(Upper)}, which changed about "
+            + $"{Figures.Percent(Share)} of its values (at most {Figures.Percent(ShareMax)}).";
+
+        private static string Format(double bound) => Math.Abs(bound) < 1000 ? $"{bound:G4}" : $"{bound:0}";
+    }
+
+    /// <param name="Sites">The sites with earlier nodes; empty if the run repeats the answers to an earlier release.</param>
+    public sealed record EarlierRecipe(IReadOnlyList<string> Sites) : Finding
+    {
+        public override string Describe()
+        {
+            string cause = Sites is []
+                ? "It repeats stored answers; another random seed pays for new ones."
+                : $"Upgrade the nodes of {string.Join(", ", Sites)}, and start it with another random seed.";
+            return "the run used the private method of an earlier release, which can miss a rare outcome or a second peak, and "
+                + $"understate its error. {cause}";
+        }
+    }
+}
