@@ -86,10 +86,21 @@ internal static class UseChecks
         Promise.Require(warns == Exemption.NoTestRows.Covers(kind), Reason.WrongOutput, $"The warning of seen rows is {warns}.");
         double[] scores = ListScores(later);
         Promise.Require(scores is not [], Reason.NoScore, "The run of no rounds has no score.");
-        if (ListScores(trial.Results) is [_, ..] earlier)
+        if (kind is PrivateKind)
+        {
+            RequireWithinNoise(later["summary"]!["scores"]![0]!, ListScores(trial.Results)[0]);
+        }
+        else if (ListScores(trial.Results) is [_, ..] earlier)
         {
             RequireEqual("the run of no rounds", [scores], [earlier]);
         }
+    }
+
+    /// <summary>A paid score has new noise.</summary>
+    private static void RequireWithinNoise(JsonNode later, double earlier)
+    {
+        var score = new Score((double)later["estimate"]!, (double)later["lower"]!, (double)later["upper"]!);
+        Promise.Require(ScoreChecks.Covers(score, earlier), Reason.WrongOutput, $"The score is {score} instead of {earlier}.");
     }
 
     private static Trial Train(Kind kind, int seed) => Trial.Run(kind, kind.Draw(Shape.Ordinary, seed));

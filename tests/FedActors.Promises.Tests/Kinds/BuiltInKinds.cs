@@ -57,8 +57,12 @@ internal sealed class PrivateKind() : Kind("private", Family.Linear)
             .With("person-privacy.levels", categories.ToDictionary(column => column, problem.ListLevels));
     }
 
+    /// <summary>The sites' budgets leave room for a later score.</summary>
     public override string[] ListOptions(Problem problem) =>
-        [.. ListLabelOptions(problem), "--epsilon", $"{Epsilon}", "--confirm-public"];
+    [
+        .. ListLabelOptions(problem), "--epsilon", $"{Epsilon}", "--confirm-public",
+        "--set", $"node.example-privacy.epsilon-max={2 * Epsilon}",
+    ];
 }
 
 /// <summary>An analysis whose terms the user states.</summary>
