@@ -45,7 +45,7 @@ public sealed partial class ExitTests
             + "HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
             + "RowsPerPerson SeriesColumn SitesMin",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
-        [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Stored",
+        [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver Unit Words",
         [typeof(JudgedModel)] =
