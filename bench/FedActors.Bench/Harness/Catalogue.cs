@@ -171,6 +171,8 @@ internal static class Catalogue
         new("intervals", "how often the 95 % intervals of a model's summary contain its score on fresh rows", IntervalBench.Run),
         new("private-models", "models of init --epsilon on five tables, compared with pooled DP-SGD", PrivateModelBench.Tables),
         new("private-images", "the CNN of init --epsilon, compared with pooled DP-SGD", PrivateModelBench.Images),
+        new("private-hospitals", "private models of rare outcomes, two peaks and long tails", PrivateHospitalBench.Run),
+        new("private-recipes", "private models, compared with those of release 0.6.0", PrivateHospitalBench.CompareRecipes),
         new("private-warnings", "whether private models of small tables warn if they are useless", PrivateModelBench.Warnings),
         new("private-epsilon", "the stated epsilon, compared with Google's accountant", StatedEpsilonBench.Run),
         new("private-trees", "test AUC of trees with person-privacy", PrivateResultsBench.Trees),

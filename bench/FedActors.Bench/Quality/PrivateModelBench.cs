@@ -10,8 +10,10 @@ internal static class PrivateModelBench
 {
     private const int Sites = 4;
 
+    public static readonly (string Family, double Epsilon)[] Settings = [("mlp", 3), ("mlp", 1), ("linear", 3), ("linear", 1)];
+
     // The rules were chosen on Adult, Diamonds and Fashion-MNIST.
-    private static readonly QualityTask[] Large =
+    public static readonly QualityTask[] Large =
     [
         Table("adult", 24_000, "tables/adult.data"),
         Table("diamonds", 24_000, "analyses/diamonds.csv") with { IsRegression = true },
@@ -34,7 +36,7 @@ internal static class PrivateModelBench
         using QualityPeer? peer = QualityPeer.Start(report, "torch", "dp_accounting");
         foreach (QualityTask task in peer is null ? [] : QualityBench.Choose(report, Large))
         {
-            foreach ((string family, double epsilon) in new[] { ("mlp", 3.0), ("mlp", 1), ("linear", 3), ("linear", 1) })
+            foreach ((string family, double epsilon) in Settings)
             {
                 FreshScores[] scores = [.. QualityBench.Seeds(report)
                     .Select(seed => peer!.Score(Train(peer, task, family, epsilon, seed).Predictions, new { family, epsilon }))];

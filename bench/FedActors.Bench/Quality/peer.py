@@ -134,6 +134,10 @@ class DrawnTable(Contest):
 
 
 def create_task(folder: Path, task: dict[str, Any], seed: int) -> Any:
+    if task["isPrivate"] and task["isDrawn"]:
+        import hospital_tables
+
+        return hospital_tables.HospitalTable(folder, task, seed)
     if task["isPrivate"]:
         import private_tasks
 

@@ -4,9 +4,9 @@ from pathlib import Path
 from typing import Any
 
 import auto_tasks
+import hospital_tables
 import numpy
 import pandas
-import private_references as references
 import tasks
 
 SITES = 4
@@ -14,7 +14,7 @@ SITES = 4
 Array = Any
 
 # A task's first random seed tries all twelve settings of the reference, and its other seeds use the best one.
-chosen: dict[tuple[str, str, float], list[references.Setting]] = {}
+chosen: dict[tuple[str, str, float], list[Any]] = {}
 
 
 class PrivateTable:
@@ -29,6 +29,7 @@ class PrivateTable:
         for site in range(SITES):
             every[:self.rows][sites == site].to_csv(folder / f"s{site}.csv", index=False)
         every[self.rows:].to_csv(folder / "fresh.csv", index=False)
+        hospital_tables.write_coded(folder, every[:self.rows], task["isRegression"], seed)
 
         # The reference gets exact scales for free.
         self.classes = [] if task["isRegression"] else sorted(set(every.outcome))
@@ -45,6 +46,8 @@ class PrivateTable:
         ours = predictions[[f"P({name})" for name in self.classes] or "prediction"].to_numpy(float)
         scores: dict[str, Any] = {"ours": self.measure(ours), "constant": self.measure(constant)}
         if family:
+            import private_references as references
+
             mean, deviation = (0, 1) if self.classes else (known.mean(), known.std())
             train = (self.features[:self.rows], known if self.classes else (known - mean) / deviation)
             settings = chosen.get((self.name, family, epsilon), references.TABLE_SETTINGS)
@@ -77,6 +80,8 @@ class PrivateImages:
         self.train, self.fresh = (scaled[train], classes[train].astype(int)), (scaled[fresh], classes[fresh])
 
     def score(self, predictions: pandas.DataFrame, family: str, epsilon: float) -> dict[str, Any]:
+        import private_references as references
+
         settings = chosen.get(("images", family, epsilon), references.IMAGE_SETTINGS)
         models = references.predict(family, self.train, self.fresh[0], epsilon, SITES, settings, self.seed)
         pooled = [100 * (predicted.argmax(1) == self.fresh[1]).mean() for predicted in models]

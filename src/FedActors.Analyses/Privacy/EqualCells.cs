@@ -39,11 +39,12 @@ internal static class EqualCells
         int end = Count - Enumerable.Range(0, Count - first).Last(cells => SeemsEmpty(counts[^cells..]));
         if (coverage == Coverage.Tails)
         {
-            // Cells that continue the kept ones need little evidence, so they may reach only as far again.
+            // Cells that continue the kept ones away from zero need little evidence, so they may reach only as far again.
             int reach = end - first;
             int CountThin(IEnumerable<double> beyond) => Enumerable.Range(0, reach + 1)
                 .MaxBy(cells => beyond.Take(cells).Sum(count => count - (ThinMin * noise)));
-            (first, end) = (first - CountThin(counts.Take(first).Reverse()), end + CountThin(counts.Skip(end)));
+            first -= bounds[0] < 0 ? CountThin(counts.Take(first).Reverse()) : 0;
+            end += bounds[1] > 0 ? CountThin(counts.Skip(end)) : 0;
         }
 
         double margin = (end - first) * Math.Clamp(5 * totalNoise / total, MarginMin, MarginMax);

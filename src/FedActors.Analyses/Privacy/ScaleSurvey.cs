@@ -165,8 +165,16 @@ internal sealed class ScaleSurvey(int[] places, int[] outcomes)
         List<int> shrunk = [];
         foreach ((int column, (double[] counts, double noise)) in state.Query!.Columns.Zip(histograms))
         {
-            double[] before = bounds[column], after = EqualCells.Trim(before, counts, noise, ChooseCoverage(state, column));
-            bounds[column] = after = state.HasZeros[column] ? [Math.Min(0, after[0]), Math.Max(0, after[1])] : after;
+            (double[] before, Coverage wanted) = (bounds[column], ChooseCoverage(state, column));
+            double[] Trim(Coverage coverage)
+            {
+                double[] ends = EqualCells.Trim(before, counts, noise, coverage);
+                return state.HasZeros[column] ? [Math.Min(0, ends[0]), Math.Max(0, ends[1])] : ends;
+            }
+
+            // A thin tail may be noise, so it does not prevent a closer look.
+            double[] after = Trim(wanted == Coverage.Tails ? Coverage.Peaks : wanted);
+            bounds[column] = Trim(wanted);
             if (ShrinkageMin * (after[1] - after[0]) < before[1] - before[0])
             {
                 shrunk.Add(column);

@@ -5,21 +5,29 @@ namespace FedActors.Analyses.PrivateMethods;
 /// <summary>Counts the people whose numeric label lies just beyond its bounds, and those whose label lies far beyond.</summary>
 internal sealed class ClampedLabels(StudyColumn label, NoisySums counts, double people)
 {
-    public const double Share = 0.04;
+    // The noise to aim for, as a part of the people.
+    private const double NoiseWanted = 0.0005, ShareMin = 0.005, ShareMax = 0.1;
 
     // In standard deviations of the noise.
     private const double SignalMin = 2.5;
 
-    // Fewer labels just beyond the bounds change little. A mean this close to one bound implies a long tail at the other.
-    private const double NearShareMax = 0.01, LongTailBalance = 0.1;
+    // The parts of the labels that may lie just beyond the bounds, and that the noise may hide far beyond them.
+    private const double NearShareMax = 0.01, HiddenShareMax = 0.015;
 
-    /// <summary>Whether the counts show that clamping has changed the label's mean or its errors.</summary>
-    public bool Distorts => counts.Values[1] > Math.Max(0.5, SignalMin * counts.Deviation)
-        || counts.Values[0] > (NearShareMax * people) + (SignalMin * counts.Deviation);
+    // A mean this close to one bound implies a long tail at the other.
+    private const double LongTailBalance = 0.1;
+
+    /// <summary>Whether clamping has changed the label's mean or its errors, or the people are too few to tell.</summary>
+    public bool MayDistort => counts.Values[1] > Math.Max(0.5, SignalMin * counts.Deviation)
+        || counts.Values[0] > (NearShareMax * people) + (SignalMin * counts.Deviation)
+        || SignalMin * counts.Deviation > HiddenShareMax * people;
 
     private double Count => Math.Max(0, counts.Values.Sum());
 
     private double CountMax => Count + (Distributions.Normal95 * Math.Sqrt(2) * counts.Deviation);
+
+    /// <inheritdoc cref="MeanCorrection.ChooseShare"/>
+    public static double ChooseShare(double signal) => Math.Clamp(Math.Pow(NoiseWanted * signal, -2), ShareMin, ShareMax);
 
     public static SumLayout Layout(double share) => NoisySums.Declare(2, norm: 1, share);
 
@@ -33,5 +41,5 @@ internal sealed class ClampedLabels(StudyColumn label, NoisySums counts, double 
         new(label.Name, label.Bounds![0], label.Bounds[1], Math.Min(1, Count / people), Math.Min(1, CountMax / people));
 
     /// <summary>In a long tail, fewer people than the noise hides can cause most of the error.</summary>
-    public Finding[] Find(LabelBalance balance) => Distorts || balance.Rarest < LongTailBalance ? [Describe()] : [];
+    public Finding[] Find(LabelBalance balance) => MayDistort || balance.Rarest < LongTailBalance ? [Describe()] : [];
 }

@@ -81,7 +81,7 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
         return query.Step switch
         {
             0 => Vector(2 * (_size + 1), Math.Sqrt(2 * (_size + 1)), MomentsShare),
-            _ when query.Step > Steps => ClampedLabels.Layout(ClampedLabels.Share),
+            _ when query.Step > Steps && query.Reserved > 0 => ClampedLabels.Layout(query.Reserved),
             _ when !IsLogistic => Vector(length, 1.21, 1 - MomentsShare - query.Reserved),
             _ => Vector(length, 1, query.Step < Steps ? ApproachShare / (Steps - 1) : 1 - MomentsShare - ApproachShare),
         };
@@ -246,9 +246,10 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
             [.. pairs.Zip(means, (pair, mean) => Math.Clamp((((pair[1] / rows) + 1) / 2) - (mean * mean), doubt, 1))];
         double least = Math.Min(0.5, doubt), events = Math.Clamp(means[^1], least, 1 - least);
         double[] start = [IsLogistic ? Math.Log(events / (1 - events)) : 0, .. new double[_size - 1]];
+        double signal = MeasureSignal(rows, sums);
         var query = new RegressionQuery(1, [0, .. means[..^1]], [1, .. variances[..^1].Select(Math.Sqrt)], start)
         {
-            Reserved = IsLogistic || _study.Recipe == PrivateRecipe.First ? 0 : ClampedLabels.Share,
+            Reserved = IsLogistic || _study.Recipe == PrivateRecipe.First ? 0 : ClampedLabels.ChooseShare(signal),
         };
         return new(query, rows, variances[^1], null);
     }

@@ -22,7 +22,7 @@ internal sealed class NoisyReview(Study study, StudyColumn label)
         ReviewStep[] steps =
         [
             new(ReviewStage.Mean, correctsMean ? CreateCorrection(constant).ChooseShare(signal) : 0),
-            new(ReviewStage.Clamping, _classes == 0 ? ClampedLabels.Share : 0),
+            new(ReviewStage.Clamping, _classes == 0 ? ClampedLabels.ChooseShare(signal) : 0),
             new(ReviewStage.Sites, _sites.ChooseShare(signal)),
             new(ReviewStage.Ranks, rankShare),
             new(ReviewStage.Score, scoreShare - rankShare),
@@ -105,7 +105,7 @@ internal sealed class NoisyReview(Study study, StudyColumn label)
         Finding[] warning = clamped.Find(new LabelBalance(label, state.Query.Constant));
         ModelSummary summary = verdict.Summary.WithNote(warning is [] ? $"The {clamped.Describe().DescribeShare()}" : null);
         verdict = verdict with { Summary = summary, Findings = [.. verdict.Findings, .. warning] };
-        return clamped.Distorts ? verdict.WithdrawClaims() : verdict;
+        return clamped.MayDistort ? verdict.WithdrawClaims() : verdict;
     }
 
     /// <inheritdoc cref="NoisyScores.Errors"/>

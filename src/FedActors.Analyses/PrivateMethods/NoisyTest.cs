@@ -95,8 +95,7 @@ internal sealed class NoisyTest(int classes, double unit, MarginRanks? ranks = n
         ModelSummary summary = ModelSummaries.OfNoisy(test);
         double? guess = classes switch
         {
-            0 when variance < noise => null,
-            0 => unit * Math.Sqrt(variance),
+            0 => EstimateConstantError(test.Rmse!.Estimate, variance, gain),
             2 => summary.Scores[0].Constant,
             _ => Math.Exp(constant.Max()) / constant.Sum(Math.Exp),
         };
@@ -113,6 +112,14 @@ internal sealed class NoisyTest(int classes, double unit, MarginRanks? ranks = n
             AgainstConstant = isClear ? ConstantComparison.Better : doubt,
             Privacy = summary.Privacy! with { NoiseHidesLead = isHidden },
         };
+    }
+
+    /// <summary>The gain has the least noise, so the two errors are shown at least that far apart, and in its order.</summary>
+    private double? EstimateConstantError(double rmse, double variance, double gain)
+    {
+        double implied = Math.Pow(rmse / unit, 2) + (SquaredGainMax * gain);
+        double square = gain > 0 ? Math.Max(variance, implied) : implied;
+        return square > 0 ? unit * Math.Sqrt(square) : null;
     }
 
     private double ComputeEntropy(double[] constant) =>

@@ -44,7 +44,7 @@ internal sealed record NoisyVerdict(ModelSummary Summary, HeldOutScores? Scores 
         Summary = Summary with
         {
             Scores = [.. Summary.Scores.Select(score => score with { Lower = null, Upper = null })],
-            AgainstConstant = Summary.AgainstConstant == ConstantComparison.NoBetter ? ConstantComparison.NoBetter : null,
+            AgainstConstant = Summary.AgainstConstant == ConstantComparison.Better ? null : Summary.AgainstConstant,
         },
     };
 

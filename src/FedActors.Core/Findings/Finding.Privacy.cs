@@ -5,14 +5,14 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(EarlierRecipe), "earlier-recipe")]
 internal partial record Finding
 {
-    /// <summary>A numeric label has values far beyond its bounds, or a tail in which the noise can hide them.</summary>
+    /// <summary>A numeric label has values far beyond its bounds, or the noise can hide such values.</summary>
     /// <param name="Share">The noisy share of the people whose label was clamped.</param>
     /// <param name="ShareMax">The upper end of its 95 % interval.</param>
     public sealed record LabelClamped(string Label, double Lower, double Upper, double Share, double ShareMax) : Finding
     {
         public override string Describe() =>
-            $"the {DescribeShare()} The label has a long tail or values beyond that range, so predicted totals can be biased, "
-            + "and the error on new rows can be far larger than on clamped labels. If you know a wider range, declare it in "
+            $"the {DescribeShare()} Even a few values far beyond that range make predicted totals wrong, "
+            + "and the error on new rows far larger than on clamped labels. If you know a wider range, declare it in "
             + "person-privacy.bounds.";
 
         /// <summary>Returns a sentence without its article.</summary>

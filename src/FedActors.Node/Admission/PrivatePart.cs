@@ -7,7 +7,7 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
 {
     public PrivateTable Table => table;
 
-    /// <summary>The site's name, if its policy allows figures by site; otherwise null.</summary>
+    /// <summary>The site's name, if it gives noisy figures of its own; otherwise null.</summary>
     public string? ComparedAs { get; init; }
 
     /// <summary>What the site sends instead of a description of its table.</summary>

@@ -92,18 +92,25 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
         PrivateTable? table = refusal is null && (approval is null || approval() == Verdict.Approved)
             ? Read(options, study, out refusal) : null;
-        bool isCompared = StudyPolicy.PermissionsOf(options.Rules).HasFlag(SitePermissions.FiguresBySite);
         return new(run.Run, run, options)
         {
             Request = request, Approval = approval, IsReady = table is not null,
             Refusal = table is null ? refusal : Project?.Accept(request, rows: null),
             Data = table is null ? null : new()
             {
-                Private = new(study, table, ledger, cost, terms!) { ComparedAs = isCompared ? options.SiteName : null },
+                Private = new(study, table, ledger, cost, terms!)
+                {
+                    ComparedAs = ReliesOnMasks(options) ? null : options.SiteName,
+                },
                 StudyNotes = [table.Note],
             },
         };
     }
+
+    /// <summary>Whether a policy or an approval has made masks a condition, so that the site's sums stay hidden.</summary>
+    private bool ReliesOnMasks(NodeOptions options) => run.Protection.IsMasked
+        && (options.Rules is { Policy.EncryptionRequired: true } or { Approval: ApprovalMode.Manual }
+            || Project is { Terms.RequiresMasks: true });
 
     private PrivateTable? Read(NodeOptions options, PrivateStudy study, out RunRefusal? refusal)
     {

@@ -60,9 +60,10 @@ internal static class UseChecks
         RequireEqual("the explanation", [.. parts.Select(row => Link(row.Sum()))], trial.Predictions);
     }
 
-    public static void Exports(Kind kind, int seed)
+    public static void Exports(Kind kind, int seed) => RequireSameInOnnx(Train(kind, seed));
+
+    public static void RequireSameInOnnx(Trial trial)
     {
-        Trial trial = Train(kind, seed);
         string file = Scratch.CreatePath("model.onnx");
         Command.Run("model", "export", "--model", trial.ModelFile, "--to", file).RequireSuccess(Reason.Refused);
 

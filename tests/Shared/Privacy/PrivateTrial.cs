@@ -11,11 +11,16 @@ using FedActors.Core.Randomness;
 namespace Shared.Privacy;
 
 /// <summary>Runs a private study of rows in memory at four sites, with seeded noise and without actors.</summary>
-internal sealed class PrivateTrial(string settings, int colluders = 0)
+internal sealed class PrivateTrial(FederationOptions run, int colluders = 0)
 {
     private static readonly string[] Sites = ["a", "b", "c", "d"];
 
-    public PrivateStudy Study { get; } = FederationReader.ReadText(settings, "private.conf").PrivateStudy()!;
+    public PrivateTrial(string settings, int colluders = 0)
+        : this(FederationReader.ReadText(settings, "private.conf"), colluders)
+    {
+    }
+
+    public PrivateStudy Study { get; } = run.PrivateStudy()!;
 
     /// <summary>Null for the latest.</summary>
     public PrivateRecipe? Recipe { get; init; }
@@ -99,7 +104,7 @@ internal sealed class PrivateTrial(string settings, int colluders = 0)
         double[][] rows, int seed, Action<IReadOnlyList<NoisyLayout>>? answered = null)
     {
         Study agreed = Agreed;
-        return (new(Study, agreed), [.. Sites.Select((_, site) => new PrivateAnswerer(
+        return ((PrivateSource)run.QueriesFor(agreed), [.. Sites.Select((_, site) => new PrivateAnswerer(
             Study, agreed with { OwnPlace = site },
             new([.. rows.Where((_, row) => row % Sites.Length == site).Select(row => new[] { row })]),
             new SeededSecrets((ulong)seed, 0, site), _ => AnswerBook.InMemory())
