@@ -7,15 +7,19 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
 {
     public PrivateTable Table => table;
 
+    /// <summary>The site's name, if it gives noisy figures of its own; otherwise null.</summary>
+    public string? ComparedAs { get; init; }
+
     /// <summary>What the site sends instead of a description of its table.</summary>
-    public SiteTable Statement => new("", []) { GivesSums = false, Privacy = terms };
+    public SiteTable Statement => new("", []) { GivesSums = false, Privacy = terms with { Recipe = study.Recipe } };
 
     /// <inheritdoc cref="PrivateLedger.Reserve"/>
     /// <param name="colluders">What the run's noise is sized for; null if the seed node does not say.</param>
     /// <param name="statesGroups">Whether the result will state that it protects whole people.</param>
-    public ReservationRefusal? Reserve(IReadOnlyList<string> sites, int? colluders, bool statesGroups = false)
+    public ReservationRefusal? Reserve(
+        IReadOnlyList<string> sites, int? colluders, PrivateRecipe recipe = default, bool statesGroups = false)
     {
-        Study asked = study.For(sites, run.IsMasked, colluders ?? terms.Colluders);
+        Study asked = study.For(sites, run.IsMasked, colluders ?? terms.Colluders) with { Recipe = recipe };
         bool trustsTooMuch = asked.Privacy!.Colluders < study.For(sites, run.IsMasked, terms.Colluders).Privacy!.Colluders;
         if (trustsTooMuch || (statesGroups && run.Unit == ProtectedUnit.Row))
         {
@@ -35,6 +39,8 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
         IReadOnlyList<string> sites, ISecretRandomness secrets, Action<IReadOnlyList<NoisyLayout>, long[]>? answered = null)
     {
         Study agreed = study.For(sites, run.IsMasked, terms.Colluders);
+        int place = sites.ToList().FindIndex(name => name == ComparedAs);
+        agreed = agreed with { OwnPlace = place < 0 ? null : place };
         int? colluders = agreed.Privacy!.Colluders < sites.Count - 1 ? agreed.Privacy.Colluders : null;
         AnswerBook Pay(string question) => ledger.Pay(run with { Question = question, Colluders = colluders }, table.Counts);
         var answerer = new PrivateAnswerer(study, agreed, table, secrets, Pay) { Answered = answered };

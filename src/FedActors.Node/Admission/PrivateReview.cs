@@ -99,7 +99,11 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
             Refusal = table is null ? refusal : Project?.Accept(request, rows: null),
             Data = table is null ? null : new()
             {
-                Private = new(study, table, ledger, cost, terms!), StudyNotes = [table.Note],
+                Private = new(study, table, ledger, cost, terms!)
+                {
+                    ComparedAs = ReliesOnMasks(options) ? null : options.SiteName,
+                },
+                StudyNotes = [table.Note],
             },
         };
     }
@@ -114,6 +118,11 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
         StudyGuarantee guarantee = study.For(sites, run.Protection.IsMasked, terms.Colluders).Privacy!;
         return (guarantee with { HasGroups = terms.HasGroups }).Describe(sites.Count);
     }
+
+    /// <summary>Whether a policy or an approval has made masks a condition, so that the site's sums stay hidden.</summary>
+    private bool ReliesOnMasks(NodeOptions options) => run.Protection.IsMasked
+        && (options.Rules is { Policy.EncryptionRequired: true } or { Approval: ApprovalMode.Manual }
+            || Project is { Terms.RequiresMasks: true });
 
     private PrivateTable? Read(NodeOptions options, PrivateStudy study, out RunRefusal? refusal)
     {

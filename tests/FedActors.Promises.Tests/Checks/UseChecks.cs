@@ -60,9 +60,10 @@ internal static class UseChecks
         RequireEqual("the explanation", [.. parts.Select(row => Link(row.Sum()))], trial.Predictions);
     }
 
-    public static void Exports(Kind kind, int seed)
+    public static void Exports(Kind kind, int seed) => RequireSameInOnnx(Train(kind, seed));
+
+    public static void RequireSameInOnnx(Trial trial)
     {
-        Trial trial = Train(kind, seed);
         string file = Scratch.CreatePath("model.onnx");
         Command.Run("model", "export", "--model", trial.ModelFile, "--to", file).RequireSuccess(Reason.Refused);
 
@@ -86,10 +87,21 @@ internal static class UseChecks
         Promise.Require(warns == Exemption.NoTestRows.Covers(kind), Reason.WrongOutput, $"The warning of seen rows is {warns}.");
         double[] scores = ListScores(later);
         Promise.Require(scores is not [], Reason.NoScore, "The run of no rounds has no score.");
-        if (ListScores(trial.Results) is [_, ..] earlier)
+        if (kind is PrivateKind)
+        {
+            RequireWithinNoise(later["summary"]!["scores"]![0]!, ListScores(trial.Results)[0]);
+        }
+        else if (ListScores(trial.Results) is [_, ..] earlier)
         {
             RequireEqual("the run of no rounds", [scores], [earlier]);
         }
+    }
+
+    /// <summary>A paid score has new noise.</summary>
+    private static void RequireWithinNoise(JsonNode later, double earlier)
+    {
+        var score = new Score((double)later["estimate"]!, (double)later["lower"]!, (double)later["upper"]!);
+        Promise.Require(ScoreChecks.Covers(score, earlier), Reason.WrongOutput, $"The score is {score} instead of {earlier}.");
     }
 
     private static Trial Train(Kind kind, int seed) => Trial.Run(kind, kind.Draw(Shape.Ordinary, seed));

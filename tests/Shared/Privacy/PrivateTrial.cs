@@ -11,13 +11,21 @@ using FedActors.Core.Randomness;
 namespace Shared.Privacy;
 
 /// <summary>Runs a private study of rows in memory at four sites, with seeded noise and without actors.</summary>
-internal sealed class PrivateTrial(string settings, int colluders = 0)
+internal sealed class PrivateTrial(FederationOptions run, int colluders = 0)
 {
     private static readonly string[] Sites = ["a", "b", "c", "d"];
 
-    public PrivateStudy Study { get; } = FederationReader.ReadText(settings, "private.conf").PrivateStudy()!;
+    public PrivateTrial(string settings, int colluders = 0)
+        : this(FederationReader.ReadText(settings, "private.conf"), colluders)
+    {
+    }
 
-    public Study Agreed => Study.For(Sites, isMasked: true, colluders);
+    public PrivateStudy Study { get; } = run.PrivateStudy()!;
+
+    /// <summary>Null for the latest.</summary>
+    public PrivateRecipe? Recipe { get; init; }
+
+    public Study Agreed => Study.For(Sites, isMasked: true, colluders) with { Recipe = Recipe ?? Study.Recipe };
 
     public static PrivateTrial Regression(bool isLogistic, int colluders = 0) => new($$"""
         analysis { kind = glm, family = {{(isLogistic ? "binomial" : "gaussian")}}, formula = "y ~ a + b + c + d + e" }
@@ -96,8 +104,9 @@ internal sealed class PrivateTrial(string settings, int colluders = 0)
         double[][] rows, int seed, Action<IReadOnlyList<NoisyLayout>>? answered = null)
     {
         Study agreed = Agreed;
-        return (new(Study, agreed), [.. Sites.Select((_, site) => new PrivateAnswerer(
-            Study, agreed, new([.. rows.Where((_, row) => row % Sites.Length == site).Select(row => new[] { row })]),
+        return ((PrivateSource)run.QueriesFor(agreed), [.. Sites.Select((_, site) => new PrivateAnswerer(
+            Study, agreed with { OwnPlace = site },
+            new([.. rows.Where((_, row) => row % Sites.Length == site).Select(row => new[] { row })]),
             new SeededSecrets((ulong)seed, 0, site), _ => AnswerBook.InMemory())
         {
             Answered = site == 0 && answered is not null ? (parts, _) => answered(parts) : null,

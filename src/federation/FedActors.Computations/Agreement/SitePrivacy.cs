@@ -16,6 +16,10 @@ internal sealed record SitePrivacy(
     /// <summary>Whether <see cref="HasGroups"/> also holds for the stored answers. Earlier releases do not know that.</summary>
     public bool RecordsUnits { get; init; }
 
+    /// <summary>The latest recipe that the node knows for this run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public PrivateRecipe Recipe { get; init; }
+
     /// <summary>Returns the study whose noise satisfies every site.</summary>
     /// <exception cref="MalformedInputException">A site cannot pay, so none should.</exception>
     public static Study Merge(PrivateStudy run, bool isMasked, IReadOnlyList<(string Site, SiteTable Table)> sites)
@@ -23,6 +27,7 @@ internal sealed record SitePrivacy(
         (string Site, SitePrivacy Terms)[] all = [.. sites.Select(each =>
             (each.Site, each.Table.Privacy ?? throw new MalformedInputException(each.Site, "the site has stated no budget.")))];
         Study study = run.For([.. all.Select(each => each.Site)], isMasked, all.Max(each => each.Terms.Colluders));
+        study = AgreeOnRecipe(run, study, all);
         string question = run.QuestionOf(study);
         BudgetBalance BudgetOf((string Site, SitePrivacy Terms) each) => each.Terms switch
         {
@@ -43,4 +48,14 @@ internal sealed record SitePrivacy(
     }
 
     private bool ProtectsGroups(string question) => HasGroups && (RecordsUnits || !Stored.ContainsKey(question));
+
+    /// <summary>Falls back to the first recipe if a node knows no other, or if a site has already paid for it.</summary>
+    private static Study AgreeOnRecipe(PrivateStudy run, Study study, (string Site, SitePrivacy Terms)[] all)
+    {
+        Study first = study with { Recipe = PrivateRecipe.First };
+        string[] earlier = [.. all.Where(each => each.Terms.Recipe < study.Recipe).Select(each => each.Site)];
+        bool IsPaid(Study asked) => all.Any(each => each.Terms.Stored.ContainsKey(run.QuestionOf(asked)));
+        bool fallsBack = earlier is not [] || (IsPaid(first) && !IsPaid(study));
+        return fallsBack ? first.AddFindings([new Finding.EarlierRecipe(earlier)]) : study;
+    }
 }
