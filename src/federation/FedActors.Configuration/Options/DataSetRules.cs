@@ -66,7 +66,7 @@ internal sealed record DataSetRules
 
     /// <summary>A site shares the noise of a model only if it has said so. Analyses share theirs by default.</summary>
     public int ChooseColluders(StudyPlan plan) =>
-        Colluders ?? (plan.TrainsModel ? PersonPrivacy.AllSites : PersonPrivacy.ColludersDefault);
+        Colluders ?? (plan.HoldsOut ? PersonPrivacy.AllSites : PersonPrivacy.ColludersDefault);
 }
 
 internal enum ApprovalMode { Automatic, Manual }
