@@ -7,7 +7,11 @@ public sealed class PrivateAmountTests
     {
         Kind kind = Kind.All.OfType<PrivateKind>().Single();
 
-        var trial = Trial.Run(kind, kind.Draw(Shape.LongTail, seed: 6));
+        // Near zero, the comparison allows for the rounding of numbers of about 1.
+        Problem problem = kind.Draw(Shape.LongTail, seed: 6)
+            .ChangeSites("in thousands", site => site.Change(row => row with { Amount = row.Amount / 1000 }));
+
+        var trial = Trial.Run(kind, problem);
 
         Assert.Equal(0, trial.Predictions.Min(row => row[0]));
         UseChecks.RequireSameInOnnx(trial);

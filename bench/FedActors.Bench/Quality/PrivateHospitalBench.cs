@@ -12,8 +12,8 @@ namespace FedActors.Bench.Quality;
 /// <summary>Trains private models with seeded noise at four sites that trust no other, and checks them on fresh rows.</summary>
 internal static class PrivateHospitalBench
 {
-    // The rules were chosen on the random seeds below 200.
-    private const int FirstSeed = 201;
+    // The rules were chosen on the random seeds below 300.
+    private const int FirstSeed = 301;
 
     // The automatic model is one of the first two.
     private static readonly string[] Kinds = ["linear", "mlp", "trees"];

@@ -3,7 +3,7 @@ using FedActors.Analyses.Numerics;
 namespace FedActors.Analyses.PrivateMethods;
 
 /// <summary>Counts the people whose numeric label lies just beyond its bounds, and those whose label lies far beyond.</summary>
-internal sealed class ClampedLabels(StudyColumn label, NoisySums counts, double people)
+internal sealed class ClampedLabels(StudyColumn label, LabelBalance balance, NoisySums counts, double people)
 {
     // The noise to aim for, as a part of the people.
     private const double NoiseWanted = 0.0005, ShareMin = 0.005, ShareMax = 0.1;
@@ -20,7 +20,10 @@ internal sealed class ClampedLabels(StudyColumn label, NoisySums counts, double 
     /// <summary>Whether clamping has changed the label's mean or its errors, or the people are too few to tell.</summary>
     public bool MayDistort => counts.Values[1] > Math.Max(0.5, SignalMin * counts.Deviation)
         || counts.Values[0] > (NearShareMax * people) + (SignalMin * counts.Deviation)
-        || SignalMin * counts.Deviation > HiddenShareMax * people;
+        || SignalMin * counts.Deviation > HiddenShareMax * people
+        || (HasLongTail && Count > Distributions.Normal95 * counts.Deviation);
+
+    private bool HasLongTail => balance.Rarest < LongTailBalance;
 
     private double Count => Math.Max(0, counts.Values.Sum());
 
@@ -41,5 +44,5 @@ internal sealed class ClampedLabels(StudyColumn label, NoisySums counts, double 
         new(label.Name, label.Bounds![0], label.Bounds[1], Math.Min(1, Count / people), Math.Min(1, CountMax / people));
 
     /// <summary>In a long tail, fewer people than the noise hides can cause most of the error.</summary>
-    public Finding[] Find(LabelBalance balance) => MayDistort || balance.Rarest < LongTailBalance ? [Describe()] : [];
+    public Finding[] Find() => MayDistort || HasLongTail ? [Describe()] : [];
 }

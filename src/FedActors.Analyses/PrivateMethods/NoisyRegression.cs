@@ -264,7 +264,7 @@ internal sealed class NoisyRegression : NoisyComputation<RegressionState, Regres
 
         StudyColumn outcome = _study.Columns[_outcome];
         var balance = new LabelBalance(outcome, [outcome.Middle() + (outcome.Radius() * intercept)]);
-        return new ClampedLabels(outcome, counts, state.Rows).Find(balance);
+        return new ClampedLabels(outcome, balance, counts, state.Rows).Find();
     }
 
     private NoisyNewtonStep StepOf(NoisySums sums) => new(

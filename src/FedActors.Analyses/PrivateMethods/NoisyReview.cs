@@ -101,8 +101,8 @@ internal sealed class NoisyReview(Study study, StudyColumn label)
             return verdict;
         }
 
-        var clamped = new ClampedLabels(label, counts, state.People);
-        Finding[] warning = clamped.Find(new LabelBalance(label, state.Query.Constant));
+        var clamped = new ClampedLabels(label, new LabelBalance(label, state.Query.Constant), counts, state.People);
+        Finding[] warning = clamped.Find();
         ModelSummary summary = verdict.Summary.WithNote(warning is [] ? $"The {clamped.Describe().DescribeShare()}" : null);
         verdict = verdict with { Summary = summary, Findings = [.. verdict.Findings, .. warning] };
         return clamped.MayDistort ? verdict.WithdrawClaims() : verdict;
