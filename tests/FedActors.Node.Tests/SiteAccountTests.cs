@@ -205,6 +205,22 @@ public sealed class SiteAccountTests : IDisposable
     }
 
     [Fact]
+    public void Lost_or_outdated_units_do_not_pass_for_the_charges_of_an_earlier_release()
+    {
+        string units = Path.Combine(_sites.StateOfA, "example-ledger.units.json");
+        _sites.Changes.Add("node.example-privacy.epsilon-max=20");
+        _sites.Ask(Run(Count));
+        string outdated = File.ReadAllText(units);
+        _sites.Ask(Next);
+
+        File.Delete(units);
+        Assert.Throws<MalformedInputException>(() => Read());
+        File.WriteAllText(units, outdated);
+        Assert.Throws<MalformedInputException>(() => Read());
+        Assert.Contains("backup", Refuse(Run($"{Count}, seed = 3", "third")));
+    }
+
+    [Fact]
     public void Site_level_noise_counts_for_a_person_at_twice_the_sensitivity()
     {
         _sites.Ask(Run(Count));
@@ -276,7 +292,7 @@ public sealed class SiteAccountTests : IDisposable
 
     private void RemoveUnits()
     {
-        Array.ForEach(Directory.GetFiles(_sites.StateOfA, "*.units.json", SearchOption.AllDirectories), File.Delete);
+        Array.ForEach(Directory.GetFiles(_sites.StateOfA, "*.units.*", SearchOption.AllDirectories), File.Delete);
         foreach (string file in Directory.GetFiles(_sites.StateOfA, "*.jsonl", SearchOption.AllDirectories))
         {
             File.WriteAllText(

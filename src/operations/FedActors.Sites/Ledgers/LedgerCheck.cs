@@ -34,9 +34,20 @@ internal static class LedgerCheck
 
     private static void RequireCharged(string path, IEnumerable<PaidRun> runs)
     {
+        var ledger = LedgerFile.Read(path);
+        RequireCovered(path, runs, ledger.ListTotals());
+        foreach (IGrouping<ProtectedUnit?, PaidRun> same in runs.Where(run => run.Unit is not null).GroupBy(run => run.Unit))
+        {
+            RequireCovered(
+                path, same, ledger.Charges.Where(each => each.Counts?.Unit == same.Key).SelectMany(each => each.Lines));
+        }
+    }
+
+    private static void RequireCovered(string path, IEnumerable<PaidRun> runs, IEnumerable<LedgerLine> lines)
+    {
         double due = runs.DistinctBy(run => run.Question).CountBy(run => (run.Epsilon, run.Delta))
             .Sum(same => same.Value / Math.Pow(StudyNoise.Multiplier(same.Key.Epsilon, same.Key.Delta), 2));
-        double charged = LedgerFile.Read(path).ListTotals().Where(line => line is { SamplingRate: 1, Tree: null })
+        double charged = lines.Where(line => line is { SamplingRate: 1, Tree: null })
             .Sum(line => line.Steps / Math.Pow(line.NoiseMultiplier, 2));
         if (charged < due * (1 - Tolerance))
         {

@@ -17,6 +17,11 @@ internal sealed record LedgerFile(UnitCharges[] Charges, ProtectedUnit[] People,
     {
         // The order is the reverse of Write's, so a concurrent charge never appears without its unit.
         LedgerLine[] totals = Parse(path, LedgerJson.Default.LedgerLineArray, AreValid) ?? [];
+        if (File.Exists(LocateMark(path)) && !File.Exists(LocateUnits(path)))
+        {
+            throw ReportDamage(LocateUnits(path), "it is missing");
+        }
+
         LedgerFile file = Parse(LocateUnits(path), LedgerJson.Default.LedgerFile, IsValid) ?? new([], [], []);
         Dictionary<LedgerLine, long> known = file.ListTotals().ToDictionary(line => line.ToKind(), line => line.Steps);
         LedgerLine[] earlier = [.. LedgerLine.Merge(totals)
@@ -43,11 +48,19 @@ internal sealed record LedgerFile(UnitCharges[] Charges, ProtectedUnit[] People,
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
         DurableFile.Replace(
             LocateUnits(path), file => JsonSerializer.Serialize(file, this, LedgerJson.Default.LedgerFile), disk: disk);
+        if (!File.Exists(LocateMark(path)))
+        {
+            DurableFile.Write(LocateMark(path), "");
+        }
+
         DurableFile.Replace(
             path, file => JsonSerializer.Serialize(file, ListTotals(), LedgerJson.Default.LedgerLineArray), disk: disk);
     }
 
     private static string LocateUnits(string path) => Path.ChangeExtension(path, ".units.json");
+
+    /// <summary>This empty file tells lost units from an earlier release's totals, which cost a person less.</summary>
+    private static string LocateMark(string path) => Path.ChangeExtension(path, ".units.mark");
 
     // No release writes a file before its first charge, so one without charges has been emptied.
     private static bool AreValid(LedgerLine[] lines) =>
