@@ -55,7 +55,7 @@ public sealed class SiteBudgetTests
             "--set", $"data.csv.file=\"{clinic.PathOf("0.csv")}\"", "--set", "data.csv.group=patient");
 
         Assert.Equal(
-            ["exact none", "model person", "rows row"],
+            ["exact none", "model row", "rows row"],
             account.GetProperty("disclosures").EnumerateArray().Select(each => $"{Text(each, "run")} {Text(each, "noise")}"));
         Assert.Equal("unbounded", Text(account.GetProperty("person"), "bound"));
 

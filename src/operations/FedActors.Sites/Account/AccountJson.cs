@@ -16,10 +16,18 @@ internal static class AccountJson
             ["assumptions"] = WriteList(AccountText.ListAssumptions(account), text => text),
         },
         ["charges"] = WriteList(account.Charges, WriteCharge),
-        ["disclosures"] = WriteList(account.Disclosures,
-            each => JsonSerializer.SerializeToNode(each, DisclosureJson.Default.Disclosure)),
+        ["disclosures"] = WriteList(account.Disclosures, each => WriteDisclosure(account, each)),
         ["dataSets"] = WriteList(account.DataSets, set => WriteDataSet(account, set)),
     };
+
+    /// <summary>The log names a run's mechanism. Whether its noise was for whole people follows from the run's unit.</summary>
+    private static JsonNode? WriteDisclosure(SiteAccount account, Disclosure disclosure)
+    {
+        bool wasForRows = disclosure.Noise == ReleaseNoise.Person && account.DataSets.SelectMany(set => set.Ledger.Runs)
+            .Any(run => run.Run == disclosure.Run && run.Unit?.Column is null);
+        return JsonSerializer.SerializeToNode(
+            wasForRows ? disclosure with { Noise = ReleaseNoise.Row } : disclosure, DisclosureJson.Default.Disclosure);
+    }
 
     private static JsonNode WriteCharge(PersonCharge charge)
     {
