@@ -74,6 +74,20 @@ public sealed class InitPrivacyTests : IDisposable
     }
 
     [Fact]
+    public void Codes_that_only_the_comparison_finds_are_withheld_from_later_runs_too()
+    {
+        foreach (string site in (string[])["a", "b", "c"])
+        {
+            File.WriteAllLines(_directory[$"{site}.csv"], Draw(site, 400)
+                .Select((line, row) => row == 0 ? $"ref,{line}" : $"q{site}{row % 8},{line}"));
+        }
+
+        Run($"{Init} --label paid");
+
+        Assert.Contains("data.csv.ignored = [\"ref\"]", File.ReadAllText(_directory["study/kits/b/node.conf"]));
+    }
+
+    [Fact]
     public void Declared_names_need_no_confirmation() => Assert.Equal(
         "", Run($"{Private} --set person-privacy.numbers=[income] --set person-privacy.levels.paid=[no,yes]").Errors);
 

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Local;
 
-/// <summary>Keeps codes of people out of the first run of <c>init</c>, and says what that run makes public.</summary>
+/// <summary>Keeps codes of people out of the runs of <c>init</c>, and says what the first makes public.</summary>
 internal static class InitDisclosure
 {
     private const string SingleSiteReason = $"the sites share hardly any value, so {PersonCodes.LevelsReason}";
@@ -25,9 +25,18 @@ internal static class InitDisclosure
 
         string[] compared = CompareSites(tables);
         ErrorLine.Warn(ListSkipped(tables, compared).Select(each => $"column \"{each.Name}\" is skipped: {each.Reason}."));
-        if (compared is not [])
+
+        // A node refuses to ignore a column that it lacks.
+        ILookup<bool, string> isEverywhere = compared.ToLookup(name => plan.Sites.Count == tables.Count(
+            table => table.Description.Columns.Any(column => DataRequest.Names([name], column.Name))));
+        if (isEverywhere.Contains(true))
         {
-            IEnumerable<string> ignored = plan.Run.Data.Request.Ignored.Concat(compared);
+            plan.Withhold(isEverywhere[true]);
+        }
+
+        if (isEverywhere.Contains(false))
+        {
+            IEnumerable<string> ignored = plan.Run.Data.Request.Ignored.Concat(isEverywhere[false]);
             plan.Add($"data.ignored=[{string.Join(", ", ignored.Select(HoconText.Quoted))}]");
         }
     }
@@ -38,7 +47,8 @@ internal static class InitDisclosure
     {
         static (string Name, string Reason) Advise(string name, string reason, ColumnKind kind) => (name,
             $"{reason}. With init, add --set 'data.csv.group={HoconText.Quoted(name)}' or "
-            + $"--set 'data.csv.{(kind == ColumnKind.Number ? "numeric" : "categorical")}=[{HoconText.Quoted(name)}]'");
+            + $"--set 'data.csv.{(kind == ColumnKind.Number ? "numeric" : "categorical")}=[{HoconText.Quoted(name)}]' "
+            + "(one list for all such columns)");
         return tables.SelectMany(table => table.Skipped).Where(column => column.MayHoldCodes)
             .Select(column => Advise(column.Name, column.PassedOver!, column.Kind))
             .Concat(compared.Select(name => Advise(name, SingleSiteReason, ColumnKind.Category)))
@@ -71,8 +81,9 @@ internal static class InitDisclosure
             columns = columns.Concat(tables.SelectMany(table => table.Disclosed));
         }
 
+        string[] ignored = [.. plan.Run.Data.Request.Ignored, .. plan.Withheld];
         return from column in columns
-               where column is { IsText: false, IsEmpty: false } && !DataRequest.Names(plan.Run.Data.Request.Ignored, column.Name)
+               where column is { IsText: false, IsEmpty: false } && !DataRequest.Names(ignored, column.Name)
                group column by Wording.Key(column.Name) into same
                let levels = same.SelectMany(column => column.Words ?? []).DistinctBy(CategoryKey.Of).ToArray()
                select new StudyColumn(same.First().Name, levels is [] ? null : levels);

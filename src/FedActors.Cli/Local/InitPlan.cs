@@ -48,12 +48,14 @@ internal sealed class InitPlan
     public OwnNetwork? Network { get; }
 
     /// <summary>The settings that go into every node.conf.</summary>
-    public IReadOnlyList<string> NodeSettings { get; }
+    public IReadOnlyList<string> NodeSettings { get; private set; }
 
     /// <summary>
     /// Whether each site reads its own table or images. If false, the run file's data set is partitioned among the sites.
     /// </summary>
     public bool UsesSiteData { get; }
+
+    public IReadOnlyList<string> Withheld => NodeOf(Sites[0]).Federation.Data.Csv.Table.Ignored;
 
     public FederationOptions Run { get; private set; }
 
@@ -80,6 +82,13 @@ internal sealed class InitPlan
     {
         _runSettings = [.. _runSettings, setting];
         Run = FederationReader.ReadAlone(Parse(_defaults));
+    }
+
+    /// <summary>Keeps columns out of every run, at all sites.</summary>
+    public void Withhold(IEnumerable<string> columns)
+    {
+        IEnumerable<string> all = Withheld.Concat(columns).Select(HoconText.Quoted);
+        NodeSettings = [.. NodeSettings, $"data.csv.ignored=[{string.Join(", ", all)}]"];
     }
 
     /// <summary>Returns the text of run.conf for the given directory.</summary>

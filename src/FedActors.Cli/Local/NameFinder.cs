@@ -33,7 +33,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
 
     private static string? FindObstacle(StudyColumn? column) => column switch
     {
-        null => "the sites do not all have it",
+        null => "the sites do not all have it, or too few people share any of its values",
         { IsDate: true } => "a private run cannot read dates",
         { Levels.Count: < 2 or > PersonPrivacy.CountMax } => $"a private run needs 2 to {PersonPrivacy.CountMax} common levels",
         _ => null,

@@ -35,7 +35,8 @@ public sealed class PersonCodeTests : IDisposable
     [InlineData("5999999999", 11)]
     [InlineData("A*", 60)]
     [InlineData("* *", 60)]
-    [InlineData("AAA", 60)]
+    [InlineData("AAA", 21)]
+    [InlineData("A.A.", 21)]
     public void Codes_are_skipped_until_they_are_declared(string pattern, int peopleMin)
     {
         foreach ((int people, int rows) in (ValueTuple<int, int>[])[(peopleMin, 6), (peopleMin, 100), (80, 12)])

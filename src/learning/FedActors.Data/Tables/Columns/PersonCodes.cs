@@ -30,6 +30,11 @@ internal static partial class PersonCodes
             return !AreMost(CountBands(values));
         }
 
+        if (values.Length > WordsMax && AreMost(values.Count(value => Initials().IsMatch(value))))
+        {
+            return true;
+        }
+
         return values.Length > CodesMax && !AreMost(CountBands(values))
             && (AreMost(values.Count(IsCodeOrName)) || AreMost(CountOfOneLength(values)));
     }
@@ -106,6 +111,10 @@ internal static partial class PersonCodes
 
     [GeneratedRegex(@"^\p{Lu}[^ ,]*(, ?| )([^ ]+ ){0,2}\p{Lu}[^ ]+$")]
     private static partial Regex FullName();
+
+    // Three capitals, or initials such as F.T.
+    [GeneratedRegex(@"^(\p{Lu}{3}|(\p{Lu}\. ?){2,3})$")]
+    private static partial Regex Initials();
 
     // A small number, a fraction, a number with a unit, a time of day, or a period such as 2024-Q1.
     [GeneratedRegex(@"^([-<>=≤≥ ]*([0-9]{1,2}\+?|[0-9]+[.,][0-9]{1,2}|[0-9.,]+\+? [\p{L}%/]+)|[0-9]{1,2}:[0-9]{2}"
