@@ -54,6 +54,10 @@ internal static class FindingList
 
     private static string? CompareWithConstant(ModelSummary summary) => summary.AgainstConstant switch
     {
+        ConstantComparison.Unclear
+            when summary.Privacy is { NoiseHidesLead: true } && ModelSummaries.SeparatesClasses(summary.Scores) =>
+            "the model tells the classes apart, but its probabilities may be no better than a constant prediction: the privacy "
+            + "noise in the test score is too large to tell. Raise epsilon or data.test-share.",
         ConstantComparison.Unclear when summary.Privacy is { NoiseHidesLead: true } =>
             "the model may be no better than a constant prediction: the privacy noise in the test score is too large to tell. "
             + "Raise epsilon or data.test-share.",

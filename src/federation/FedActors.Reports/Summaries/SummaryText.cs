@@ -75,8 +75,13 @@ internal sealed record SummaryText(
         return $"{model}{range}.{(score.Constant is null ? "" : $" {guess}")}";
     }
 
-    private static string DescribeClamped(SummaryScore score) =>
-        $"Their labels were clamped, so the error on new rows can be larger. {Meaning(score with { Lower = null })}";
+    private static string DescribeClamped(SummaryScore score)
+    {
+        const string Caveat = "Their labels were clamped, so the error on new rows can be larger.";
+        return score is { Lower: 0, Upper: { } upper }
+            ? $"{Caveat} The noise hides the model's error on those labels, which is at most about {Number(score, upper)}."
+            : $"{Caveat} {Meaning(score with { Lower = null })}";
+    }
 
     private static ResultTable ScoresOf(ModelSummary summary) => new(
         "Scores on the test rows", ["score", "model", "95 % interval", "constant guess", "perfect"],

@@ -7,7 +7,8 @@ namespace FedActors.Sites.Ledgers;
 /// </summary>
 internal sealed class AnswerFile(string state, string question)
 {
-    public const string Damage = "the site's stored answers are damaged. Start the run with another random seed";
+    public const string Damage =
+        "the site's stored answers are damaged or were deleted. Start the run with another random seed (--set seed=NUMBER)";
 
     private readonly string _path = Path.Combine(state, PrivateLedger.Folder, $"{question}.jsonl");
 

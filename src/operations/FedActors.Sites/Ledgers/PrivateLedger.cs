@@ -50,7 +50,7 @@ internal sealed class PrivateLedger(string state, ExampleLedger all, DataSetRule
         using Lock.Scope turn = _gate.EnterScope();
         return Paid.Exists(each => each.Subject == run.Subject && each.Unit is not null && each.Unit != run.Unit)
             ? "the site's stored answers to this run were drawn for another data.csv.group. To pay for new answers, "
-                + "start the run with another random seed"
+                + "start the run with another random seed (--set seed=NUMBER)"
             : all.ValidateUnit(UnitCounts.Examples with { Unit = run.Unit! });
     }
 
