@@ -21,6 +21,7 @@ internal static class SiteLogCsv
         ("values", entry => entry.Values is { } values ? SiteText.Json(values) : null),
         ("project", entry => entry.Project),
         ("by", entry => entry.By),
+        ("noise", entry => entry.Noise is { } noise ? SettingType.Kebab(noise) : null),
     ];
 
     /// <summary>Returns the header and the entries, each with its line terminator.</summary>
