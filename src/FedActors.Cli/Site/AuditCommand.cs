@@ -64,7 +64,7 @@ internal static class AuditCommand
         }
 
         string? csv = parsed.GetValue(Csv);
-        IEnumerable<string> pieces = csv is not null ? SiteLogCsv.Lines(entries)
+        IEnumerable<string> pieces = csv is not null ? SiteLogCsv.Lines(entries, withNoise: false)
             : parsed.WantsJson ? SiteLogCommand.Json(entries)
             : entries.SelectMany(Lines).DefaultIfEmpty("No entries.").Select(line => $"{line}\n");
         SiteLogCommand.Write(csv is null or "-" ? Console.OpenStandardOutput() : SiteLogCommand.Create(csv, site), pieces);

@@ -5,6 +5,8 @@ namespace FedActors.Sites.Records;
 /// </summary>
 internal static class SiteLogCsv
 {
+    private const string Noise = "noise";
+
     private static readonly (string Name, Func<SiteLogEntry, string?> Cell)[] Columns =
     [
         ("time", entry => entry.Time == default ? null : entry.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)),
@@ -21,13 +23,17 @@ internal static class SiteLogCsv
         ("values", entry => entry.Values is { } values ? SiteText.Json(values) : null),
         ("project", entry => entry.Project),
         ("by", entry => entry.By),
-        ("noise", entry => entry.Noise is { } noise ? SettingType.Kebab(noise) : null),
+        (Noise, entry => entry.Noise is { } noise ? SettingType.Kebab(noise) : null),
     ];
 
     /// <summary>Returns the header and the entries, each with its line terminator.</summary>
-    public static IEnumerable<string> Lines(IEnumerable<SiteLogEntry> entries) => entries
-        .Select(entry => Line(Columns.Select(column => column.Cell(entry))))
-        .Prepend(Line(Columns.Select(column => column.Name)));
+    /// <param name="withNoise">False for a seed node's audit log, whose entries are no releases of a site.</param>
+    public static IEnumerable<string> Lines(IEnumerable<SiteLogEntry> entries, bool withNoise = true)
+    {
+        var columns = Array.FindAll(Columns, column => withNoise || column.Name != Noise);
+        return entries.Select(entry => Line(columns.Select(column => column.Cell(entry))))
+            .Prepend(Line(columns.Select(column => column.Name)));
+    }
 
     private static string Line(IEnumerable<string?> cells) =>
         $"{string.Join(',', cells.Select(cell => CsvText.Cell(SafeText.Visible(cell ?? ""))))}\n";
