@@ -37,7 +37,8 @@ internal sealed class ClampedLabels(StudyColumn label, LabelBalance balance, Noi
     public static void Add(StudyColumn label, double value, PersonContribution sum)
     {
         double excess = Math.Abs(value - label.Clamp(value));
-        sum.Add(excess > label.Radius() ? 1 : 0, excess > 0 ? 1 : 0);
+        int cell = excess > label.Radius() ? 1 : 0;
+        sum.Add(cell, excess > 0 ? 1 : 0);
     }
 
     public Finding.LabelClamped Describe() =>

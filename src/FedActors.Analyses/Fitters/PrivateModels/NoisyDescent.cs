@@ -267,9 +267,10 @@ internal sealed class NoisyDescent
         (AdamState adam, float[] parameters) = state.Adam!.Step(query.Parameters!, gradient, step, recipe);
         _study.Observe?.Invoke(new IterationReport(step, recipe.Steps, new Dictionary<string, double>()) { CountsSteps = true });
         DescentStage firstEnding = _testShare > 0 ? DescentStage.Test : DescentStage.Done;
+        DescentStage ending = state.Review is null ? firstEnding : DescentStage.Review;
         query = step < recipe.Steps
             ? query with { Parameters = parameters, Clip = AdaptClip(state, sums) }
-            : query with { Parameters = adam.Mean, Stage = state.Review is null ? firstEnding : DescentStage.Review };
+            : query with { Parameters = adam.Mean, Stage = ending };
         return state with { Query = query, Step = step, Adam = adam };
     }
 
