@@ -40,6 +40,11 @@ public abstract class Computation
 
     internal abstract AnalysisResult? FinishEarly(JsonElement state);
 
+    /// <inheritdoc cref="IFollowsAttendance{TState}.Regroup"/>
+    internal abstract JsonElement? Regroup(JsonElement state, CohortChange change);
+
+    internal abstract bool IsScoring(JsonElement state);
+
     internal abstract string? Progress(JsonElement state);
 
     private sealed class Typed<TState, TQuery>(IComputation<TState, TQuery> inner, JsonSerializerOptions json) : Computation
@@ -65,6 +70,13 @@ public abstract class Computation
 
         internal override AnalysisResult? FinishEarly(JsonElement state) =>
             (inner as IFinishesEarly<TState>)?.FinishEarly(Read<TState>(state));
+
+        internal override JsonElement? Regroup(JsonElement state, CohortChange change) =>
+            inner is IFollowsAttendance<TState> fit && fit.Regroup(Read<TState>(state), change) is { } next
+                ? Write(next, ref _state) : null;
+
+        internal override bool IsScoring(JsonElement state) =>
+            inner is IFollowsAttendance<TState> fit && fit.IsScoring(View(state, ref _state));
 
         internal override string? Progress(JsonElement state) =>
             (inner as IReportsProgress<TState>)?.Progress(View(state, ref _state));

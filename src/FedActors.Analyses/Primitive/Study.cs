@@ -2,7 +2,9 @@ namespace FedActors.Analyses.Primitive;
 
 /// <summary>The information that the seed node and all sites share before the first query.</summary>
 /// <param name="Columns">The columns that the analyses need, with the types and levels that the sites have agreed on.</param>
-/// <param name="Sites">The names of the sites, in ordinal order. Each of them answers every query.</param>
+/// <param name="Sites">
+/// The names of the sites, in ordinal order. Each of them answers every query of an analysis. A model's run appends newcomers.
+/// </param>
 public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<string> Sites)
 {
     /// <summary>
@@ -83,6 +85,17 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>The label's classes whose rows the sites leave out, because too few people have them; null for none.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? ScarceClasses { get; init; }
+
+    /// <summary>The sites that do their full work in every sum, if the others may change; null if none may.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? Core { get; init; }
+
+    /// <summary>How often the fit has begun again. A site drops what it has cached whenever the study changes.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal int Restarts { get; init; }
+
+    /// <summary>At the seed node, returns a study with what the named newcomer adds to its columns and thresholds.</summary>
+    internal Func<Study, string, Study>? Widen { get; init; }
 
     /// <summary>Whether a site holds out whole groups.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

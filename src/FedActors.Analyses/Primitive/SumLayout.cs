@@ -16,6 +16,9 @@ public sealed class SumLayout
     /// <summary>Whether the answer is for a level of boosted trees.</summary>
     internal bool HasHistograms { get; set; }
 
+    /// <summary>Whether a site does only the share of the work that <see cref="SumWriter.Stride"/> gives.</summary>
+    internal bool IsSampled { get; set; }
+
     /// <summary>
     /// Adds a field of row counts. Without secure aggregation, a site refuses to send a count below its disclosure threshold.
     /// </summary>
@@ -37,6 +40,7 @@ public sealed class SumLayout
     {
         ArgumentNullException.ThrowIfNull(part);
         HasHistograms |= part.HasHistograms;
+        IsSampled |= part.IsSampled;
         foreach (AnswerField field in part._fields)
         {
             Add($"{name}/{field.Name}", field.Kind, field.Length);

@@ -22,6 +22,9 @@ public sealed class SumWriter
     private SumWriter(SumLayout layout, long[] integers, Dictionary<AnswerField, double[]> values, string prefix) =>
         (_layout, _integers, _values, _prefix) = (layout, integers, values, prefix);
 
+    /// <summary>This site does one part in this many of the work, if the layout is sampled.</summary>
+    internal int Stride { get; init; } = 1;
+
     /// <summary>Returns the writable values of a field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
     public Span<long> Integers(string name) => Memory(name).Span;
 
@@ -33,7 +36,7 @@ public sealed class SumWriter
     }
 
     /// <summary>Returns a writer for the fields that were declared with <see cref="SumLayout.Part"/>.</summary>
-    public SumWriter Part(string name) => new(_layout, _integers, _values, $"{_prefix}{name}/");
+    public SumWriter Part(string name) => new(_layout, _integers, _values, $"{_prefix}{name}/") { Stride = Stride };
 
     /// <summary>Returns an integer field in a form that other threads can write to.</summary>
     internal Memory<long> Memory(string name)

@@ -79,7 +79,11 @@ internal static class ParticipantCount
         bool hides = state.Counted is not null && counts.Sites.Any(site => site.Analysed is null);
         SiteParticipants Published(SiteParticipants site) =>
             hides ? site with { Analysed = site.Analysed == 0 ? 0 : null, Incomplete = null } : site;
-        return new(1, counts with { Sites = [.. counts.Sites.Select(Published)] }, start());
+        return state with
+        {
+            Rounds = Math.Max(1, state.Rounds), Participants = counts with { Sites = [.. counts.Sites.Select(Published)] },
+            Analyses = start(), Counted = null,
+        };
     }
 
     /// <summary>Whether the total is below the threshold or zero.</summary>

@@ -24,7 +24,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 Prepared study = _prepared = isCount || asked.Analysed is not null ? Admit(asked) : throw new JsonException();
                 (SumLayout layout, SumWriter sum) = isCount ? Count(study)
                     : asked.Screening is { IsOpen: true } known ? Screen(study, known)
-                    : Compute(study, asked.Analyses, cancellation);
+                    : Compute(study, asked, cancellation);
                 sum.Integers(StudyComputations.SitesField)[0] = 1;
                 long[] answer = sum.Encode(study.Rows.Data);
                 site.Answered?.Invoke(layout, answer);
@@ -83,8 +83,9 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         return (layout, sum);
     }
 
-    private (SumLayout, SumWriter) Compute(Prepared study, IReadOnlyList<JsonElement?> queries, CancellationToken cancellation)
+    private (SumLayout, SumWriter) Compute(Prepared study, StudyQuery asked, CancellationToken cancellation)
     {
+        IReadOnlyList<JsonElement?> queries = asked.Analyses;
         if (queries.Count != plan.Analyses.Count || study.Rows.HasErrors)
         {
             throw new QueryRefusedException("the query does not match the approved analyses and the site's columns");
@@ -92,7 +93,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
 
         SumLayout layout = StudyComputations.Layout(plan, i => queries[i] is { } query
             ? Guard(i, () => study.Computations[i].Layout(query)) : null);
-        var sum = new SumWriter(layout, _answers);
+        int stride = asked.Cohort?.FirstOrDefault(each => each.Site == site.Name)?.Stride ?? 1;
+        var sum = new SumWriter(layout, _answers) { Stride = layout.IsSampled ? stride : 1 };
         foreach ((int i, JsonElement? query) in queries.Index().Where(each => each.Item is not null))
         {
             cancellation.ThrowIfCancellationRequested();

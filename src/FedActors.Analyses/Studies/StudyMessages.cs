@@ -19,6 +19,14 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? ScarceClasses { get; init; }
 
+    /// <summary>Null if the study has fixed sites.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StudyAttendance? Attendance { get; init; }
+
+    /// <summary>The key of the page that holds the study with its newcomers; null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Grown { get; init; }
+
     /// <summary>The provisional counts, while sites decide whether to hold back rows; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Participants? Counted { get; init; }
@@ -37,6 +45,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
 /// <param name="Incomplete">The number of incomplete rows, or null if it is withheld or has not been counted yet.</param>
 internal sealed record StudyQuery(JsonElement Study, IReadOnlyList<JsonElement?> Analyses, long? Analysed, long? Incomplete)
 {
+    /// <summary>The sites in this sum; null if the study has fixed sites.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Attendee>? Cohort { get; init; }
+
     /// <inheritdoc cref="StudyState.Screening"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScreeningTotals? Screening { get; init; }

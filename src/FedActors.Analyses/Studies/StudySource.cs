@@ -10,13 +10,12 @@ internal sealed class StudySource : IStudySource
     private const int CheckpointBytesPerRound = 1 << 13;
 
     private readonly StudyPlan _plan;
-    private readonly MethodCatalogue _methods;
     private readonly Study _study;
     private readonly int[] _roundsMax;
     private readonly Screening _screening;
     private readonly PageStore _pages = new();
+    private readonly StudyEditions _editions;
     private Step? _lastStep;
-    private Edition _edition;
 
     /// <exception cref="AnalysisFailedException">The settings of an analysis do not match the study's columns.</exception>
     /// <param name="inputs">The binary inputs that the settings refer to by digest, such as a model to continue from.</param>
@@ -27,21 +26,24 @@ internal sealed class StudySource : IStudySource
             _pages.Put(page);
         }
 
-        (_plan, _methods, _study) = (plan, methods, study);
-        _edition = CreateEdition(study);
+        (_plan, _study) = (plan, study);
+        _editions = new StudyEditions(study, _pages,
+            edition => Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, edition with { Pages = _pages })));
         _roundsMax = Each(i => StudyNeeds.MethodOf(plan.Analyses[i], methods).RoundsMax);
         _screening = new(study.Derived, StudyNeeds.Of(plan, methods).Expressions);
     }
 
-    public byte[] Start() =>
-        Write(new StudyState(0, null, []) { Screening = _screening.Start(_study), SharesHoldOut = _study.SharesHoldOut });
+    public byte[] Start() => Write(new StudyState(0, null, [])
+    {
+        Screening = _screening.Start(_study), SharesHoldOut = _study.SharesHoldOut, Attendance = StudyAttendance.Start(_study),
+    });
 
     public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;
 
     public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total)
     {
         Step step = StepOf(state);
-        SumReader sums = Complete(step.Layout, total);
+        SumReader sums = Complete(step, total);
         if (_plan.CountsPeople && step.State.Participants is null && ParticipantCount.IsTooSmall(_study, sums))
         {
             // The run finishes here, with the same state for nobody and for a few.
@@ -55,6 +57,36 @@ internal sealed class StudySource : IStudySource
         byte[] written = Write(next);
         _ = StepOf(written, next).Query is null ? Finish(written) : null;
         return written;
+    }
+
+    public byte[] Regroup(ReadOnlyMemory<byte> state, IReadOnlyList<Attendee> cohort)
+    {
+        StudyState before = Read(state);
+        IReadOnlyList<StudyColumn> columns = _editions.Find(before).Study.Columns;
+        CohortChange change = before.Attendance!.Compare(cohort);
+        StudyState next = _editions.Admit(before, cohort.Select(each => each.Site))
+            with { Attendance = before.Attendance.Regroup(cohort), Counted = null };
+        StudyEdition edition = _editions.Renew(next);
+        if (!edition.Study.Columns.Select(each => each.Levels?.Count).SequenceEqual(columns.Select(each => each.Levels?.Count)))
+        {
+            change = change with { EarlierColumns = columns };
+        }
+
+        if (change.Newcomers.Count > 0)
+        {
+            next = next with { Participants = null, Screening = _screening.Start(edition.Study) };
+        }
+
+        _lastStep = null;
+        if (before.Attendance.Sums == 0)
+        {
+            return Write(next with { Analyses = [] });
+        }
+
+        JsonElement[] kept = [.. Each(i => edition.Computations[i].Regroup(before.Analyses[i], change)).OfType<JsonElement>()];
+        return Write(kept.Length == _plan.Analyses.Count
+            ? next with { Analyses = kept }
+            : next with { Analyses = [], Participants = null, ScarceClasses = null, Attendance = next.Attendance.Restart() });
     }
 
     public bool IsCheckpointDue(ReadOnlyMemory<byte> state) =>
@@ -79,14 +111,14 @@ internal sealed class StudySource : IStudySource
     public byte[] Finish(ReadOnlyMemory<byte> state)
     {
         StudyState last = Read(state);
-        return ResultOf(last, Each(i => FindEdition(last).Computations[i].Finish(last.Analyses[i])));
+        return ResultOf(last, Each(i => _editions.Find(last).Computations[i].Finish(last.Analyses[i])));
     }
 
     public byte[]? FinishEarly(byte[] checkpoint)
     {
         StudyState last = Read(Restore(checkpoint).State);
         AnalysisResult[] results = last.Participants is null ? []
-            : [.. Each(i => FindEdition(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
+            : [.. Each(i => _editions.Find(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
         return results.Length == _plan.Analyses.Count ? ResultOf(last, results) : null;
     }
 
@@ -102,7 +134,7 @@ internal sealed class StudySource : IStudySource
             unnamed = [unnamed[0] with { Warnings = [.. unknown.Select(DescribeUnknown)] }];
         }
 
-        Study study = FindEdition(last).Study;
+        Study study = _editions.Find(last).Study;
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
@@ -110,35 +142,8 @@ internal sealed class StudySource : IStudySource
                 : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(
-            new StudyResult(study, last.Participants!, results), ResultJson.Default.StudyResult);
+            new StudyResult(study, last.Participants!, results) { Attendance = last.Attendance }, ResultJson.Default.StudyResult);
     }
-
-    /// <summary>
-    /// Returns the study with the rows that the state has settled on. That includes the split, because a run in one process
-    /// agrees on its study again when it is resumed, perhaps under a later release.
-    /// </summary>
-    private Edition FindEdition(StudyState state)
-    {
-        IReadOnlyList<string> scarce = state.ScarceClasses ?? [];
-        Edition known = _edition;
-        if (known.Study.SharesHoldOut == state.SharesHoldOut && scarce.SequenceEqual(known.Study.ScarceClasses ?? []))
-        {
-            return known;
-        }
-
-        Finding[] findings = [.. scarce.Select(name => new Finding.ScarceClass(_study.Label!, name, _study.CellMin))];
-        return _edition = CreateEdition(_study.AddFindings(findings) with
-        {
-            SharesHoldOut = state.SharesHoldOut,
-            Split = state.SharesHoldOut == _study.SharesHoldOut ? _study.Split : null,
-            ScarceClasses = state.ScarceClasses,
-        });
-    }
-
-    private Edition CreateEdition(Study study) => new(
-        study,
-        JsonSerializer.SerializeToElement(study with { Findings = null }, ResultJson.Default.Study),
-        Each(i => StudyComputations.Create(_plan.Analyses[i], _plan, _methods, study with { Pages = _pages })));
 
     private string DescribeUnknown(string column) => $"Some values of \"{column}\" are unknown to the model. "
         + (column == _study.Label ? "Their rows are not scored." : "They count as missing.");
@@ -172,29 +177,49 @@ internal sealed class StudySource : IStudySource
         }
 
         StudyState now = decoded ?? Read(state);
-        Computation[] computations = FindEdition(now).Computations;
+        Computation[] computations = _editions.Find(now).Computations;
         bool isScreening = now.Screening is { IsOpen: true };
         JsonElement?[] queries = now.Participants is null ? []
             : Each(i => isScreening || now.Participants.Analysed is null ? null : computations[i].Ask(now.Analyses[i]));
         SumLayout layout = LayoutOf(queries, now.Screening);
-        int[] asking = [.. Enumerable.Range(0, queries.Length).Where(i => queries[i] is not null)];
-        Query? query = now.Participants is null ? QueryOf(now, queries, layout, "counting the participants")
-            : isScreening ? QueryOf(now, queries, layout, "checking the expressions")
-            : asking.Length == 0 ? null
-            : QueryOf(now, queries, layout, $"{string.Join(", ", asking.Select(i => _plan.Analyses[i].Name))}: "
-                + (computations[asking[0]].Progress(now.Analyses[asking[0]]) ?? $"step {now.Rounds}"));
-        return _lastStep = new Step(state.ToArray(), now, queries, layout, query);
+        return _lastStep = new Step(state.ToArray(), now, queries, layout, ChooseQuery(now, queries, layout));
     }
 
-    private JsonElement[] StartAnalyses(StudyState state) => Each(i => FindEdition(state).Computations[i].Start());
+    private Query? ChooseQuery(StudyState now, JsonElement?[] queries, SumLayout layout)
+    {
+        if (now.Participants is null)
+        {
+            return QueryOf(now, queries, layout, "counting the participants");
+        }
+
+        if (now.Screening is { IsOpen: true })
+        {
+            return QueryOf(now, queries, layout, "checking the expressions");
+        }
+
+        int[] asking = [.. Enumerable.Range(0, queries.Length).Where(i => queries[i] is not null)];
+        if (asking is [])
+        {
+            // A run without test rows also needs a query at which it can wait for the next shift.
+            bool callsRoll = now.Attendance is { } attendance && !attendance.Sites.Any(site => site.Scored);
+            return callsRoll ? QueryOf(now, queries, layout, "finishing") with { IsScoring = true } : null;
+        }
+
+        (Computation first, JsonElement state) = (_editions.Find(now).Computations[asking[0]], now.Analyses[asking[0]]);
+        string names = string.Join(", ", asking.Select(i => _plan.Analyses[i].Name));
+        return QueryOf(now, queries, layout, $"{names}: {first.Progress(state) ?? $"step {now.Rounds}"}")
+            with { IsScoring = first.IsScoring(state) };
+    }
+
+    private JsonElement[] StartAnalyses(StudyState state) => Each(i => _editions.Find(state).Computations[i].Start());
 
     private StudyState Advance(Step step, SumReader sums)
     {
         StudyState now = step.State;
         if (now.Participants is null)
         {
-            return ParticipantCount.Advance(_study, now, sums, () => StartAnalyses(now))
-                with { Screening = now.Screening, SharesHoldOut = now.SharesHoldOut };
+            return ParticipantCount.Advance(
+                _editions.Find(now).Study, now, sums, () => now.Analyses.Count == 0 ? StartAnalyses(now) : [.. now.Analyses]);
         }
 
         if (now.Screening is { IsOpen: true } known)
@@ -204,7 +229,10 @@ internal sealed class StudySource : IStudySource
 
         try
         {
-            return now with { Rounds = now.Rounds + 1, Analyses = AdvanceAnalyses(step, sums) };
+            return now with
+            {
+                Rounds = now.Rounds + 1, Analyses = AdvanceAnalyses(step, sums), Attendance = now.Attendance?.Count(step.Query!),
+            };
         }
         catch (AnalysisFailedException error) when (error.Cause.ScarceClasses is { } scarce)
         {
@@ -221,7 +249,7 @@ internal sealed class StudySource : IStudySource
             return now;
         }
 
-        JsonElement next = FindEdition(step.State).Computations[i].Update(now, sums.Part(_plan.Analyses[i].Name));
+        JsonElement next = _editions.Find(step.State).Computations[i].Update(now, sums.Part(_plan.Analyses[i].Name));
         return JsonMarshal.GetRawUtf8Value(next).SequenceEqual(JsonMarshal.GetRawUtf8Value(now))
             ? throw new AnalysisException("the analysis state is unchanged after a round, so the same query would be repeated "
                 + "forever. The state must keep its progress in public properties or fields, and the Ask method must return "
@@ -232,15 +260,16 @@ internal sealed class StudySource : IStudySource
             : next;
     });
 
-    private SumReader Complete(SumLayout layout, ReadOnlyMemory<long> total)
+    private SumReader Complete(Step step, ReadOnlyMemory<long> total)
     {
-        var sums = new SumReader(layout, total);
+        var sums = new SumReader(step.Layout, total);
+        int expected = step.State.Attendance?.Cohort.Count ?? _study.Sites.Count;
 
         // The number of sites that answered may exceed the length of the study's site list, because a region answers for
         // several sites.
         long sites = sums.Integers(StudyComputations.SitesField)[0];
-        return sites >= _study.Sites.Count && sites <= int.MaxValue ? sums : throw new MalformedInputException(
-            "study", $"the site count in the summed answers does not match the study's {_study.Sites.Count} sites, so an answer "
+        return sites >= expected && sites <= int.MaxValue ? sums : throw new MalformedInputException(
+            "study", $"the site count in the summed answers does not match the study's {expected} sites, so an answer "
                 + "is corrupt. Start the run again.");
     }
 
@@ -248,10 +277,10 @@ internal sealed class StudySource : IStudySource
     {
         if (queries is [])
         {
-            return ParticipantCount.Layout(_study);
+            return ParticipantCount.Layout(_editions.Last.Study);
         }
 
-        SumLayout?[] parts = Each(i => queries[i] is { } query ? _edition.Computations[i].Layout(query) : null);
+        SumLayout?[] parts = Each(i => queries[i] is { } query ? _editions.Last.Computations[i].Layout(query) : null);
         try
         {
             return _screening.AddTo(StudyComputations.Layout(_plan, i => parts[i]), screened);
@@ -265,10 +294,13 @@ internal sealed class StudySource : IStudySource
     private Query QueryOf(StudyState now, JsonElement?[] queries, SumLayout layout, string purpose)
     {
         Participants? counts = now.Participants ?? now.Counted;
-        JsonElement study = FindEdition(now).Json;
-        var query = new StudyQuery(study, queries, counts?.Analysed, counts?.Incomplete) { Screening = now.Screening };
+        JsonElement study = _editions.Find(now).Json;
+        var query = new StudyQuery(study, queries, counts?.Analysed, counts?.Incomplete)
+        {
+            Screening = now.Screening, Cohort = now.Attendance?.Cohort,
+        };
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
-        return new(body, layout.Length) { Purpose = purpose, IsInSeries = layout.HasHistograms };
+        return new(body, layout.Length) { Purpose = purpose, IsInSeries = layout.HasHistograms, IsSampled = layout.IsSampled };
     }
 
     /// <summary>Calls a function for each analysis. If a call throws, the resulting exception names the analysis.</summary>
@@ -285,9 +317,6 @@ internal sealed class StudySource : IStudySource
                     + (UserCodeError.AdviseOnPackage(error) ?? error.Message)));
         }
     })];
-
-    /// <param name="Json">The study as the sites get it.</param>
-    private sealed record Edition(Study Study, JsonElement Json, Computation[] Computations);
 
     /// <param name="Query">The next query, or null if all analyses have finished.</param>
     private sealed record Step(byte[] Bytes, StudyState State, JsonElement?[] Queries, SumLayout Layout, Query? Query);

@@ -10,6 +10,10 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfTraining { get; init; }
 
+    /// <summary>Null if the study had fixed sites.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StudyAttendance? Attendance { get; init; }
+
     /// <summary>How far a tree run got, or null if this is a final result.</summary>
     [JsonIgnore]
     public PartialTrees? Partial => Analyses is [{ Training.Partial: var partial }] ? partial : null;

@@ -52,13 +52,14 @@ internal sealed class QueryAggregation(
     }
 
     public Query? NextFollowUp(ReadOnlyMemory<long> sum) =>
-        _present!.Query!.IsInSeries && source.Ask(Reach(sum).State) is { IsInSeries: true } query ? query : null;
+        _present!.Query!.IsInSeries && source.Ask(Reach(sum).State) is { IsInSeries: true, IsScoring: false } query
+            ? query : null;
 
     public CloseResult Close(RoundPlan plan, Func<IClosedSum> total)
     {
-        Invariant.Require(total().Count == options.Cohort.Count);
+        Invariant.Require(total().Count == plan.Slots.Count);
         Sha256Digest summed = _sum.Digest();
-        (byte[] state, bool isCheckpointDue) = Reach(default);
+        (byte[] state, bool isCheckpointDue) = plan.IsRegrouping ? (Regroup(plan.Attendance!), true) : Reach(default);
         Position next = At(state);
         _next = next with
         {
@@ -92,6 +93,9 @@ internal sealed class QueryAggregation(
         _reached = sum.IsEmpty ? _reached.Value : After(source.Update(_reached.Value.State, sum));
         return _reached.Value;
     }
+
+    private byte[] Regroup(RoundAttendance attendance) => source.Regroup(
+        _present!.State, [.. attendance.Cohort.Select(seat => new Attendee(options.NameOf(seat.Client), seat.Stride))]);
 
     private QueryTask? TaskOf(Position position) => position.Query is { } query ? options.TaskOf(query) : null;
 

@@ -215,18 +215,48 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     internal override long WeightOf(IUpdateWeighting weighting, long examples) => Privacy is not null || Rule is not null ? 1
         : base.WeightOf(weighting, Math.Min(examples, Encryption?.WeightMax ?? examples));
 
-    Schedule? IScheduleFactory.CreateSchedule(RunMachine run) =>
-        Queries is { } queries ? IsRegion ? new RegionQuerySchedule(run, queries) : new QuerySchedule(run, queries)
-        : IsRegion ? new RegionSchedule(run, masksUpdates: HidesUpdates)
-        : HidesUpdates && Versions is { } versions ? new MaskedBufferSchedule(run, versions)
-        : HidesUpdates ? new RepeatingSchedule(run, SecureSum.Adaptive)
-        : null;
+    Schedule? IScheduleFactory.CreateSchedule(RunMachine run) => this switch
+    {
+        { Queries: { } queries, IsRegion: true } => new RegionQuerySchedule(run, queries),
+        { Queries: { Core: not null } queries } => new ElasticQuerySchedule(run, queries),
+        { Queries: { } queries } => new QuerySchedule(run, queries),
+        { IsRegion: true } => new RegionSchedule(run, masksUpdates: HidesUpdates),
+        { HidesUpdates: true, Versions: { } versions } => new MaskedBufferSchedule(run, versions),
+        { HidesUpdates: true } => new RepeatingSchedule(run, SecureSum.Adaptive),
+        _ => null,
+    };
 
     /// <summary>
     /// Returns the options for a computation with this run's name, timers and receipts, but none of its training settings.
     /// </summary>
     /// <exception cref="ArgumentException">The cohort is invalid, or too small for secure aggregation.</exception>
-    internal RunOptions ForQueries(QueryOptions queries) => queries.Validate() is { } error ? throw new ArgumentException(error) : new()
+    internal RunOptions ForQueries(QueryOptions queries)
+    {
+        if (queries.Validate() is { } error)
+        {
+            throw new ArgumentException(error);
+        }
+
+        if (queries.Core is null)
+        {
+            return ForFixedSites(queries);
+        }
+
+        return ForFixedSites(queries).With(Pacing with { SizesTasks = false }) with
+        {
+            SelectsAll = true,
+            CohortSize = Math.Max(Math.Max(queries.Cohort.Count, Population), UploadsMin),
+            UploadsMin = UploadsMin,
+            MembersMin = MembersMin,
+            MembersExpected = MembersExpected,
+            ShiftMin = ShiftMin,
+            BeginsInShifts = BeginsInShifts,
+            AdaptiveDeadline = AdaptiveDeadline,
+            ReconveneMax = ReconveneMax,
+        };
+    }
+
+    private RunOptions ForFixedSites(QueryOptions queries) => new()
     {
         RunId = RunId,
         StartedBy = StartedBy,

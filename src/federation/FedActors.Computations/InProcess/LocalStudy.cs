@@ -45,6 +45,7 @@ internal sealed class LocalStudy
         described = regionOf is null ? described : [.. described.Index().GroupBy(each => regionOf(each.Index), each => each.Item)
             .Select(region => (region.Key, StudyDescription.OfRegion(region)))];
         Study = StudyMerge.Run(options.Study!, needs, described) with { IsMasked = options.Run.Encryption is not null, Seed = options.Seed };
+        Study = Study with { Core = options.Run.SelectsAll && regionOf is null ? [] : null };
         Source = options.SourceFor(Study with { Observe = report => Observe?.Invoke(report) });
     }
 

@@ -193,6 +193,16 @@ internal static class RunSettings
                 | (SettingScope.Of(SettingPlace.Run)
                     & SettingScope.When("run.wait-max = auto", use => use.Options.Run.SetupWaitMax is not null)))
         .Several(
+            (section, o) => section.HasValue("members-expected")
+                ? o with { MembersExpected = section.Int("members-expected", 1, min: 1, max: Roster.PopulationMax) } : o,
+            (o, _) => o.MembersExpected is { } sites ? new() { ["members-expected"] = sites } : [],
+            () => [new("members-expected",
+                "The number of sites that a model's first round waits for. When run.wait-max has passed, the run begins with "
+                + "its quorum and run.members-min, and names the missing sites. With this setting and run.cohort = all, the "
+                + "sites of trees, of model.kind = auto and of a private model may change during the run, unless it lists "
+                + "run.sites or has a validation section.", "whole number, 1 or more, or null", "null", [])])
+            .CountsNever().In(TheRun)
+        .Several(
             (section, o) => section.HasValue("shift-min")
                 ? o with { ShiftMin = section.Int("shift-min", 1, min: 1, max: Roster.PopulationMax) } : o,
             (o, _) => o.ShiftMin is { } sites ? new() { ["shift-min"] = sites } : [],

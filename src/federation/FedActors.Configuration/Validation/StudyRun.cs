@@ -19,13 +19,23 @@ internal static class StudyRun
         "run.time-budget", "run.started-by", "run.wait-max",
     ];
 
+    private static readonly string[] OfAttendance =
+    [
+        "run.cohort", "run.members-expected", "run.shift-min", "run.deadline-min", "run.deadline-max", "run.adaptive-deadline",
+        "run.reconvene-max",
+    ];
+
     public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TrainsModel(root);
 
     /// <summary>
-    /// Whether the run trains a model from sums over a fixed set of sites: trees, a contest, or a private model.
+    /// Whether the run trains a model from sums over its sites: trees, a contest, or a private model.
     /// </summary>
     public static bool TrainsModel(ConfigSection root) =>
         TreeSettings.AreIn(root) || (root.HasValue($"{PersonPrivacy.Name}.epsilon") && !StudySettings.AreIn(root));
+
+    /// <summary>Whether the run could continue with other sites. Scores and cross-validation describe stated rows.</summary>
+    public static bool CanChangeSites(ConfigSection root) => TrainsModel(root)
+        && !root.HasValue("run.sites") && !root.HasValue("validation") && root.Int("run.rounds", 1) > 0;
 
     /// <summary>
     /// Returns the defaults. The sites are assumed to hold the data, unless the run is a single-process run whose file names
@@ -108,7 +118,7 @@ internal static class StudyRun
                 Local = usual.Run.Local,
                 RoundsMax = usual.Run.RoundsMax,
                 CohortSize = usual.Run.CohortSize,
-                SelectsAll = false,
+                SelectsAll = run is { SelectsAll: true, MembersExpected: not null } && CanChangeSites(root),
                 Selection = usual.Run.Selection,
             },
         };
@@ -135,10 +145,10 @@ internal static class StudyRun
     /// <summary>
     /// Explains why a setting has no effect in an analysis run, or returns null if the setting may have an effect.
     /// </summary>
-    public static string? WhyIgnored(string path, StudyPlan plan)
+    public static string? WhyIgnored(string path, StudyPlan plan, bool changesSites)
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
-        if (StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder))
+        if (StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) || (changesSites && OfAttendance.Any(IsUnder)))
         {
             return null;
         }

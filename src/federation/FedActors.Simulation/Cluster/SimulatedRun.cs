@@ -218,6 +218,7 @@ internal sealed class SimulatedRun
         return new QueryOptions([.. Enumerable.Range(first, end - first).Select(site => new ClientId(site))], computation.IsMasked)
         {
             Names = Cluster.Place is null ? computation.Names : null,
+            Core = computation.Core,
         };
     }
 }

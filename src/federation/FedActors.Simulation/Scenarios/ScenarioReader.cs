@@ -84,7 +84,7 @@ internal static class ScenarioReader
     private static Core.Rounds.RunOptions WithMembersMin(
         ConfigSection root, FederationOptions options, int initial, bool onDemand, bool isNamed)
     {
-        Core.Rounds.RunOptions run = root.Section("run").HasValue("members-min")
+        Core.Rounds.RunOptions run = root.Section("run").HasValue("members-min") || options.Run.MembersExpected is not null
             ? options.Run
 
             // The sites of a named fleet are connected before the first round, and an outage must not halt the run.

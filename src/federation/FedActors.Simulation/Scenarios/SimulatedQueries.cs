@@ -72,7 +72,7 @@ internal static class SimulatedQueries
         int rounds = run.Journal.LastRound;
         string cause = run.DesiredState == RunWish.Pause ? "the run is still paused"
             : missing.Count == 0 ? "sites keep dropping out before all have answered"
-            : $"still waiting for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site.Value)))}";
+            : $"still waiting for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site)))}";
         return isInterrupted
             ? new RunEnd(RunEndReason.Stopped, rounds, default, $"stopped on request after {rounds} committed rounds")
             : new RunEnd(RunEndReason.Failed, rounds, default,

@@ -10,6 +10,9 @@ internal sealed record SimulatedComputation(
     /// </summary>
     public IReadOnlyList<string>? Names { get; init; }
 
+    /// <inheritdoc cref="QueryOptions.Core"/>
+    public IReadOnlyList<ClientId>? Core { get; init; }
+
     /// <summary>Returns a site's row count, which determines how long its answers take in virtual time.</summary>
     public Func<ClientId, long> RowsOf { get; init; } = _ => 1;
 

@@ -69,6 +69,12 @@ internal static class RunDefaults
         ConfigSection stated, IReadOnlyList<string> sites, int present, int quorumMin, bool usesSiteData)
     {
         const string SiteData = "data.source=declared";
+        if (StudyRun.CanChangeSites(stated))
+        {
+            string expected = $"run.members-expected={stated.Int("run.members-min", present)}";
+            return [BoundedWait, SiteData, expected, "run.deadline=auto", .. SelectAllSites(stated, present, quorumMin)];
+        }
+
         if (StudyRun.IsIn(stated))
         {
             return [BoundedWait, SiteData, $"run.sites=[{string.Join(", ", sites.Select(HoconText.Quoted))}]"];

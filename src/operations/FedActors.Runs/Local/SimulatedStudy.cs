@@ -33,6 +33,7 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
         var computation = new SimulatedComputation(source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
         {
             Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = options.Configuration,
+            Core = study.Study.Core?.Select(name => new ClientId(study.Study.Sites.ToList().IndexOf(name))).ToArray(),
         };
         var exported = new ExportedRun { Options = options, IsVirtualTime = true };
         using TreeProgress? progress = TreeProgress.Follow(study, exported, progressPath: null, Messages);

@@ -12,6 +12,9 @@ internal sealed class WatchedSource(IQuerySource source) : IQuerySource
 
     public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total) => Watch(() => source.Update(state, total));
 
+    public byte[] Regroup(ReadOnlyMemory<byte> state, IReadOnlyList<Attendee> cohort) =>
+        Watch(() => source.Regroup(state, cohort));
+
     public byte[] Finish(ReadOnlyMemory<byte> state) => Watch(() => source.Finish(state));
 
     public bool IsCheckpointDue(ReadOnlyMemory<byte> state) => Watch(() => source.IsCheckpointDue(state));

@@ -130,7 +130,9 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                         end => new RoundInput.Folded(order, new AdmissionResult(AdmissionOutcome.BodyMissing, Why(end))));
                     break;
                 case RoundEffect.SumStep step: Run(host, () => _work.Perform(step), end => NotPerformed(step, Why(end))); break;
-                case RoundEffect.Close close: Close(host, close.Plan, mayFollowUp: ports.FollowUps is not null); break;
+                case RoundEffect.Close close:
+                    Close(host, close.Plan, mayFollowUp: ports.FollowUps is not null && !close.Plan.IsRegrouping);
+                    break;
                 case RoundEffect.Commit commit:
                     AskStore(
                         host, commit.Record.Round, () => _work.Commit(commit),

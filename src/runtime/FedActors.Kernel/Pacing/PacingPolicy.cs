@@ -15,6 +15,30 @@ internal static class PacingPolicy
     /// <summary>A site keeps pace if transfers and overhead take no more than this share of a round.</summary>
     public const double FixedShareMax = 0.75;
 
+    // A site is given up after this multiple of its longest known task. Each miss therefore lengthens the next wait.
+    private const double PatienceFactor = 10, PatienceMinSeconds = 60;
+
+    /// <summary>Training ends at this share of run.deadline-max at the latest, which leaves time for the upload.</summary>
+    public const double TrainingShareMax = 0.8;
+
+    /// <summary>A site that has used up run.deadline-max is not waited for again until it delivers or rejoins.</summary>
+    /// <param name="expected">The least that this task is known to take.</param>
+    public static TimeSpan ChoosePatience(SiteEstimate? site, TimeSpan deadlineMax, TimeSpan expected = default)
+    {
+        if (site?.OverdueSeconds >= (deadlineMax * TrainingShareMax).TotalSeconds)
+        {
+            return TimeSpan.Zero;
+        }
+
+        if (site is not { TimedTasks: > 0 })
+        {
+            return deadlineMax;
+        }
+
+        double longest = Math.Max(Math.Max(site.RecentSeconds, site.OverdueSeconds), expected.TotalSeconds);
+        return TimeSpan.FromSeconds(Math.Min(Math.Max(PatienceMinSeconds, PatienceFactor * longest), deadlineMax.TotalSeconds));
+    }
+
     /// <summary>A run of few rounds cannot make up for shortened tasks.</summary>
     public static double WorkMin(int rounds) => Math.Clamp(FullRoundsMin / rounds, WorkShareMin, 1);
 

@@ -54,7 +54,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
                 site.End(now, task, late.Counted ? late.Steps : null);
                 break;
             case RunEvent.RoundFailed: OnAttemptEnded([]); break;
-            case RunEvent.RoundCommitted committed:
+            case RunEvent.RoundCommitted { Record.IsRegrouping: false } committed:
                 NoteMissedDepartures(now);
                 OnCommitted(committed.Record);
                 break;
@@ -66,7 +66,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
     public void Recall(IEnumerable<RoundRecord> records, bool selectsAll)
     {
         HashSet<ClientId> late = [.. _sites.Where(site => site.Value.Estimate.OverdueSeconds > 0).Select(site => site.Key)];
-        foreach (RoundRecord record in records)
+        foreach (RoundRecord record in records.Where(record => !record.IsRegrouping))
         {
             Fleet.Origin ??= record.StartedAt.Microseconds;
             HashSet<ClientId> seen = [.. record.Cohort, .. record.Accepted.Select(update => update.Client)];
@@ -147,6 +147,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
                 {
                     IsSized = slot.Local is not null,
                     Pace = plan.Pace,
+                    Share = plan.MeasureWork(slot.Client),
 
                     // After a failed attempt or a failover, the work may have been done before the task was sent.
                     IsTimed = plan.Attempt == 1 && (_hasSeenAttempt || plan.Round.Value == 1),
@@ -308,7 +309,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
             double allowed = task.TrainUntil is { } until ? (until - task.AskedAt).TotalSeconds : double.PositiveInfinity;
             estimate.FullSteps = task is { IsTimed: true, IsSized: false } && seconds < allowed ? done : estimate.FullSteps;
             int full = estimate.FullSteps > 0 ? estimate.FullSteps : task.IsSized || task.TrainUntil is not null ? task.Steps : 0;
-            Work = done <= 0 || done >= full ? 1 : (double)done / full;
+            Work = done <= 0 || done >= full ? task.Share : (double)done / full;
             (estimate.UsefulSeconds, estimate.OverdueSeconds) = (estimate.UsefulSeconds + seconds, 0);
             if (task.IsTimed)
             {
@@ -329,6 +330,9 @@ internal sealed record TrackedTask(RoundNumber Round, Instant AskedAt, int Steps
     public Instant? TrainUntil { get; init; }
 
     public TimeSpan? Pace { get; init; }
+
+    /// <summary>The share of its work that a task without steps does.</summary>
+    public double Share { get; init; } = 1;
 
     public bool IsSized { get; init; }
 

@@ -16,6 +16,12 @@ public sealed record QueryTask(int QueryLength, int AnswerLength, bool IsMasked,
     /// <summary>A description of the round, for progress displays.</summary>
     public string Purpose { get; init; } = "";
 
+    /// <summary>Whether a slow site may do less work. Only the aggregator knows this.</summary>
+    internal bool IsSampled { get; init; }
+
+    /// <summary>Whether the model has been fitted. Only the aggregator knows this.</summary>
+    internal bool IsScoring { get; init; }
+
     /// <summary>The number of values in the answer, excluding the key tag of a masked answer.</summary>
     internal int SumLength => AnswerLength - (IsMasked ? 1 : 0);
 

@@ -22,6 +22,12 @@ internal interface IQuerySource
     /// </exception>
     byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total);
 
+    /// <summary>
+    /// Returns the state in which other sites answer, or in which they do other shares of the work. It replaces the state's
+    /// query, which has no sum. Called only if the run's sites may change.
+    /// </summary>
+    byte[] Regroup(ReadOnlyMemory<byte> state, IReadOnlyList<Attendee> cohort) => throw new NotSupportedException();
+
     /// <summary>Returns the result of a finished computation, given its final state.</summary>
     byte[] Finish(ReadOnlyMemory<byte> state);
 
@@ -58,4 +64,10 @@ internal sealed record Query(byte[] Body, int AnswerLength)
 
     /// <summary>Whether the query is one of a long series, in which one round may send several.</summary>
     public bool IsInSeries { get; init; }
+
+    /// <summary>Whether a site answers with the share of the work that its <see cref="Attendee.Stride"/> gives.</summary>
+    public bool IsSampled { get; init; }
+
+    /// <summary>Whether the model has been fitted. The run waits here for a shift that is owed its turn.</summary>
+    public bool IsScoring { get; init; }
 }

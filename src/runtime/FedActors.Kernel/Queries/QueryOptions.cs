@@ -1,16 +1,27 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>The sites that answer the queries of a computation, and whether their answers are masked.</summary>
-/// <param name="Cohort">The sites in ascending order. All of them must answer in every round.</param>
+/// <param name="Cohort">The sites with which the run begins, in ascending order.</param>
 internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMasked)
 {
     /// <summary>The sites' names by slot, for messages. If null, messages use the sites' numbers.</summary>
     public IReadOnlyList<string>? Names { get; init; }
 
-    public string NameOf(int slot) => Names?[slot] ?? Cohort[slot].ToString();
+    /// <summary>The sites that must do their full work in every sum, if the others may change; null if none may.</summary>
+    public IReadOnlyList<ClientId>? Core { get; init; }
 
-    public IReadOnlyList<string> NamesOf(IEnumerable<ClientId> sites) =>
-        [.. Enumerable.Range(0, Cohort.Count).Where(slot => sites.Contains(Cohort[slot])).Select(NameOf)];
+    /// <summary>Returns the name of a site that may join beyond <see cref="Cohort"/>, or null for any other.</summary>
+    public Func<ClientId, string?> FindNewcomer { get; init; } = _ => null;
+
+    public bool Admits(ClientId site) => Cohort.Contains(site) || FindNewcomer(site) is not null;
+
+    public string NameOf(ClientId site)
+    {
+        int slot = Cohort.ToList().IndexOf(site);
+        return (slot < 0 ? FindNewcomer(site) : Names?[slot]) ?? site.ToString();
+    }
+
+    public IReadOnlyList<string> NamesOf(IEnumerable<ClientId> sites) => [.. sites.Where(Admits).Order().Select(NameOf)];
 
     /// <summary>Returns a sentence that explains why the options are invalid, or null if they are valid.</summary>
     public string? Validate() =>
@@ -25,6 +36,6 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
     public QueryTask TaskOf(Query query) =>
         new(QueryBlob.LengthFor(query.Body.Length), query.AnswerLength + (IsMasked ? 1 : 0), IsMasked, Keys: null)
         {
-            Purpose = query.Purpose,
+            Purpose = query.Purpose, IsSampled = query.IsSampled, IsScoring = query.IsScoring,
         };
 }

@@ -24,6 +24,11 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     /// <summary>The query of the next round.</summary>
     protected QueryTask? Query { get; set; }
 
+    protected QueryOptions Queries => queries;
+
+    /// <summary>The sites that must answer that query.</summary>
+    protected virtual IReadOnlyList<ClientId> Cohort => queries.Cohort;
+
     /// <summary>
     /// Whether a query stays open for absent sites. Masking keys end with a node's process, and a region with a missing site
     /// leaves its parent run.
@@ -33,11 +38,11 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     public override void OnStarted(Instant now, RunInput.Start start)
     {
         Query = start.Query;
-        if (start.Last is { Cohort.Count: > 0 } last && !last.Cohort.SequenceEqual(queries.Cohort))
+        if (start.Last is { Cohort.Count: > 0, Attendance: null } last && !last.Cohort.SequenceEqual(Cohort))
         {
             Run.Stop(
                 RunEndReason.Failed, $"round {last.Round} was answered by {string.Join(", ", last.Cohort)}, but the sites are "
-                    + $"now {string.Join(", ", queries.Cohort)}; to compute with different sites, use a new run name");
+                    + $"now {string.Join(", ", Cohort)}; to compute with different sites, use a new run name");
         }
     }
 
@@ -50,7 +55,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
             return;
         }
 
-        PlannedSlot[] slots = [.. queries.Cohort.Select(PlanSlot)];
+        PlannedSlot[] slots = [.. Cohort.Select(PlanSlot)];
         Sha256Digest? keys = _keyed?.Slots.SequenceEqual(slots) == true ? _keyed.Keys : null;
         RoundPlan plan = Plan(slots, now) with
         {
@@ -74,7 +79,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         }
 
         ClientId[] absent =
-            [.. round.Slots.Where(outcome => outcome == SlotOutcome.DroppedOut).Select(slot => queries.Cohort[slot])];
+            [.. round.Slots.Where(outcome => outcome == SlotOutcome.DroppedOut).Select(slot => Cohort[slot])];
         if (absent.Length > 0 && Run.IsOutOfTime(now))
         {
             Run.StepRound(now, new RoundInput.DeadlineDue());
@@ -126,7 +131,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         }
         else if (faulty is [var slot, ..])
         {
-            string reason = $"{queries.NameOf(slot)} gave no usable answer: {failed.Slots.DetailOf(slot)}";
+            string reason = $"{queries.NameOf(Cohort[slot])} gave no usable answer: {failed.Slots.DetailOf(slot)}";
             if (++_failures < Run.Options.AttemptsMax)
             {
                 Run.RetryAfter(_failures);
@@ -139,20 +144,22 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         }
     }
 
+    protected void DiscardKeys() => _keyed = null;
+
     protected virtual void Fail(string reason) => Run.Stop(RunEndReason.Failed, reason);
 
-    protected RoundPlan Plan(PlannedSlot[] slots, Instant now) =>
+    protected virtual RoundPlan Plan(PlannedSlot[] slots, Instant now) =>
         RoundPlanner.Plan(Run.Setting, slots, Run.Members.CapabilitiesOf, Run.NextAttempt(), Run.Model, now, Run.Options.Deadline)
             with { Query = Query };
 
-    protected ClientId[] Missing() => [.. queries.Cohort.Where(client => !Run.Roster.IsPresent(client))];
+    protected ClientId[] Missing() => [.. Cohort.Where(client => !Run.Roster.IsPresent(client))];
 
     private PlannedSlot PlanSlot(ClientId client) => Run.Roster.IsPresent(client)
         ? RoundPlanner.SlotOf(Run.Roster, client) : new PlannedSlot(client, Run.Roster.IncarnationOf(client), ExamplesMax: 1);
 
     private bool MayBeginWithout(ClientId[] missing, Instant now)
     {
-        if (!AwaitsDropouts || missing.Length == queries.Cohort.Count)
+        if (!AwaitsDropouts || missing.Length == Cohort.Count)
         {
             return false;
         }
@@ -166,10 +173,10 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         return now >= _gathersUntil;
     }
 
-    private string? RefusalsOf(RoundMachine failed)
+    protected string? RefusalsOf(RoundMachine failed)
     {
         string[] refusals = [.. failed.Slots.Where(outcome => outcome == SlotOutcome.Declined)
-            .Select(slot => (Name: queries.NameOf(slot), Reason: RefusalOf(failed.Slots.DetailOf(slot)!)))
+            .Select(slot => (Name: queries.NameOf(Cohort[slot]), Reason: RefusalOf(failed.Slots.DetailOf(slot)!)))
             .Where(site => site.Reason is not null)
             .GroupBy(site => site.Reason, site => site.Name)
             .Select(sites => $"{string.Join(", ", sites)} refused the query of round {failed.Plan.Round}: {sites.Key}")];
@@ -188,7 +195,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         {
             ReportMissing(
                 [.. open.Slots.Where(outcome => outcome is SlotOutcome.Asked or SlotOutcome.Training or SlotOutcome.DroppedOut)
-                .Select(slot => queries.Cohort[slot])]);
+                .Select(slot => Cohort[slot])]);
             Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.Deadline, Run.Options.Deadline));
         }
     }
@@ -197,7 +204,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     {
         if (missing.Length > 0 && !missing.SequenceEqual(_reported))
         {
-            int needed = queries.Cohort.Count;
+            int needed = Cohort.Count;
             Run.Effects.Add(
                 new RoundEffect.Report(new RunEvent.WaitingForMembers(needed - missing.Length, needed) { Missing = missing }));
         }

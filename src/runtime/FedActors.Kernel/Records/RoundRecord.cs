@@ -105,6 +105,15 @@ public sealed record RoundRecord
     [JsonInclude]
     internal IReadOnlyList<ClientId>? Awaited { get; init; }
 
+    /// <summary>Null unless the run is a computation whose sites may change.</summary>
+    [JsonInclude]
+    internal RoundAttendance? Attendance { get; init; }
+
+    /// <summary>
+    /// Whether this round has no sum, and only changes a computation's cohort. <see cref="Cohort"/> then lists those who left.
+    /// </summary>
+    internal bool IsRegrouping => Attendance is not null && Accepted.Count == 0;
+
     /// <summary>Whether this round has no updates, and only widens the model for new classes or categories.</summary>
     internal bool IsGrowth => Added is [.., var latest] && latest.Round == Round.Value;
 

@@ -134,6 +134,9 @@ public record RoundOptions
     /// <summary>The minimum number of members. With fewer members, the run waits instead of starting a round.</summary>
     public int MembersMin { get; init; } = 1;
 
+    /// <summary>The number of sites that the first round waits for, until that wait expires; null for none.</summary>
+    internal int? MembersExpected { get; init; }
+
     /// <summary>
     /// The run's time limit, or null for no limit. The time is measured from the start of the first committed round or, if
     /// there is none, from the start of this aggregator. When the limit expires, an open round is finished, but a failed round
@@ -213,7 +216,15 @@ public record RoundOptions
     internal virtual PacingFreedom Freedom => PacingFreedom.CloseEarly;
 
     /// <summary>A run that selects all sites needs its minimum number of members only in order to begin.</summary>
-    internal int MembersNeeded(bool hasRounds) => (SelectsAll || StartsWithMembersMin) && hasRounds ? 1 : MembersMin;
+    internal int MembersNeeded(bool hasRounds)
+    {
+        if (!hasRounds)
+        {
+            return Math.Max(MembersMin, MembersExpected ?? 1);
+        }
+
+        return SelectsAll || StartsWithMembersMin ? 1 : MembersMin;
+    }
 
     internal virtual RoundOptions With(PacingChange change) => this with
     {

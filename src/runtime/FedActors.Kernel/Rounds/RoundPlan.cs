@@ -72,6 +72,15 @@ public sealed record RoundPlan
     /// <summary>Whether the attempt keeps its sum and waits for the sites that have dropped out.</summary>
     internal bool AwaitsDropouts { get; init; }
 
+    /// <inheritdoc cref="RoundRecord.Attendance"/>
+    internal RoundAttendance? Attendance { get; init; }
+
+    /// <inheritdoc cref="RoundRecord.IsRegrouping"/>
+    internal bool IsRegrouping => Attendance is not null && Slots.Count == 0;
+
+    /// <summary>The sites that a regrouping removes from the cohort, and why.</summary>
+    internal IReadOnlyList<(ClientId Client, SlotOutcome Cause)> Leavers { get; init; } = [];
+
     /// <summary>How automatic compression rounds the model's change. It is chosen when the round closes.</summary>
     internal UpdateCompression? Download { get; init; }
 
@@ -100,6 +109,11 @@ public sealed record RoundPlan
         return Slots[slot].IsExcluded && local.Automatic is { Bound: { } bound } asked
             ? local with { Automatic = asked with { Bound = bound with { IsExcluded = true } } } : local;
     }
+
+    /// <summary>Returns the share of its rows that a site uses for this round's query.</summary>
+    internal double MeasureWork(ClientId client) =>
+        Query is { IsSampled: true } && Attendance?.Cohort.FirstOrDefault(seat => seat.Client == client) is { } own
+            ? 1.0 / own.Stride : 1;
 
     /// <summary>Returns the task key of the given slot.</summary>
     public TaskKey KeyOf(int slot) => new(Round, Attempt, slot);

@@ -16,6 +16,7 @@ internal sealed record Steering(int? MembersMin = null, int? UploadsMin = null, 
         (Pacing is null ? run : (T)run.With(Pacing)) with
         {
             MembersMin = MembersMin ?? run.MembersMin,
+            MembersExpected = MembersMin < run.MembersExpected ? MembersMin : run.MembersExpected,
             UploadsMin = UploadsMin ?? run.UploadsMin,
 
             // No shift goes below a quorum that an operator has stated.

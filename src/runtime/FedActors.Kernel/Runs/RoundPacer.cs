@@ -14,12 +14,6 @@ internal sealed class RoundPacer(RunMachine run)
     // A round waits this many paces for a site that should have kept pace.
     private const double Grace = 1.2;
 
-    // A site is given up after this multiple of its longest known task. Each miss therefore lengthens the next wait.
-    private const double PatienceFactor = 10, PatienceMinSeconds = 60;
-
-    // Training ends at this share of run.deadline-max at the latest, which leaves time for the upload.
-    private const double TrainingShareMax = 0.8;
-
     private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(20);
 
     // The slots that cannot keep pace, and whose updates will count in a later round.
@@ -149,15 +143,7 @@ internal sealed class RoundPacer(RunMachine run)
         && (Options.Freedom == PacingFreedom.ShortenTasks
             || (Options.Freedom == PacingFreedom.ShortenKnownTasks && run.Sites.Find(slot.Client)?.FullSteps > 0));
 
-    /// <summary>A site that has used up run.deadline-max is not waited for again until it delivers or rejoins.</summary>
-    private TimeSpan PatienceFor(ClientId client) => run.Sites.Find(client) switch
-    {
-        { OverdueSeconds: var overdue } when overdue >= TrainingMax.TotalSeconds => TimeSpan.Zero,
-        { TimedTasks: > 0 } site => TimeSpan.FromSeconds(Math.Min(
-            Math.Max(PatienceMinSeconds, PatienceFactor * Math.Max(site.RecentSeconds, site.OverdueSeconds)),
-            Options.DeadlineMax.TotalSeconds)),
-        _ => Options.DeadlineMax,
-    };
+    private TimeSpan PatienceFor(ClientId client) => ChoosePatience(run.Sites.Find(client), Options.DeadlineMax);
 
     /// <summary>If the run tolerates silence, <see cref="SilentMembers"/> decides when to stop waiting.</summary>
     private bool IsResponsive(Instant now, ClientId client) => Options.ToleratesSilence

@@ -313,7 +313,8 @@ public sealed class RunMachine
 
     private void StartRoundOrAwaitShift(Instant now)
     {
-        bool awaitsShift = Turns.AreOwed && (_dueEnd is not null || Turns.IsShareSpent) && !Turns.IsNextShiftPresent;
+        bool awaitsShift = Turns.AreOwed && (_dueEnd is not null || _schedule.IsAboutToEnd || Turns.IsShareSpent)
+            && !Turns.IsNextShiftPresent;
         _hasReportedWaiting &= awaitsShift == _awaitsShift;
         _awaitsShift = awaitsShift;
         if (!awaitsShift)

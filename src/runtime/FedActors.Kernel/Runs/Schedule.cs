@@ -15,6 +15,9 @@ internal abstract class Schedule(RunMachine run)
     /// </summary>
     public virtual bool IsBusyUntilAnswered => false;
 
+    /// <summary>Whether the remaining rounds only score the model, so that a shift would come too late after them.</summary>
+    public virtual bool IsAboutToEnd => false;
+
     /// <summary>Creates the schedule that the run's options specify.</summary>
     public static Schedule For(RunMachine run) =>
         (run.Options as IScheduleFactory)?.CreateSchedule(run)

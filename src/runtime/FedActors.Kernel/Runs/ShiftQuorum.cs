@@ -24,7 +24,8 @@ internal sealed class ShiftQuorum(RunMachine run)
     public int? Value { get; private set; }
 
     /// <remarks>A round that grows the model has no cohort, and admits no shift.</remarks>
-    public void Recall(RoundRecord last) => _admitted = last.IsGrowth ? int.MaxValue : last.Cohort.Count;
+    public void Recall(RoundRecord last) =>
+        _admitted = last.IsGrowth ? int.MaxValue : last.Attendance?.Cohort.Count ?? last.Cohort.Count;
 
     /// <summary>A site whose approval names the run's quorum refuses a lower one.</summary>
     public void NoteFailure(RoundMachine failed)

@@ -10,7 +10,7 @@ internal sealed class ShiftTurns(RunMachine run)
 
     // Members without rows, or without the hardware for the tasks. They cannot take a turn.
     private readonly HashSet<ClientId> _excused = [];
-    private bool _isHistoryLost;
+    private bool _isHistoryLost, _hasResult;
 
     /// <inheritdoc cref="RunInput.Steer.TurnsMax"/>
     public int? TurnsMax { get; set; }
@@ -28,8 +28,8 @@ internal sealed class ShiftTurns(RunMachine run)
     }
 
     /// <summary>Whether the run has begun, and has rounds left for a site that is owed a turn.</summary>
-    public bool AreOwed =>
-        _served.Count > 0 && !_isHistoryLost && _served.Count < Expected && run.Committed.Value < run.Options.RoundsMax;
+    public bool AreOwed => _served.Count > 0 && !_isHistoryLost && !_hasResult
+        && _served.Count < Expected && run.Committed.Value < run.Options.RoundsMax;
 
     /// <summary>Whether a site that is owed a turn is present.</summary>
     public bool IsNextShiftPresent => AreOwed && !run.Roster.ListPresent().All(_served.Contains);
@@ -54,15 +54,18 @@ internal sealed class ShiftTurns(RunMachine run)
         if (run.Options.SmallestShift is not null)
         {
             _served.UnionWith(committed.Cohort);
+            _hasResult = QueryBlob.IsResult(committed);
         }
     }
 
-    /// <summary>Only the records of automatic training list the sites of all earlier rounds.</summary>
+    /// <summary>Only the records of automatic training and of computations list the sites of all earlier rounds.</summary>
     public void Recall(RoundRecord last)
     {
         if (run.Options.SmallestShift is not null)
         {
             _served.UnionWith((last.Control?.Seen ?? []).Select(site => new ClientId(site)));
+            _served.UnionWith(last.Attendance?.Served ?? []);
+            _hasResult = QueryBlob.IsResult(last);
             _isHistoryLost = !_served.IsSupersetOf(last.Cohort);
         }
     }
@@ -70,7 +73,8 @@ internal sealed class ShiftTurns(RunMachine run)
     /// <summary>Beyond <c>run.members-min</c>, absent sites are expected only if they could reach the quorum alone.</summary>
     private static int CountExpected(RoundOptions options, int served, int? turnsMax)
     {
-        int known = Math.Min(Math.Max(options.Population, options.MembersMin), turnsMax ?? int.MaxValue);
-        return known - served >= options.UploadsMin ? known : Math.Min(known, options.MembersMin);
+        int first = options.MembersNeeded(hasRounds: false);
+        int known = Math.Min(Math.Max(options.Population, first), turnsMax ?? int.MaxValue);
+        return known - served >= options.UploadsMin ? known : Math.Min(known, first);
     }
 }

@@ -81,6 +81,8 @@ internal sealed class CohortMaskedSum : ISumProtocol
             }
         }
 
+        public bool WaitsForOthers(int slot) => Pending is not null && _offers.ContainsKey(slot);
+
         public void Close() => round.MakeModel();
 
         private bool LacksKey(int slot) => Pending is not null && !_offers.ContainsKey(slot);

@@ -1,0 +1,69 @@
+namespace FedActors.Analyses.Studies;
+
+/// <param name="Json">The study as the sites get it.</param>
+internal sealed record StudyEdition(Study Study, JsonElement Json, Computation[] Computations);
+
+/// <summary>
+/// Derives the study that a state has settled on: its sites, columns and rows. That includes the split, because a run in one
+/// process agrees on its study again when it is resumed, perhaps under a later release.
+/// </summary>
+/// <param name="first">The study with which the run began.</param>
+internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Computation[]> create)
+{
+    private (string? Grown, StudyEdition Edition) _last = (null, Build(first, create));
+
+    /// <summary>The edition of the state that was last asked about.</summary>
+    public StudyEdition Last => _last.Edition;
+
+    public StudyEdition Find(StudyState state)
+    {
+        (string? grown, StudyEdition known) = _last;
+        bool isSame = grown == state.Grown && known.Study.SharesHoldOut == state.SharesHoldOut
+            && known.Study.Restarts == (state.Attendance?.Restarts ?? 0)
+            && (state.ScarceClasses ?? []).SequenceEqual(known.Study.ScarceClasses ?? []);
+        return isSame ? known : Renew(state);
+    }
+
+    /// <summary>Returns the state's edition with new computations, which have cached nothing.</summary>
+    public StudyEdition Renew(StudyState state)
+    {
+        Study study = Load(state);
+        Finding[] findings =
+            [.. (state.ScarceClasses ?? []).Select(name => new Finding.ScarceClass(study.Label!, name, study.CellMin))];
+        study = study.AddFindings(findings) with
+        {
+            SharesHoldOut = state.SharesHoldOut,
+            Split = state.SharesHoldOut == study.SharesHoldOut ? study.Split : null,
+            ScarceClasses = state.ScarceClasses,
+            Restarts = state.Attendance?.Restarts ?? 0,
+        };
+        StudyEdition edition = Build(study, create);
+        _last = (state.Grown, edition);
+        return edition;
+    }
+
+    /// <summary>Returns the state whose study lists all of these sites. The earlier sites keep their places.</summary>
+    public StudyState Admit(StudyState state, IEnumerable<string> sites)
+    {
+        Study study = Load(state);
+        string[] added = [.. sites.Except(study.Sites)];
+        if (added is [])
+        {
+            return state;
+        }
+
+        foreach (string site in added)
+        {
+            study = (first.Widen?.Invoke(study, site) ?? study) with { Sites = [.. study.Sites, site] };
+        }
+
+        return state with { Grown = pages.Put(JsonSerializer.SerializeToUtf8Bytes(study, ResultJson.Default.Study)) };
+    }
+
+    private static StudyEdition Build(Study study, Func<Study, Computation[]> create) =>
+        new(study, JsonSerializer.SerializeToElement(study with { Findings = null }, ResultJson.Default.Study), create(study));
+
+    private Study Load(StudyState state) => state.Grown is { } key
+        ? JsonSerializer.Deserialize(pages.Get(key), ResultJson.Default.Study)! with { Observe = first.Observe }
+        : first;
+}
