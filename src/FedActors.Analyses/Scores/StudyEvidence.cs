@@ -7,9 +7,9 @@ namespace FedActors.Analyses.Scores;
 internal static class StudyEvidence
 {
     /// <summary>Returns the result with its findings, under the keys that JSON has for them.</summary>
-    public static AnalysisResult Assess(AnalysisResult result, Study study)
+    public static AnalysisResult Assess(AnalysisResult result, Study study, StudyAttendance? attendance = null)
     {
-        Finding[] findings = Finding.FindAll(Gather(result, study));
+        Finding[] findings = Finding.FindAll(AddAttendance(Gather(result, study), attendance));
         if (findings is [])
         {
             return result;
@@ -57,6 +57,22 @@ internal static class StudyEvidence
             OnData = result is { Training: null, Summary: null }
                 ? evidence.OnData
                 : [.. study.Findings ?? [], .. evidence.OnData],
+        };
+    }
+
+    private static ModelEvidence AddAttendance(ModelEvidence evidence, StudyAttendance? attendance)
+    {
+        if (attendance is null)
+        {
+            return evidence;
+        }
+
+        string[] ListSites(Func<SiteAttendance, bool> matches) => [.. attendance.Sites.Where(matches).Select(site => site.Site)];
+        bool hasScores = evidence.Summary is { Scores: not [] } && attendance.Sites.Any(site => site.Scored);
+        return evidence with
+        {
+            LostSites = ListSites(site => attendance.Restarts > 0 && site.Sums == 0),
+            UnscoredSites = ListSites(site => hasScores && !site.Scored),
         };
     }
 

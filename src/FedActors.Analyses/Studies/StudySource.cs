@@ -138,7 +138,7 @@ internal sealed class StudySource : IStudySource
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
-            return IsWritable(result) ? StudyEvidence.Assess(result, study)
+            return IsWritable(result) ? StudyEvidence.Assess(result, study, last.Attendance)
                 : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(

@@ -62,7 +62,7 @@ internal static class ResultsCommand
         outcome ??= study.Facts.Partial is null ? null : RunOutcome.Expired;
         JsonObject Json()
         {
-            JsonObject json = StudyJson.ToObject(study.Result);
+            JsonObject json = StudyJson.ToObject(study.Result, study.Facts.Course);
             json.Insert(0, "run", study.Facts.Run);
             return json.And("validation", study.Result.IsOfTraining ? json["analysis"]!["validation"]!.DeepClone() : null)
                 .And("summary", TrainedResult.ToJson(summary))
@@ -75,7 +75,10 @@ internal static class ResultsCommand
             : $"To save the report{(study.Result.IsOfTraining ? "" : " and the fitted models")}: "
                 + $"{CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
         IEnumerable<string> lines =
-            [.. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), .. StudyText.Lines(summary), "", last];
+        [
+            .. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), .. StudyText.Lines(summary), "",
+            .. ParticipationReport.Lines(study.Facts.Course?.Participation), last,
+        ];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
         PartialResultException.ThrowIfPartial(study.Facts.Run, study.Facts.Partial);
     }

@@ -125,11 +125,13 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
         if (!WantsJson)
         {
             List<string> lines = ["", .. StudyText.Lines(study.Result), .. SiteComparisons.Lines(result.Comparisons), ""];
+            lines.AddRange(ParticipationReport.Lines(study.Facts.Course?.Participation));
+            lines.AddRange(TimeReport.Lines(study.Facts.Course?.Time));
             lines.ForEach(Say);
             return;
         }
 
-        foreach ((string name, JsonNode? value) in StudyJson.ToObject(study.Result))
+        foreach ((string name, JsonNode? value) in StudyJson.ToObject(study.Result, study.Facts.Course))
         {
             summary[name] = value?.DeepClone();
         }

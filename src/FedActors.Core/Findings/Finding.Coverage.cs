@@ -4,6 +4,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(SitesDeparted), "sites-departed")]
 [JsonDerivedType(typeof(ModelPredatesJoin), "model-predates-join")]
 [JsonDerivedType(typeof(ScoreIncomplete), "score-incomplete")]
+[JsonDerivedType(typeof(SitesLost), "sites-lost")]
 [JsonDerivedType(typeof(RareClass), "rare-class")]
 [JsonDerivedType(typeof(ScarceClass), "scarce-class")]
 [JsonDerivedType(typeof(FewRounds), "few-rounds")]
@@ -13,6 +14,7 @@ internal partial record Finding
     [
         .. SitesDeparted.Find(evidence),
         .. ModelPredatesJoin.Find(evidence),
+        .. SitesLost.Find(evidence),
         .. FewRounds.Find(evidence),
         .. ScoreIncomplete.Find(evidence),
     ];
@@ -44,6 +46,17 @@ internal partial record Finding
         }
     }
 
+    /// <summary>Sites that had left when a study's fit began again.</summary>
+    public sealed record SitesLost(IReadOnlyList<string> Sites) : Finding
+    {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence) =>
+            evidence.LostSites is [] ? [] : [new SitesLost(evidence.LostSites)];
+
+        public override string Describe() =>
+            $"the fit began again when its sites changed, so the model has learnt nothing from {string.Join(", ", Sites)}. "
+            + "To include all sites, repeat the run while they are connected.";
+    }
+
     /// <summary>No model beat the best one after a site had joined or returned.</summary>
     public sealed record ModelPredatesJoin(int JoinedRound, int ExportedRound) : Finding
     {
@@ -66,6 +79,11 @@ internal partial record Finding
         /// <summary>A cluster's score comes from the sites that are present at the end.</summary>
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
+            if (evidence.UnscoredSites is not [])
+            {
+                yield return new ScoreIncomplete(evidence.UnscoredSites, Classes: []);
+            }
+
             int? omittedCount = evidence.Sites.TookPart - evidence.Sites.MetricsCentres;
             if (evidence.Last is not { } last || omittedCount is null or <= 0)
             {

@@ -34,6 +34,12 @@ internal sealed record ModelEvidence(RunOptions? Run = null)
     /// <summary>The sites that have checked their own label, and found it reversed.</summary>
     public IReadOnlyList<string> ReversedSites { get; init; } = [];
 
+    /// <summary>The sites of a study that are in no sum since its fit last began again.</summary>
+    public IReadOnlyList<string> LostSites { get; init; } = [];
+
+    /// <summary>The sites of a study that were absent when its model was scored.</summary>
+    public IReadOnlyList<string> UnscoredSites { get; init; } = [];
+
     /// <summary>The number of rows in a typical test row's group.</summary>
     public int GroupSize { get; init; } = 1;
 

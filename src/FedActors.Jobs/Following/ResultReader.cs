@@ -11,7 +11,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         Evidence found = ended switch
         {
             LocalTrainingResult local => ReadTraining(local.Summary),
-            LocalStudyResult local => new Evidence(local.Failure ?? local.End.Detail, Sites: null, local.Study?.Result)
+            LocalStudyResult local => new Evidence(local.Failure ?? local.End.Detail, ListSites(local.Study), local.Study?.Result)
             {
                 IsPartial = local.End.IsPartial,
                 Elapsed = (handle as SimulatedStudy)?.Simulated.Elapsed ?? default,
@@ -33,8 +33,8 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         return new RunResult(ended.Run, ending, rounds, model, whyNone)
         {
             Scores = new ScoreTable(scores, MissingScores.Explain(found.Summary, hasAnalyses: found.Analyses.Count > 0)),
-            Findings = [.. listed, .. missing, .. FindUnreachedCues(found.Elapsed)],
-            Sites = [.. found.Sites?.Participation?.Select(DescribeSite) ?? []],
+            Findings = [.. listed, .. missing, .. FindUnreachedCues(found)],
+            Sites = [.. DescribeSites(found)],
             Analyses = found.Analyses,
         };
     }
@@ -56,14 +56,34 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
     {
         // As in the summary, the loss at half of the sites or fewer does not stand for the run.
         bool coversFewSites = 2 * run.Scores?.MetricsCentres <= run.Scores?.TookPart;
-        return new Evidence(RunText.Explain(run.Status, run.Status.Detail ?? "", run.Status.Next), run.Scores, run.Study?.Result)
+        string detail = RunText.Explain(run.Status, run.Status.Detail ?? "", run.Status.Next);
+        return new Evidence(detail, run.Scores ?? ListSites(run.Study), run.Study?.Result)
         {
             IsPartial = run.Status.Partial is not null,
             Loss = run.Scores is { MeasuredOn: "test", Metrics: { } pooled } && !coversFewSites ? pooled.Loss : null,
         };
     }
 
-    private static SiteParticipation DescribeSite(SiteShare site) => new(site.Name, site.Counted, site.Missed, site.TaskShare);
+    private static CentresSummary? ListSites(StoredStudy? study) => study?.Facts.Course is { } course
+        ? CentresSummary.Of(centres: 0, new()) with { Participation = course.Participation }
+        : null;
+
+    private IEnumerable<SiteParticipation> DescribeSites(Evidence found)
+    {
+        StudyAttendance? attendance = found.Study?.Attendance;
+
+        // A study in this process measures nothing, because every site answers every round.
+        IEnumerable<SiteParticipation> sites = found.Sites?.Participation
+            ?.Select(site => new SiteParticipation(site.Name, site.Counted, site.Missed, site.TaskShare))
+            ?? attendance?.Sites.Select(site => new SiteParticipation(site.Site, rounds.Length, RoundsMissed: 0, TaskShare: 1))
+            ?? [];
+        return sites.Select(site => site with
+        {
+            HasTrained = attendance?.Sites.Any(each => each.Site == site.Name && each.Sums > 0) ?? site.RoundsCounted > 0,
+            HasScored = attendance?.Sites.Any(each => each.Site == site.Name && each.Scored)
+                ?? found.Sites?.MetricsSites?.Contains(site.Name),
+        });
+    }
 
     private static Dictionary<string, Score> CollectScores(Evidence found)
     {
@@ -90,11 +110,13 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         return scores;
     }
 
-    private IEnumerable<RunFinding> FindUnreachedCues(TimeSpan elapsed) =>
+    /// <summary>A run that was cut short has begun a round that it could not commit.</summary>
+    private IEnumerable<RunFinding> FindUnreachedCues(Evidence found) =>
         from cue in cues
-        where !cue.IsReached(rounds.Length, elapsed)
+        where !cue.IsReached(found.IsPartial ? rounds.Length + 1 : rounds.Length, found.Elapsed)
         select new RunFinding(
-            "event-not-reached", $"{cue}, but the run ended after round {rounds.Length}, at {elapsed.TotalSeconds:0.#} s.");
+            "event-not-reached",
+            $"{cue}, but the run ended after round {rounds.Length}, at {found.Elapsed.TotalSeconds:0.#} s.");
 
     private (FederatedModel? Model, string WhyNone) ReadModel(Runs.Runners.RunResult ended)
     {

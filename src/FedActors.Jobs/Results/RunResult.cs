@@ -46,7 +46,7 @@ public sealed class RunResult
     /// <summary>The warnings about the model and the data. Read them before you use the model.</summary>
     public IReadOnlyList<RunFinding> Findings { get; internal init; } = [];
 
-    /// <summary>How each site took part in training; empty for an analysis, and if that is secret.</summary>
+    /// <summary>How each site took part; empty if that is secret, and for an analysis in a local federation.</summary>
     public IReadOnlyList<SiteParticipation> Sites { get; internal init; } = [];
 
     /// <summary>The estimates and tables of each analysis; empty if the run trained a network.</summary>
@@ -94,4 +94,11 @@ public sealed record RunFinding(string Kind, string Message);
 /// <param name="RoundsCounted">The number of its updates that are in the model.</param>
 /// <param name="RoundsMissed">The number of rounds that could have had its update, but did not.</param>
 /// <param name="TaskShare">The mean share of a task that it completed, which is below 1 if its tasks were shortened.</param>
-public sealed record SiteParticipation(string Name, int RoundsCounted, int RoundsMissed, double? TaskShare);
+public sealed record SiteParticipation(string Name, int RoundsCounted, int RoundsMissed, double? TaskShare)
+{
+    /// <summary>Whether the model has learnt from the site. A fit that begins again loses the sites that have left.</summary>
+    public bool HasTrained { get; internal init; }
+
+    /// <summary>Whether the site took part in the final scores; null if the run does not record that.</summary>
+    public bool? HasScored { get; internal init; }
+}

@@ -30,6 +30,8 @@ internal sealed record StudyFacts(string Run, StudyHost Host)
     /// <summary>The number of site responses that have a signed receipt in the journal.</summary>
     public int? Receipts { get; init; }
 
+    public StudyCourse? Course { get; init; }
+
     public DateTimeOffset? Finished { get; init; }
 
     /// <summary>The SHA-256 digest of the run description that the sites accepted, in hexadecimal.</summary>

@@ -9,7 +9,7 @@ internal static class StudyJson
     /// Converts the result. The <c>analysis</c> property repeats the first analysis that has terms, or the first analysis if
     /// none has.
     /// </summary>
-    public static JsonObject ToObject(StudyResult result)
+    public static JsonObject ToObject(StudyResult result, StudyCourse? course = null)
     {
         static JsonNode? Of(AnalysisResult analysis) =>
             JsonSerializer.SerializeToNode(analysis, ResultJson.Default.AnalysisResult);
@@ -28,6 +28,18 @@ internal static class StudyJson
         else if (result.Analyses is [{ Summary: { } scores }])
         {
             json["summary"] = JsonSerializer.SerializeToNode(scores, ReportJson.Default.ModelSummary);
+        }
+
+        if (result.Attendance is { } attendance)
+        {
+            json["attendance"] = JsonSerializer.SerializeToNode(attendance, ResultJson.Default.StudyAttendance);
+        }
+
+        if (course is not null)
+        {
+            json["participation"] =
+                JsonSerializer.SerializeToNode(course.Participation, ReportJson.Default.IReadOnlyListSiteShare);
+            json["time"] = JsonSerializer.SerializeToNode(course.Time, ReportJson.Default.TimeSpent!);
         }
 
         return json;

@@ -38,6 +38,7 @@ internal static class StudyPage
             }
         }
 
+        AttendanceSection.Draw(page, result, facts.Course);
         page.Heading(2, "Methods");
         page.Paragraph(StudyProse.Methods(result, facts));
         foreach (AnalysisResult analysis in analyses.Where(analysis => analysis.Method is not null))

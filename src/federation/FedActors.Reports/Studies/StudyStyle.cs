@@ -32,8 +32,11 @@ internal static class StudyStyle
           border-top: 9px solid var(--ink); border-bottom: 0; }
         .flow .down:has(+ .out)::before { content: ""; position: absolute; inset: 50% 0 auto; border-top: 1px solid var(--ink); }
         .flow .out { grid-column: 3; margin: 16px 0; text-align: left; }
+        .timeline { --paper: color-mix(in srgb, var(--rule) 40%, transparent); --bad: #d8453b; }
+        .timeline .legend { display: flex; flex-wrap: wrap; gap: 4px 18px; padding: 0; list-style: none; }
+        .timeline .legend i { display: inline-block; width: 12px; height: 12px; margin-right: 6px; vertical-align: -1px; }
         @media screen and (max-width: 700px) { h1 { font-size: 23px; } .entries div { display: block; } }
         @media print { @page { margin: 18mm; } body { font-size: 12.5px; } main { max-width: none; padding: 0; } }
 
-        """ + ResultStyle.Css + SharedStyle.Css;
+        """ + ResultStyle.Css + SharedStyle.Css + TimelineStyle.Css;
 }

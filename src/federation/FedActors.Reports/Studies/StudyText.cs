@@ -12,6 +12,7 @@ internal static class StudyText
         [.. Paragraph(StudyWarnings.FewerRows(result.Participants)), .. heading, .. Paragraph(result.Partial?.Notice()),
             .. result.IsOfTraining ? [] : result.Study.Privacy is null ? Lines(result.Participants, result.Study)
                 : GuaranteeText.Paragraphs(result.Study).SelectMany(Paragraph),
+            .. AttendanceSection.Tabulate(result.Attendance) is { } attendance ? Lines(attendance, "") : [],
             .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
 
     public static IEnumerable<string> Lines(AnalysisResult analysis)

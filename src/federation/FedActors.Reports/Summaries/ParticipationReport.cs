@@ -7,10 +7,16 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     private const int NamedMax = 3;
     private const double DelaySecondsMin = 1;
 
+    // A study's site is named if it takes this many times as long as the usual one, and has cost the run this long.
+    private const double LagMin = 3, LostSecondsMin = 5;
+
     private enum Cause { Computing, Link, Outage, Absence, Refusal, Objection }
 
     /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
     public string? SteerCommand { get; init; }
+
+    /// <summary>Whether the run is a study, in which each round waits for all of its sites.</summary>
+    public bool IsStudy { get; init; } = run.Queries is not null;
 
     /// <summary>The names of the sites that have declined the run or have not approved it.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
@@ -67,6 +73,11 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             return share;
         }
 
+        if (IsStudy)
+        {
+            return NoteLag(share, site, usual);
+        }
+
         double delay = Math.Min(
             site.RecentSeconds - usual.RecentSeconds, TransferSeconds(fleet, site, run) - TransferSeconds(fleet, usual, run));
         return delay < Math.Max(DelaySecondsMin, usual.RecentSeconds / 2) ? share : share with
@@ -80,6 +91,28 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         };
     }
 
+    /// <summary>The mean finds a site that was slow for long, and the recent time one that has become slow.</summary>
+    private static SiteShare NoteLag(SiteShare share, SiteEstimate site, SiteEstimate usual)
+    {
+        bool isSlow = site.MeanSeconds > LagMin * usual.MeanSeconds
+            && (site.MeanSeconds - usual.MeanSeconds) * (site.TimedTasks - 1) >= LostSecondsMin;
+        bool hasSlowed = site.RecentSeconds > (LagMin * usual.RecentSeconds) + DelaySecondsMin;
+        if (!isSlow && !hasSlowed)
+        {
+            return share;
+        }
+
+        (double own, double others) = isSlow ? (site.MeanSeconds, usual.MeanSeconds) : (site.RecentSeconds, usual.RecentSeconds);
+        string work = share.TaskShare < 1 ? $", although its tasks were shortened to {Figures.Percent(share.TaskShare)}" : "";
+        return share with
+        {
+            Cause = site.UploadBytesPerSecond * LagMin < usual.UploadBytesPerSecond ? "link" : "computing",
+            Finding = $"{share.Name} is a straggler: the others wait {Figures.Seconds(own)} for an answer that usually takes "
+                + $"{Figures.Seconds(others)}{work}",
+            Fix = "A faster machine or link at that site would shorten the run.",
+        };
+    }
+
     private SiteShare ShareOf(int number, SiteEstimate site, double rows, int medianCounted)
     {
         int missed = site.Late + site.Refused + (int)Math.Round(site.Absent);
@@ -90,6 +123,12 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             // In an asynchronous run, every site misses most versions.
             IsLeftOut = missed > site.Counted && (run.Versions is null || 4 * site.Counted < medianCounted),
         };
+        if (IsStudy && site.Counted == fleet.Rounds && site.Counted > 0)
+        {
+            // The run has waited for the site, so its failed attempts took nothing from the result.
+            share = share with { IsLeftOut = false };
+        }
+
         if (site is { Counted: 0, Presence: [> 0, ..] } && missed == 0 && (run.SelectsAll || run.CohortSize >= fleet.Sites.Count))
         {
             return share with
@@ -136,6 +175,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
     private string FixFor(Cause cause, SiteShare share, bool isBack) => cause switch
     {
+        Cause.Absence when isBack && IsStudy => "To give it its full share, repeat the run while it is connected.",
         Cause.Absence => isBack
             ? "It has returned since, so more rounds raise its share." : "Start its node, and check that it accepts the run.",
         Cause.Outage => isBack ? "Its node kept running, so check the site's network."

@@ -92,6 +92,7 @@ internal sealed class TimelineRecorder
             case RunEvent.ClientAsked asked: Ask(asked.Client, new OpenTask(_now, asked.Key.Round.Value, null)); break;
             case RunEvent.SlotReopened again: Ask(again.Client, new OpenTask(_now, again.Key.Round.Value, null)); break;
             case RunEvent.SlotEnded ended: OnEnded(ended); break;
+            case RunEvent.FollowUpAnswered answered: OnFollowUp(answered); break;
             case RunEvent.UpdateLate late: Site(late.Client)?.EndLate(_now, late.Key.Round.Value, !late.Counted); break;
             case RunEvent.Paused or RunEvent.Resumed: _isPaused = happened is RunEvent.Paused; break;
             case RunEvent.RoundFailed failed: EndAttempt(MarkKind.Failure, failed.Round); break;
@@ -164,7 +165,7 @@ internal sealed class TimelineRecorder
                 Ask(slot.Client, new OpenTask(_now, plan.Round.Value, plan.Model)
                 {
                     FullSteps = slot.ExamplesMax == UpdateNote.ExamplesOpen ? 0 : plan.Local.StepsOn(slot.ExamplesMax),
-                    IsShortened = slot.Local is not null,
+                    IsShortened = slot.Local is not null || plan.MeasureWork(slot.Client) < 1,
                 });
             }
         }
@@ -179,6 +180,19 @@ internal sealed class TimelineRecorder
         {
             task.Hear(_now, new TaskSignal(client, TaskSignalKind.Accepted));
         }
+    }
+
+    /// <summary>No signal shows a follow-up's transfers, so all of its time counts as training.</summary>
+    private void OnFollowUp(RunEvent.FollowUpAnswered answered)
+    {
+        var task = new OpenTask(_now - (long)answered.Took.TotalMicroseconds, answered.Plan.Round.Value, model: null)
+        {
+            IsShortened = answered.Plan.MeasureWork(answered.Client) < 1,
+        };
+        task.Hear(task.From, new TaskSignal(answered.Client, TaskSignalKind.Accepted));
+        SiteRecorder? site = Site(answered.Client);
+        site?.Begin(task);
+        site?.End(_now, isLost: false);
     }
 
     private void OnEnded(RunEvent.SlotEnded ended)

@@ -12,7 +12,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private readonly SeededRandom _random;
     private readonly SiteTransfers _transfers;
     private readonly SeedDialler? _dialler;
-    private readonly FollowUpAnswerer? _followUps;
+    private readonly SiteFollowUps? _followUps;
     private SiteTraining? _training;
 
     public SiteClient(SiteProcess process, SimulatedRun run)
@@ -34,9 +34,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         // recomputed instead of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
-        _followUps = run.FollowUps is not { } exit ? null : new(
-            run.Task.Computation!.AnswererOf(client), (QueryClient)_machine.Sum, exit,
-            work => cluster.Loop.After(cluster.Options.WorkTime, work));
+        _followUps = run.FollowUps is null ? null : new SiteFollowUps(this);
         if (!cluster.Options.OnDemand)
         {
             _dialler = new SeedDialler(cluster, this);
@@ -100,6 +98,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public void Receive(ClientMessage message)
     {
+        _followUps?.FinishWork();
         if (_followUps is not null && message is ClientMessage.TrainTask newest)
         {
             _followUps.OnTask(newest);
@@ -124,6 +123,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     {
         if (IsAlive)
         {
+            _followUps?.FinishWork();
             IsAlive = false;
             _training?.Cancel();
             _process.Kill();
@@ -152,7 +152,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
     {
         Signal(TaskSignalKind.UploadBegan, key);
-        _followUps?.OnSent(key, isHistogram: true);
+        _followUps?.OnSent(key);
         _transfers.Upload(key, update, replyTo);
     }
 
@@ -189,9 +189,14 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         }
     }
 
-    private TimeSpan DrawDuration(LocalTraining local) =>
-        Process.Device.DurationOf(local, Run.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random,
-            TimeSpan.FromMicroseconds(_cluster.Loop.Microseconds)) * _cluster.Cues.SlowdownOf(Client);
+    public TimeSpan DrawDuration(LocalTraining local)
+    {
+        double work = Run.Leader?.Machine.Round?.Plan.MeasureWork(Client) ?? 1;
+        long examples = (long)Math.Ceiling(work * Run.Task.ExpectedExamplesOf(Client));
+        var now = TimeSpan.FromMicroseconds(_cluster.Loop.Microseconds);
+        return Process.Device.DurationOf(local, examples, _cluster.Options.Devices, _random, now)
+            * _cluster.Cues.SlowdownOf(Client);
+    }
 
     /// <summary>
     /// Randomly decides whether the site drops out during this task. If it does, the dropout is scheduled for a random time

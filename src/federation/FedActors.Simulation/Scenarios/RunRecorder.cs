@@ -7,7 +7,6 @@ internal sealed class RunRecorder
     private readonly RunLog _log;
     private readonly ContributionMeter? _meter;
     private SimulatedRun _run = null!;
-    private AggregatorProcess? _leader;
     private long _progressAt;
 
     /// <exception cref="MalformedInputException">Contributions were requested but cannot be measured.</exception>
@@ -35,31 +34,42 @@ internal sealed class RunRecorder
         }
 
         run.Folded = _meter is null ? null : (_, order, update) => _meter.Take(order, update);
-        (_log.Timeline.HasTransfers, _log.HasRegions) = (true, _scenario.Cluster.Regions > 0);
+        run.Observed += (_, now, happened) =>
+        {
+            _progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed
+                ? now.Microseconds - origin.Microseconds : _progressAt;
+            _meter?.Observe(happened);
+        };
+        Record(run, _log, WithNames);
+    }
+
+    /// <summary>Passes the events of a run of any kind, and its changes of leader, to a log.</summary>
+    /// <param name="addNames">Replaces the sites' numbers in a sentence.</param>
+    public static void Record(SimulatedRun run, RunLog log, Func<string, string> addNames)
+    {
+        AggregatorProcess? leader = null;
+        (log.Timeline.HasTransfers, log.HasRegions) = (true, run.Cluster.Regions.Count > 0);
         run.Signalled = signal =>
         {
-            if (_leader is { IsAlive: true })
+            if (leader is { IsAlive: true })
             {
-                _log.Timeline.Hear(_log.Elapsed(_leader.Seed.Time.Now), signal);
+                log.Timeline.Hear(log.Elapsed(leader.Seed.Time.Now), signal);
             }
         };
         run.Observed += (aggregator, now, happened) =>
         {
-            if (aggregator == run.Leader && aggregator != _leader)
+            if (aggregator == run.Leader && aggregator != leader)
             {
-                _leader = aggregator;
-                _log.Timeline.Lead(_log.Elapsed(now), aggregator.Epoch, sitesRejoin: !_scenario.Cluster.OnDemand);
+                leader = aggregator;
+                log.Timeline.Lead(log.Elapsed(now), aggregator.Epoch, sitesRejoin: !run.Cluster.Options.OnDemand);
             }
 
-            _progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed
-                ? now.Microseconds - origin.Microseconds : _progressAt;
-            _meter?.Observe(happened);
-            _log.Observe(now, happened switch
+            log.Observe(now, happened switch
             {
-                RunEvent.RoundFailed failed => failed with { Reason = WithNames(failed.Reason) },
-                RunEvent.SlotEnded { Detail: { } detail } ended => ended with { Detail = WithNames(detail) },
+                RunEvent.RoundFailed failed => failed with { Reason = addNames(failed.Reason) },
+                RunEvent.SlotEnded { Detail: { } detail } ended => ended with { Detail = addNames(detail) },
                 _ => happened,
-            }, isStale: aggregator != _leader);
+            }, isStale: aggregator != leader);
         };
     }
 

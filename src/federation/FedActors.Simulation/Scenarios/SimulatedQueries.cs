@@ -31,6 +31,11 @@ internal static class SimulatedQueries
             checkpoint = (happened as RunEvent.RoundCommitted)?.Record.ServerVectors ?? checkpoint;
             observe?.Invoke(now, happened);
         };
+        long? endedAt = null;
+        run.Ended = _ => endedAt = cluster.Loop.Microseconds;
+        var log = new RunLog(wallSeconds: () => 0, barsMax: 0);
+        log.SetOrigin(default);
+        RunRecorder.Record(run, log, addNames: sentence => sentence);
         cluster.Start();
         cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested
             || cluster.Loop.Microseconds - progressAt > stallMax.TotalMicroseconds);
@@ -42,12 +47,21 @@ internal static class SimulatedQueries
 
         RunEnd end = run.End ?? EndEarly(run, missing, stop.IsCancellationRequested);
         SimulatedRun[] levels = [run, .. cluster.Regions.Select(region => region.FirstRun)];
+        var elapsed = TimeSpan.FromMicroseconds(endedAt ?? cluster.Loop.Microseconds);
         return new SimulatedOutcome(
-            QueryOutcome.Of(end, run.Models), TimeSpan.FromMicroseconds(run.End is null ? cluster.Loop.Microseconds : progressAt),
-            cluster.Loop.Events, levels.Sum(level => level.UploadedBytes), levels.Sum(level => level.DownloadedBytes))
+            QueryOutcome.Of(end, run.Models), elapsed, cluster.Loop.Events,
+            levels.Sum(level => level.UploadedBytes), levels.Sum(level => level.DownloadedBytes))
         {
+            Course = Measure(run, log, elapsed),
             Checkpoint = end.IsPartial && checkpoint is { } last ? QueryBlob.Unpack(run.Models.Find(last)!) : null,
         };
+    }
+
+    private static StudyCourse? Measure(SimulatedRun run, RunLog log, TimeSpan elapsed)
+    {
+        var report = new ParticipationReport(log.Sites.Fleet, run.Options, site => run.Options.Queries!.NameOf(new(site)));
+        SiteShare[]? shares = report.Shares(Enumerable.Range(0, run.Task.Centres).Select(site => (site, 0L)));
+        return StudyCourse.Create(shares, log.Timeline.Snapshot(default(Instant) + elapsed));
     }
 
     private static (string Setting, string Error)? Validate(ClusterOptions world, SimulatedComputation computation) =>
@@ -81,10 +95,12 @@ internal static class SimulatedQueries
 }
 
 /// <summary>How a simulated computation ended.</summary>
-/// <param name="Elapsed">The virtual time until the last commit, or until the simulation was abandoned.</param>
+/// <param name="Elapsed">The virtual time until the run ended, with all of its waiting, or until the simulation was abandoned.</param>
 internal sealed record SimulatedOutcome(
     QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes)
 {
     /// <summary>The last stored state of a computation that was cut short; otherwise null.</summary>
     public byte[]? Checkpoint { get; init; }
+
+    public StudyCourse? Course { get; init; }
 }

@@ -9,7 +9,7 @@ internal abstract class LocalRunHandle : RunHandle
     private readonly CancellationTokenSource _stop = new();
     private int _lastRound;
 
-    public Func<ClientId, string> NameSite { get; init; } = site => $"site {site.Value}";
+    public Func<ClientId, string> NameSite { get; set; } = site => $"site {site.Value}";
 
     public override void Stop(CancellationToken cancellation = default) => _stop.Cancel();
 

@@ -81,6 +81,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
             {
                 case RunStep.FixCohort:
                     study = file.Agree(Regions);
+                    NameSite = site => study.Study.Sites[site.Value];
                     source = new WatchedSource(study.Source);
                     return null;
                 case RunStep.Compute:

@@ -10,7 +10,7 @@ internal sealed class MemoryRunner(MessageSink messages) : Runner
         ConfigSection root = local.LoadForProcess();
         if (StudyRun.IsIn(root))
         {
-            return new MemoryStudy(local, root, messages) { NameSite = local.NameSite };
+            return new MemoryStudy(local, root, messages);
         }
 
         return new LocalTrainingRun(() => MemoryTraining.Load(local, root, messages), messages) { NameSite = local.NameSite };

@@ -21,7 +21,13 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
         FederationOptions options = file.Options;
         RunOptions allSites = options.Run with { CohortSize = options.Data.Centres, Encryption = null };
         _cluster = ScenarioReader.Read(root, options with { Run = allSites }, Scenario.FindDirectory(job.File));
-        _cluster = _cluster with { Cues = job.Overrides.Cues };
+
+        // A program numbers its sites in its own order, and a study by their names.
+        Cue Renumber(Cue cue) => cue with { Site = file.SiteNames.IndexOf(job.NameSite(new ClientId(cue.Site))) };
+        _cluster = _cluster with
+        {
+            Cues = [.. job.Overrides.Cues.Select(cue => cue.Kind == CueKind.KillLeader ? cue : Renumber(cue))],
+        };
         HostSettings.RejectUnknown(root);
         return file;
     }
@@ -33,6 +39,7 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
         var computation = new SimulatedComputation(source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
         {
             Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = options.Configuration,
+            HasFollowUps = Regions == 0 && study.Study.Privacy is null,
             Core = study.Study.Core?.Select(name => new ClientId(study.Study.Sites.ToList().IndexOf(name))).ToArray(),
         };
         var exported = new ExportedRun { Options = options, IsVirtualTime = true };
@@ -48,4 +55,6 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
             ? _simulated.Outcome with { Result = study.Source.FinishEarly(checkpoint) }
             : _simulated.Outcome;
     }
+
+    protected override StudyFacts CompleteFacts(StudyFacts facts) => facts with { Course = Simulated.Course };
 }

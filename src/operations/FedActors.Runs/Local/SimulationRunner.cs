@@ -14,7 +14,7 @@ internal sealed class SimulationRunner(MessageSink messages) : Runner
         {
             LocalStudyRun.RefuseContributions(MeasuresContributions);
             RefuseSeveralStudies(root);
-            return new SimulatedStudy(local, root, messages) { NameSite = local.NameSite };
+            return new SimulatedStudy(local, root, messages);
         }
 
         if (HasConcurrentRuns(root) || ScenarioTable.Find(local.File, local.Overrides) is not null)

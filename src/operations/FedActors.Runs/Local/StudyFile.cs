@@ -48,6 +48,9 @@ internal sealed class StudyFile
 
     public AnalysisNeeds Needs { get; }
 
+    /// <summary>The names of the sites, by number.</summary>
+    public List<string> SiteNames => [.. _sites.Sites.Select(each => each.Site)];
+
     /// <summary>Decides whether to use secure aggregation, and negotiates a common set of columns among the sites.</summary>
     /// <param name="regions">The number of regions that the sites are grouped into, or 0 for none.</param>
     public LocalStudy Agree(int regions)

@@ -162,6 +162,12 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
             return true;
         }
 
+        if (input is RunInput.FollowUpAnswer answer && _followUps.FindStart(answer) is { } began)
+        {
+            Instant now = ports.Clock();
+            ports.Observe?.Invoke(now, new RunEvent.FollowUpAnswered(_asked!.Plan, answer.Client, now - began));
+        }
+
         if (_followUps.Step(ports.Clock(), input) is { } end)
         {
             host.CancelTimer((int)RunTimer.FollowUp);

@@ -138,11 +138,17 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
     {
         (Fleet.Origin, _selected) = (Fleet.Origin ?? now.Microseconds, plan.HasRoom ? int.MaxValue : plan.Slots.Count);
         FollowTaskLength(plan.Control);
+        foreach ((ClientId leaver, SlotOutcome cause) in plan.Leavers)
+        {
+            Track(leaver)?.Exclusion = cause;
+        }
+
         foreach (PlannedSlot slot in plan.Slots.Skip(first))
         {
             if (Track(slot.Client) is { } site && slot.Deferred is null)
             {
                 (site.IsPresent, site.Estimate.Examples) = (true, Disclosed(slot.ExamplesMax, site.Estimate.Examples));
+                site.Exclusion = null;
                 site.Open = new TrackedTask(plan.Round, now, plan.Local.StepsOn(site.Estimate.Examples))
                 {
                     IsSized = slot.Local is not null,
@@ -219,7 +225,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         (Fleet.Opportunities, _hasSeenAttempt) = (Fleet.Opportunities + chance, true);
         foreach (Activity site in _sites.Values)
         {
-            switch (counted.Contains(site) ? SlotOutcome.Counted : site.Outcome)
+            switch (counted.Contains(site) ? SlotOutcome.Counted : site.Outcome ?? site.Exclusion)
             {
                 case SlotOutcome.Declined or SlotOutcome.Refused: site.Estimate.Refused++; break;
                 case SlotOutcome.DroppedOut:
@@ -258,6 +264,9 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
 
         /// <summary>The outcome of the site's slot in the current attempt.</summary>
         public SlotOutcome? Outcome { get; set; }
+
+        /// <summary>Why a computation keeps the site out of its cohort although it is present; otherwise null.</summary>
+        public SlotOutcome? Exclusion { get => IsPresent ? field : null; set; }
 
         public bool WasTransferring { get; set; }
 

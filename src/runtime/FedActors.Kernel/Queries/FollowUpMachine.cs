@@ -71,6 +71,13 @@ internal sealed class FollowUpMachine(bool isMasked)
         return end;
     }
 
+    /// <summary>Returns when the answer's query was sent, or null if the answer is not awaited.</summary>
+    public Instant? FindStart(RunInput.FollowUpAnswer answer) =>
+        _pending is var (began, _, hasAnswered) && IsAwaited(answer, hasAnswered) ? began : null;
+
+    private bool IsAwaited(RunInput.FollowUpAnswer answer, bool[] hasAnswered) =>
+        _round!.Has(answer.Key, answer.Client, answer.Incarnation) && answer.Number == _number && !hasAnswered[answer.Key.Slot];
+
     private bool IsAwaited(RunInput.SessionLost lost, bool[] hasAnswered) => Enumerable.Range(0, hasAnswered.Length)
         .Any(slot => !hasAnswered[slot] && _round!.Has(_round.KeyOf(slot), lost.Client, lost.Incarnation));
 
@@ -80,15 +87,14 @@ internal sealed class FollowUpMachine(bool isMasked)
         if (PlantedBugs.Selected == PlantedBug.FollowUpCountsTwice) Array.Clear(hasAnswered);
         if (PlantedBugs.Selected == PlantedBug.LateFollowUpCounts) answer = answer with { Number = _number };
 #endif
-        if (!_round!.Has(answer.Key, answer.Client, answer.Incarnation) || answer.Number != _number
-            || hasAnswered[answer.Key.Slot])
+        if (!IsAwaited(answer, hasAnswered))
         {
             return null;
         }
 
         hasAnswered[answer.Key.Slot] = true;
         bool isAdded = answer.Values.Length % sizeof(long) == 0
-            && _sum.Add(MemoryMarshal.Cast<byte, long>(answer.Values.Span), _round.Keys) is null;
+            && _sum.Add(MemoryMarshal.Cast<byte, long>(answer.Values.Span), _round!.Keys) is null;
         return !isAdded ? FollowUpEnd.Declined : _sum.Count == hasAnswered.Length ? FollowUpEnd.Summed : null;
     }
 }

@@ -118,6 +118,9 @@ public abstract record RunEvent
 
     /// <summary>Automatic pacing has been waiting unusually long for these sites, and will do so until the given time.</summary>
     internal sealed record Held(IReadOnlyList<ClientId> Sites, Instant Until) : RunEvent;
+
+    /// <summary>A site has answered a further query of a round that has its sum.</summary>
+    internal sealed record FollowUpAnswered(RoundPlan Plan, ClientId Client, TimeSpan Took) : RunEvent;
 }
 
 /// <summary>What a round observed of a task.</summary>

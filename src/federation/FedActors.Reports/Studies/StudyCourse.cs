@@ -1,0 +1,18 @@
+namespace FedActors.Reports.Studies;
+
+/// <summary>What a leader or the simulator has measured of a study's sites.</summary>
+/// <param name="Participation">Each site's share of the rounds, which names the stragglers.</param>
+/// <param name="Timeline">The timeline, as <see cref="TimelineCodec"/> writes it.</param>
+internal sealed record StudyCourse(IReadOnlyList<SiteShare> Participation, TimeSpent? Time, string Timeline)
+{
+    /// <summary>Returns null if nothing was measured.</summary>
+    /// <param name="shares">What a <see cref="ParticipationReport"/> gives.</param>
+    public static StudyCourse? Create(IReadOnlyList<SiteShare>? shares, RunTimeline? timeline) =>
+        shares is null || timeline is null ? null : new(shares, TimeReport.AddUp(timeline), TimelineCodec.Write(timeline));
+
+    public TimelineView ViewTimeline()
+    {
+        Dictionary<int, string> names = Participation.ToDictionary(site => site.Centre, site => site.Name);
+        return new(TimelineCodec.Read(Timeline) ?? RunTimeline.Empty, site => names.GetValueOrDefault(site) ?? $"site {site}");
+    }
+}
