@@ -84,8 +84,7 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
             return;
         }
 
-        // The others then work for at least as long as they have waited.
-        Array.ForEach(late, site => _readmission.Exclude(site, SlotOutcome.Straggler, now, now - round.Plan.StartedAt));
+        Exclude(now, late, SlotOutcome.Straggler, wasted: now - round.Plan.StartedAt);
         Run.StepRound(now, new RoundInput.DeadlineDue());
     }
 
@@ -126,17 +125,23 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
         ClientId[] ListSites(params SlotOutcome[] outcomes) =>
             [.. failed.Slots.Where(outcome => outcomes.Contains(outcome)).Select(slot => failed.Plan.Slots[slot].Client)];
         ClientId[] faulty = ListSites(SlotOutcome.Declined, SlotOutcome.Refused), lost = ListSites(SlotOutcome.DroppedOut);
+        bool AreDispensable(ClientId[] sites) => sites.Length > 0 && Suffices([.. ListReady(now).Except(sites)]);
+        TimeSpan wasted = now - failed.Plan.StartedAt;
+        if (AreDispensable(lost))
+        {
+            Exclude(now, lost, SlotOutcome.DroppedOut, wasted);
+        }
+
         bool isRepeated = failed.Plan.Attempt >= Math.Min(FaultsMax, Run.Options.AttemptsMax);
         bool givesUp = RefusalsOf(failed) is null ? isRepeated : faulty.All(_readmission.HasEnteredLate);
-        if (!givesUp || faulty.Length + lost.Length == 0 || !Suffices([.. ListReady(now).Except(faulty).Except(lost)]))
+        if (!givesUp || !AreDispensable(faulty))
         {
             base.OnFailed(now, failed);
             return;
         }
 
         DiscardKeys();
-        Exclude(now, faulty, SlotOutcome.Refused);
-        Exclude(now, lost, SlotOutcome.DroppedOut);
+        Exclude(now, faulty, SlotOutcome.Refused, wasted);
     }
 
     protected override RoundPlan Plan(PlannedSlot[] slots, Instant now) => base.Plan(slots, now) with
@@ -185,7 +190,7 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
     private void Regroup(Instant now, CohortSeat[] seats)
     {
         ClientId[] leavers = [.. Cohort.Except(seats.Select(seat => seat.Client)).Where(_asked.Contains)];
-        Exclude(now, leavers, SlotOutcome.DroppedOut);
+        Exclude(now, leavers, SlotOutcome.DroppedOut, wasted: TimeSpan.Zero);
         RoundPlan plan = Plan([], now);
         plan = plan with
         {
@@ -196,8 +201,9 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
         Run.Begin(plan, now);
     }
 
-    private void Exclude(Instant now, ClientId[] sites, SlotOutcome cause) =>
-        Array.ForEach(sites, site => _readmission.Exclude(site, cause, now, Run.Options.RetryDelay));
+    /// <summary>The others work for longer than they have waited, before these sites can make them wait again.</summary>
+    private void Exclude(Instant now, ClientId[] sites, SlotOutcome cause, TimeSpan wasted) =>
+        Array.ForEach(sites, site => _readmission.Exclude(site, cause, now, wasted + Run.Options.RetryDelay));
 
     private void Wait(Instant now, ClientId[] ready)
     {
