@@ -8,8 +8,6 @@ namespace FedActors.Bench.Churn;
 /// </summary>
 internal static class ChurnBench
 {
-    private const string CellsVariable = "FEDACTORS_CHURN_CELLS";
-
     private static readonly (string Name, string Settings)[] Models =
     [
         ("softmax", "kind = softmax"),
@@ -26,8 +24,7 @@ internal static class ChurnBench
         }
 
         var sites = new ChurnSites(folder);
-        string chosen = Environment.GetEnvironmentVariable(CellsVariable) ?? (report.IsQuick ? "dense, skewed, plain" : "");
-        List<(string Cell, Gap Gap)> gaps = [];
+        List<(string Cell, ChurnGap Gap)> gaps = [];
         List<bool> accusations = [];
         foreach (var (cell, model, difference, isMasked, seed) in
             from model in Models
@@ -35,27 +32,28 @@ internal static class ChurnBench
             from isMasked in (bool[])[false, true]
             from seed in Enumerable.Range(1, report.IsQuick ? 1 : 3)
             let cell = $"{model.Name}, {difference}, {(isMasked ? "masked" : "plain")}".ToLowerInvariant()
-            where chosen.Split(',', StringSplitOptions.TrimEntries).All(cell.Contains)
+            where ChurnGap.IsChosen(report, cell, "dense, skewed, plain")
             select (cell, model.Settings, difference, isMasked, seed))
         {
             using var trial = new ChurnTrial(model, isMasked, sites.Divide(difference, seed), seed);
-            Gap[] found = [.. Measure(trial, isMasked)];
+            ChurnGap[] found = [.. Measure(trial, isMasked)];
             report.Progress($"{cell}, seed {seed}: {trial.AllPresent:0.0} % in {trial.Rounds} rounds; points lost: "
-                + string.Join(' ', found.Select(gap => $"{gap.Points:0.0}")));
+                + string.Join(' ', found.Select(gap => $"{gap.Value:0.0}")));
             gaps.AddRange(found.Select(gap => (cell, gap)));
             accusations.AddRange(trial.Accusations);
         }
 
-        foreach (IGrouping<string, (string Cell, Gap Gap)> same in gaps.GroupBy(each => each.Gap.Event))
+        if (gaps is [])
         {
-            ReportEvent(report, same);
+            return;
         }
 
+        ChurnGap.Report(report, gaps);
         report.Ours("sound runs that accuse a site", 100.0 * accusations.Count(accuses => accuses) / accusations.Count, "%",
             atMost: 1, note: $"{accusations.Count} runs");
     }
 
-    private static IEnumerable<Gap> Measure(ChurnTrial trial, bool isMasked)
+    private static IEnumerable<ChurnGap> Measure(ChurnTrial trial, bool isMasked)
     {
         foreach (int percent in (int[])[2, 30, 70])
         {
@@ -75,16 +73,4 @@ internal static class ChurnBench
             yield return new("long shifts, below all present", trial.AllPresent - inLong, MedianMax: 5);
         }
     }
-
-    private static void ReportEvent(BenchReport report, IGrouping<string, (string Cell, Gap Gap)> same)
-    {
-        (double Points, string Name)[] cells =
-            [.. same.GroupBy(each => each.Cell, (name, seeds) => (seeds.Average(each => each.Gap.Points), name)).Order()];
-        double median = (cells[(cells.Length - 1) / 2].Points + cells[cells.Length / 2].Points) / 2;
-        Gap targets = same.First().Gap;
-        report.Ours($"{same.Key}: median cell", median, "points", atMost: targets.MedianMax, note: $"{cells.Length} cells");
-        report.Ours($"{same.Key}: worst cell", cells[^1].Points, "points", atMost: targets.WorstMax, note: cells[^1].Name);
-    }
-
-    private sealed record Gap(string Event, double Points, double? WorstMax = null, double? MedianMax = null);
 }

@@ -73,6 +73,10 @@ internal static class Catalogue
         new("auto-time", "the time of model.kind = auto over that of one run of trees", AutoQualityBench.MeasureTimes),
         new("auto-intervals", "how often the test scores' intervals hold on groups and on series", AutoLimitsBench.Intervals),
         new("auto-scale", "the time and memory of model.kind = auto for ten times the rows, with text", AutoLimitsBench.Scale),
+        new("auto-memory", "a site's memory in model.kind = auto, for a million rows", AutoLimitsBench.MeasureMemory)
+        {
+            StartsOtherClone = true,
+        },
         new("quality-cnn", "the default CNN with four classes at each site, compared with PyTorch", QualityBench.Cnn),
         new("quality-up", "a table of 1,500 rows from up to the model", UpBench.Run) { StartsOtherClone = true },
         new("time-to-model-tables", "from up to predictions, beside scikit-learn on the pooled rows", TimeToModelBench.Small),
@@ -82,6 +86,7 @@ internal static class Catalogue
         new("time-to-model-share", "the share of the sites' virtual time that a CNN trains at 50 Mbit/s",
             TimeToNetworkBench.MeasureTrainingShare),
         new("churn", "accuracy on fresh rows if sites die, join late, work in shifts or send noise", ChurnBench.Run),
+        new("churn-studies", "the same for trees, auto, forecasts and private models, and with stragglers", StudyChurnBench.Run),
         new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
             DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },
         new("actors", "messages between actors of one process", ActorsBench.Throughput),
@@ -167,6 +172,10 @@ internal static class Catalogue
         new("trees-two-threads", "time of training on a million rows with two threads", TreeSpeedBench.TwoThreads),
         new("trees-cluster", "training on four nodes over TLS, with and without 50 ms round trips", TreeClusterBench.Run),
         new("trees-cluster-million", "training on a million rows at four nodes over TLS", TreeClusterBench.Million),
+        new("links-auto", "model.kind = auto on five nodes at 80 ms and 20 Mbit/s, and on loopback", LinkContestBench.Run)
+        {
+            StartsOtherClone = true,
+        },
         new("trees-predict", "predicted rows per second, compared with XGBoost", TreeSpeedBench.Predict),
         new("intervals", "how often the 95 % intervals of a model's summary contain its score on fresh rows", IntervalBench.Run),
         new("private-models", "models of init --epsilon on five tables, compared with pooled DP-SGD", PrivateModelBench.Tables),

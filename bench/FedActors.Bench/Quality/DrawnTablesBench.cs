@@ -49,11 +49,11 @@ internal static class DrawnTablesBench
             // Without test rows, the model and the reference learn from the same rows.
             Task<RunResult> onAllRows = TrainAsync(CreateJob(ModelType.Auto).With("data.test-share", 0), task, folder);
             Task<RunResult>[] runs = Array.ConvertAll(Kinds, kind => TrainAsync(CreateJob(kind), task, folder));
-            FreshScores scores = peer.Score(Predict(onAllRows.GetAwaiter().GetResult(), folder), new { });
+            FreshScores scores = peer.Score(WarmCommands.Predict(onAllRows.GetAwaiter().GetResult(), folder), new { });
             losses.Add(($"{task.Name} {seed}", scores.Ours / scores.Pooled));
             foreach ((ModelType kind, RunResult result) in Kinds.Zip(runs.Select(run => run.GetAwaiter().GetResult())))
             {
-                Dictionary<string, double> fresh = peer.Measure(Predict(result, folder));
+                Dictionary<string, double> fresh = peer.Measure(WarmCommands.Predict(result, folder));
                 intervals.AddRange(Check(result, fresh).Select(holds => new Interval(kind, task.Name, holds)));
             }
         }
@@ -68,15 +68,6 @@ internal static class DrawnTablesBench
             .Select(site => Site.FromFile($"s{site}", Path.Combine(folder, $"s{site}.csv")))
             .Select(site => task.Name == Grouped ? site.With("data.csv.group", "person") : site);
         return new LocalFederation(sites) { Logger = NullLogger.Instance }.RunAsync(job);
-    }
-
-    private static string Predict(RunResult result, string folder)
-    {
-        string model = Path.Combine(folder, "model.safetensors"), predictions = Path.Combine(folder, "predictions.csv");
-        result.Model.Save(model);
-        File.Delete(predictions);
-        WarmCommands.Run("predict", "--model", model, "--data", Path.Combine(folder, "fresh.csv"), "--to", predictions);
-        return predictions;
     }
 
     /// <summary>Returns for each stated interval whether it holds. A run that states none counts as one miss.</summary>

@@ -41,6 +41,9 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
     /// <summary>How far ahead a series is forecast; null for independent rows.</summary>
     public string? Horizon { get; init; }
 
+    /// <summary>For a task of <c>churn_tables.py</c>, how its sites differ: alike, features or labels. Otherwise null.</summary>
+    public string? Division { get; init; }
+
     public string? Source =>
         Published?.Split('/') is [var name, var file] && DatasetLocation.Find(name) is { } folder
             ? Path.Combine(folder, file) : null;

@@ -31,6 +31,16 @@ internal static class WarmCommands
         }
     }
 
+    /// <summary>Predicts a task's fresh rows, and returns the path of the predictions.</summary>
+    public static string Predict(RunResult result, string folder)
+    {
+        string model = Path.Combine(folder, "model.safetensors"), predictions = Path.Combine(folder, "predictions.csv");
+        result.Model.Save(model);
+        File.Delete(predictions);
+        Run("predict", "--model", model, "--data", Path.Combine(folder, "fresh.csv"), "--to", predictions);
+        return predictions;
+    }
+
     /// <summary>Trains with a run file, and predicts the fresh rows with the exported model.</summary>
     public static (string Predictions, int Rounds, double Seconds) Train(string file, string fresh)
     {

@@ -134,6 +134,10 @@ class DrawnTable(Contest):
 
 
 def create_task(folder: Path, task: dict[str, Any], seed: int) -> Any:
+    if task["division"]:
+        import churn_tables
+
+        return churn_tables.ChurnTable(folder, task, seed)
     if task["isPrivate"] and task["isDrawn"]:
         import hospital_tables
 

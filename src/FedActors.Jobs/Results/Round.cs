@@ -39,6 +39,8 @@ public sealed class Round
     /// <summary>The sites whose updates were invalid.</summary>
     public IReadOnlyList<string> Refused => _row.Sites?.Refused ?? [];
 
+    internal DateTimeOffset ClosedAt => _row.ClosedAt;
+
     /// <summary>Returns one line for a log.</summary>
     public override string ToString()
     {
