@@ -2,6 +2,7 @@ namespace FedActors.Core.Findings;
 
 // Findings on which sites and classes a model and its score cover.
 [JsonDerivedType(typeof(SitesDeparted), "sites-departed")]
+[JsonDerivedType(typeof(BeganWithout), "began-without")]
 [JsonDerivedType(typeof(ModelPredatesJoin), "model-predates-join")]
 [JsonDerivedType(typeof(ScoreIncomplete), "score-incomplete")]
 [JsonDerivedType(typeof(RareClass), "rare-class")]
@@ -42,6 +43,15 @@ internal partial record Finding
                 ? $"{absence} No later model proved clearly better, so the model of round {ExportedRound} is exported."
                 : $"{absence} The other sites trained the model until round {ExportedRound}, so it may suit them better.";
         }
+    }
+
+    /// <summary>The first wait has expired, and the run has begun with its quorum.</summary>
+    /// <param name="Sites">The missing sites, as far as their names are known.</param>
+    public sealed record BeganWithout(IReadOnlyList<string> Sites) : Finding
+    {
+        public override string Describe() =>
+            $"the run began without {(Sites is [] ? "some of the expected sites" : string.Join(", ", Sites))}, because "
+            + "run.wait-max had passed. The model may suit a missing site less. To insist on all sites, set run.members-min.";
     }
 
     /// <summary>No model beat the best one after a site had joined or returned.</summary>

@@ -20,7 +20,7 @@ internal abstract record LifecycleInput
     public abstract record OfRun(string Run) : LifecycleInput;
 
     /// <summary>An operator has changed the run's desired state or its quorum.</summary>
-    public sealed record CommandGiven(string Run, RunWish Wish, int SitesMin) : OfRun(Run);
+    public sealed record CommandGiven(string Run, RunWish Wish, int SitesMin, int? FewestSites = null) : OfRun(Run);
 
     public sealed record SiteDecided(string Run, SiteVerdict Verdict) : OfRun(Run);
 
@@ -61,6 +61,9 @@ internal sealed record SiteNeed(IReadOnlyList<string> Ready)
 {
     /// <summary>The run's fixed cohort, without which it cannot continue.</summary>
     public IReadOnlyList<string> Required { get; init; } = [];
+
+    /// <summary>The sites that the run cannot do without, if others may come and go.</summary>
+    public IReadOnlyList<string> Core { get; init; } = [];
 
     /// <summary>Sites whose decision the step waits for, although it can continue if they decline.</summary>
     public IReadOnlyList<string> Awaited { get; init; } = [];

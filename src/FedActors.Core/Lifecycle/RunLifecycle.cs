@@ -100,6 +100,7 @@ internal sealed class RunLifecycle
             case LifecycleInput.CommandGiven command:
                 _sites.Need = IsInStep || command.SitesMin == _sites.Quorum ? _sites.Need : null;
                 (_wish, _sites.Quorum) = (_wish == RunWish.Stop ? _wish : command.Wish, command.SitesMin);
+                _sites.Fewest = command.FewestSites;
                 break;
             case LifecycleInput.SiteDecided { Verdict: var verdict } when !IsClosing:
                 // Only a step can tell whether an obstacle remains, so an interrupted run tries again.
@@ -171,7 +172,7 @@ internal sealed class RunLifecycle
         else if (Record.State is LifecycleState.Waiting wait && (Wait is not null || wait.For == WaitReason.PrivacyBudget)
             && _allowance.Left is { } left && clock.HasPassed(stalledAt, left) && !IsRecovering(clock))
         {
-            _end = Expire(wait);
+            EndWait(clock, wait);
         }
     }
 
@@ -201,6 +202,20 @@ internal sealed class RunLifecycle
         {
             Drive(clock, grant, effects);
         }
+    }
+
+    private void EndWait(LifecycleClock clock, LifecycleState.Waiting wait)
+    {
+        if (HasRounds || wait.For == WaitReason.PrivacyBudget || _sites.PlanShortStart() is not { } start)
+        {
+            _end = Expire(wait);
+            return;
+        }
+
+        Record = Record with { ShortStart = start, State = new LifecycleState.Queued(), Since = clock.Now, WaitEnds = null };
+        (_sites.Quorum, _stalledAt, _enoughAt) = (start.Sites, clock.Now, null);
+        _allowance.Renew();
+        Review(clock, _sites.Roster);
     }
 
     private LifecycleState.Ended Expire(LifecycleState.Waiting wait) =>

@@ -9,6 +9,9 @@ internal sealed record RunPlan(IReadOnlyList<RunStep> Steps)
     /// <summary>The smallest number of sites that satisfies the quorum and the masks.</summary>
     public int SitesMin { get; init; } = 1;
 
+    /// <inheritdoc cref="ShortStart.CountFewest"/>
+    public int? FewestSites { get; init; }
+
     public TimeSpan? WaitMax { get; init; }
 
     /// <inheritdoc cref="RunOptions.SetupWaitMax"/>

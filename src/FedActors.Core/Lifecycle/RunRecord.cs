@@ -42,6 +42,10 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Consenting { get; init; }
 
+    /// <summary>Null unless the run has stopped waiting for sites that never came.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ShortStart? ShortStart { get; init; }
+
     /// <summary>Every occasion on which the run continued after it had ended.</summary>
     public IReadOnlyList<Reopening> Reopenings { get; init; } = [];
 

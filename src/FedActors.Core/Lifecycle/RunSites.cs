@@ -15,14 +15,17 @@ internal sealed class RunSites(RunPlan plan)
     /// <summary>The plan's minimum, as changed by operators.</summary>
     public int Quorum { get; set; } = plan.SitesMin;
 
+    /// <inheritdoc cref="RunPlan.FewestSites"/>
+    public int? Fewest { get; set; } = plan.FewestSites;
+
     /// <summary>What the current step has reported; null if it has not stalled.</summary>
     public SiteNeed? Need { get; set; }
 
     public int Min => Math.Max(Quorum, Need?.SitesMin ?? 0);
 
     /// <summary>Whether the sites that are connected and do not object are enough for the run to proceed.</summary>
-    public bool AreEnough =>
-        Need is null or { Obstacle: null, AwaitsShift: false } && Required.Concat(Awaited).All(IsAvailable) && Available >= Min;
+    public bool AreEnough => Need is null or { Obstacle: null, AwaitsShift: false }
+        && Required.Concat(Core).Concat(Awaited).All(IsAvailable) && Available >= Min;
 
     public int Available => Eligible.Count(IsAvailable);
 
@@ -37,6 +40,8 @@ internal sealed class RunSites(RunPlan plan)
     private IReadOnlyList<string> Ready => Need?.Ready ?? [];
 
     private IReadOnlyList<string> Required => Need is { Required: [_, ..] cohort } ? cohort : plan.Sites;
+
+    private IReadOnlyList<string> Core => Need?.Core ?? [];
 
     private IEnumerable<string> Awaited => (Need?.Awaited ?? []).Where(site => !IsLost(site));
 
@@ -64,6 +69,11 @@ internal sealed class RunSites(RunPlan plan)
             missing = unanswered;
         }
 
+        if (missing.Intersect(Core).ToArray() is [_, ..] indispensable)
+        {
+            (missing, approving) = (indispensable, [.. approving.Intersect(Core)]);
+        }
+
         (WaitReason reason, IEnumerable<string> parties) = Need?.Obstacle switch
         {
             WaitReason.Operator => (WaitReason.Operator, []),
@@ -73,6 +83,22 @@ internal sealed class RunSites(RunPlan plan)
             _ => (missing.Length > 0 ? WaitReason.Sites : WaitReason.Newcomers, missing.AsEnumerable()),
         };
         return new LifecycleState.Waiting(reason, [.. parties.Take(NamedMax)]);
+    }
+
+    /// <summary>Returns how the run can begin without the sites that it still expects, or null if it cannot.</summary>
+    public ShortStart? PlanShortStart()
+    {
+        // If enough sites are connected, the run has been waiting for one that never got ready.
+        string[] here = [.. Eligible.Where(IsAvailable)];
+        here = here.Length < Quorum ? here : [.. here.Intersect(Ready)];
+        bool suffice = here.Length >= Fewest && here.Length >= (Need?.SitesMin ?? 0) && Required.Concat(Core).All(here.Contains);
+        if (!suffice || here.Length >= Quorum || Need is { Obstacle: not null })
+        {
+            return null;
+        }
+
+        IEnumerable<string> missing = Eligible.Except(here).Where(site => !IsLost(site)).Order(StringComparer.Ordinal);
+        return new ShortStart(here.Length, [.. missing.Take(NamedMax)]);
     }
 
     /// <summary>Returns the end of a run that can no longer get its sites, or null if it still can.</summary>
@@ -90,7 +116,8 @@ internal sealed class RunSites(RunPlan plan)
         bool isMistyped = isUntried && lost.Count(site => site.Cause == DeclineCause.NoColumn) >= Math.Max(2, Min)
             && Eligible.Where(Roster.Connected.Contains).All(IsLost)
             && !_verdicts.Values.Any(verdict => verdict.Decision == Acceptance.Accepted);
-        if (lost.Length == 0 || !(Required.Count > 0 || isMistyped || (left < Min && !expectsNewcomers)))
+        bool isIndispensable = Required.Count > 0 || Core.Any(IsLost);
+        if (lost.Length == 0 || !(isIndispensable || isMistyped || (left < Min && !expectsNewcomers)))
         {
             return null;
         }

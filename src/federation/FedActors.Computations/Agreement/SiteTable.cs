@@ -71,6 +71,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteHoldOut? HoldOut { get; init; }
 
+    /// <summary>Whether the site lacks the permission to add classes or categories to a masked study that has begun.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WithholdsNewWords { get; init; }
+
     /// <summary>Whether the node knows the check for a reversed outcome. Nodes of earlier releases do not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksOutcomes { get; init; }

@@ -8,10 +8,15 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
     /// <summary>The most words that a run gains from all sites together, and the most characters in one.</summary>
     public const int WordsMax = 100, WordLengthMax = 200;
 
+    public const string OtherSpellings = "they may be other spellings of known ones";
+    public const string ThirdAnswer = "a column of yes and no cannot gain a third value";
+    public const string MasksHideNothing = "masks do not hide what only one site adds to a model";
+
+    public const string PermissionAdvice = "To allow that, the site adds the line "
+        + "`node.policy.permissions = [new-categories]` to its node.conf, with any earlier permissions, and restarts";
+
     // With fewer rounds, a model cannot learn a class.
     private const int RoundsLeftMin = 10;
-
-    private const string OtherSpellings = "they may be other spellings of known ones";
 
     private string SpellingAdvice =>
         $"If so, the site maps them with {Section}.spellings; if not, it lists all its values in {Declaration}";
@@ -36,6 +41,9 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
         return $"To train a wider model with that site: `fedactors start{label} --model {model}{regression}{masks}`";
     }
 
+    public static bool IsPrintable(string? word) =>
+        word is { Length: <= WordLengthMax } && !string.IsNullOrWhiteSpace(word) && !word.Any(char.IsControl);
+
     public GrowthVerdict Decide(string site, WordOffer offer)
     {
         GrowthVerdict Refuse(string reason, string? advice = null) =>
@@ -57,8 +65,7 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
         // A new run needs the words in advance only if its file lists the others.
         if (offer.LacksPermission && (obstacle is null || run.Data.Schema is not null))
         {
-            return Refuse("masks do not hide what only one site adds to a model", "To allow that, the site adds the line "
-                + "`node.policy.permissions = [new-categories]` to its node.conf, with any earlier permissions, and restarts");
+            return Refuse(MasksHideNothing, PermissionAdvice);
         }
 
         if (offer.NewWords.Count > WordsMax || !offer.NewWords.All(IsWellFormed))
@@ -120,7 +127,7 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
         }
 
         // The other sites may write such a column as 0 and 1, which an ordinary category would not match.
-        return FindColumn(word)!.Kind == ColumnKind.YesNo ? "a column of yes and no cannot gain a third value" : null;
+        return FindColumn(word)!.Kind == ColumnKind.YesNo ? ThirdAnswer : null;
     }
 
     private string? QuestionSpelling(NewWord word, WordOffer offer)
@@ -139,8 +146,7 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
             ? $"Is {word} another name for one of {Cells.List(FindColumn(word)!.Categories)}?" : null;
     }
 
-    private bool IsWellFormed(NewWord? word) => word is { Word.Length: <= WordLengthMax } && !string.IsNullOrWhiteSpace(word.Word)
-        && !word.Word.Any(char.IsControl) && FindColumn(word) is { HasCategories: true };
+    private bool IsWellFormed(NewWord? word) => IsPrintable(word?.Word) && FindColumn(word!) is { HasCategories: true };
 
     private SchemaColumn? FindColumn(NewWord word) => WordOffer.FindColumn(schema, word);
 }

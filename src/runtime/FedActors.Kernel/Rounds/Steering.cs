@@ -11,12 +11,16 @@ internal sealed record Steering(int? MembersMin = null, int? UploadsMin = null, 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Note { get; init; }
 
+    /// <summary>The sites that the first round still waits for, after the wait for more has expired. No operator sets it.</summary>
+    [JsonIgnore]
+    public int? MembersExpected { get; init; }
+
     public T ApplyTo<T>(T run)
         where T : RoundOptions =>
         (Pacing is null ? run : (T)run.With(Pacing)) with
         {
             MembersMin = MembersMin ?? run.MembersMin,
-            MembersExpected = MembersMin < run.MembersExpected ? MembersMin : run.MembersExpected,
+            MembersExpected = run.MembersExpected is null ? null : MembersExpected ?? MembersMin ?? run.MembersExpected,
             UploadsMin = UploadsMin ?? run.UploadsMin,
 
             // No shift goes below a quorum that an operator has stated.

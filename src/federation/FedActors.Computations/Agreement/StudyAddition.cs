@@ -1,0 +1,28 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>What a newcomer adds to a study that has begun. <see cref="StudyGrowth"/> decides that.</summary>
+/// <param name="Levels">The new classes and categories, by the study's names of their columns.</param>
+internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, string[]> Levels, Finding[] Findings)
+{
+    public int CellMin { get; init; }
+
+    /// <inheritdoc cref="Study.RowsPerPerson"/>
+    public int RowsPerPerson { get; init; }
+
+    public IReadOnlyList<string>? MissingWords { get; init; }
+
+    /// <summary>Appends the words that no other newcomer has brought, so every earlier level keeps its index.</summary>
+    public Study Widen(Study study)
+    {
+        StudyColumn Append(StudyColumn column) => Levels.TryGetValue(column.Name, out string[]? words)
+            ? column with { Levels = [.. column.Levels!, .. words.ExceptBy(column.Levels!.Select(CategoryKey.Of), CategoryKey.Of)] }
+            : column;
+        return study.AddFindings(Findings) with
+        {
+            Columns = [.. study.Columns.Select(Append)],
+            CellMin = Math.Max(study.CellMin, CellMin),
+            RowsPerPerson = Math.Max(study.RowsPerPerson, RowsPerPerson),
+            MissingWords = MissingWords is null or [] ? study.MissingWords : [.. (study.MissingWords ?? []).Union(MissingWords)],
+        };
+    }
+}

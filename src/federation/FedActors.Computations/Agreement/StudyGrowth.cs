@@ -1,0 +1,133 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>Compares a newcomer's table with a model's study that has begun. The study's columns stay, and can gain levels.</summary>
+/// <param name="study">The study with which the run began.</param>
+internal sealed class StudyGrowth(FederationOptions run, Study study)
+{
+    private const string NewRun = "Start a new run while that site is connected";
+
+    /// <exception cref="AgreementException">The site cannot join. The message names none of its values.</exception>
+    public StudyAddition Review(string site, SiteTable table)
+    {
+        RequireSameTask(table);
+        Dictionary<string, string[]> levels = [];
+        List<Finding> findings = [.. Finding.CopiedRows.Find(table.HoldOut is { HasCopies: true } ? [site] : [])];
+        foreach (StudyColumn column in study.Columns)
+        {
+            IReadOnlyList<string> own = Match(column, table).Words ?? [];
+            var known = new CategoryIndex(column.Levels ?? own);
+            string[] words = [.. own.Where(word => known.Of(word) < 0)];
+            if (words is [])
+            {
+                continue;
+            }
+
+            if (FindObstacle(column, own, words, table.WithholdsNewWords) is not var (reason, advice))
+            {
+                levels[column.Name] = words;
+                continue;
+            }
+
+            // An unknown category counts as a missing value, but a site cannot train without its classes.
+            findings.Add(column.Name == study.Label
+                ? throw new AgreementException($"the model cannot gain its classes, because {reason}. {advice}.")
+                : new Finding.WordsLeftOut(site, reason, advice == NewRun ? advice : $"{advice}. That applies to later runs"));
+        }
+
+        (int cellMin, int rowsPerPerson) = (table.CellMin ?? DataSetRules.CellMinDefault, table.RowsPerPerson ?? 1);
+        return new StudyAddition(site, levels, [.. findings.Distinct()])
+        {
+            // A study that has counted only rows so far keeps doing so, with a threshold that allows for repeated people.
+            CellMin = study.CountsPeople ? cellMin : Threshold.RowsMin(Math.Max(cellMin, study.CellMin), rowsPerPerson),
+            RowsPerPerson = study.CountsPeople ? rowsPerPerson : 0,
+            MissingWords = MissingUnion.Of([(site, table)], study.Columns.SelectMany(column => column.Levels ?? []), []),
+        };
+    }
+
+    private static SiteColumn Match(StudyColumn agreed, SiteTable table)
+    {
+        SiteColumn own = table.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], agreed.Name))
+            ?? throw new AgreementException($"its table has no column \"{agreed.Name}\". Map the site's name for it with "
+                + "data.csv.spellings, or add an empty column, and restart the node.");
+        return Fits(own, agreed) ? own : throw new AgreementException(
+            $"the run has {DescribeValues(agreed)} in the column \"{agreed.Name}\", but this site does not. `fedactors data show "
+            + "FILE` shows how the column is read. Correct it, and restart the node.");
+    }
+
+    private static bool Fits(SiteColumn own, StudyColumn agreed)
+    {
+        if (own.PassedOver is not null || (own.IsText != agreed.IsText && !own.IsEmpty))
+        {
+            return false;
+        }
+
+        if (agreed.Levels is { } levels)
+        {
+            return own.Words is not null || (Wording.AreYesNo(levels) ? own.IsBinary : StudyLevels.AreNumbers(levels));
+        }
+
+        if (own.Words is { } words)
+        {
+            return !own.HasOther && words.All(word => Cells.Usual.IsMissingNumber(word));
+        }
+
+        bool hasSameUnit = own.Unit is null || agreed.Unit is null || own.Unit == agreed.Unit;
+        return hasSameUnit && agreed.IsDate == (own.Kind == ColumnKind.Date);
+    }
+
+    private static string DescribeValues(StudyColumn column) => column switch
+    {
+        { IsText: true } => "free text",
+        { Levels: not null } => "categories",
+        { IsDate: true } => "dates",
+        { Unit: { } unit } => $"numbers in {unit}",
+        _ => "numbers",
+    };
+
+    private void RequireSameTask(SiteTable table)
+    {
+        bool hasClasses = study.Column(study.Label!).Levels is not null;
+        if (!DataRequest.Names([table.Label], study.Label!) || hasClasses != table.Classes is not null)
+        {
+            throw new AgreementException($"the run predicts \"{study.Label}\" as {(hasClasses ? "a class" : "a number")}, but "
+                + "this site does not. Correct its data.csv.label or data.csv.regression, and restart the node.");
+        }
+
+        if (table.HoldOut is { IsNeeded: true } && run.Study!.HoldsOut && !study.SharesHoldOut)
+        {
+            throw new AgreementException($"its groups or repeated rows need data.split = shared. {NewRun}.");
+        }
+    }
+
+    /// <param name="own">All of the site's words in the column.</param>
+    /// <param name="words">Those that the study lacks.</param>
+    private (string Reason, string Advice)? FindObstacle(
+        StudyColumn column, IReadOnlyList<string> own, string[] words, bool lacksPermission)
+    {
+        bool isLabel = column.Name == study.Label;
+        string[] unused = [.. column.Levels!.ExceptBy(own.Select(CategoryKey.Of), CategoryKey.Of)];
+        bool replacesClasses = isLabel && words.Length == own.Count && words.Length == unused.Length;
+        if (words.Length > GrowthRules.WordsMax || !words.All(GrowthRules.IsPrintable))
+        {
+            return ($"a column gains at most {GrowthRules.WordsMax} of them from a site, each a short printable text", NewRun);
+        }
+
+        if (replacesClasses || words.Any(word => unused.Any(known => Wording.IsMisspelt(word, known))))
+        {
+            return (GrowthRules.OtherSpellings, "If so, the site maps them with data.csv.spellings; if not, it lists its own "
+                + $"and the run's values of \"{column.Name}\" in data.csv.categories");
+        }
+
+        if (run.Model.From is not null || StudyNeeds.For(run.Study!.Levels, column.Name) is not null)
+        {
+            return ("the run's settings or model.from determine them", "Start a new run that has them");
+        }
+
+        if (!isLabel && Wording.AreYesNo(column.Levels!))
+        {
+            return (GrowthRules.ThirdAnswer, NewRun);
+        }
+
+        return study.IsMasked && lacksPermission ? (GrowthRules.MasksHideNothing, GrowthRules.PermissionAdvice) : null;
+    }
+}
