@@ -133,7 +133,8 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         _messages.WarnAll(node.Ineffective.Select(setting => $"{site.Name}: {setting}"));
         FederationOptions own = node.Federation;
         CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, _failure, _messages);
-        return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules)
+        DataSetRules rules = node.Rules with { Permissions = node.Rules.Permissions | SitePermissions.OwnSums };
+        return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, rules)
         {
             Noise = site.Noise,
         };

@@ -41,9 +41,11 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "CellMin ChecksEvents ChecksOutcomes Classes Columns GivesSums GroupName GroupSize GrowsTrial HasDependentRows "
-            + "HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
+            "CellMin ChecksEvents ChecksOutcomes Classes Columns Consent GivesSums GroupName GroupSize GrowsTrial "
+            + "HasDependentRows HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
             + "RowsPerPerson SeriesColumn SitesMin",
+        [typeof(SiteConsent)] = "History IsGiven SitesMin",
+        [typeof(CohortHistory)] = "Core Groups Revealed",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",

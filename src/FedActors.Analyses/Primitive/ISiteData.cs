@@ -114,4 +114,10 @@ public enum SitePermissions
 
     /// <summary>Using columns of free text as features. The sums of hashed words can reveal the words.</summary>
     FreeText = 8192,
+
+    /// <summary>
+    /// Letting a masked model's run continue without this site, give it less work or admit it late. The seed node can then derive
+    /// this site's own sums, as if they were unmasked. The node checks this permission.
+    /// </summary>
+    OwnSums = 16384,
 }

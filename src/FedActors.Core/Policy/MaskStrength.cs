@@ -23,6 +23,12 @@ public sealed record MaskStrength
     /// </summary>
     public (string Found, string Allowed)? Judge(SecAggSetting setting) => Judge(MaskPlan.Of(setting));
 
+    /// <summary>Returns the fewest sites of a study whose masks are strong enough, or 1 if any masks are.</summary>
+    internal int CountSitesNeeded() => CollusionMin == 0 && ThresholdMin <= 1
+        ? 1
+        : Enumerable.Range(SecAggSetting.CohortMin, SecAggSetting.CohortEnd - SecAggSetting.CohortMin)
+            .FirstOrDefault(sites => Judge(MaskPlan.OfFixedCohort(sites)) is null, SecAggSetting.CohortEnd);
+
     internal (string Found, string Allowed)? Judge(MaskPlan setting)
     {
         int colluders = GraphParameters.Corrupt(setting.CohortMax, CollusionMin);

@@ -14,6 +14,19 @@ internal sealed record QuerySite(bool IsMasked, Sha256Digest Subject)
     /// </summary>
     public Func<ClientId[], string?>? AdmitCohort { get; init; }
 
+    /// <summary>
+    /// The certified names of the sites that must be in every masked sum, if the others may change. It replaces the limit on
+    /// cohorts. The site must have accepted its own place inside or outside this core.
+    /// </summary>
+    public IReadOnlyList<string>? Core { get; init; }
+
+    /// <summary>Checks a cohort's certified names against the site's history. It returns why the site refuses, or null.</summary>
+    public Func<string[], string?>? ReviewCohort { get; init; }
+
     /// <summary>The certified names of the only sites with which a node shares masks; null for any.</summary>
     public IReadOnlyList<string>? Peers { get; init; }
+
+    /// <summary>Returns the terms of a site in the aggregator's own process, whose certificate has only a number.</summary>
+    public static QuerySite Approve(QueryOptions queries, Sha256Digest subject) =>
+        new(queries.IsMasked, subject) { Core = queries.Core?.Select(site => $"{site}").ToArray() };
 }

@@ -97,7 +97,30 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
     /// Records that the site is about to answer masked queries in this cohort. Returns the reason for a refusal, or null if the
     /// site may answer.
     /// </summary>
-    public string? AdmitCohort(ClientId[] cohort) => site.Memory?.AdmitCohort(site.Queries!.Subject, cohort) != false ? null
+    public string? AdmitCohort(CertifiedSite[] cohort)
+    {
+        QuerySite approved = site.Queries!;
+        string[] names = [.. cohort.Select(each => each.Name)];
+        if (approved.Core?.Except(names).ToArray() is [_, ..] missing)
+        {
+            return $"{QueryWork.Refused}the sum lacks {string.Join(" and ", missing)}, which must be in every sum of the run";
+        }
+
+        if (approved.ReviewCohort?.Invoke(names) is { } refusal)
+        {
+            return QueryWork.Refused + refusal;
+        }
+
+        ClientId[] clients = [.. cohort.Select(each => each.Client)];
+        return approved switch
+        {
+            { AdmitCohort: { } admit } => admit(clients),
+            { Core: null } => CountCohort(clients),
+            _ => null,
+        };
+    }
+
+    private string? CountCohort(ClientId[] cohort) => site.Memory?.AdmitCohort(site.Queries!.Subject, cohort) != false ? null
         : $"{QueryWork.Refused}the site has already answered this study as part of {SeenRun.RevealsMax} other sets of sites, or "
             + "cannot record the current set. Comparing sums over different sets of sites would disclose individual answers; "
             + "run the study with the same sites as before";

@@ -47,7 +47,7 @@ internal sealed record SiteSecurity
         Invariant.Require(Policy is null || Memory is not null);
         var rules = new SiteRules(this);
         return (rules, Queries is { } approved
-            ? new QueryClient(approved.IsMasked, Secrets, Trust, approved.AdmitCohort ?? rules.AdmitCohort)
+            ? new QueryClient(approved.IsMasked, Secrets, Trust, rules.AdmitCohort) { Core = approved.Core }
             : Secrets is null || Trust is null ? PlainSumClient.Instance : new MaskedClient(Secrets, Trust, rules));
     }
 }

@@ -43,6 +43,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SitePrivacy? Privacy { get; init; }
 
+    /// <summary>Null if the site needs fixed sites, as regions and nodes of earlier releases do.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SiteConsent? Consent { get; init; }
+
     /// <summary>A bound on the rows of one person. In a study, null means that the node is too old to count people.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RowsPerPerson { get; init; }

@@ -41,11 +41,12 @@ internal sealed class LocalStudy
             return;
         }
 
-        (string, SiteTable)[] described = [.. _sites.Select(each => (each.Site, StudyDescription.Of(each.Table, cellMin: 1)))];
+        (string, SiteTable)[] described = [.. _sites.Select(each =>
+            (each.Site, StudyDescription.Of(each.Table, cellMin: 1) with { Consent = FindConsent(each.Site) }))];
         described = regionOf is null ? described : [.. described.Index().GroupBy(each => regionOf(each.Index), each => each.Item)
             .Select(region => (region.Key, StudyDescription.OfRegion(region)))];
         Study = StudyMerge.Run(options.Study!, needs, described) with { IsMasked = options.Run.Encryption is not null, Seed = options.Seed };
-        Study = Study with { Core = options.Run.SelectsAll && regionOf is null ? [] : null };
+        Study = Study with { Core = options.Run.SelectsAll ? StudyCore.Choose(described, Study.IsMasked) : null };
         Source = options.SourceFor(Study with { Observe = report => Observe?.Invoke(report) });
     }
 
@@ -80,4 +81,8 @@ internal sealed class LocalStudy
             Defer = SiteCount > 1 && _options.Study!.ComparesOnTestRows() ? compare => _deferred[site.Value] = compare : null,
             Explain = error => $"{error.GetType().Name}: {error.Message}",
         });
+
+    /// <summary>The author of a run file holds the tables that it names, and so consents for them.</summary>
+    private SiteConsent FindConsent(string site) =>
+        _options.Rehearsed.FirstOrDefault(each => each.Name == site) is { } real ? SiteConsent.Read(real.Rules) : SiteConsent.Given;
 }

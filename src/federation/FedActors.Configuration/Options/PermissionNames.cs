@@ -16,6 +16,9 @@ internal static class PermissionNames
         (SitePermissions.ChangedSites,
             "repeating a run that uses secure aggregation with one or two sites added or removed, which reveals their "
             + "contribution"),
+        (SitePermissions.OwnSums,
+            "a masked model's run may continue without this site, give it less work or admit it late, which shows the seed "
+            + "node this site's own sums as if they were unmasked, including those of single rows"),
         (SitePermissions.UnmaskedHistograms, "histograms of boosted trees without secure aggregation, whose bins often hold a "
             + "single row"),
     ];

@@ -157,7 +157,7 @@ internal sealed class InProcessHost : IDisposable
         {
             Secrets = SystemRandomness.Instance,
             Trust = _identities.Of(id),
-            Queries = _run.Queries is { } queries ? new QuerySite(queries.IsMasked, Subject: default) : null,
+            Queries = _run.Queries is { } queries ? QuerySite.Approve(queries, subject: default) : null,
         }.CreateClient(id, _sites.ExamplesOf(id), _sites.Clients with { HeartbeatInterval = TimeSpan.Zero });
         var executor = new ClientExecutor(machine, new InProcessPort(id, Only, aggregator, models, _updateStore), _siteWork);
 

@@ -28,7 +28,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             Secrets = new SimulatedKeys(run.Options.Seed, process.Stream, client.Value, cluster.Agreements),
             Trust = cluster.Sites.Of(client),
             Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
-            Queries = run.Options.Queries is { } queries ? ApproveQueries(queries, run) : null,
+            Queries = run.Options.Queries is { } queries ? QuerySite.Approve(queries, run.Task.Configuration) : null,
         }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run, Region is null ? client : null), isRegion: Region is not null);
         // A region does not save finished updates, because each of its sites saves its own update. Answers to queries are
         // recomputed instead of saved.
@@ -246,10 +246,4 @@ internal sealed class SiteClient : IClientPort, ITrainingService
                 ? Capabilities.ListClasses(run.Task.ExamplesPerClassOf(client), DataSetRules.CellMinDefault) : null,
         }
         : null;
-
-    private static QuerySite ApproveQueries(QueryOptions queries, SimulatedRun run)
-    {
-        string? RequireCore(ClientId[] cohort) => queries.Core!.All(cohort.Contains) ? null : "a site of the core is missing";
-        return new QuerySite(queries.IsMasked, run.Task.Configuration) { AdmitCohort = queries.Core is null ? null : RequireCore };
-    }
 }

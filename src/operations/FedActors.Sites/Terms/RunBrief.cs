@@ -55,6 +55,12 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>For <see cref="RunStage.Compute"/>: the sites that answer every query, sorted by ordinal comparison.</summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
+    /// <summary>
+    /// For <see cref="RunStage.Compute"/>: the study's <see cref="Study.Core"/>. If it is set, <see cref="Sites"/> lists those
+    /// admitted so far.
+    /// </summary>
+    public IReadOnlyList<string>? Core { get; init; }
+
     /// <summary>For <see cref="RunStage.Compute"/> with <c>person-privacy</c>: the number that the queries will state.</summary>
     public int? Colluders { get; init; }
 

@@ -28,6 +28,9 @@ public interface ISiteBook : ISiteVerifier
     /// <param name="refusal">The reason for the refusal, or null if the site was registered.</param>
     /// <returns>The site's number. Valid only if there is no refusal.</returns>
     ClientId Note(int slot, ReadOnlySpan<byte> certificate, out string? refusal);
+
+    /// <summary>Returns the certified name of the site in a slot, or null if certificates have no names.</summary>
+    internal string? FindName(int slot) => null;
 }
 
 /// <summary>

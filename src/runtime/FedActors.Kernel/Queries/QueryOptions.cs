@@ -27,7 +27,7 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
     public string? Validate() =>
         Cohort.Count == 0 || Cohort.Zip(Cohort.Skip(1)).Any(pair => pair.First.Value >= pair.Second.Value)
             ? "The cohort of a computation must list one or more sites, each once and in ascending order."
-        : IsMasked && Cohort.Count < SecAggSetting.CohortMin
+        : IsMasked && Cohort.Count < (Core is [] ? 2 : SecAggSetting.CohortMin)
             ? $"Secure aggregation needs {SecAggSetting.CohortMin} or more sites, but the computation has only {Cohort.Count}: "
                 + "each site could derive the other's answer from the sum. Add a site, or set aggregation.encryption = none."
         : null;

@@ -30,6 +30,8 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time, H
     public bool Verify(int slot, ReadOnlySpan<byte> text, ReadOnlySpan<byte> signature) =>
         _seats.TryGetValue(slot, out Seat? seat) && seat.Certificate.Verifies(text, signature);
 
+    string? ISiteBook.FindName(int slot) => _seats.GetValueOrDefault(slot)?.Name;
+
     private ClientId Note(int slot, ExaminedCertificate shown, out string? refusal)
     {
         CertificateVerdict verdict = shown.Judge(PeerRole.Node, time.GetUtcNow());
@@ -51,10 +53,10 @@ internal sealed class CertificateBook(TrustAnchors anchors, TimeProvider time, H
         }
 
         _slots[client] = slot;
-        _seats[slot] = new Seat(client, shown);
+        _seats[slot] = new Seat(client, verdict.Identity.Name, shown);
         return client;
     }
 
     /// <summary>The site that occupies a cohort slot. A renewed certificate replaces the previous one.</summary>
-    private sealed record Seat(ClientId Client, ExaminedCertificate Certificate);
+    private sealed record Seat(ClientId Client, string Name, ExaminedCertificate Certificate);
 }

@@ -11,6 +11,7 @@ internal sealed class PairMasks : IDisposable
     private readonly AgreementKey _key;
     private readonly ISiteTrust _trust;
     private readonly int _sites;
+    private readonly byte[] _signedCore;
     private readonly ArrayCache<float> _bodies = new();
     private long[] _chunk = [];
     private byte[][]? _secrets;
@@ -24,13 +25,19 @@ internal sealed class PairMasks : IDisposable
     private int _lastFollowUp;
 
     /// <summary>Generates a key for the task's attempt.</summary>
-    public PairMasks(string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust)
+    /// <param name="core">
+    /// The sites that are in every sum, if the others may change. Each site signs them with its key, which proves to its peers
+    /// that it has accepted its place inside or outside this core.
+    /// </param>
+    public PairMasks(
+        string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust, IReadOnlyList<string>? core = null)
     {
+        _signedCore = core is null ? []
+            : [.. "fedactors/cohort-masks/1/core"u8, .. Encoding.UTF8.GetBytes(string.Join('\n', core))];
         (Task, _sites, _trust, _key) = (task, sites, trust, AgreementKey.Generate(randomness));
         var unsigned =
             new KeyAdvertisement(ContextOf(runId, task.Round, task.Attempt, sites), task.Slot, _key.Point, _key.Point, []);
-        Offer = new SecAggReply.Keys(
-            unsigned with { Signature = trust.Sign(CohortContext.AdvertisementText(unsigned)) }, trust.Certificate);
+        Offer = new SecAggReply.Keys(unsigned with { Signature = trust.Sign(WriteSignedText(unsigned)) }, trust.Certificate);
     }
 
     /// <summary>The task for which the key was generated.</summary>
@@ -75,7 +82,8 @@ internal sealed class PairMasks : IDisposable
     /// Called once with the verified sites. Returns the reason why this site must not answer in that cohort, or null.
     /// </param>
     public float[]? Mask(
-        RoundNumber round, Sha256Digest query, LocalUpdate.Ready answer, Func<ClientId[], string?> admit, out string? refusal)
+        RoundNumber round, Sha256Digest query, LocalUpdate.Ready answer, Func<CertifiedSite[], string?> admit,
+        out string? refusal)
     {
         lock (_gate)
         {
@@ -175,9 +183,11 @@ internal sealed class PairMasks : IDisposable
         return mask;
     }
 
-    private string? Agree(Func<ClientId[], string?> admit)
+    private byte[] WriteSignedText(KeyAdvertisement keys) => [.. CohortContext.AdvertisementText(keys), .. _signedCore];
+
+    private string? Agree(Func<CertifiedSite[], string?> admit)
     {
-        var cohort = new ClientId[_sites];
+        var cohort = new CertifiedSite[_sites];
         if ((Verify(cohort) ?? admit(cohort)) is { } refusal)
         {
             return refusal;
@@ -194,7 +204,7 @@ internal sealed class PairMasks : IDisposable
     /// <summary>
     /// Verifies that the list contains this site's key and, in every other slot, a key signed by a distinct certified site.
     /// </summary>
-    private string? Verify(ClientId[] cohort)
+    private string? Verify(CertifiedSite[] cohort)
     {
         IReadOnlyList<KeyAdvertisement> listed = List!.Cohort.Advertised;
         if (listed.Count != _sites || List.Certificates.Count != _sites)
@@ -205,8 +215,9 @@ internal sealed class PairMasks : IDisposable
         ISiteBook book = _trust.OpenBook();
         for (int slot = 0; slot < _sites; slot++)
         {
-            cohort[slot] = book.Note(slot, List.Certificates[slot], out string? untrusted);
-            byte[] text = CohortContext.AdvertisementText(listed[slot] with { Context = Offer.Advertisement.Context });
+            ClientId client = book.Note(slot, List.Certificates[slot], out string? untrusted);
+            cohort[slot] = new CertifiedSite(client, book.FindName(slot) ?? $"{client}");
+            byte[] text = WriteSignedText(listed[slot] with { Context = Offer.Advertisement.Context });
             if (untrusted is not null || listed[slot].Slot != slot || !book.Verify(slot, text, listed[slot].Signature))
             {
                 return $"the key in slot {slot} is not valid: {untrusted ?? "its site has not signed it for this attempt"}";

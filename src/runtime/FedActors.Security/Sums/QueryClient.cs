@@ -8,8 +8,8 @@ namespace FedActors.Security.Sums;
 /// <param name="admit">
 /// Returns the reason why the site must not answer in the given cohort, or null. See <see cref="PairMasks.Mask"/>.
 /// </param>
-internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISiteTrust? trust, Func<ClientId[], string?> admit)
-    : ISumClient
+internal sealed class QueryClient(
+    bool isMasked, ISecretRandomness? secrets, ISiteTrust? trust, Func<CertifiedSite[], string?> admit) : ISumClient
 {
     // The maximum number of values that are masked on the calling thread. Up to this size, that is faster than dispatching to
     // another thread.
@@ -17,6 +17,12 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
 
     private volatile PairMasks? _masks;
     private byte[] _followUpBody = [];
+
+    /// <summary>The sites that are in every sum, if the others may change; otherwise null.</summary>
+    public IReadOnlyList<string>? Core { get; init; }
+
+    // Each of two sites can derive the other's answer, to which all sites of a run with an empty core have consented.
+    private int SitesMin => Core is [] ? 2 : SecAggSetting.CohortMin;
 
     public string? Validate(ClientMessage.TrainTask task) =>
         task is not { Query: { } query, Terms: { } terms, Masked: null, Deferred: null, IsKept: false }
@@ -26,8 +32,8 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
                 + "the opposite"
         : !isMasked ? null
         : secrets is null || trust is null ? $"{QueryWork.Refused}the site cannot sign its key because it has no signing identity"
-        : terms.Cohort is < SecAggSetting.CohortMin or > SecAggSetting.CohortEnd || (uint)task.Key.Slot >= terms.Cohort
-            ? $"{QueryWork.Refused}secure aggregation needs {SecAggSetting.CohortMin} to {SecAggSetting.CohortEnd} sites, "
+        : terms.Cohort < SitesMin || terms.Cohort > SecAggSetting.CohortEnd || (uint)task.Key.Slot >= terms.Cohort
+            ? $"{QueryWork.Refused}secure aggregation needs {SitesMin} to {SecAggSetting.CohortEnd} sites, "
                 + "including this one"
         : query.Keys is null || (query.Keys == _masks?.Keys && terms.Cohort == _masks.Sites) ? null
         : "the site does not have the keys that the task requires";
@@ -45,7 +51,7 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
         if (isNewAttempt)
         {
             _masks?.Dispose();
-            _masks = new PairMasks(task.Terms!.RunId, task.Key, task.Terms.Cohort, secrets!, trust!);
+            _masks = new PairMasks(task.Terms!.RunId, task.Key, task.Terms.Cohort, secrets!, trust!, Core);
         }
 
         if (task.Query is { IsMasked: true, Keys: null })
@@ -139,7 +145,7 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
     }
 
     private sealed record AnswerMasking(
-        LocalUpdate.Ready Update, ClientMessage.TrainTask Task, PairMasks Masks, Func<ClientId[], string?> Admit)
+        LocalUpdate.Ready Update, ClientMessage.TrainTask Task, PairMasks Masks, Func<CertifiedSite[], string?> Admit)
             : MaskingOrder(Update, 1)
     {
         public override LocalUpdate.Ready? Run(out string? refusal) =>
