@@ -2,6 +2,7 @@ namespace FedActors.Core.Findings;
 
 // Findings on which sites and classes a model and its score cover.
 [JsonDerivedType(typeof(SitesDeparted), "sites-departed")]
+[JsonDerivedType(typeof(BeganWithout), "began-without")]
 [JsonDerivedType(typeof(ModelPredatesJoin), "model-predates-join")]
 [JsonDerivedType(typeof(ScoreIncomplete), "score-incomplete")]
 [JsonDerivedType(typeof(SitesLost), "sites-lost")]
@@ -55,6 +56,15 @@ internal partial record Finding
         public override string Describe() =>
             $"the fit began again when its sites changed, so the model has learnt nothing from {string.Join(", ", Sites)}. "
             + "To include all sites, repeat the run while they are connected.";
+    }
+
+    /// <summary>The first wait has expired, and the run has begun with its quorum.</summary>
+    /// <param name="Sites">The missing sites, as far as their names are known.</param>
+    public sealed record BeganWithout(IReadOnlyList<string> Sites) : Finding
+    {
+        public override string Describe() =>
+            $"the run began without {(Sites is [] ? "some of the expected sites" : string.Join(", ", Sites))}, because "
+            + "run.wait-max had passed. The model may suit a missing site less. To insist on all sites, set run.members-min.";
     }
 
     /// <summary>No model beat the best one after a site had joined or returned.</summary>

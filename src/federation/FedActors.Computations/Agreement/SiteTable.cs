@@ -43,6 +43,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SitePrivacy? Privacy { get; init; }
 
+    /// <summary>Null if the site needs fixed sites, as regions and nodes of earlier releases do.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SiteConsent? Consent { get; init; }
+
     /// <summary>A bound on the rows of one person. In a study, null means that the node is too old to count people.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RowsPerPerson { get; init; }
@@ -70,6 +74,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>Null from earlier releases, and for a run that cannot use the shared hold-out.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteHoldOut? HoldOut { get; init; }
+
+    /// <summary>Whether the site lacks the permission to add classes or categories to a masked study that has begun.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WithholdsNewWords { get; init; }
 
     /// <summary>Whether the node knows the check for a reversed outcome. Nodes of earlier releases do not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
