@@ -13,6 +13,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
     private readonly StudyQueryReader _queries = new();
     private Prepared? _prepared;
 
+    public int LastStride { get; private set; } = 1;
+
     public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
     {
         lock (_gate)
@@ -28,6 +30,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 sum.Integers(StudyComputations.SitesField)[0] = 1;
                 long[] answer = sum.Encode(study.Rows.Data);
                 site.Answered?.Invoke(layout, answer);
+                LastStride = sum.Stride;
                 return answer;
             }
             catch (Exception error) when (error is DisclosureException or AnalysisException)

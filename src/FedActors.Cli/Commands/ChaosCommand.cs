@@ -35,11 +35,14 @@ internal static class ChaosCommand
         Option<bool> automatic = Options.Flag(
             "--automatic", "Train automatically on unlike sites that die, join late or are slow, with and without masks, and "
                 + "judge the exported model on fresh rows.");
-        Option<bool>[] kinds = [analyses, lifecycle, pacing, followUps, masks, automatic];
+        Option<bool> changingSites = Options.Flag(
+            "--changing-sites", "Run a computation whose sites die, join late or are slow, and check that no combination of its "
+                + "sums isolates a site that has not agreed.");
+        Option<bool>[] kinds = [analyses, lifecycle, pacing, followUps, masks, automatic, changingSites];
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
-            seeds, seed, runs, analyses, lifecycle, pacing, followUps, masks, automatic, Options.Json,
+            seeds, seed, runs, analyses, lifecycle, pacing, followUps, masks, automatic, changingSites, Options.Json,
         }.Does(parsed =>
         {
             int count = parsed.GetValue(seeds) ?? (parsed.GetValue(seed) is null ? SeedsDefault : 1);
@@ -91,7 +94,8 @@ internal static class ChaosCommand
                 (progress, describe, wall, stop) => ChaosRunner.Run(
                     first, count, progress, describe, wall, stop, runs: parsed.GetValue(runs),
                     computes: parsed.GetValue(analyses), lifecycle: parsed.GetValue(lifecycle), pacing: parsed.GetValue(pacing),
-                    followUps: parsed.GetValue(followUps), masks: parsed.GetValue(masks), automatic: parsed.GetValue(automatic)));
+                    followUps: parsed.GetValue(followUps), masks: parsed.GetValue(masks), automatic: parsed.GetValue(automatic),
+                    changingSites: parsed.GetValue(changingSites)));
         });
     }
 

@@ -9,6 +9,9 @@ internal static class SimulateCommand
     public static Command Build(Func<ParseResult, string, ScenarioOverrides, string?, int> playLive)
     {
         Option<bool> live = Options.Flag("--live", "Play the scenario on real processes on this machine, with the dashboard.");
+        Option<bool> drill = Options.Flag(
+            "--drill", "Make one site slow, let one join late, and kill another and the leader. For trees, --model auto and "
+                + "private models.");
         Option<string?> output =
             Options.Text("--out", "DIR", "With --live: where logs, model and measured scenario go. Default: runs/NAME-live.");
         Argument<string> file = Options.ConfigurationFile("SCENARIO.conf");
@@ -20,15 +23,23 @@ internal static class SimulateCommand
             "fedactors simulate hocon/scenarios/stragglers.conf",
             "fedactors simulate hocon/scenarios/quickstart.conf --seed 7 --rounds 50 --report runs/quickstart-report",
             "fedactors simulate study --set fleet.file=fleet.csv",
+            "fedactors simulate study --drill --live",
             "fedactors simulate hocon/scenarios/fleet.conf --live",
             "fedactors simulate hocon/scenarios/concurrent-runs.conf",
             "fedactors simulate hocon/scenarios/byzantine.conf --report runs/byzantine")
         {
-            file, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard, live, output,
+            file, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard, live, drill, output,
             PageCommand.NoBrowser,
         }.Does(parsed =>
         {
             (string path, ScenarioOverrides overrides) = Open(parsed.GetValue(file)!, changes.Of(parsed), parsed.GetValue(live));
+            string repeat = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
+            if (parsed.GetValue(drill))
+            {
+                overrides = Drill.AddTo(path, overrides, new Terminal(parsed.WantsJson).Messages);
+                repeat += " --drill";
+            }
+
             if (parsed.GetValue(live))
             {
                 return playLive(parsed, path, overrides, parsed.GetValue(output));
@@ -39,13 +50,12 @@ internal static class SimulateCommand
                 throw new UsageException("--out and --no-browser apply only with --live. For a report, use --report DIR.");
             }
 
-            return Execute(parsed, path, overrides);
+            return Execute(parsed, path, overrides, repeat);
         });
     }
 
-    private static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides)
+    private static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides, string repeat)
     {
-        string repeat = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
         if (SimulateSeveral(parsed, path, overrides, repeat) is { } code)
         {
             return code;
@@ -98,14 +108,8 @@ internal static class SimulateCommand
             return (ConfigurationFile.Require(argument), overrides);
         }
 
-        if (isLive)
-        {
-            throw new UsageException(
-                $"--live plays a scenario file. To run this folder on real processes, use {CommandText.Of("up", argument)}.");
-        }
-
         var federation = new LocalFederation(argument);
-        return (ConfigurationFile.Require(federation.RunFile), new FolderRehearsal(federation).AddSites(overrides));
+        return (ConfigurationFile.Require(federation.RunFile), new FolderRehearsal(federation).AddSites(overrides, isLive));
     }
 
     private static TrainingJob Describe(

@@ -10,7 +10,8 @@ internal static class TrainedResult
 
     /// <param name="directory">The directory in which to create the folder <c>report</c>, or null.</param>
     /// <param name="report">The directory for the report, or null.</param>
-    public static void Print(ParseResult parsed, ScoredNetwork network, string? directory, string? report)
+    /// <param name="model">The file in which the model has been saved, or null.</param>
+    public static void Print(ParseResult parsed, ScoredNetwork network, string? directory, string? report, string? model = null)
     {
         (RunStatus run, ModelSummary summary) = network;
         JsonObject json = new JsonObject().And("run", run.RunId).And("outcome", RunFilter.WordFor(run.Outcome))
@@ -25,8 +26,8 @@ internal static class TrainedResult
         string[] written = [.. new[] { directory is null ? null : Path.Combine(directory, "report"), report }.OfType<string>()
             .Select(folder => Path.Combine(folder, Path.GetFileName(ReportWriter.Write(folder, files))))];
         string[] saved = written.Length > 0 ? [$"Written: {string.Join(", ", written)}"] : [];
-        string fetch =
-            $"To fetch the model: {CommandText.Of("model", "export", "--run", run.RunId, "--to", "model.safetensors")}";
+        string fetch = model is not null ? $"Model: {model}"
+            : $"To fetch the model: {CommandText.Of("model", "export", "--run", run.RunId, "--to", "model.safetensors")}";
         JsonAnswer.Print(parsed, () => json.And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null),
             StudyText.Lines(summary).Concat(["", fetch, .. saved]).Select(Screen.Printable));
         PartialResultException.ThrowIfPartial(run.RunId, run.Partial);

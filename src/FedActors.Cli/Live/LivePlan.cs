@@ -1,7 +1,8 @@
 namespace FedActors.Cli.Live;
 
 /// <summary>Translates a scenario into the settings of real processes and a timetable of faults.</summary>
-internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
+/// <param name="Cluster">The scenario's machines and faults, with each named site at its number.</param>
+internal sealed record LivePlan(ClusterOptions Cluster, IReadOnlyList<string> Sites)
 {
     public const int SitesMax = 32;
 
@@ -12,15 +13,13 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
         FaultKind.CentreMute, FaultKind.CentreQueue,
     ];
 
-    public Scenario Scenario => scenario;
+    public required IReadOnlyList<string> SeedSettings { get; init; }
 
-    public IReadOnlyList<string> Sites { get; } =
-        [.. Enumerable.Range(0, scenario.Task.Centres).Select(site => scenario.NameOf(site) ?? $"site-{site}")];
+    /// <summary>The settings that all nodes get.</summary>
+    public IReadOnlyList<string> SiteSettings { get; init; } = [];
 
     /// <summary>The faults that silence a site's link.</summary>
     public IEnumerable<Fault> Cuts => Cluster.Faults.Where(fault => fault.Kind.Silences() != LinkDirection.None);
-
-    private ClusterOptions Cluster => scenario.Cluster;
 
     /// <summary>Refuses what real processes cannot play, before any data are loaded.</summary>
     public static void Require(ScenarioRunOptions run)
@@ -66,29 +65,10 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
         }
     }
 
-    public IEnumerable<string> SeedSettings()
-    {
-        FederationOptions options = scenario.Options;
-        string[] run = [.. RunSettings(), $"name={HoconText.Quoted(scenario.Name)}", $"run.members-min={scenario.Run.MembersMin}"];
-        if (!options.Model.IsOfProcess || options.Model.IsKnownToSites)
-        {
-            return run;
-        }
-
-        // A seed node loads no data for a TorchSharp network, so it is told their shape.
-        ExampleSet examples = ExampleLoader.Load(options, overrides.DataDirectory).Train[0];
-        return
-        [
-            .. run, "data.source=declared", "partition=null", $"data.declared.classes={examples.ClassCount}",
-            examples.Picture is { } picture ? $"data.declared.picture=[{InvariantText.Join(',', picture.ToArray())}]"
-                : $"data.declared.features={examples.FeatureCount}",
-        ];
-    }
-
     /// <param name="now">The scenario's time. A node counts its slowdowns from its own start.</param>
     public IEnumerable<string> NodeSettings(int site, TimeSpan now)
     {
-        var device = Device.Draw(Cluster.Devices, scenario.Options.Seed, site);
+        var device = Device.Draw(Cluster.Devices, Cluster.Run.Seed, site);
         IEnumerable<Period> slowdowns = (device.Profile?.Slowdowns ?? [])
             .Where(period => !(period.Until <= now + TimeSpan.FromMilliseconds(1)))
             .Select(period => new Period(period.From > now ? period.From - now : default, period.Until - now, period.Factor));
@@ -97,7 +77,7 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
         TimeSpan overhead = (device.Profile?.Overhead ?? Cluster.Devices.Overhead) + (4 * Cluster.Network.Latency);
         return
         [
-            .. RunSettings(), "threads=1", $"node.emulate.speed={device.ExamplesPerSecond:0.########}",
+            .. SiteSettings, "threads=1", $"node.emulate.speed={device.ExamplesPerSecond:0.########}",
             $"node.emulate.overhead={overhead.TotalMilliseconds:0}ms",
             $"node.emulate.upload={Math.Clamp(device.UploadBytesPerSecond, 1, 1e12):0}",
             $"node.emulate.download={Math.Clamp(device.DownloadBytesPerSecond, 1, 1e12):0}",
@@ -139,19 +119,6 @@ internal sealed class LivePlan(Scenario scenario, ScenarioOverrides overrides)
     private TimeSpan JoinOf(int site) => Cluster.Membership is { } late && site >= late.Initial
         ? late.JoinsFrom + ((late.JoinsUntil - late.JoinsFrom) * (site - late.Initial) / Math.Max(
             1, Sites.Count - late.Initial - 1)) : default;
-
-    private IEnumerable<string> RunSettings() =>
-    [
-        .. Scenario.SettingsOf(overrides), $"data.centres={Sites.Count}",
-        .. overrides.DataDirectory is { } directory ? [DataSetting(directory)] : (string[])[],
-    ];
-
-    private string DataSetting(string directory) => scenario.Options.Data.Source switch
-    {
-        DataSource.Idx => $"data.idx.directory={HoconText.Quoted(Path.GetFullPath(directory))}",
-        DataSource.Csv => $"data.csv.file={HoconText.Quoted(Path.GetFullPath(scenario.Options.Data.Csv.PathIn(directory)))}",
-        _ => throw new UsageException("with --live, --data applies only to IDX and CSV files. Name the data in the scenario."),
-    };
 }
 
 /// <param name="IsGraceful">Whether the process is asked to stop instead of being killed.</param>

@@ -3,59 +3,42 @@ using System.Diagnostics;
 namespace FedActors.Cli.Live;
 
 /// <summary>Plays a scenario on real processes. The scenario's clock starts with the first round.</summary>
-/// <param name="output">The directory for the logs, the model and the measured scenario.</param>
 /// <param name="lines">Receives the progress.</param>
-internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Action<PageRelay> showDashboard)
+internal sealed class LiveRun(LivePlan plan, TextWriter lines, Action<PageRelay> showDashboard)
 {
-    public const string ModelName = "model.safetensors", MeasuredName = "measured.conf";
-
     private const string Seed = LocalFederation.SeedName;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100), StuckAfter = TimeSpan.FromSeconds(30);
 
-    private readonly Scenario _scenario = plan.Scenario;
+    private readonly RunOptions _run = plan.Cluster.Run;
     private readonly List<Downtime> _downtimes = [.. plan.Downtimes()];
     private readonly HashSet<Downtime> _played = [];
-    private readonly List<string> _seedSettings = [.. plan.SeedSettings()];
     private readonly Stopwatch _clock = new(), _waiting = new();
-    private readonly SeededRandom _random = new(plan.Scenario.Options.Seed, 0, 0, RandomPurpose.Faults);
+    private readonly SeededRandom _random = new(plan.Cluster.Run.Seed, 0, 0, RandomPurpose.Faults);
     private Dictionary<int, LiveLink> _links = [];
     private RunWish _desired = RunWish.Run;
     private int _committed;
 
-    public UnscoredRun Play(string path, RunLog log, CancellationToken stop)
+    /// <param name="save">Fetches the results of the run before its processes are stopped.</param>
+    /// <returns>Null if the run has ended, or why it cannot.</returns>
+    public string? Play(TemporaryFederation federation, Action<ClusterConnection, RunStatus> save, CancellationToken stop)
     {
-        Directory.CreateDirectory(output);
-        using var federation = new TemporaryFederation(
-            "live", output, $"include required({HoconText.Quoted(Path.GetFullPath(path))})\n", plan.Sites);
         LocalFederation local = federation.Local;
+        Directory.CreateDirectory(local.Logs);
         plan.Sites.Append(Seed).ToList().ForEach(name => File.Delete(local.LogOf(name)));
-        if (_scenario.Options.Model is { IsKnownToSites: true, From: null })
-        {
-            string first = Path.Combine(local.Root, ModelName);
-            ModelFirstCommand.Write(local.NodeFileOf(plan.Sites[0]), [.. plan.NodeSettings(0, default)], first);
-            _seedSettings.Add($"model.from={HoconText.Quoted(first)}");
-        }
-
         _links = plan.Cuts.Select(fault => fault.Target).Distinct()
             .ToDictionary(site => site, _ => new LiveLink(new Uri(federation.Address).Port));
-        string? stuck;
         try
         {
-            stuck = Conduct(local, stop);
+            return Conduct(local, save, stop);
         }
         finally
         {
             _links.Values.ToList().ForEach(link => link.Dispose());
         }
-
-        using FederationStore store =
-            StoreFactory.Open(Options.Store($"sqlite:{Path.Combine(local.KitOf(Seed), "store")}"), new StoreOptions());
-        return Result(store, log, stuck);
     }
 
-    /// <returns>Null if the run has ended, or why it cannot.</returns>
-    private string? Conduct(LocalFederation local, CancellationToken stop)
+    private string? Conduct(LocalFederation local, Action<ClusterConnection, RunStatus> save, CancellationToken stop)
     {
         var progress = new UpProgress(lines, TimeProvider.System, stop) { ShowsSettings = false };
         using ClusterConnection connection = ClusterConnection.OpenKit(local.OperatorKit, Terminal.Errors);
@@ -63,7 +46,7 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
         using var processes =
             new LocalProcesses(local, progress.Show) { Closing = progress.Close, Abort = stop, StopMax = TimeSpan.FromSeconds(1) };
         lines.WriteLine(Screen.Printable(
-            $"Starting a seed node and {plan.Sites.Count} nodes. Logs: {output}. Operator's kit: {local.OperatorKit}"));
+            $"Starting a seed node and {plan.Sites.Count} nodes. Logs: {local.Logs}. Operator's kit: {local.OperatorKit}"));
         showDashboard(dashboard);
         while (true)
         {
@@ -79,7 +62,8 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
             if (processes.IsRunning(Seed) && Follow(connection) is { } run
                 && (run.Phase == RunPhase.Ended || _waiting.Elapsed > StuckAfter))
             {
-                Save(connection, run);
+                ReportUnplayed();
+                save(connection, run);
                 return run.Phase == RunPhase.Ended ? null : $"stuck: {run.Detail}";
             }
         }
@@ -101,15 +85,23 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
             {
                 Say($"starting {name}");
                 string[] proxy = _links.TryGetValue(site, out LiveLink? link) ? [link.Setting] : [];
-                processes.Start(name, name == Seed ? _seedSettings : plan.NodeSettings(site, now).Concat(proxy));
+                processes.Start(name, name == Seed ? plan.SeedSettings : plan.NodeSettings(site, now).Concat(proxy));
             }
         }
 
         // No first round can start the clock if the scenario begins without its seed node or its quorum.
-        if (!processes.IsRunning(Seed)
-            || plan.Sites.Count(processes.IsRunning) < Math.Max(_scenario.Run.MembersMin, QuorumOf(_scenario.Run)))
+        int needed = Math.Max(_run.MembersNeeded(hasRounds: false), QuorumOf(_run));
+        if (!processes.IsRunning(Seed) || plan.Sites.Count(processes.IsRunning) < needed)
         {
             _clock.Start();
+        }
+    }
+
+    private void ReportUnplayed()
+    {
+        foreach (string process in _downtimes.Except(_played).Select(down => down.Process).Distinct())
+        {
+            Say($"the run has ended before an outage of {process}");
         }
     }
 
@@ -134,7 +126,11 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
         try
         {
             RunStatus? run = connection.Status().Run;
-            if (run is { Phase: not RunPhase.Ended } && (run is { Round: not null } or { Committed: > 0 } || _clock.IsRunning))
+
+            // A run that its sites decline or have to approve has no first round either.
+            bool hasBegun = _clock.IsRunning || run is { Round: not null } or { Committed: > 0 } or { IsDeclined: true }
+                or { WaitsFor.Reason: WaitReason.Approval or WaitReason.Tables };
+            if (run is { Phase: not RunPhase.Ended } && hasBegun)
             {
                 _clock.Start();
                 Steer(connection, run);
@@ -155,9 +151,9 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
 
     private void Steer(ClusterConnection connection, RunStatus run)
     {
-        if (_scenario.Run.StartsWithMembersMin && run is { Steering: null, Committed: > 0 } && _desired == RunWish.Run)
+        if (_run.StartsWithMembersMin && run is { Steering: null, Committed: > 0 } && _desired == RunWish.Run)
         {
-            connection.Ask(client => client.WishAsync(run.RunId, new WishOrder("run", MembersMin: QuorumOf(_scenario.Run))));
+            connection.Ask(client => client.WishAsync(run.RunId, new WishOrder("run", MembersMin: QuorumOf(_run))));
         }
 
         if (plan.DesiredStateAt(_clock.Elapsed) is var desired && desired != _desired)
@@ -170,8 +166,8 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
     /// <summary>Plays <c>faults.vanish</c>: each new round kills its sites with the given probability.</summary>
     private void DrawDropouts(int committed)
     {
-        VanishOptions vanish = _scenario.Cluster.Vanish;
-        double chance = vanish.Probability * Math.Min(1, (double)_scenario.Run.MaskedMax / plan.Sites.Count);
+        VanishOptions vanish = plan.Cluster.Vanish;
+        double chance = vanish.Probability * Math.Min(1, (double)_run.MaskedMax / plan.Sites.Count);
         for (TimeSpan now = _clock.Elapsed; _committed < committed; _committed++)
         {
             string[] struck = [.. plan.Sites.Where(
@@ -179,49 +175,6 @@ internal sealed class LiveRun(LivePlan plan, string output, TextWriter lines, Ac
                     _random.NextBool(chance) && !_downtimes.Exists(down => down.Process == site && down.Period.Contains(now)))];
             _downtimes.AddRange(struck.Select(site => new Downtime(site, new(now, now + vanish.ReturnsAfter))));
         }
-    }
-
-    private void Save(ClusterConnection connection, RunStatus run)
-    {
-        string model = Path.Combine(output, ModelName), measured = Path.Combine(output, MeasuredName);
-        Array.ForEach([model, measured], File.Delete);
-        if (run.Committed > 0)
-        {
-            connection.Ask(async client =>
-            {
-                ModelPlace place = await client.ModelAsync(run.RunId);
-                await client.ExportAsync(place, model);
-                return place;
-            });
-            _scenario.Federated.Card.CopyTo(model, model);
-        }
-
-        if (run.Committed > 0 && _scenario.Run.Privacy?.Mechanism != PrivacyMechanism.Central)
-        {
-            DurableFile.Write(measured, connection.Ask(client => client.ScenarioAsync(run.RunId)).Settings);
-        }
-    }
-
-    private UnscoredRun Result(FederationStore store, RunLog log, string? stuck)
-    {
-        IReadOnlyList<RoundRecord> records = store.OpenJournal(new SeedIncarnation("reader", Guid.Empty)).Read(_scenario.Name);
-        FleetEstimate fleet = store.Steering.FleetOf(_scenario.Name) ?? new();
-        log.Recall(records, fleet);
-        log.Timeline = new TimelineRecorder(StoredTimeline.Read(store, _scenario.Name).Timeline);
-        LifecycleState.Ended? ended = store.Records.Find(_scenario.Name)?.End;
-        var end = new RunEnd(
-            ended?.Reason ?? RunEndReason.Failed, records.Count, records is [.., var last] ? last.NextModel : default,
-            stuck ?? ended?.Detail ?? "");
-        RunSummary summary = log.Summarise(_scenario.Name, _scenario.Run, end, events: 0, _scenario.Threads) with
-        {
-            FailedAttempts = records.Sum(record => record.Attempt - 1),
-            LateUpdates = log.Rows.Sum(row => row.Carried),
-            Joins = fleet.Sites.Values.Sum(site => site.Presence.Where((at, change) => at > 0 && change % 2 == 0).Count()),
-        };
-        ModelVector? model = store.Blobs.Find(log.Best?.Model ?? end.Model) is { } file
-            ? new WeightsFile(file).Read(_scenario.Federated.Shape) : null;
-        return new UnscoredRun(_scenario.Run, _scenario.Federated, log, end, summary, model)
-            .WithShares(fleet, site => plan.Sites[site]);
     }
 
     private void Say(string what)

@@ -1,18 +1,42 @@
 namespace FedActors.Cli.Live;
 
-/// <summary><c>fedactors simulate --live</c>: the same scenario file, on real seed and node processes.</summary>
+/// <summary><c>fedactors simulate --live</c>: the same scenario file or folder, on real seed and node processes.</summary>
 internal static class LiveSimulation
 {
     public static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides, string? output)
     {
-        ScenarioRunOptions run = StudyRun.IsIn(ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides)))
-            ? throw new UsageException(
-                "--live plays training runs. For analyses and trees on real processes, use fedactors init and up.")
-            : parsed.GetValue(Options.Contributions)
-                ? throw new UsageException("--live cannot measure --contributions; remove one of them.")
-            : Scenario.ReadRuns(path, overrides)[0];
+        if (parsed.GetValue(Options.Contributions))
+        {
+            throw new UsageException("--live cannot measure --contributions; remove one of them.");
+        }
+
+        if (overrides.Folder is not null)
+        {
+            var folder = new LiveFolder(parsed, overrides);
+            output = ChooseOutput(output, folder.RunName);
+            return folder.Execute(Prepare(parsed, folder.Plan), output);
+        }
+
+        if (StudyRun.IsIn(ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides))))
+        {
+            throw new UsageException("the nodes of this run need a table and a policy each. Create them with fedactors init, "
+                + "and give its folder to simulate --live.");
+        }
+
+        ScenarioRunOptions run = Scenario.ReadRuns(path, overrides)[0];
         LivePlan.Require(run);
-        output ??= Path.Combine("runs", $"{(SiteNames.IsName(run.Options.Name) ? run.Options.Name : "scenario")}-live");
+        output = ChooseOutput(output, run.Options.Name);
+        var terminal = new Terminal(parsed.WantsJson);
+        LiveTraining Load() => new(
+            SimulationRunner.LoadScenario(path, overrides, Terminal.Errors), path, overrides, output,
+            plan => Prepare(parsed, plan));
+        using var training = new LocalTrainingRun(Load, terminal.Messages);
+        return new TrainingSession(parsed, terminal).Execute(training, backend => Describe(backend, path, overrides, output));
+    }
+
+    private static string ChooseOutput(string? output, string run)
+    {
+        output ??= Path.Combine("runs", $"{(SiteNames.IsName(run) ? run : "scenario")}-live");
         OutputPlace.RequireDirectory("--out", output);
         if (Directory.Exists(output) && Directory.EnumerateFileSystemEntries(output).Any()
             && !File.Exists(Path.Combine(output, $"{LocalFederation.SeedName}.log")))
@@ -21,16 +45,13 @@ internal static class LiveSimulation
                 $"{output} holds files that are not from an earlier live run. Name another directory with --out.");
         }
 
-        var terminal = new Terminal(parsed.WantsJson);
-        using var training = new LocalTrainingRun(() => Load(parsed, path, overrides, output), terminal.Messages);
-        return new TrainingSession(parsed, terminal).Execute(training, backend => Describe(backend, path, overrides, output));
+        return output;
     }
 
-    private static LiveTraining Load(ParseResult parsed, string path, ScenarioOverrides overrides, string output)
+    private static LiveRun Prepare(ParseResult parsed, LivePlan plan)
     {
-        Scenario scenario = SimulationRunner.LoadScenario(path, overrides, Terminal.Errors);
         TextWriter lines = parsed.WantsJson ? Console.Error : Console.Out;
-        var live = new LiveRun(new LivePlan(scenario, overrides), output, lines, dashboard =>
+        return new LiveRun(plan, lines, dashboard =>
         {
             lines.WriteLine($"Dashboard: {dashboard.Link} (the link works once)");
             if (!parsed.WantsJson)
@@ -38,7 +59,6 @@ internal static class LiveSimulation
                 PageCommand.Open(dashboard.Link, parsed);
             }
         });
-        return new LiveTraining(scenario, live, path, output);
     }
 
     private static TrainingJob Describe(TrainingBackend backend, string path, ScenarioOverrides overrides, string output)
@@ -54,29 +74,8 @@ internal static class LiveSimulation
             NextSteps = _ =>
             [
                 $"{inVirtualTime}   the same scenario in virtual time",
-                $"{CommandText.Of("simulate", Path.Combine(output, LiveRun.MeasuredName))}   the fleet as this run measured it",
+                $"{CommandText.Of("simulate", Path.Combine(output, LiveTraining.MeasuredName))}   the fleet as this run measured it",
             ],
         };
-    }
-
-    private sealed class LiveTraining(Scenario scenario, LiveRun live, string path, string output) : TrainingBackend
-    {
-        // The seed node exports the metrics.
-        public override FederationOptions Options { get; } = scenario.Options with { Run = scenario.Run, Export = new() };
-
-        public override FederatedTask Task => scenario.Federated;
-
-        public override bool IsVirtualTime => false;
-
-        public override string? PartitionSvg => scenario.PartitionSvg;
-
-        public override IEnumerable<string> FleetLines => scenario.FleetLines;
-
-        public override string ModelPath => Path.Combine(output, LiveRun.ModelName);
-
-        public override UnscoredRun Train(RunLog log, CancellationToken stop) => live.Play(path, log, stop);
-
-        public override (RunEnd End, ModelVector? Model) TrainFold(FederatedTask fold, RunLog log, CancellationToken stop) =>
-            throw new InvariantBrokenException("A live plan has accepted cross-validation.");
     }
 }

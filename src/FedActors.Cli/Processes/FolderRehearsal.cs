@@ -13,7 +13,8 @@ internal sealed class FolderRehearsal(LocalFederation federation)
     public static bool IsFolder(string path) => File.Exists(new LocalFederation(path).SeedFile);
 
     /// <summary>Adds the sites that take part in the folder's run, and says which of their settings are not applied.</summary>
-    public ScenarioOverrides AddSites(ScenarioOverrides overrides)
+    /// <param name="isLive">Whether real nodes will run, which apply all of their settings.</param>
+    public ScenarioOverrides AddSites(ScenarioOverrides overrides, bool isLive = false)
     {
         if (overrides.Settings.Any(setting => setting.Split('=')[0].Trim() == "data.centres"))
         {
@@ -32,7 +33,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
         ErrorLine.Warn(
             from node in nodes
             let settings = ListUnapplied(node.Root.Value, "").Order(StringComparer.Ordinal).ToArray()
-            where settings.Length > 0
+            where settings.Length > 0 && !isLive
             group (node.Name, Settings: settings) by string.Join(' ', settings) into alike
             select new Finding.SettingsNotSimulated([.. alike.Select(site => site.Name)], alike.First().Settings).Describe());
         return overrides with { Folder = federation.Root, Sites = sites, ReadSites = RehearsalLoader.Load };

@@ -37,7 +37,7 @@ internal sealed class TrainingController
     {
         before ??= new TrainingControl(0, 0, [])
         {
-            AnnealsAfter = _may.WhyNotValidated is null ? null : 0, Convex = ConvexCourse.Begin(_options),
+            AnnealsAfter = _may.WhyNotValidated is null ? null : 0, Convex = ConvexCourse.Begin(_options, plan),
         };
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = ConvexCourse.Plan(control, plan.Round.Value, _attendance.AsksAll(control));

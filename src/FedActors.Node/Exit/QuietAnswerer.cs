@@ -6,6 +6,8 @@ namespace FedActors.Node.Exit;
 /// </summary>
 internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQueryAnswerer
 {
+    public int LastStride => answerer.LastStride;
+
     public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
     {
         try

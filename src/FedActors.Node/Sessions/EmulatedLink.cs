@@ -30,6 +30,18 @@ internal sealed class EmulatedLink(IClientPort link, MachineProfile machine, Tim
         link.Cancel(key);
     });
 
+    /// <summary>Returns a follow-up whose answer is held back for the time of both its transfers.</summary>
+    public static FollowUpQuery Delay(FollowUpQuery query, MachineProfile machine, TimeProvider time) => query with
+    {
+        Reply = values =>
+        {
+            byte[] answer = values.ToArray();
+            double seconds = ((double)query.Query.Length / machine.Download ?? 0) + ((double)answer.Length / machine.Upload ?? 0);
+            _ = Task.Delay(TimeSpan.FromSeconds(Math.Min(seconds, 1e6)), time)
+                .ContinueWith(_ => query.Reply(answer), TaskScheduler.Default);
+        },
+    };
+
     private void Later(int transfer, long began, double seconds, Action action) =>
         _ = Task.Delay(TimeSpan.FromSeconds(Math.Clamp(seconds - time.GetElapsedTime(began).TotalSeconds, 0, 1e6)), time)
             .ContinueWith(_ => Locked(() => (transfer == _transfer ? action : null)?.Invoke()), TaskScheduler.Default);

@@ -35,6 +35,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private NodeHost(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
+        run = Emulate(run, gate, node.Options.Emulate);
         (_node, _task, _gate, _run) = (node, task, gate, run);
         bool addsUp = run.Sum is not null;
         _training = task is null ? null : new RunTraining(node, task, gate, needsSlot: !addsUp);
@@ -45,6 +46,8 @@ internal sealed class NodeHost : IAsyncDisposable
         _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, omitsEnd) { HasManyRounds = run.HasManyRounds };
         _fit = FitOf(node, task);
         bool isLinkEmulated = node.Options.Emulate is not { Upload: null, Download: null };
+        void TakeFollowUp(FollowUpQuery query) =>
+            _link!.FollowUps!.Take(isLinkEmulated ? EmulatedLink.Delay(query, node.Options.Emulate, TimeProvider.System) : query);
         var link = new NodeLinkOptions
         {
             Seeds = node.Options.Seeds, Software = HostSoftware.Name, Boot = node.Boot, RunId = run.Name,
@@ -52,9 +55,8 @@ internal sealed class NodeHost : IAsyncDisposable
             Shape = task?.Shape, Rest = task?.Rest?.FrozenDigest, Fit = _fit, Design = task?.Design,
             Downloads = node.Lane.PathOf("downloads", node.Options), HidesTensors = gate.Part?.Code is not null,
 
-            // Follow-ups would bypass an emulated link and a limit on rounds.
-            FollowUp = run.IsExactStudy && !isLinkEmulated && node.Options.Rules.Policy?.RoundsPerDay is null
-                ? query => _link!.FollowUps!.Take(query) : null,
+            // Follow-ups would bypass a limit on rounds.
+            FollowUp = run.IsExactStudy && node.Options.Rules.Policy?.RoundsPerDay is null ? TakeFollowUp : null,
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);
         _review = _training is null || run.IsOfFolds ? null
@@ -179,6 +181,17 @@ internal sealed class NodeHost : IAsyncDisposable
         { Trainer: SyntheticTrainer } when !node.Lane.IsQueue => new DrawnFit(),
         _ => null,
     };
+
+    private static HostedRun Emulate(HostedRun run, RunGate gate, MachineProfile machine)
+    {
+        long? rows = gate.Part?.Data?.Study?.Table.Rows ?? gate.Part?.Data?.Private?.Table.People.Count;
+        if (machine.IsEmpty || rows is null || run.Queries is not var (approved, answerer))
+        {
+            return run;
+        }
+
+        return run with { Queries = (approved, new EmulatedAnswerer(answerer, rows.Value, machine, TimeProvider.System)) };
+    }
 
     private void Leave()
     {

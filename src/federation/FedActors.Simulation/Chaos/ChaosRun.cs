@@ -141,6 +141,11 @@ internal sealed class ChaosRun
             faults[FollowUpChecker.Counted + what] = count;
         }
 
+        foreach ((string what, long count) in checkers.OfType<ConsentChecker>().SelectMany(checker => checker.CountChanges()))
+        {
+            faults[what] = count;
+        }
+
         return new ChaosVerdict(
             _violations.FirstOrDefault(), loop.Trace, loop.Events, _runs.Sum(run => run.Committed),
             loop.Microseconds / 1e6, faults);

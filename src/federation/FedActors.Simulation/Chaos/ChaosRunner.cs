@@ -37,7 +37,7 @@ internal static class ChaosRunner
     public static ChaosSummary Run(
         ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
         CancellationToken stop, int threads = 0, int? runs = null, bool computes = false, bool lifecycle = false,
-        bool pacing = false, bool followUps = false, bool masks = false, bool automatic = false)
+        bool pacing = false, bool followUps = false, bool masks = false, bool automatic = false, bool changingSites = false)
     {
         double begin = wallSeconds();
         var failures = new List<ChaosFailure>();
@@ -77,6 +77,7 @@ internal static class ChaosRunner
         ChaosWorld DrawWorld(ulong seed) => seed switch
         {
             _ when automatic => AutomaticWorlds.Draw(seed),
+            _ when changingSites => ChangingWorlds.Draw(seed),
             _ when followUps => FollowUpWorlds.Draw(seed),
             _ when masks => NarrowWorlds.Draw(seed),
             _ when pacing => PacedWorlds.Draw(seed),

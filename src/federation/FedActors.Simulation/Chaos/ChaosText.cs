@@ -25,6 +25,7 @@ internal static class ChaosText
         IEnumerable<string> lines =
         [
             .. runs,
+            .. world.Computation?.Core is [_, ..] core ? [$"  in every sum: {string.Join(", ", core)}"] : (string[])[],
             $"  network: latency {cluster.Network.Latency.TotalMilliseconds:0.#} ms, loss {cluster.Network.Loss:0.00}, " +
                 $"duplication {cluster.Network.Duplication:0.00}, reordering {cluster.Network.Reorder:0.00}, " +
                 $"queue {cluster.Network.Queue.TotalSeconds:0.#} s",
@@ -84,6 +85,9 @@ internal static class ChaosText
 
     private static string Tell(RunEvent happened) => happened switch
     {
+        RunEvent.RoundStarted { Plan: { IsRegrouping: true } plan } => $"round {plan.Round} changes the sites to "
+            + string.Join(' ', plan.Attendance!.Cohort.Select(seat => $"{seat.Client.Value}/{seat.Stride}")),
+        RunEvent.FollowUpAnswered answered => $"{answered.Client} answered a follow-up",
         RunEvent.RoundStarted started => $"round {started.Plan.Round} attempt {started.Plan.Attempt} selects "
             + $"{string.Join(' ', started.Plan.Slots.Select(slot => $"{slot.Client.Value}{slot.Incarnation}"))}",
         RunEvent.RoundCommitted committed =>

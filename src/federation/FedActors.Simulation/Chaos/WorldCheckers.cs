@@ -42,10 +42,10 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
         return holds;
     }
 
-    private static WorldChecker[] OfRun(SimulatedRun run, Action<Violation> report) => run.Task.Computation?.Source is ChaosComputation computation ?
+    private static WorldChecker[] OfRun(SimulatedRun run, Action<Violation> report) => run.Task.Computation is { } computation ?
     [
         new CommitChecker(run, report), new LeaderChecker(run, report),
-        computation.HasSeries ? new FollowUpChecker(run, computation, report) : new ResultChecker(run, computation, report),
+        CheckSums(run, computation.Source, report),
         new ModelChecker(run, report), new BoundsChecker(run, report),
     ] :
     [
@@ -54,6 +54,13 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
         new ModelChecker(run, report), new BoundsChecker(run, report), new ChargeChecker(run, report), new LateUpdateChecker(run, report),
         new UnmaskingChecker(run, report),
     ];
+
+    private static WorldChecker CheckSums(SimulatedRun run, IQuerySource source, Action<Violation> report) => source switch
+    {
+        ChangingComputation changing => new ConsentChecker(run, changing, report),
+        ChaosComputation { HasSeries: true } series => new FollowUpChecker(run, series, report),
+        _ => new ResultChecker(run, (ChaosComputation)source, report),
+    };
 }
 
 internal sealed record Violation(string Invariant, string Detail);

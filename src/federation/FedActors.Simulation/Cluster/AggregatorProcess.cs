@@ -25,6 +25,7 @@ internal sealed class AggregatorProcess : IClientLinks
         run = Run.Steering?.ApplyTo(run) ?? run;
         Bridge = run.IsRegion ? new RegionBridge() : null;
         Machine = new RunMachine(run, Run.Task.Strategy, CohortSamplers.For(run, _secrets), Run.Task.Configuration);
+        Machine.Turns.TurnsMax = Run.Steering?.MembersExpected;
         AggregatorPorts ports = Ports();
         var executor = new RoundExecutor(Machine, ports, TrainingAggregation.For(run, ports));
         _process = new SimulatedProcess<RunInput>(Seed.Time, executor.Take, OnFatal) { InboxMax = InboxMax, WorkTime = cluster.Options.WorkTime };

@@ -136,6 +136,9 @@ internal sealed class SimulatedRun
 
     public Action<ClientId, TrainingTask, ModelVector, LocalUpdate.Ready>? Trained { get; set; }
 
+    /// <summary>Called when the answer to a query leaves a site, whether or not it arrives.</summary>
+    public Action<ClientId, TaskKey, ModelVector, LocalUpdate.Ready>? Sent { get; set; }
+
     public Action<RunEnd>? Ended { get; set; }
 
     public SiteDisk DiskOf(ClientId site) =>
@@ -169,8 +172,14 @@ internal sealed class SimulatedRun
     public void Steer(Steering change)
     {
         Steering = change;
-        Leader?.Inbox.Tell(new RunInput.Steer(change));
+        Leader?.Inbox.Tell(new RunInput.Steer(change) { TurnsMax = change.MembersExpected });
     }
+
+    /// <summary>Lets the run begin with this many sites. No other site is then owed a turn.</summary>
+    public void StartShort(int sites) => Steer(new ShortStart(sites, Missing: []).AddTo(Steering ?? new()));
+
+    public string NameSite(ClientId site) =>
+        Cluster.Place is null && Task.Computation?.Names is { } names ? names[site.Value] : $"{site}";
 
     public AggregatorProcess StartAggregator(SeedLane lane, Epoch epoch)
     {
@@ -215,9 +224,12 @@ internal sealed class SimulatedRun
     private QueryOptions QueriesOf(SimulatedComputation computation)
     {
         (int first, int end) = Cluster.Place is { } region ? (region.First, region.End) : (0, Task.Centres);
-        return new QueryOptions([.. Enumerable.Range(first, end - first).Select(site => new ClientId(site))], computation.IsMasked)
+        IReadOnlyList<ClientId> cohort =
+            computation.Founders ?? [.. Enumerable.Range(first, end - first).Select(site => new ClientId(site))];
+        return new QueryOptions(cohort, computation.IsMasked)
         {
-            Names = Cluster.Place is null ? computation.Names : null,
+            Names = [.. cohort.Select(NameSite)],
+            FindNewcomer = site => computation.Newcomers.Contains(site) ? NameSite(site) : null,
             Core = computation.Core,
         };
     }

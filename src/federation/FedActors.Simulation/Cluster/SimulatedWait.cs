@@ -17,6 +17,9 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
     private TimeSpan _spent;
     private bool _hasTimer;
 
+    /// <summary>The sites without which the run has begun, when its first wait expired; otherwise null.</summary>
+    public IReadOnlyList<ClientId>? NeverCame { get; private set; }
+
     private EventLoop Loop => run.Cluster.Loop;
 
     private IEnumerable<ClientId> Sites => Enumerable.Range(0, run.Cluster.Centres).Select(site => new ClientId(site));
@@ -76,13 +79,29 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
             return;
         }
 
-        if (run.Leader is { IsAlive: true } leader)
+        if (run.Leader is { IsAlive: true } leader && !TryShortStart(leader))
         {
             leader.Inbox.Tell(
                 new RunInput.WaitExpired($"it waited longer than run.wait-max for {NameAbsent(leader)}{AdviseOnShifts()}"));
         }
 
         CheckAfter(RetryAfter);
+    }
+
+    private bool TryShortStart(AggregatorProcess leader)
+    {
+        ClientId[] present = leader.Machine.Roster.ListPresent();
+        int masksMin = run.Options.Queries is { IsMasked: true } ? 2 : Steering.MaskedMin(run.Options);
+        bool hasQuorum = present.Length >= ShortStart.CountFewest(run.Options, masksMin);
+        bool awaitsOthers = run.Journal.LastRound == 0 && present.Length < leader.Machine.Options.MembersExpected;
+        if (!hasQuorum || !awaitsOthers)
+        {
+            return false;
+        }
+
+        (NeverCame, _spent, _since) = ([.. Sites.Except(present)], TimeSpan.Zero, null);
+        run.StartShort(present.Length);
+        return true;
     }
 
     /// <summary>Returns what the masks need, if every site has come and yet no round was committed.</summary>
@@ -99,7 +118,7 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
     private string NameAbsent(AggregatorProcess leader)
     {
         ClientId[] absent = [.. (_missing ?? Sites.Where(site => !leader.Machine.Roster.IsPresent(site))).Take(NamedMax)];
-        IEnumerable<string> names = run.Options.Queries?.NamesOf(absent) ?? absent.Select(site => $"{site}");
+        IEnumerable<string> names = absent.Select(run.NameSite);
         return absent.Length == 0 ? "enough updates for a round" : string.Join(", ", names);
     }
 }

@@ -152,6 +152,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
     {
         Signal(TaskSignalKind.UploadBegan, key);
+        Run.Sent?.Invoke(Client, key, _training!.Model, update);
         _followUps?.OnSent(key);
         _transfers.Upload(key, update, replyTo);
     }

@@ -17,6 +17,8 @@ internal sealed class SiteTraining(
 
     public TaskKey Key => key;
 
+    public ModelVector Model => model;
+
     public SiteClient Client => client;
 
     public TrainingPhase Phase { get; private set; }

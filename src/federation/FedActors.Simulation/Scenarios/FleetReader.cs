@@ -9,6 +9,8 @@ namespace FedActors.Simulation.Scenarios;
 /// <summary>Reads a scenario's named sites from HOCON or from a table, and matches them with the sites of the data.</summary>
 internal static class FleetReader
 {
+    private static readonly char[] Delimiters = [',', ';', '\t', '|'];
+
     private static readonly SettingSection<FleetSite> Site = new SettingSection<FleetSite>()
         .Set("name", RequiredText, o => o.Name, "The site's name.", usual: "")
         .With(MachineSettings.Section, o => o.Machine)
@@ -66,7 +68,7 @@ internal static class FleetReader
     private static List<FleetSite> ReadTable(string path)
     {
         List<(long Line, (string Name, string Text)[] Cells)> rows = [];
-        Table.Open(path, new TableOptions(), laidOut: (layout, found) =>
+        Table.Open(path, new TableOptions { Delimiter = FindDelimiter(path) }, laidOut: (layout, found) =>
         {
             ValidateHeader(
                 $"{path}:{Math.Max(1, layout.HeaderLine)}", layout.Names.Where((_, column) => !layout.Unnamed.Contains(column)));
@@ -76,6 +78,29 @@ internal static class FleetReader
             ? throw new MalformedInputException(
                 path, $"a fleet has at most {SiteTracker.SitesMax} sites; draw more from the devices section.")
             : rows.ConvertAll(row => ReadRow($"{path}:{row.Line}", row.Cells));
+    }
+
+    /// <summary>Reads the delimiter from the header, because a row can have more separators of periods than of cells.</summary>
+    private static char? FindDelimiter(string path)
+    {
+        if (!File.Exists(path) || TableFile.Open(path, new TableOptions()) is not { Kind: TableFileKind.Text } file)
+        {
+            return null;
+        }
+
+        return file.ReadWhole<char?>(() =>
+        {
+            using TextReader text = file.OpenText();
+            while (text.ReadLine() is { } line)
+            {
+                if (line.Split(Delimiters) is [var first, _, ..] heads && heads.Any(head => SettingOf(head.Trim('"')) == "name"))
+                {
+                    return line[first.Length];
+                }
+            }
+
+            return null;
+        });
     }
 
     private static string SettingOf(string head) => head.Trim().ToLowerInvariant() is not "site" and var other ? other : "name";

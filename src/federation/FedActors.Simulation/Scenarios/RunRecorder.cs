@@ -84,12 +84,15 @@ internal sealed class RunRecorder
         {
             Participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions(),
             Contributions = _meter,
-            Differences = [.. LateWords.Find(_scenario)],
+            Differences = [.. FindShortStart(), .. LateWords.Find(_scenario)],
             NameOf = _scenario.NameOf,
             Personal = new PersonalModels(_scenario.Run, end.CommittedRounds, MemoryOf),
         };
         return cluster.Regions.Count > 0 ? result : result.WithShares(_log.Sites.Fleet, _scenario.NameOf);
     }
+
+    private Finding[] FindShortStart() =>
+        _run.Wait?.NeverCame is { } sites ? [new Finding.BeganWithout([.. sites.Select(site => WithNames($"{site}"))])] : [];
 
     // The members of a run with regions are the regions.
     private string WithNames(string sentence) =>

@@ -52,6 +52,15 @@ internal static class ScenarioReader
         return cluster;
     }
 
+    /// <summary>Like <see cref="Read"/>. A study asks all sites, and decides on its masks itself.</summary>
+    public static ClusterOptions ReadForStudy(ConfigSection root, FederationOptions options, string baseDirectory)
+    {
+        RunOptions allSites = options.Run with { CohortSize = options.Data.Centres, Encryption = null };
+        ClusterOptions cluster = Read(root, options with { Run = allSites }, baseDirectory);
+        HostSettings.RejectUnknown(root);
+        return cluster with { Run = cluster.Run with { StartsWithMembersMin = false } };
+    }
+
     private static bool HasLinkFaults(ClusterOptions cluster) =>
         cluster.Network.Queue > TimeSpan.Zero || cluster.Script.Any(fault => fault.Kind.Silences() != LinkDirection.None);
 

@@ -36,6 +36,12 @@ internal static class SimulatedQueries
         var log = new RunLog(wallSeconds: () => 0, barsMax: 0);
         log.SetOrigin(default);
         RunRecorder.Record(run, log, addNames: sentence => sentence);
+        if (computation.ShortStartAt is { } expiry)
+        {
+            run.StartShort(computation.Founders!.Count);
+            FaultScript.Strike(cluster, new Fault(TimeSpan.Zero, FaultKind.RunPause, Target: 0, expiry));
+        }
+
         cluster.Start();
         cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested
             || cluster.Loop.Microseconds - progressAt > stallMax.TotalMicroseconds);
@@ -52,6 +58,7 @@ internal static class SimulatedQueries
             QueryOutcome.Of(end, run.Models), elapsed, cluster.Loop.Events,
             levels.Sum(level => level.UploadedBytes), levels.Sum(level => level.DownloadedBytes))
         {
+            HasStartedShort = run.Wait?.NeverCame is not null,
             Course = Measure(run, log, elapsed),
             Checkpoint = end.IsPartial && checkpoint is { } last ? QueryBlob.Unpack(run.Models.Find(last)!) : null,
         };
@@ -59,7 +66,7 @@ internal static class SimulatedQueries
 
     private static StudyCourse? Measure(SimulatedRun run, RunLog log, TimeSpan elapsed)
     {
-        var report = new ParticipationReport(log.Sites.Fleet, run.Options, site => run.Options.Queries!.NameOf(new(site)));
+        var report = new ParticipationReport(log.Sites.Fleet, run.Options, site => run.NameSite(new ClientId(site)));
         SiteShare[]? shares = report.Shares(Enumerable.Range(0, run.Task.Centres).Select(site => (site, 0L)));
         return StudyCourse.Create(shares, log.Timeline.Snapshot(default(Instant) + elapsed));
     }
@@ -86,7 +93,7 @@ internal static class SimulatedQueries
         int rounds = run.Journal.LastRound;
         string cause = run.DesiredState == RunWish.Pause ? "the run is still paused"
             : missing.Count == 0 ? "sites keep dropping out before all have answered"
-            : $"still waiting for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site)))}";
+            : $"still waiting for {string.Join(", ", missing.Select(run.NameSite))}";
         return isInterrupted
             ? new RunEnd(RunEndReason.Stopped, rounds, default, $"stopped on request after {rounds} committed rounds")
             : new RunEnd(RunEndReason.Failed, rounds, default,
@@ -101,6 +108,9 @@ internal sealed record SimulatedOutcome(
 {
     /// <summary>The last stored state of a computation that was cut short; otherwise null.</summary>
     public byte[]? Checkpoint { get; init; }
+
+    /// <summary>Whether the first wait has expired, and the run has begun with its quorum.</summary>
+    public bool HasStartedShort { get; init; }
 
     public StudyCourse? Course { get; init; }
 }

@@ -10,6 +10,15 @@ internal sealed record SimulatedComputation(
     /// </summary>
     public IReadOnlyList<string>? Names { get; init; }
 
+    /// <summary>The sites with which the run begins; null for all.</summary>
+    public IReadOnlyList<ClientId>? Founders { get; init; }
+
+    /// <summary>The other sites that the run admits when they come.</summary>
+    public IReadOnlyList<ClientId> Newcomers { get; init; } = [];
+
+    /// <summary>When the wait for further sites expires, so that the founders begin alone; null if it does not.</summary>
+    public TimeSpan? ShortStartAt { get; init; }
+
     /// <inheritdoc cref="QueryOptions.Core"/>
     public IReadOnlyList<ClientId>? Core { get; init; }
 

@@ -18,9 +18,7 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
     protected override StudyFile LoadTables()
     {
         var file = new StudyFile(root, job.Overrides, SettingPlace.Simulate, Messages);
-        FederationOptions options = file.Options;
-        RunOptions allSites = options.Run with { CohortSize = options.Data.Centres, Encryption = null };
-        _cluster = ScenarioReader.Read(root, options with { Run = allSites }, Scenario.FindDirectory(job.File));
+        _cluster = ScenarioReader.ReadForStudy(root, file.Options, Scenario.FindDirectory(job.File));
 
         // A program numbers its sites in its own order, and a study by their names.
         Cue Renumber(Cue cue) => cue with { Site = file.SiteNames.IndexOf(job.NameSite(new ClientId(cue.Site))) };
@@ -28,7 +26,6 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
         {
             Cues = [.. job.Overrides.Cues.Select(cue => cue.Kind == CueKind.KillLeader ? cue : Renumber(cue))],
         };
-        HostSettings.RejectUnknown(root);
         return file;
     }
 

@@ -51,6 +51,8 @@ internal sealed class StudyFile
     /// <summary>The names of the sites, by number.</summary>
     public List<string> SiteNames => [.. _sites.Sites.Select(each => each.Site)];
 
+    public int CountRows(int site) => _sites.Sites[site].Table.Rows;
+
     /// <summary>Decides whether to use secure aggregation, and negotiates a common set of columns among the sites.</summary>
     /// <param name="regions">The number of regions that the sites are grouped into, or 0 for none.</param>
     public LocalStudy Agree(int regions)

@@ -3,6 +3,9 @@ namespace FedActors.Core.Queries;
 /// <summary>Answers a computation's queries at a site. The same query always produces the same answer.</summary>
 internal interface IQueryAnswerer
 {
+    /// <summary>The last answer took one part in this many of the work. Only an emulated machine needs to know.</summary>
+    int LastStride => 1;
+
     /// <returns>The answer. The next call may overwrite it.</returns>
     /// <exception cref="QueryRefusedException">The site's rules do not allow this query to be answered.</exception>
     long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation);

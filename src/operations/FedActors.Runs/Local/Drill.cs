@@ -1,0 +1,60 @@
+namespace FedActors.Runs.Local;
+
+/// <summary>A ready-made scenario for any tables: a straggler, a newcomer, a death and a failover.</summary>
+internal static class Drill
+{
+    private const int SitesMin = 3, Slowdown = 10, JoinSeconds = 2, LeaderSeconds = 14, DeathSeconds = 26;
+
+    // Every machine is slowed to this pace, whatever its rows, so that the run lasts long enough to meet the faults.
+    private const int QueriesPerSecond = 16;
+
+    private static readonly string[] Own = ["fleet", "faults", "membership", "run.members-min"];
+
+    /// <summary>Returns the overrides with the scenario's settings. Those of the user prevail.</summary>
+    /// <exception cref="UsageException">The run cannot continue through these faults, or has a scenario already.</exception>
+    public static ScenarioOverrides AddTo(string path, ScenarioOverrides overrides, MessageSink messages)
+    {
+        StudyFile file = Load(path, overrides);
+        List<string> sites = file.SiteNames;
+        (string newcomer, string victim, string straggler) = (sites[0], sites[^2], sites[^1]);
+        Dictionary<string, string> faults = new()
+        {
+            [newcomer] = $"joins = {JoinSeconds}s",
+            [victim] = $"outages = [\"{DeathSeconds}s..\"]",
+            [straggler] = $"slowdowns = [\"0s.. x{Slowdown}\"]",
+        };
+        string Describe(string site, int number) => $"{{ name = {HoconText.Quoted(site)}, "
+            + $"speed = {QueriesPerSecond * Math.Max(1L, file.CountRows(number))}, {faults.GetValueOrDefault(site)} }}";
+        messages.Inform($"Drill: {straggler} is {Slowdown} times slower, {newcomer} starts at {JoinSeconds} s, the leader is "
+            + $"killed at {LeaderSeconds} s, and {victim} dies at {DeathSeconds} s.");
+        return overrides with
+        {
+            Settings =
+            [
+                $"fleet.sites=[{string.Join(", ", sites.Select(Describe))}]",
+                $"faults.script=[{{ at = {LeaderSeconds}s, kind = aggregator-crash, duration = 1s }}]",
+                $"run.members-expected={sites.Count - 1}", "run.deadline-min=100ms", "devices.overhead=0s", "network.latency=1ms",
+                .. overrides.Settings,
+            ],
+        };
+    }
+
+    private static StudyFile Load(string path, ScenarioOverrides overrides)
+    {
+        ConfigSection root = new LocalJob(path, overrides).LoadForSimulator();
+        if (Array.Find(Own, root.HasValue) is { } stated)
+        {
+            throw new UsageException($"--drill chooses who is present, and what fails. Remove {stated} or --drill.");
+        }
+
+        StudyFile? file = StudyRun.IsIn(root) ? new(root, overrides, SettingPlace.Simulate, MessageSink.None) : null;
+        if (file is not { Options.Run.SelectsAll: true })
+        {
+            throw new UsageException("--drill needs trees, --model auto or a private model whose sites may change, as fedactors "
+                + "init writes them. For another run, describe the faults in fleet.sites and faults.script.");
+        }
+
+        int count = file.SiteNames.Count;
+        return count >= SitesMin ? file : throw new UsageException($"--drill needs {SitesMin} or more sites, but found {count}.");
+    }
+}
