@@ -82,7 +82,7 @@ internal static class StudyCheck
     /// </summary>
     private static RunDescription Describe(FederationOptions run, List<string> warnings)
     {
-        int least = Math.Max(run.Run.MembersMin, run.Run.UploadsMin);
+        int least = Math.Max(run.Run.FirstMembers, run.Run.UploadsMin);
         int? stated = run.Run.Sites.Count > 0 ? run.Run.Sites.Count : least > 1 ? least : null;
         int sites = stated ?? SecAggSetting.CohortMin;
         if (stated is null)

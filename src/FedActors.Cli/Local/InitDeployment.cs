@@ -24,7 +24,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
                 SettingPlace.Start, RemoteRun.Parse([.. network?.ListSettings(".") ?? [], .. settings]), Terminal.Errors);
         string[] notices = run is null ? [] :
         [
-            $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.MembersMin), "site")} to join.",
+            $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.FirstMembers), "site")} to join.",
             .. PermissionNotice.DescribeRun(run, sites.Count),
             .. PermissionNotice.DescribeVisibility(run),
         ];
@@ -93,8 +93,9 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
                 + "run. Add --label or --analysis, or pass the setting to `fedactors start` later.");
         }
 
-        string[] listed = sites is [] ? [] : StudyRun.IsIn(stated) ? [$"run.sites={SiteList}"]
-            : [$"data.centres={Math.Max(sites.Count, stated.Int("run.members-min", 1))}"];
+        string known = RunDefaults.HasFixedSites(stated)
+            ? $"run.sites={SiteList}" : $"data.centres={Math.Max(sites.Count, stated.Int("run.members-min", 1))}";
+        string[] listed = sites is [] ? [] : [known];
         return new RemoteRun([.. listed, .. chosen, .. changes]).Complete(federation.Name, sites.Count);
     }
 

@@ -211,7 +211,7 @@ internal sealed class InitPlan
                 + $"Specify {Run.Data.Centres} sites, or add --set data.centres={Sites.Count}.");
         }
 
-        if (Math.Max(Run.Run.MembersMin, Run.Run.UploadsMin) is var needed && needed > Sites.Count)
+        if (Math.Max(Run.Run.FirstMembers, Run.Run.UploadsMin) is var needed && needed > Sites.Count)
         {
             throw new UsageException($"the run needs {needed} sites (run.members-min, run.uploads-min), but the federation has "
                 + $"{count}. Add sites, or lower these settings with --set.");

@@ -119,7 +119,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
 
     private void WarnOfChance(SeedStatus status, RunOptions options)
     {
-        int least = Math.Max(options.MembersMin, options.UploadsMin);
+        int least = Math.Max(options.FirstMembers, options.UploadsMin);
         if (!_hasWarned && (least > 1 || status.Run?.Lifecycle is null) && status.Members > least)
         {
             _hasWarned = true;

@@ -3,6 +3,7 @@ namespace FedActors.Core.Findings;
 // Findings on sites that join a run after it has begun. They are raised when a site offers its columns.
 [JsonDerivedType(typeof(WordsLeftOut), "words-left-out")]
 [JsonDerivedType(typeof(SiteLeftOut), "site-left-out")]
+[JsonDerivedType(typeof(NewcomerRefused), "newcomer-refused")]
 [JsonDerivedType(typeof(GrowthAssumed), "growth-assumed")]
 internal partial record Finding
 {
@@ -13,11 +14,17 @@ internal partial record Finding
             $"the model lacks classes or categories that {Site} has, because {Reason}. {Advice}.";
     }
 
-    /// <summary>A site has connected while boosted trees were being trained.</summary>
+    /// <summary>A site has connected while a model with fixed sites was being trained.</summary>
     public sealed record SiteLeftOut(string Site, string Advice) : Finding
     {
         public override string Describe() =>
-            $"{Site} has joined too late, because boosted trees keep the sites that they began with. {Advice}.";
+            $"{Site} has joined too late, because this run keeps the sites that it began with. {Advice}.";
+    }
+
+    /// <summary>A site's table or terms do not fit a study that has begun.</summary>
+    public sealed record NewcomerRefused(string Site, string Reason) : Finding
+    {
+        public override string Describe() => $"{Site} could not join the run: {Reason.TrimEnd('.')}.";
     }
 
     /// <summary>A simulated model knew a late site's words from the start, but a cluster's model would not gain them.</summary>

@@ -6,10 +6,13 @@ internal static class MaskedShifts
     public const string ForQueries = "Secure aggregation needs all of the run's sites online together. If they work in shifts, "
         + "start a run with aggregation.encryption = none, in which the seed node sees each site's sums";
 
+    public const string ForChangingSites = "With secure aggregation, sites can work in shifts of two or more if all have "
+        + "\"own-sums\" in node.policy.permissions";
+
     public static string DescribeForTraining(RunOptions run)
     {
         const int Least = SecAggSetting.CohortMin;
-        int needed = Math.Max(run.SmallestShift ?? Math.Max(run.MembersMin, run.UploadsMin), Steering.MaskedMin(run));
+        int needed = Math.Max(run.SmallestShift ?? Math.Max(run.FirstMembers, run.UploadsMin), Steering.MaskedMin(run));
         string lower = needed <= Least || !run.SelectsAll ? ""
             : $"For shifts of {Least}, start a run with run.uploads-min = {Least}, run.shift-min = {Least} and "
                 + "aggregation.dropout-rate = 0. ";

@@ -12,7 +12,7 @@ internal static class RunFileText
         var plan = new JobPlan(translated.File, stated, job.Code.ToCatalogue());
 
         // A file knows no names, so an analysis waits for a number of sites.
-        string[] forSites = plan.IsStudy
+        string[] forSites = RunDefaults.HasFixedSites(plan.Stated)
             ? [RunDefaults.BoundedWait, "data.source=declared", $"run.members-min={sites}"]
             : [.. RunDefaults.ChooseForSites(plan.Stated, new string[sites], sites, quorumMin: 1, usesSiteData: true)];
         string[] settings = translated.File is null ? plan.Complete(forSites) : stated;

@@ -45,7 +45,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
     public RunOrder? Scenario(string run, out Problem? problem)
     {
         (FederationOptions? options, FleetEstimate? fleet) = (OptionsOf(run), FleetOf(run));
-        problem = options is null || fleet?.Opportunities > 0 ? null : Problems.BadSettings(
+        problem = options is null || (options.Study is null && fleet?.Opportunities > 0) ? null : Problems.BadSettings(
             $"Run {run} has no measurements of its sites. Only training runs have them, after their first round, and not if "
             + "privacy.mechanism = central keeps the selection secret.");
         return options is null || problem is not null

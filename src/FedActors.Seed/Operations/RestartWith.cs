@@ -55,7 +55,7 @@ internal sealed class RestartWith(RunCatalog runs, SiteRoster roster)
         }
 
         IReadOnlyList<string> sites =
-            FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
+            StudyStart.ListSites(runs.Store, run, FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study);
         if (sites.Count == 0)
         {
             throw Refuse(run, "its list of sites is not final yet, so every connected site can still take part.");
@@ -74,6 +74,6 @@ internal sealed class RestartWith(RunCatalog runs, SiteRoster roster)
                 + "node.policy.permissions and restart its node.");
         }
 
-        return run with { Run = run.Run with { Sites = [.. sites.Union(added)], MembersMin = 1, UploadsMin = 1 } };
+        return run with { Run = StudyStart.FixSites(run.Run, [.. sites.Union(added)]) };
     }
 }

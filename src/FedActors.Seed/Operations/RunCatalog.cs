@@ -117,4 +117,11 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         // A run that has been reopened can still have the status of its earlier end.
         return status is { Phase: not RunPhase.Ended } ? status.Phase : RunPhase.Waiting;
     }
+
+    /// <summary>Returns the findings on sites that never came, or that a study could not admit.</summary>
+    public IEnumerable<Finding> ListAbsences(string run)
+    {
+        IEnumerable<Finding> refused = Newcomer.Load(Store, run).Select(each => each.Refusal).OfType<Finding>();
+        return RecordOf(run)?.ShortStart is { } start ? refused.Prepend(new Finding.BeganWithout(start.Missing)) : refused;
+    }
 }

@@ -120,12 +120,7 @@ internal sealed class RunControl(
             return false;
         }
 
-        FederationOptions options = FederationReader.ReadStored(known);
-        string? error = parent is not null && change.UploadsMin is not null
-            ? "A region's quorum cannot change during a run, because the quorum limits what the parent run can learn about "
-                + "individual sites."
-            : options.Study is not null ? new StudyStart(runs, sites.Roster()).QuorumRefusal(known, options, change)
-            : FewerSites.FindRefusal(options.Run, runs.Store.Steering.Of(run), change);
+        string? error = FindQuorumRefusal(known, change);
         problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
@@ -151,7 +146,7 @@ internal sealed class RunControl(
         change = change with { Pacing = (change.Pacing ?? new()) with { By = by } };
         FederationOptions Begun() => FederationReader.ReadStored(known);
         string? error = parent is not null ? $"This federation is a region, so its parent paces the run: steer it at {parent}."
-            : SteeringCheck.Refusal(Begun(), runs.Store.Steering.Of(run), change, state.Find(run));
+            : SteeringCheck.Refusal(Begun(), runs.Store.Steering.Of(run), change, state.Find(run), FindStudy(known));
         problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
@@ -230,6 +225,23 @@ internal sealed class RunControl(
         Audit.Command(run, by, "delete");
         return Caller.Filter(runs.RowOf(run));
     }
+
+    private string? FindQuorumRefusal(RegisteredRun known, Steering change)
+    {
+        if (parent is not null && change.UploadsMin is not null)
+        {
+            return "A region's quorum cannot change during a run, because the quorum limits what the parent run can learn about "
+                + "individual sites.";
+        }
+
+        (FederationOptions options, Study? study) = (FederationReader.ReadStored(known), FindStudy(known));
+        return SteeringCheck.HasFixedSites(options, study)
+            ? new StudyStart(runs, sites.Roster()).QuorumRefusal(known, options, change)
+            : SteeringCheck.FindStudyRefusal(options, study, change)
+                ?? FewerSites.FindRefusal(options.SteeredRun, runs.Store.Steering.Of(known.RunId), change);
+    }
+
+    private Study? FindStudy(RegisteredRun known) => FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study;
 
     private RegisteredRun? Find(string run)
     {

@@ -5,24 +5,42 @@ internal static class SteeringCheck
 {
     /// <param name="earlier">The changes that are already in effect.</param>
     /// <param name="led">The run's progress; null if it is not offered to sites.</param>
-    public static string? Refusal(FederationOptions options, Steering earlier, Steering change, RunProgress? led)
+    /// <param name="study">Null unless the run is a study that has chosen its first sites.</param>
+    public static string? Refusal(
+        FederationOptions options, Steering earlier, Steering change, RunProgress? led, Study? study = null)
     {
-        if (options.Study is not null)
+        if (HasFixedSites(options, study))
         {
-            return "The run was not changed: analyses and trees wait for every site. "
+            return "The run was not changed: analyses and trees wait for every site if their sites are fixed. "
                 + $"`{new NextStep.ResumeWithout(["SITE"]).Render(options.Name)}` continues without one.";
         }
 
         SettingRules rules = SteeringRules.AddEffects(
-            new(), change.ApplyTo(earlier.ApplyTo(options.Run)), change, led?.HasRounds == true,
+            new(), change.ApplyTo(earlier.ApplyTo(options.SteeredRun)), change, led?.HasRounds == true,
             led?.SitesWith(site => site.UploadsMin > change.UploadsMin) ?? []);
         Steering total = change with { Pacing = change.Pacing!.After(earlier.Pacing) };
-        return FewerSites.FindRefusal(options.Run, earlier, total, rules);
+        return FindStudyRefusal(options, study, change) ?? FewerSites.FindRefusal(options.SteeredRun, earlier, total, rules);
     }
+
+    public static bool HasFixedSites(FederationOptions options, Study? study) =>
+        options is { Study: not null, Run.SelectsAll: false } || study is { Core: null };
+
+    /// <summary>Returns why a change that training would accept can have no effect on a study, or null.</summary>
+    public static string? FindStudyRefusal(FederationOptions options, Study? study, Steering change) => study switch
+    {
+        _ when options.Study is not null && change.Pacing?.SizesTasks == true =>
+            "The run was not changed: this model takes no local steps. --deadline auto gives slow sites less work.",
+        { Core: [_, ..] core } when change.UploadsMin < core.Count || change.MembersMin < core.Count =>
+            $"The quorum was not changed: {string.Join(", ", core)} must be in every sum. "
+            + $"`{new NextStep.ResumeWithout(["SITE"]).Render(options.Name)}` restarts the run without one of them.",
+        { IsMasked: true } when change.UploadsMin < 2 => "The quorum was not changed: a site cannot mask its sums alone.",
+        _ => null,
+    };
 
     /// <summary>Says how the steered run differs from one that began with the same deadline; null if it does not.</summary>
     public static string? Note(FederationOptions options, Steering change) =>
-        change.Pacing?.IsAuto == true && options.Run.Late == LateUpdatePolicy.Refuse && PacedRun.CanCarry(options)
+        options.Study is null && change.Pacing?.IsAuto == true
+            && options.Run.Late == LateUpdatePolicy.Refuse && PacedRun.CanCarry(options)
             ? "the run keeps run.late = refuse, so its rounds wait for late updates. To count them in later rounds instead, "
                 + "start a new run with run.deadline = auto and run.late = carry"
             : null;

@@ -31,6 +31,7 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
 
         StudyFacts facts = FactsOf(known, last, json) with { Run = run, Partial = runs.RowOf(run).Partial };
         StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
+        result = result with { Study = result.Study.AddFindings([.. runs.ListAbsences(run)]) };
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
     }
 

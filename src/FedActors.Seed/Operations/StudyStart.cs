@@ -12,7 +12,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     {
         InstalledMethods.NeedsOf(run);
         RequireUnrevoked(run);
-        if (run.Run is { Sites.Count: 0, MembersMin: 1, UploadsMin: 1 })
+        if (run.Run is { Sites.Count: 0, MembersMin: 1, UploadsMin: 1, MembersExpected: null })
         {
             string[] known = [.. roster.Valid];
             run = known.Length > 1 ? run with { Run = run.Run with { Sites = known } } : throw new MalformedInputException(
@@ -31,7 +31,15 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     public string Without(RegisteredRun known, IReadOnlyList<string> without, RunProgress? led)
     {
         FederationOptions run = StartedRuns.OptionsOf(runs.Store, known);
-        IReadOnlyList<string> sites = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
+        Study? study = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study;
+        if (led is { HasEnded: false } && study?.Core?.Intersect(without).Any() == false)
+        {
+            throw new MalformedInputException($"run {known.RunId}", "it continues without such a site by itself, so --without "
+                + "only ends a wait for that site. To lower the quorum, use `fedactors resume --uploads-min N`.");
+        }
+
+        IReadOnlyList<string> sites = study is null && run is { Study: not null, Run.SelectsAll: true }
+            ? [.. roster.Valid] : ListSites(runs.Store, run, study);
         string[] left = [.. sites.Except(without)];
         if (FindRestartRefusal(run, sites, without, led) is { } error)
         {
@@ -43,9 +51,17 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
         {
             Name = name,
             Model = GrownTrees.Continued(runs.Store, run), Export = new ExportOptions(),
-            Run = run.Run with { Sites = left, MembersMin = 1, UploadsMin = 1, StartedBy = null },
+            Run = FixSites(run.Run, left) with { StartedBy = null },
         });
     }
+
+    /// <summary>Returns the sites that a study has admitted, or those of its settings if it has not begun.</summary>
+    public static IReadOnlyList<string> ListSites(FederationStore store, FederationOptions run, Study? study) => study is null
+        ? run.Run.Sites
+        : [.. study.Sites, .. Newcomer.Load(store, run.Name).Where(each => each.Refusal is null).Select(each => each.Site)];
+
+    public static RunOptions FixSites(RunOptions run, IReadOnlyList<string> sites) =>
+        run with { Sites = sites, MembersMin = 1, UploadsMin = 1, MembersExpected = null, SelectsAll = false, ShiftMin = null };
 
     /// <summary>Returns the reason why the quorum change cannot apply to this run, or null if it can.</summary>
     public string? QuorumRefusal(RegisteredRun known, FederationOptions run, Steering change) =>

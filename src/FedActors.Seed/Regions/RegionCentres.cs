@@ -11,7 +11,7 @@ internal static class RegionCentres
     {
         int cohort = HasCohort(options) ? run.CohortSize : run.Encryption is { } encryption ? MaskedCohort.Widest(run, encryption) : Roster.PopulationMax;
         int quorum = options.SaysQuorum ? run.UploadsMin : Math.Min(cohort, Math.Max(run.UploadsMin, 2));
-        return run with { CohortSize = cohort, UploadsMin = quorum, MembersMin = Math.Max(run.MembersMin, quorum) };
+        return run with { CohortSize = cohort, UploadsMin = quorum, MembersMin = Math.Max(run.FirstMembers, quorum) };
     }
 
     /// <summary>

@@ -39,7 +39,7 @@ internal static class BegunRun
                 return options;
             }
 
-            if ((change with { Pacing = own.Run.Pacing }).Validate(begun) is { } flaw)
+            if ((change with { Pacing = own.Run.Pacing }).Validate((own with { Run = begun }).SteeredRun) is { } flaw)
             {
                 log.Event(LogLevel.Error, "quorum", $"the quorum was not changed: {flaw}", ("reason", flaw));
                 return options;
@@ -58,7 +58,7 @@ internal static class BegunRun
 
     /// <summary>Automatic pacing changes the default of run.late, which a run keeps for its whole life.</summary>
     private static RunOptions AsBegun(RunOptions file, RunOptions begun) =>
-        new Steering(begun.MembersMin, begun.UploadsMin, begun.Pacing).ApplyTo(file)
+        new Steering(begun.MembersMin, begun.UploadsMin, begun.Pacing) { MembersExpected = file.MembersExpected }.ApplyTo(file)
             with { Late = file.IsAutoPaced == begun.IsAutoPaced ? file.Late : begun.Late };
 
     /// <summary>

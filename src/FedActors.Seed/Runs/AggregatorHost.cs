@@ -24,7 +24,7 @@ internal sealed class AggregatorHost
         (_options, _epoch) = (options, new LeaderEpoch(epoch));
         FederationOptions federation = options.Federation;
         int dimension = options.Task.Shape.Dimension;
-        RunOptions run = options.Cohort is { } cohort ? federation.Run.ForQueries(cohort)
+        RunOptions run = options.Cohort is { } cohort ? options.Asking(federation.Run).ForQueries(cohort)
             : options.Asking(federation.Run.ForModel(options.Task.Shape))
                 with { Demand = new TaskDemand(federation.TrainerKind, dimension) };
         if (run.Selection.Own is { } own)

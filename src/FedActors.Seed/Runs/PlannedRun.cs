@@ -20,6 +20,7 @@ internal sealed record PlannedRun(FederationOptions Options)
     {
         Sites = Options.Study is null ? [] : Options.Run.Sites,
         SitesMin = SitesMin(quorum, hasRounds),
+        FewestSites = CountFewest(quorum),
         WaitMax = OnlyStep is null ? Options.Run.WaitMax : null,
         SetupWaitMax = Options.Run.SetupWaitMax,
         Population = Options.Run.Privacy?.Population,
@@ -35,7 +36,14 @@ internal sealed record PlannedRun(FederationOptions Options)
                 Math.Max(run.MembersNeeded(hasRounds), run.UploadsMin), Options.Study is null ? Steering.MaskedMin(run) : 0);
     }
 
+    /// <summary>What a study's masks need depends on its sites' consent, so its first step reports that.</summary>
+    public int? CountFewest(Steering quorum)
+    {
+        RunOptions run = Valid(quorum).ApplyTo(Options.SteeredRun);
+        return Options.Study is null || run.SelectsAll ? ShortStart.CountFewest(run, Steering.MaskedMin(run)) : null;
+    }
+
     /// <summary>Drops stored changes that have become invalid because the run's settings were corrected.</summary>
     public Steering Valid(Steering quorum) =>
-        quorum.Validate(Options.Run) is null ? quorum : quorum with { UploadsMin = null, Pacing = null };
+        quorum.Validate(Options.SteeredRun) is null ? quorum : quorum with { UploadsMin = null, Pacing = null };
 }

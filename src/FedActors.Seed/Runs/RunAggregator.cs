@@ -87,10 +87,12 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
                 return false;
             }
 
-            if (_options.Cohort is null)
+            if (_options.Cohort is null or { Core: not null })
             {
-                int own = _options.Asking(_options.Federation.Run).MembersMin;
-                _host.Actor.Tell(new RunInput.Steer(quorum with { MembersMin = quorum.MembersMin ?? own }, _turns));
+                // Both numbers are always sent, so that they return to the run's own when a temporary change ends.
+                RunOptions steered = quorum.ApplyTo(_options.Asking(_options.Federation.Run));
+                _host.Actor.Tell(new RunInput.Steer(
+                    quorum with { MembersMin = steered.MembersMin, MembersExpected = steered.MembersExpected }, _turns));
             }
 
             _host.Actor.Tell(new RunInput.SetWish(wish));
@@ -134,7 +136,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         MembersMin = cohort.Cohort.Count,
         StalenessMax = 0,
         Welcome = terms.Welcome with { Tensors = [], Design = null },
-        Refusal = node => cohort.Cohort.Contains(node.Client!.Value) ? null : new Refusal(Reasons.NotInCohort,
+        Refusal = node => cohort.Admits(node.Client!.Value) ? null : new Refusal(Reasons.NotInCohort,
             $"this site is not included in the analyses of run {terms.Welcome.RunId}; connect "
             + "again.", Retryable: true, RetryAfterMilliseconds: 2000),
     };
@@ -149,7 +151,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             Receipts = host.Receipts,
             FollowUps = options.FollowUps,
             Signalled = options.IsMain && progress.Timeline is { } timeline ? timeline.Hear : null,
-            MembersMin = rounds.MembersMin,
+            MembersMin = rounds.FirstMembers,
             Description = lane.Tables.DescriptionDigestFor,
             RequiresCode = federation.Model.Code is { IsRequired: true },
             Shape = task.Shape,

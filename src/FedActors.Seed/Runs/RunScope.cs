@@ -116,7 +116,7 @@ internal sealed class RunScope
             Log.Event(LogLevel.Warning, "quorum",
                 $"run {Name} continues with {_quorum}, as set by {_quorum.Pacing?.By ?? "an operator"}"
                     + ((_quorum.MembersMin ?? _quorum.UploadsMin) is null
-                        ? "" : $"; it began with {new Steering(own.MembersMin, own.UploadsMin)}"),
+                        ? "" : $"; it began with {new Steering(own.FirstMembers, own.UploadsMin)}"),
                 ("run", Name), ("membersMin", _quorum.MembersMin), ("uploadsMin", _quorum.UploadsMin));
             if (_quorum.UploadsMin is not null)
             {

@@ -70,16 +70,10 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                     // A training round with enough members only waits for stragglers, which its own time-outs handle. A query
                     // waits without limit for a member that is overdue.
                     ClientId[] overdue = [.. members.Intersect(waiting.Missing ?? [])];
-                    IReadOnlyList<string> names = cohort?.Names ?? [];
-                    string[] answered = cohort is { IsMasked: false } && waiting.Missing is { } missing
-                        ? [.. names.Except(missing.Select(lane.NameOf))] : [];
-                    var need = new SiteNeed([])
-                    {
-                        Required = isMain ? names : [], Awaited = isMain ? [] : names, Answered = answered,
-                    };
+                    SiteNeed need = DescribeNeed(cohort, waiting, isMain);
                     _ofAggregator = () =>
                         members.Except([.. unfit, .. empty, .. overdue]).Select(lane.NameOf).ToArray() is var ready
-                        && ready.Length < waiting.Needed ? need with { Ready = ready } : null;
+                        && (ready.Length < waiting.Needed || need.Core.Except(ready).Any()) ? need with { Ready = ready } : null;
                     Refresh();
                     break;
                 case RunEvent.SlotEnded { Outcome: SlotOutcome.Counted } slot when failing.Remove(slot.Client):
@@ -101,6 +95,9 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                 case RunEvent.RoundStarted { Plan.Attempt: > 1 } when retrying is not null:
                     Stall(retrying);
                     break;
+                case RunEvent.RoundStarted { Plan.IsRegrouping: true } or RunEvent.RoundCommitted { Record.IsRegrouping: true }:
+                    // Only a sum is progress. Otherwise a site that keeps leaving and returning would keep the run alive.
+                    break;
                 case RunEvent.SlotReopened when cohort is not null:
                 case RunEvent.RoundStarted or RunEvent.RoundCommitted or RunEvent.WaitingForAbove:
                     (_isUnderWay ? null : tell)?.Invoke(new LifecycleInput.Progressed(run));
@@ -120,10 +117,23 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
     private static bool RefusesRun(TaskRefusal? refusal) =>
         refusal is { IsOfPolicy: true, Detail: not ("chain" or "rounds-per-day" or "total-epsilon-max" or "approval") };
 
+    private SiteNeed DescribeNeed(QueryOptions? cohort, RunEvent.WaitingForMembers waiting, bool isMain)
+    {
+        if (cohort?.Core is { } core)
+        {
+            return new SiteNeed([]) { Core = cohort.NamesOf(core) };
+        }
+
+        IReadOnlyList<string> names = cohort?.Names ?? [];
+        string[] answered = cohort is { IsMasked: false } && waiting.Missing is { } missing
+            ? [.. names.Except(missing.Select(lane.NameOf))] : [];
+        return new SiteNeed([]) { Required = isMain ? names : [], Awaited = isMain ? [] : names, Answered = answered };
+    }
+
     private void Tell(SiteNeed? need)
     {
         if (need is not null && !(_told is { } told && (told.SitesMin, told.Obstacle) == (need.SitesMin, need.Obstacle)
-            && told.Ready.SequenceEqual(need.Ready) && told.Awaited.SequenceEqual(need.Awaited)
+            && told.Ready.SequenceEqual(need.Ready) && told.Awaited.SequenceEqual(need.Awaited) && told.Core.SequenceEqual(need.Core)
             && told.Required.SequenceEqual(need.Required) && told.Answered.SequenceEqual(need.Answered)))
         {
             (_told, _isUnderWay, _hasCommitted) = (need, false, false);

@@ -136,7 +136,7 @@ internal sealed class LifecycleHost : IRunKeeper
         {
             if (_runs.TryGetValue(active.Name, out LoadedRun? run))
             {
-                Refresh(run, active);
+                Refresh(run, run.Complete(active));
             }
             else if (!IsRegion && _planner.Load(Store.Records.Find(active.Name)!) is var (plan, record))
             {
@@ -153,6 +153,7 @@ internal sealed class LifecycleHost : IRunKeeper
 
     private void Submit(List<LoadedRun> found)
     {
+        found.ForEach(run => run.Command = run.Complete(run.Command));
         SubmittedRun[] runs = [.. found.Select(run => new SubmittedRun(
             run.Command.Order, run.Record,
             run.Plan.ToPlan(run.Command.Quorum, run.HasRounds = Store.LastEntry(run.Record.Name) is not null),
@@ -171,7 +172,8 @@ internal sealed class LifecycleHost : IRunKeeper
         {
             (run.Command, run.HasRounds) = (command, hasRounds);
             run.Scope?.Change(command.Quorum);
-            Tell(new LifecycleInput.CommandGiven(command.Name, command.Wish, run.Plan.SitesMin(command.Quorum, hasRounds)));
+            Tell(new LifecycleInput.CommandGiven(
+                command.Name, command.Wish, run.Plan.SitesMin(command.Quorum, hasRounds), run.Plan.CountFewest(command.Quorum)));
         }
 
         run.Scope?.Stalls.Refresh();
@@ -235,6 +237,7 @@ internal sealed class LifecycleHost : IRunKeeper
     {
         SiteChecks.Delete(Store, record.Name);
         RefusedWords.Delete(Store, record.Name);
+        Newcomer.Delete(Store, record.Name);
         _term.Archive(record = record with { IsDeleted = true });
         _seed.State.Find(record.Name)?.Record = record;
         _log.Event(LogLevel.Information, "run-deleted", $"{by} has deleted the models and results of run {record.Name}",
@@ -297,4 +300,8 @@ internal sealed class LoadedRun(PlannedRun plan)
     public string? Failure { get; set; }
 
     public TaskCompletionSource<RunScope?> Closed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Adds to the operators' commands what the end of the first wait has changed.</summary>
+    public ActiveRun Complete(ActiveRun command) =>
+        command with { Quorum = Record.ShortStart?.AddTo(command.Quorum) ?? command.Quorum };
 }

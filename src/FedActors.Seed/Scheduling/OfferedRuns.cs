@@ -38,6 +38,13 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
 
         (run.Scope?.Progress ?? (record.IsConcurrent ? _seed.State.Find(record.Name) : null))?.Record = record;
         term.NotifyChanged();
+        if (record.ShortStart is { } start && start != before.ShortStart)
+        {
+            string sentence = new Finding.BeganWithout(start.Missing).Describe();
+            _log.Event(LogLevel.Warning, "began-without", $"run {record.Name}: {sentence}", ("run", record.Name),
+                ("without", string.Join(", ", start.Missing)));
+        }
+
         if (record.State is LifecycleState.Waiting wait && wait.For != (before.State as LifecycleState.Waiting)?.For)
         {
             _log.Event(LogLevel.Information, wait.For == WaitReason.PrivacyBudget ? "waiting" : "run-waiting",

@@ -13,6 +13,7 @@ internal sealed class RunProgress
     private Steering _steering = Steering.None;
     private RunActivity _activity = new();
     private QueryOptions? _cohort;
+    private ClientId[]? _attending;
     private IterationReport? _iteration;
     private Alarm.StoreTrouble? _storeTrouble;
 
@@ -66,7 +67,7 @@ internal sealed class RunProgress
     /// <inheritdoc cref="Meter"/>
     public LeaderTimeline? Timeline { get; set; }
 
-    /// <summary>Whether an operator has set the number of sites that the run waits for.</summary>
+    /// <summary>Whether an operator or the end of the first wait has set the number of sites that the run waits for.</summary>
     public bool IsQuorumGiven { get; private set; }
 
     public bool IsConcurrent => Record is { IsConcurrent: true };
@@ -88,7 +89,7 @@ internal sealed class RunProgress
     public Alarm? Alarm => _gate.Read(() => _storeTrouble);
 
     /// <summary>The run's quorum, including operators' changes.</summary>
-    public (int MembersMin, int UploadsMin) Quorum => _gate.Read(() => (_options.Run.MembersMin, _options.Run.UploadsMin));
+    public (int MembersMin, int UploadsMin) Quorum => _gate.Read(() => (_options.Run.FirstMembers, _options.Run.UploadsMin));
 
     /// <inheritdoc cref="RoundOptions.SmallestShift"/>
     public int? SmallestShift => Run.SmallestShift;
@@ -139,7 +140,7 @@ internal sealed class RunProgress
     /// <summary>Switches to options with other defaults, keeping the quorum.</summary>
     public void Use(RunOptions run) => _gate.Read(() => _options = _options with { Run = _steering.ApplyTo(run) });
 
-    /// <summary>Sets the cohort that answers every query of the run.</summary>
+    /// <summary>Sets the sites that answer the run's queries.</summary>
     public void Fix(QueryOptions cohort) => _gate.Read(() => _cohort = cohort);
 
     /// <summary>Updates the status with a finished boosting iteration and exports the iteration's metrics.</summary>
@@ -214,8 +215,9 @@ internal sealed class RunProgress
             RunOptions before = _options.Run;
             _options = _options with { Run = quorum.ApplyTo(before) };
             _steering = quorum;
-            IsQuorumGiven |= quorum.MembersMin is not null;
-            return _options.Run != before;
+            IsQuorumGiven |= (quorum.MembersMin ?? quorum.MembersExpected) is not null;
+            bool isExpiry = quorum.MembersMin is null && _options.Run.MembersExpected != before.MembersExpected;
+            return _options.Run != before && !isExpiry;
         }
     }
 
@@ -256,6 +258,11 @@ internal sealed class RunProgress
                 _siteStates.Assign(reopened.Client, reopened.Key);
             }
 
+            if (happened is RunEvent.RoundStarted { Plan.Attendance: { } attendance })
+            {
+                _attending = [.. attendance.Cohort.Select(seat => seat.Client)];
+            }
+
             _siteStates.Apply(happened);
             _activity = _activity.Apply(happened, _options, _cohort);
             UpdateAlarm(happened);
@@ -263,7 +270,7 @@ internal sealed class RunProgress
             // The aggregator reports a wait only once, so recount the sites as they join and leave.
             if (_activity is { Phase: RunPhase.Waiting, SitesNeeded: { } needed } && SiteStates.ChangesCount(happened))
             {
-                _activity = _activity.WaitForSites(_siteStates.CountAble(), needed, _options.Run);
+                _activity = _activity.WaitForSites(_siteStates.CountAble(), needed, _options.SteeredRun);
             }
         }
     }
@@ -304,10 +311,14 @@ internal sealed class RunProgress
                 return null;
             }
 
-            var cluster = new ClusterFacts(_options) { Cohort = _cohort?.Names, Verdicts = verdicts, Refusing = refusing };
+            var cluster = new ClusterFacts(_options)
+            {
+                Cohort = _cohort?.NamesOf(_attending ?? _cohort.Cohort), Core = _cohort?.Core?.Select(_cohort.NameOf).ToArray(),
+                Verdicts = verdicts, Refusing = refusing,
+            };
             return new RunSnapshot(_activity, AddAbsences(cluster, findName), FindAnnouncedRecord(), _clock())
             {
-                Steering = _steering,
+                Steering = _steering with { MembersExpected = null },
                 Members = _siteStates.Members,
                 Working = [.. _siteStates.Working.Keys],
                 Iteration = _iteration,

@@ -6,6 +6,12 @@ internal sealed class ComputeStep : IRunStep
     public Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         (Study study, QueryOptions cohort) = (run.Cohort!.Study, run.Cohort.ToQueryOptions());
+        StudyNewcomers? newcomers = study.Core is null ? null : new(run, study);
+        if (newcomers is not null)
+        {
+            (study, cohort) = (study with { Widen = newcomers.Widen }, cohort with { FindNewcomer = newcomers.FindName });
+        }
+
         StudyLines? lines = null;
         IQuerySource source = run.Options.QueriesFor(study with
         {
@@ -16,26 +22,43 @@ internal sealed class ComputeStep : IRunStep
             },
         });
         run.Progress.Fix(cohort);
-        run.Term.WhileLeading(() => run.Lane.Tables.Decisions.Restrict(study.Sites));
-        if (run.Options.Study is { TrainsModel: true, Privacy: null })
-        {
-            run.Term.WhileLeading(() => run.Lane.Tables.Newcomers = new LateForTrees(run, study));
-        }
-
-        return MainRounds.LeadAsync(run, async () =>
+        run.Term.WhileLeading(() => Admit(run, study, newcomers));
+        RunMeasurement? measurement = newcomers is null ? null : new(run, dimension: 0);
+        Task rounds = MainRounds.LeadAsync(run, async () =>
         {
             lines = new StudyLines(run, cohort);
             AggregatorHostOptions options = MainRounds.Observed(run, run.Aggregator.OptionsFor(run.Options, source, cohort),
-                lines.Observe) with { FollowedUp = lines.Observe };
-            AggregatorHost host = run.Aggregator.Start(options);
+                (now, happened) =>
+                {
+                    lines.Observe(now, happened);
+                    measurement?.Hear(now, happened);
+                });
+            AggregatorHost host = run.Aggregator.Start(options with
+            {
+                FollowedUp = lines.Observe, Asking = own => own with { BeginsInShifts = run.FirstShift is not null },
+            });
             run.Brief(new RunBrief(run.Name, RunStage.Compute)
             {
                 Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders,
-                HasGroups = study.Privacy?.HasGroups, Recipe = study.Recipe,
+                HasGroups = study.Privacy?.HasGroups, Recipe = study.Recipe, Core = study.Core,
             });
             RunEnd end = await host.Result.WaitAsync(cancellation);
             string done = StoredEnds.DescribeEnd(run.Options.Study!);
             return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;
         }, cancellation);
+        return measurement?.FollowAsync(rounds, cancellation) ?? rounds;
+    }
+
+    private static void Admit(RunScope run, Study study, StudyNewcomers? newcomers)
+    {
+        TableRegistry tables = run.Lane.Tables;
+        if (newcomers is not null)
+        {
+            tables.Newcomers = newcomers;
+            return;
+        }
+
+        tables.Decisions.Restrict(study.Sites);
+        tables.Newcomers = run.Options.Study is { TrainsModel: true, Privacy: null } ? new LateForTrees(run, study) : null;
     }
 }

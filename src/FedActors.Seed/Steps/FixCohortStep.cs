@@ -2,7 +2,7 @@ namespace FedActors.Seed.Steps;
 
 /// <summary>
 /// Waits until the sites of an analysis run have accepted it and described their columns, then fixes the cohort. A run never
-/// begins with fewer sites than were specified in its run file, in its start command or by an operator.
+/// begins with fewer sites than its run file, its start command or an operator requires. Only an expectation can expire.
 /// </summary>
 internal sealed class FixCohortStep : IRunStep
 {
@@ -37,6 +37,7 @@ internal sealed class FixCohortStep : IRunStep
             _ = needs is null ? null : run.Options.QueriesFor(cohort.Study);
             cohort = cohort.Fix(run.Store, run.Options);
             LogFixed(run, cohort.Study);
+            KeepForNewcomers(run, cohort.Study);
         }
 
         run.Cohort = cohort;
@@ -65,17 +66,13 @@ internal sealed class FixCohortStep : IRunStep
         // Secure aggregation is the default in a federation of three or more sites, whether or not they answer. An outage or a
         // refusal therefore never removes it.
         int masksMin = SecAggSetting.CohortMin;
-        int sites = named.Count > 0
-            ? named.Count : Math.Max(run.Record.SitesAtSubmission, run.Term.Seed.Sites.Roster().Valid.Count());
+        int sites = named.Count > 0 ? named.Count : CountSites(run);
         _sitesMax = Math.Max(_sitesMax, sites);
         bool isMasked = run.Options.Run.Encryption is not null
             || (run.Options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
         int promised = Math.Max(needed ?? 1, isMasked ? masksMin : 1);
 
-        // Without masks, a site that the run needs in any case may describe its table in one shift and answer in the next.
-        bool countsDeparted = !isMasked && promised >= sites && !run.Options.Run.IsRegion;
-        ReportedTable[] ready = [.. (countsDeparted ? run.Lane.Tables.Visitors : run.Lane.Tables.Present)
-            .Where(site => site.Table is not null && (named.Count == 0 || named.Contains(site.Site)))];
+        ReportedTable[] ready = ListReady(run, isMasked, promised, sites);
         if (promised != _promised)
         {
             Describe(run, promised);
@@ -83,22 +80,73 @@ internal sealed class FixCohortStep : IRunStep
         }
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
-        RunNotice? notice = needed is null ? new RunNotice.SitesNotCounted(here)
-            : named.Except(here).ToArray() is [_, ..] missing
-                ? new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options)
-            : here.Length < promised ? new RunNotice.TooFewSites(here, promised, isMasked ? masksMin : run.Options.Run.UploadsMin)
-            : named.Count == 0 && OthersMayCome(run, here) ? new RunNotice.SitesPrepare(here.Length)
-            : null;
-        return notice is null ? Merge(run, needs, ready) : Wait(run, notice, ready);
+        int fewest = CountFewest(run, ready, isMasked), wanted = Math.Max(needed ?? 1, fewest);
+        string[] missing = [.. named.Except(here)];
+        RunNotice? notice = needed switch
+        {
+            null => new RunNotice.SitesNotCounted(here),
+            _ when missing is not [] => new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options),
+            _ when here.Length < wanted => new RunNotice.TooFewSites(here, wanted, fewest),
+            _ when named.Count == 0 && OthersMayCome(run, here) => new RunNotice.SitesPrepare(here.Length),
+            _ => null,
+        };
+
+        // The end of the wait may lower the expectation, but neither the masks' minimum nor what earlier runs demand.
+        SiteNeed need = run.Options.Run.SelectsAll
+            ? new(here) { SitesMin = fewest, Core = StudyCore.ListAwaited(ListTables(ready), isMasked) }
+            : new(here) { SitesMin = promised };
+        return notice is null ? Merge(run, needs, ready, need) : Wait(run, notice, need);
     }
+
+    private static int CountSites(RunScope run)
+    {
+        if (run.Options.Run.SelectsAll && run.Lane.Tables.Decisions.Subject is { IsBinding: true, Project.Sites: { } listed })
+        {
+            return listed.Count;
+        }
+
+        int known = Math.Max(run.Record.SitesAtSubmission, run.Term.Seed.Sites.Roster().Valid.Count());
+        return Math.Max(known, run.Options.Run.MembersExpected ?? 0);
+    }
+
+    /// <summary>A site may describe its table in one shift and answer in the next, unless masks need all sites together.</summary>
+    private static ReportedTable[] ListReady(RunScope run, bool isMasked, int promised, int sites)
+    {
+        RunOptions options = run.Options.Run;
+        ReportedTable[] Select(IEnumerable<ReportedTable> all) =>
+            [.. all.Where(site => site.Table is not null && (options.Sites is [] || options.Sites.Contains(site.Site)))];
+        ReportedTable[] present = Select(run.Lane.Tables.Present), visitors = Select(run.Lane.Tables.Visitors);
+        bool takeTurns = ChooseCore(run, visitors, isMasked) is { } core
+            ? options.ShiftMin is not null && present.Length < promised && visitors.Length >= promised && core.Count < promised
+            : !isMasked && promised >= sites && !options.IsRegion;
+        run.FirstShift = takeTurns ? present : null;
+        return takeTurns ? visitors : present;
+    }
+
+    /// <summary>Returns the number to which the wait for sites can be lowered, as far as the ready sites are concerned.</summary>
+    private static int CountFewest(RunScope run, ReportedTable[] ready, bool isMasked)
+    {
+        int masksMin = ChooseCore(run, ready, isMasked) is [] ? 2 : SecAggSetting.CohortMin;
+        return Math.Max(run.Progress.Quorum.UploadsMin, isMasked ? masksMin : 1);
+    }
+
+    private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked) =>
+        run.Options.Run is { SelectsAll: true, IsRegion: false } ? StudyCore.Choose(ListTables(sites), isMasked) : null;
+
+    private static (string Site, SiteTable Table)[] ListTables(ReportedTable[] sites) =>
+        [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
 
     /// <summary>Returns the number of sites that the run waits for, or null if it is unspecified.</summary>
     private static int? Needed(RunScope run)
     {
         (int membersMin, int uploadsMin) = run.Progress.Quorum;
         int count = Math.Max(membersMin, uploadsMin);
-        return run.Options.Run.Sites.Count > 0 ? run.Options.Run.Sites.Count
-            : count > 1 || run.Progress.IsQuorumGiven ? count : null;
+        if (run.Options.Run.Sites is [_, ..] named)
+        {
+            return named.Count;
+        }
+
+        return count > 1 || run.Progress.IsQuorumGiven || run.Options.Run.MembersExpected is not null ? count : null;
     }
 
     private void Describe(RunScope run, int promised) => run.Term.WhileLeading(() =>
@@ -117,17 +165,17 @@ internal sealed class FixCohortStep : IRunStep
 
     private static IEnumerable<string> Connected(RunScope run) => run.Term.Seed.Sites.Roster().Connected;
 
-    private FixedCohort? Merge(RunScope run, AnalysisNeeds? needs, ReportedTable[] sites)
+    private FixedCohort? Merge(RunScope run, AnalysisNeeds? needs, ReportedTable[] sites, SiteNeed need)
     {
         try
         {
-            (string Site, SiteTable)[] tables = [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
+            (string Site, SiteTable)[] tables = ListTables(sites);
             bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
             Study study = (needs is null ? new Study([], [.. tables.Select(each => each.Site)])
                 : run.Options.PrivateStudy() is { } declared ? SitePrivacy.Merge(declared, isMasked, tables)
                 : StudyMerge.Run(run.Options.Study!, needs, tables)) with
             {
-                IsMasked = isMasked, Seed = run.Options.Seed,
+                IsMasked = isMasked, Seed = run.Options.Seed, Core = ChooseCore(run, sites, isMasked),
             };
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
@@ -140,15 +188,14 @@ internal sealed class FixCohortStep : IRunStep
         catch (AgreementException error)
         {
             return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
-                : Wait(run, new RunNotice.TablesDiffer(error.Message), sites);
+                : Wait(run, new RunNotice.TablesDiffer(error.Message), need);
         }
     }
 
-    private FixedCohort? Wait(RunScope run, RunNotice notice, ReportedTable[] ready)
+    private FixedCohort? Wait(RunScope run, RunNotice notice, SiteNeed need)
     {
-        run.Wait(notice, new SiteNeed([.. ready.Select(site => site.Site)])
+        run.Wait(notice, need with
         {
-            SitesMin = _promised,
             Obstacle = notice switch { RunNotice.TablesDiffer => WaitReason.Tables, RunNotice.SitesNotCounted => WaitReason.Operator, _ => null },
         });
 
@@ -164,13 +211,45 @@ internal sealed class FixCohortStep : IRunStep
         return null;
     }
 
+    /// <summary>Stores what a newcomer's units are compared with, and says which sites the run cannot do without.</summary>
+    private static void KeepForNewcomers(RunScope run, Study study)
+    {
+        if (!run.Options.Run.SelectsAll)
+        {
+            return;
+        }
+
+        ReportedTable[] sites = [.. run.Lane.Tables.Visitors.Where(site => study.Sites.Contains(site.Site))];
+        SiteChecks.Collect(sites).Save(run.Store, run.Name);
+        if (ExplainCore(study, sites) is { } sentence)
+        {
+            run.Log.Event(LogLevel.Warning, "cohort", $"run {run.Name} {sentence}", ("run", run.Name));
+        }
+    }
+
+    private static string? ExplainCore(Study study, ReportedTable[] sites)
+    {
+        const string NeedsAll = "needs all of its sites in every round, because";
+        string unable = string.Join(", ", sites.Where(site => site.Table?.Consent is null).Select(site => site.Site));
+        return study switch
+        {
+            { Core: [] } => null,
+            { Core: { } core } =>
+                $"cannot do without {string.Join(", ", core)}, because not all sites have consented with {SiteConsent.Setting}",
+            { Privacy: not null } => $"{NeedsAll} they share their noise, or one demands masks or runs an earlier release",
+            _ when unable is not "" => $"{NeedsAll} of {unable}: regions, nodes of earlier releases and thresholds that are "
+                + "counted over all sites need fixed sites",
+            _ => $"{NeedsAll} a site's policy, approval or earlier runs require that",
+        };
+    }
+
     private static void LogFixed(RunScope run, Study study)
     {
         string sites = string.Join(", ", study.Sites);
         run.Log.Event(LogLevel.Information, "cohort",
             $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "with" : "without")} secure aggregation",
             ("run", run.Name), ("sites", sites), ("masked", study.IsMasked));
-        if (run.Options.Run.Sites.Count == 0
+        if (run.Options.Run.Sites.Count == 0 && study.Core is null
             && string.Join(", ", Connected(run).Except(study.Sites).Order(StringComparer.Ordinal)) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "cohort",

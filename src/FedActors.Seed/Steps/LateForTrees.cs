@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Tells the operator how to include a site that connects while boosted trees are being trained.</summary>
+/// <summary>Tells the operator how to include a site that connects while a model with fixed sites is being trained.</summary>
 internal sealed class LateForTrees(RunScope run, Study study) : INewcomers
 {
     private readonly Lock _gate = new();

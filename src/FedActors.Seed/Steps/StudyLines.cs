@@ -39,12 +39,14 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 run.Log.Event(LogLevel.Information, "connecting", $"waiting for {names} to connect", ("sites", names));
                 break;
             case RunEvent.WaitingForMembers { Missing: { } missing }:
-                LogWait(
-                    run, new RunNotice.SitesMissing(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, run.Options));
+                LogWait(run, RunNotice.SitesMissing.Create(cohort, missing, run.Options));
                 break;
             case RunEvent.RoundStarted started:
                 (_purpose, _queries) = (started.Plan.Query!.Purpose, 1);
                 _others.Observe(now, happened);
+                break;
+            case RunEvent.RoundCommitted { Record: { IsRegrouping: true } record }:
+                LogChange(record);
                 break;
             case RunEvent.RoundCommitted { Record.Cohort: [] }:
                 // In a region, this round has only recorded the next query, so there is nothing to log.
@@ -62,6 +64,16 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 _others.Observe(now, happened);
                 break;
         }
+    }
+
+    private void LogChange(RoundRecord record)
+    {
+        string sites = string.Join(", ", record.Attendance!.Cohort
+            .Select(seat => cohort.NameOf(seat.Client) + (seat.Stride > 1 ? $" (1/{seat.Stride} of its work)" : "")));
+        string left = string.Join(", ", cohort.NamesOf(record.Cohort));
+        run.Log.Event(left is "" ? LogLevel.Information : LogLevel.Warning, "cohort",
+            $"run {run.Name} continues with {sites}{(left is "" ? "" : $", and without {left}")}",
+            ("run", run.Name), ("round", record.Round.Value), ("sites", sites), ("without", left));
     }
 
     private void LogRound(RoundRecord record)

@@ -8,8 +8,6 @@ namespace FedActors.Seed.Steps;
 /// <param name="brief">The description of this step for nodes, if it cannot be derived from the run's own options.</param>
 internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) : IRunStep
 {
-    private static readonly TimeSpan TimelineWaitMax = TimeSpan.FromSeconds(5);
-
     /// <summary>Returns the run's options with the schema that its sites agreed on.</summary>
     public static FederationOptions OptionsOf(RunScope run) =>
         run.Columns is { } agreed ? run.Options with { Data = run.Options.Data with { AgreedSchema = agreed.Schema } } : run.Options;
@@ -51,29 +49,15 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             run.Log.Event(LogLevel.Information, "validation", $"{automatic}", ("run", run.Name));
         }
 
-        (var warnings, var code) = (new ParticipationLog(run), new CodeLog(run));
-        SiteMeter? meter = run.Progress.Meter = run.Progress.OpenlySampledRun is null ? null
-            : new SiteMeter(run.Name, run.Store, task.Shape.Dimension, options.Run.SelectsAll, run.Term.Seed.State.Time)
-            {
-                Saved = warnings.Check,
-            };
-        double BytesOf(UpdateCompression compression) => task.Shape.Dimension * compression.BitsPerValue / 8;
-        LeaderTimeline? timeline = run.Progress.Timeline = meter is null ? null
-            : new LeaderTimeline(run.Name, run.Store, run.Term.Epoch, run.Term.Seed.Clock)
-            {
-                Bytes = (BytesOf(options.Run.Download), BytesOf(options.Run.Local.Compression)),
-                Failed = error => run.Log.Event(
-                    LogLevel.Warning, "timeline", $"the timeline of run {run.Name} could not be stored: {error.Message}",
-                    ("run", run.Name)),
-            };
+        var code = new CodeLog(run);
+        RunMeasurement? measurement = run.Progress.OpenlySampledRun is null ? null : new(run, task.Shape.Dimension);
         Task<RunEnd?> LeadUntilGrowthAsync()
         {
             var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);
             AggregatorHostOptions observed = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, task), (now, happened) =>
             {
                 lines.Observe(now, happened);
-                meter?.Hear(now, happened);
-                timeline?.Hear(now, happened);
+                measurement?.Hear(now, happened);
                 if (happened is RunEvent.RoundCommitted committed)
                 {
                     run.Progress.Rounds.Follow(committed.Record);
@@ -98,25 +82,8 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
 
             return end;
         }, cancellation);
-        try
-        {
-            await rounds;
-        }
-        finally
-        {
-            // Reports read the stored timeline as soon as the run has ended.
-            await (timeline?.SaveAsync(isFinal: true) ?? Task.CompletedTask)
-                .WaitAsync(TimelineWaitMax, TimeProvider.System, cancellation)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
+        await (measurement?.FollowAsync(rounds, cancellation) ?? rounds);
         code.Save();
-        if (meter is not null)
-        {
-            meter.Saved = null;
-            meter.Save(isFinal: true);
-            warnings.End(meter.Fleet, isResumable: run.End is { } end && LifecycleState.Ended.Of(end.Reason).IsResumable);
-        }
     }
 
     private async Task<RunEnd?> LeadAsync(

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Tables;
 
 /// <summary>
-/// The sites and columns of an analysis run. They are stored before the first query and reused by every later leader.
+/// The sites and columns with which a study begins. They are stored before the first query and reused by every later leader.
 /// </summary>
 /// <param name="Clients">The client number of each of the study's sites, in the same order.</param>
 /// <param name="Promised">The minimum number of sites that the run's description guarantees.</param>
@@ -23,8 +23,10 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
         store.Cohorts.Find(run, configuration) is { } text ? Read(text) : null;
 
     /// <summary>Returns the run description that sites accept or decline, for a run with the given number of sites.</summary>
-    public static RunDescription DescriptionOf(FederationOptions options, int sites) => RunDescription.Of(
-        (options with { Run = options.Run with { CohortSize = sites, UploadsMin = sites, MembersMin = sites } }).ForStudyOf(sites));
+    public static RunDescription DescriptionOf(FederationOptions options, int sites) => RunDescription.Of((options with
+    {
+        Run = options.Run with { CohortSize = sites, UploadsMin = sites, MembersMin = sites, SelectsAll = false },
+    }).ForStudyOf(sites));
 
     /// <summary>Stores the cohort, unless an earlier leader has already stored one, and returns the stored cohort.</summary>
     public FixedCohort Fix(FederationStore store, FederationOptions run) =>
@@ -36,6 +38,8 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
         return new QueryOptions([.. slots.Select(site => new ClientId(site.Client))], Study.IsMasked)
         {
             Names = [.. slots.Select(site => site.Name)],
+            Core = Study.Core is { } core
+                ? [.. slots.Where(site => core.Contains(site.Name)).Select(site => new ClientId(site.Client))] : null,
         };
     }
 
@@ -44,6 +48,7 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(FixedCohort))]
+[JsonSerializable(typeof(Newcomer[]))]
 [JsonSerializable(typeof(SiteFacts))]
 [JsonSerializable(typeof(SiteCodes))]
 internal sealed partial class CohortJson : JsonSerializerContext;

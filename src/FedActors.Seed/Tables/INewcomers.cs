@@ -8,6 +8,11 @@ internal interface INewcomers
     {
     }
 
+    /// <summary>Takes a site's description of its table. The next <see cref="Brief"/> has the answer.</summary>
+    void Hear(PeerIdentity node, SiteTable table)
+    {
+    }
+
     /// <summary>Completes an announcement that is about to be sent to one site.</summary>
     RunBrief Brief(string site, RunBrief brief);
 }

@@ -203,6 +203,18 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         _news.Raise();
     }
 
+    /// <summary>Announces the current step again, because <see cref="Newcomers"/> has news for a site.</summary>
+    public void Repeat()
+    {
+        lock (_gate)
+        {
+            if (_brief is not null)
+            {
+                Tell(_brief);
+            }
+        }
+    }
+
     /// <summary>
     /// Records a node that opens a session without describing a table, because it has no table or runs an earlier release.
     /// </summary>
@@ -337,7 +349,11 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             else
             {
                 Decisions.Hear(new SiteVerdict(node.Name, Acceptance.Accepted));
-                (table is null ? null : Described)?.Invoke(node.Name, table!);
+                if (table is not null)
+                {
+                    Described?.Invoke(node.Name, table);
+                    Newcomers?.Hear(node, table);
+                }
             }
 
             Heard.Raise();

@@ -78,6 +78,10 @@ internal sealed record FederationOptions
     public FederationOptions ForStudyOf(int sites) => !MasksByDefault || sites < SecAggSetting.CohortMin ? this
         : this with { MasksByDefault = false, Run = Run with { Encryption = new SecAggOptions { Kind = SecAggKind.Secagg } } };
 
+    /// <summary>The options to which the rules of steering apply. A study's core protects its sites, not its quorum.</summary>
+    internal RunOptions SteeredRun => Study is null
+        ? Run : Run with { Encryption = null, CohortSize = Math.Max(Data.Centres, Run.UploadsMin) };
+
     /// <summary>The analysis methods installed in this process. This is not a setting.</summary>
     public MethodCatalogue Methods { get; init; } = MethodCatalogue.BuiltIn;
 

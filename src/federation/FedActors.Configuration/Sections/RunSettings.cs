@@ -193,13 +193,13 @@ internal static class RunSettings
                 | (SettingScope.Of(SettingPlace.Run)
                     & SettingScope.When("run.wait-max = auto", use => use.Options.Run.SetupWaitMax is not null)))
         .Several(
-            (section, o) => section.HasValue("members-expected")
-                ? o with { MembersExpected = section.Int("members-expected", 1, min: 1, max: Roster.PopulationMax) } : o,
+            ReadMembersExpected,
             (o, _) => o.MembersExpected is { } sites ? new() { ["members-expected"] = sites } : [],
             () => [new("members-expected",
                 "The number of sites that a model's first round waits for. When run.wait-max has passed, the run begins with "
-                + "its quorum and run.members-min, and names the missing sites. With this setting and run.cohort = all, the "
-                + "sites of trees, of model.kind = auto and of a private model may change during the run, unless it lists "
+                + "its quorum, and names the missing sites. A run.members-min above 1 replaces this number, and never expires. "
+                + "With this setting and run.cohort = all, the sites "
+                + "of trees, of model.kind = auto and of a private model may change during the run, unless it lists "
                 + "run.sites or has a validation section.", "whole number, 1 or more, or null", "null", [])])
             .CountsNever().In(TheRun)
         .Several(
@@ -207,11 +207,11 @@ internal static class RunSettings
                 ? o with { ShiftMin = section.Int("shift-min", 1, min: 1, max: Roster.PopulationMax) } : o,
             (o, _) => o.ShiftMin is { } sites ? new() { ["shift-min"] = sites } : [],
             () => [new("shift-min",
-                "The fewest sites that may train as one shift. If enough sites come for run.members-min or run.uploads-min, but "
+                "The fewest sites that may train as one shift. If enough sites come for the first round or run.uploads-min, but "
                 + "not at the same time, the run trains with those that are present. It then does not end before the other "
                 + "shifts of its data.centres sites have had their turn. Masks and the sites' policies keep their minimums. "
                 + "null needs the sites online together.", "whole number, 1 or more, or null", "null", [])])
-            .CountsNever().In(TheRun & When("run.cohort = all", o => o.Run.SelectsAll))
+            .CountsNever().In(TheRun & When("run.cohort = all", o => o.Run.SelectsAll || o is { Study: { }, Run.MembersExpected: { } }))
         .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),
@@ -343,4 +343,15 @@ internal static class VersionSettings
             .In(When("run.mode = fedasync", o => o.Run.Versions is { Mixes: true }));
 
     private static SettingScope Staleness(StalenessFunction function) => When("staleness", o => o.Run.Versions?.Discount.Function, function);
+
+    private static RunOptions ReadMembersExpected(ConfigSection section, RunOptions run)
+    {
+        if (!section.HasValue("members-expected"))
+        {
+            return run;
+        }
+
+        int expected = section.Int("members-expected", 1, min: 1, max: Roster.PopulationMax);
+        return run with { MembersExpected = run.MembersMin > 1 ? run.MembersMin : expected };
+    }
 }

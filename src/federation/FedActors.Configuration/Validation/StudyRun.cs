@@ -19,11 +19,11 @@ internal static class StudyRun
         "run.time-budget", "run.started-by", "run.wait-max",
     ];
 
+    // A copy of the run file of init has these, and may go on to fix its sites. It then still asks all of them.
+    private static readonly string[] OfExpectation = ["run.cohort", "run.members-expected", "run.shift-min"];
+
     private static readonly string[] OfAttendance =
-    [
-        "run.cohort", "run.members-expected", "run.shift-min", "run.deadline-min", "run.deadline-max", "run.adaptive-deadline",
-        "run.reconvene-max",
-    ];
+        ["run.deadline-min", "run.deadline-max", "run.adaptive-deadline", "run.reconvene-max"];
 
     public static bool IsIn(ConfigSection root) => StudySettings.AreIn(root) || TrainsModel(root);
 
@@ -145,10 +145,12 @@ internal static class StudyRun
     /// <summary>
     /// Explains why a setting has no effect in an analysis run, or returns null if the setting may have an effect.
     /// </summary>
-    public static string? WhyIgnored(string path, StudyPlan plan, bool changesSites)
+    public static string? WhyIgnored(string path, StudyPlan plan, RunOptions run)
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
-        if (StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) || (changesSites && OfAttendance.Any(IsUnder)))
+        bool choosesSites =
+            (run.MembersExpected is not null && OfExpectation.Any(IsUnder)) || (run.SelectsAll && OfAttendance.Any(IsUnder));
+        if (StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) || choosesSites)
         {
             return null;
         }

@@ -16,7 +16,10 @@ internal static class MeasuredScenario
 
     public static string Of(FederationOptions options, FleetEstimate fleet, Func<int, string> nameOf)
     {
-        RunOptions run = options.Run with { StartedBy = null, MembersMin = 1, WaitMax = null, SetupWaitMax = null };
+        RunOptions run = options.Run with
+        {
+            StartedBy = null, MembersMin = 1, MembersExpected = null, WaitMax = null, SetupWaitMax = null,
+        };
         string[] settings = ChangedSettings.AsText(options with { Run = run }).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         run = run with { Local = TaskOf(run, fleet) };
         bool keepsData = options.Data.Source is DataSource.Synthetic or DataSource.Blobs or DataSource.Linear

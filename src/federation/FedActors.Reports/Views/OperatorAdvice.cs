@@ -14,7 +14,7 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
 
         Advice advice = AdviseFirst(notice);
         if (notice is RunNotice.Shortage shortage
-            && FewerSites.AdviseQuorum(Options.Run, shortage.Able, hasModel: state.Committed > 0) is { } quorum)
+            && FewerSites.AdviseQuorum(Options.SteeredRun, shortage.Able, hasModel: state.Committed > 0) is { } quorum)
         {
             advice = $"{advice}. If they do not return: {quorum}";
         }
@@ -77,7 +77,8 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
         }
 
         int sites = Options.Run.Sites is [] ? facts.Record!.SitesAtSubmission : Options.Run.Sites.Count;
-        return Options.ForStudyOf(sites).Run.Encryption is null ? null : MaskedShifts.ForQueries;
+        string needs = Options.Run.SelectsAll ? MaskedShifts.ForChangingSites : MaskedShifts.ForQueries;
+        return Options.ForStudyOf(sites).Run.Encryption is null ? null : needs;
     }
 
     private Advice? AdviseEndingWait()
@@ -95,7 +96,8 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
             RunKind.Trees => "ends the run now, with the model so far as a partial result",
             _ => "ends the run now, without a result",
         };
-        if (cluster.Cohort is { } cohort && FewerSites.CanRestart(absent.Count, cohort.Count, Options))
+        bool restarts = cluster.Core?.Intersect(absent).Any() != false;
+        if (restarts && cluster.Cohort is { } cohort && FewerSites.CanRestart(absent.Count, cohort.Count, Options))
         {
             return $"If a remaining site lacks that permission, {step} instead {effect}";
         }

@@ -37,10 +37,10 @@ internal sealed record RunActivity
     public RunActivity Apply(RunEvent happened, FederationOptions options, QueryOptions? cohort) => happened switch
     {
         RunEvent.WaitingForMembers { Missing: { } missing } when cohort is not null =>
-            Wait(new RunNotice.SitesMissing(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, options)),
+            Wait(RunNotice.SitesMissing.Create(cohort, missing, options)) with { SitesNeeded = null },
         RunEvent.WaitingForMembers { Served: not null } shifts =>
             Wait(new RunNotice.NextShift(shifts.Members, shifts.Needed, options.Run.UploadsMin)) with { SitesNeeded = null },
-        RunEvent.WaitingForMembers waiting => WaitForSites(waiting.Members, waiting.Needed, options.Run),
+        RunEvent.WaitingForMembers waiting => WaitForSites(waiting.Members, waiting.Needed, options.SteeredRun),
         RunEvent.WaitingForAbove region => Wait(new RunNotice.AboveIsBusy(region.Round?.Value)) with { SitesNeeded = null },
         RunEvent.RoundStarted started => Open(started.Plan),
         RunEvent.ClientsInvited invited => this with { OpenRound = invited.Plan },

@@ -20,6 +20,9 @@ internal sealed record ClusterFacts(FederationOptions Options)
     /// <summary>The sites that answer every query of an analysis; null until they are fixed, and for other runs.</summary>
     public IReadOnlyList<string>? Cohort { get; init; }
 
+    /// <summary>The sites that a study cannot do without, if its others may change; otherwise null.</summary>
+    public IReadOnlyList<string>? Core { get; init; }
+
     /// <summary>The decisions of the sites that have not accepted the run.</summary>
     public IReadOnlyList<SiteVerdict> Verdicts { get; init; } = [];
 

@@ -123,11 +123,26 @@ internal abstract partial record RunNotice
     public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed, FederationOptions? Run = null)
         : SiteWait
     {
-        public override string Cause =>
-            $"waiting for {string.Join(", ", Sites)}, because each of the run's sites must answer every query";
+        /// <summary>The sites that the run cannot do without, if it can do without others; otherwise null.</summary>
+        public IReadOnlyList<string>? Core { get; init; }
 
-        public override Advice Next =>
-            FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) is { } restart ? $"{Recall}. {restart}" : Recall;
+        public override string Cause => $"waiting for {string.Join(", ", Sites)}, because " + Core switch
+        {
+            null => "each of the run's sites must answer every query",
+            _ when IsForQuorum => "too few other sites are present (run.uploads-min)",
+            _ => $"{string.Join(", ", Core)} must be in every sum, to hide those that have not granted \"own-sums\"",
+        };
+
+        public override Advice Next => !IsForQuorum && FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) is { } restart
+            ? $"{Recall}. {restart}" : Recall;
+
+        public static SitesMissing Create(QueryOptions cohort, IEnumerable<ClientId> missing, FederationOptions run) =>
+            new(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, run)
+            {
+                Core = cohort.Core?.Count < cohort.Cohort.Count ? cohort.NamesOf(cohort.Core) : null,
+            };
+
+        private bool IsForQuorum => Core?.Intersect(Sites).Any() == false;
 
         private Advice Recall => IsFixed switch
         {

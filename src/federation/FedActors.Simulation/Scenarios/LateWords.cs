@@ -17,7 +17,7 @@ internal static class LateWords
 
         // The run begins when enough sites have arrived.
         TimeSpan[] joins = [.. Enumerable.Range(0, task.Centres).Select(site => FindArrival(scenario.Cluster, site))];
-        TimeSpan begins = joins.Order().Take(Math.Max(scenario.Run.MembersMin, scenario.Run.UploadsMin)).LastOrDefault();
+        TimeSpan begins = joins.Order().Take(Math.Max(scenario.Run.FirstMembers, scenario.Run.UploadsMin)).LastOrDefault();
         ILookup<bool, int> isLate = Enumerable.Range(0, task.Centres).ToLookup(site => joins[site] > begins);
         if (!isLate[true].Any() || run.Data.Schema is { IsPart: false })
         {

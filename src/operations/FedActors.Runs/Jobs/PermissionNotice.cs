@@ -12,7 +12,7 @@ internal static class PermissionNotice
             return [];
         }
 
-        int sites = run.Run.Sites is [] ? Math.Max(known, run.Run.MembersMin) : run.Run.Sites.Count;
+        int sites = run.Run.Sites is [] ? Math.Max(known, run.Run.FirstMembers) : run.Run.Sites.Count;
         if (run.PersonPrivacy is not null)
         {
             return PrivateJob.DescribeNeeds(run, sites);

@@ -19,7 +19,8 @@ internal sealed class RemoteRun(IReadOnlyList<string> settings, StrategyCatalogu
 
     public string? Project => _stated.HasValue("project") ? _stated.String("project", "") : null;
 
-    public bool StatesSiteCount => _stated.HasValue("run.members-min") || _stated.HasValue("data.centres");
+    public bool StatesSiteCount =>
+        _stated.HasValue("run.members-min") || _stated.HasValue("run.members-expected") || _stated.HasValue("data.centres");
 
     public static ConfigSection Parse(IReadOnlyList<string> settings) => ConfigurationLoader.Parse("", "the options", settings);
 
@@ -36,13 +37,13 @@ internal sealed class RemoteRun(IReadOnlyList<string> settings, StrategyCatalogu
 
     private string[] ChooseSites(int known)
     {
-        if (StudyRun.IsIn(_stated))
+        if (RunDefaults.HasFixedSites(_stated))
         {
             // Otherwise the project or the seed node lists the sites.
             return known < SitesMin && !_stated.HasValue("run.sites") ? [$"run.members-min={SitesMin}"] : [];
         }
 
-        int wanted = _stated.Int("run.members-min", SitesMin);
+        int wanted = _stated.Int("run.members-min", _stated.Int("run.members-expected", SitesMin));
         int sites = _stated.Int("data.centres", Math.Max(known, wanted));
         return [.. RunDefaults.ChoosePacing(_stated, sites, Math.Min(SitesMin, wanted)), $"data.centres={sites}"];
     }

@@ -61,6 +61,10 @@ internal static class RunDefaults
         return [.. settings];
     }
 
+    /// <summary>Whether the run is a study that needs the same sites in every sum.</summary>
+    public static bool HasFixedSites(ConfigSection stated) =>
+        StudyRun.IsIn(stated) && !(StudyRun.CanChangeSites(stated) && SelectsAll(stated));
+
     /// <summary>Returns the defaults of a run among known sites. Its result does not depend on which site starts first.</summary>
     /// <param name="present">The number of sites with which the run begins.</param>
     /// <param name="quorumMin">The lowest quorum that the sites accept.</param>
@@ -69,13 +73,7 @@ internal static class RunDefaults
         ConfigSection stated, IReadOnlyList<string> sites, int present, int quorumMin, bool usesSiteData)
     {
         const string SiteData = "data.source=declared";
-        if (StudyRun.CanChangeSites(stated))
-        {
-            string expected = $"run.members-expected={stated.Int("run.members-min", present)}";
-            return [BoundedWait, SiteData, expected, "run.deadline=auto", .. SelectAllSites(stated, present, quorumMin)];
-        }
-
-        if (StudyRun.IsIn(stated))
+        if (HasFixedSites(stated))
         {
             return [BoundedWait, SiteData, $"run.sites=[{string.Join(", ", sites.Select(HoconText.Quoted))}]"];
         }
@@ -88,7 +86,8 @@ internal static class RunDefaults
     /// <param name="quorumMin">The lowest quorum to choose.</param>
     public static IEnumerable<string> ChoosePacing(ConfigSection stated, int sites, int quorumMin)
     {
-        bool isMasked = stated.String("aggregation.encryption", "none") != "none";
+        // A study's masks leave the quorum alone, because its core protects the sites.
+        bool isMasked = stated.String("aggregation.encryption", "none") != "none" && !StudyRun.IsIn(stated);
         quorumMin = Math.Max(quorumMin, isMasked ? SecAggSetting.CohortMin : 1);
         List<string> settings = [];
         if (isMasked && sites <= FewSites && !stated.HasValue("privacy"))
@@ -97,14 +96,14 @@ internal static class RunDefaults
             settings.Add("aggregation.dropout-rate=0");
         }
 
-        settings.Add($"run.members-min={sites}");
-        bool hasRounds = stated.String("run.mode", "rounds") == "rounds";
-        if (hasRounds && !FixedPacing.Any(path => stated.Bool(path, false)))
+        settings.Add(SelectsAll(stated)
+            ? $"run.members-expected={stated.Int("run.members-min", sites)}" : $"run.members-min={sites}");
+        if (HasRounds(stated) && !FixedPacing.Any(path => stated.Bool(path, false)))
         {
             settings.Add("run.deadline=auto");
         }
 
-        if (hasRounds && !FixedCohort.Any(stated.HasValue))
+        if (HasRounds(stated) && !FixedCohort.Any(stated.HasValue))
         {
             settings.AddRange(SelectAllSites(stated, sites, quorumMin));
         }
@@ -118,6 +117,11 @@ internal static class RunDefaults
 
         return settings;
     }
+
+    private static bool HasRounds(ConfigSection stated) => stated.String("run.mode", "rounds") == "rounds";
+
+    private static bool SelectsAll(ConfigSection stated) =>
+        HasRounds(stated) && (!FixedCohort.Any(stated.HasValue) || stated.String("run.cohort", "") == "all");
 
     /// <summary>A private run's split is part of its guarantee, so such a run does not count.</summary>
     private static bool TrainsOnTables(FederationOptions run)
@@ -146,13 +150,14 @@ internal static class RunDefaults
     private static IEnumerable<string> SelectAllSites(ConfigSection stated, int sites, int quorumMin)
     {
         int majority = Math.Min(sites - 1, (sites / 2) + 1);
-        int quorum = Math.Max(quorumMin, Math.Min(majority, stated.Int("run.members-min", sites)));
+        int first = stated.Int("run.members-min", stated.Int("run.members-expected", sites));
+        int quorum = Math.Max(quorumMin, Math.Min(majority, first));
         yield return "run.cohort=all";
         yield return $"run.uploads-min={Math.Min(sites, quorum)}";
 
         // A user who has asked for fewer sites does not want the run to wait for the others' turn.
         int members = stated.Int("run.members-min", 1);
-        if (!stated.HasValue("run.members-min") || members >= sites)
+        if (first >= sites)
         {
             yield return $"run.shift-min={Math.Max(quorumMin, Math.Max(members, stated.Int("run.uploads-min", 1)))}";
         }

@@ -37,6 +37,12 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
     public static FederationOptions ReadFile(ConfigSection root, MessageSink messages, StrategyCatalogue? installed = null)
     {
         FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, messages, installed);
+        if (root.IsStated("run.members-min") && run.Run.MembersExpected is not null)
+        {
+            // The reader cannot tell a stated minimum of 1 from the default, which stored settings list.
+            run = run with { Run = run.Run with { MembersExpected = run.Run.MembersMin } };
+        }
+
         return root.IsStated("run.wait-max") ? run : run with { Run = run.Run.WithAutomaticWait() };
     }
 
@@ -56,11 +62,12 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         ConfigSection root = RemoteRun.Parse(plan.Complete(name, sites));
         FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, cluster.Messages, installed);
         PermissionNotice.DescribeRun(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);
-        if (run.Study is null)
+        if (run.Study is null || run.Run.SelectsAll)
         {
-            if (run.Run.SelectsAll && !plan.StatesSiteCount)
+            // A study waits for offline sites, because only those that have consented could join it later.
+            if (run is { Study: null, Run.SelectsAll: true } && !plan.StatesSiteCount)
             {
-                run = run with { Run = run.Run with { MembersMin = CountFirstSites(run.Run, listed) } };
+                run = run with { Run = run.Run with { MembersExpected = CountFirstSites(run.Run, listed) } };
             }
 
             cluster.Messages.ReportStatus(DescribeBeginning(run));
@@ -77,8 +84,8 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
     private static string DescribeBeginning(FederationOptions run)
     {
         string text =
-            $"The run begins with {Figures.Count(run.Run.MembersMin, "site")}, and each round needs {run.Run.UploadsMin}.";
-        if (run.Data is not { Request.Label: null, Source: DataSource.Declared })
+            $"The run begins with {Figures.Count(run.Run.FirstMembers, "site")}, and each round needs {run.Run.UploadsMin}.";
+        if (run.Study is not null || run.Data is not { Request.Label: null, Source: DataSource.Declared })
         {
             return text;
         }
@@ -98,20 +105,20 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
             string[] offline = [.. allOffline.Intersect(listed ?? allOffline)];
             if (offline is [])
             {
-                return run.MembersMin;
+                return run.FirstMembers;
             }
 
-            int online = run.MembersMin - offline.Length;
+            int online = run.FirstMembers - offline.Length;
             if (online < Math.Max(run.UploadsMin, Steering.MaskedMin(run)))
             {
                 cluster.Messages.ReportStatus($"The run waits for sites that are offline: {Cells.List(offline)}.");
-                return run.MembersMin;
+                return run.FirstMembers;
             }
 
             if (Stopwatch.GetElapsedTime(began) > ConnectingMax)
             {
                 cluster.Messages.Warn($"the run begins without the sites that are offline: {string.Join(", ", offline)}. They "
-                    + $"join when they return. To wait for all sites, start a run with --set run.members-min={run.MembersMin}.");
+                    + $"join when they return. To wait for all sites, start a run with --set run.members-min={run.FirstMembers}.");
                 return online;
             }
 

@@ -46,6 +46,12 @@ internal static class RunSubmission
                         messages.Warn("the seed node runs an earlier release, so each site trains with its own code, which may "
                             + $"not be {run.Model.Code!.Name}. Upgrade the seed nodes to have the code compared.");
                         return Send(withoutCode(), messages, send);
+                    case EarlierSeedRefusal.UnknownSetting { Path: "run.members-expected" }
+                        when run.Run.MembersExpected is not null:
+                        messages.Warn($"the seed node runs an earlier release, so the run needs {run.Run.FirstMembers} sites "
+                            + $"{(run.Study is null ? "to begin" : "in every round")}.");
+                        return Send(
+                            RequireSites(run), messages, send, withoutCode is null ? null : () => RequireSites(withoutCode()));
                     case EarlierSeedRefusal.UnknownSetting { Path: var path } when Contains(settings, path):
                         Omit(settings, path, messages);
                         break;
@@ -75,6 +81,12 @@ internal static class RunSubmission
 
     private static FederationOptions RemoveWaits(FederationOptions run) =>
         run with { Run = run.Run with { WaitMax = null, SetupWaitMax = null } };
+
+    private static FederationOptions RequireSites(FederationOptions run)
+    {
+        RunOptions all = run.Run with { MembersMin = run.Run.FirstMembers, MembersExpected = null };
+        return run with { Run = run.Study is null ? all : all with { SelectsAll = false, ShiftMin = null, UploadsMin = 1 } };
+    }
 
     private static JsonNode ToJson(FederationOptions run) => JsonNode.Parse(EffectiveConfiguration.Json(run))!;
 

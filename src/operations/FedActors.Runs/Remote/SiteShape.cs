@@ -39,7 +39,7 @@ internal sealed class SiteShape(ClusterConnection cluster, CancellationToken can
     {
         // The name follows from the question, so that a repeated command finds the run that is already waiting.
         string asked = $"{RunDescription.Of(placed).DataDigest()} {placed.Project} {cluster.Identity.Name} "
-            + $"{placed.Run.MembersMin} {string.Join(' ', placed.Run.Sites)}";
+            + $"{placed.Run.FirstMembers} {string.Join(' ', placed.Run.Sites)}";
         string stem = $"shape-{Sha256Digest.Of(Encoding.UTF8.GetBytes(asked)).Short}";
         IReadOnlyList<RunRow> earlier = cluster.Ask(client => client.RunsAsync(new RunFilter { Prefix = stem }, cancellation));
         string? waiting = earlier.FirstOrDefault(run => run.Outcome is null)?.RunId;

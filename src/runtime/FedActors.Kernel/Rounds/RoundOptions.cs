@@ -215,12 +215,15 @@ public record RoundOptions
     /// <summary>What automatic pacing may do about a slow site.</summary>
     internal virtual PacingFreedom Freedom => PacingFreedom.CloseEarly;
 
+    /// <summary>The number of members that the first round waits for.</summary>
+    internal int FirstMembers => Math.Max(MembersMin, MembersExpected ?? 1);
+
     /// <summary>A run that selects all sites needs its minimum number of members only in order to begin.</summary>
     internal int MembersNeeded(bool hasRounds)
     {
         if (!hasRounds)
         {
-            return Math.Max(MembersMin, MembersExpected ?? 1);
+            return FirstMembers;
         }
 
         return SelectsAll || StartsWithMembersMin ? 1 : MembersMin;

@@ -1,0 +1,87 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>
+/// Admits sites to a study whose sites may change. An admission is stored before the site can open a session, so every later
+/// leader knows each site that the journal lists.
+/// </summary>
+/// <param name="study">The study with which the run began.</param>
+internal sealed class StudyNewcomers(RunScope run, Study study) : INewcomers
+{
+    private readonly Lock _gate = new();
+    private volatile Newcomer[] _answered = Newcomer.Load(run.Store, run.Name);
+
+    private IEnumerable<Newcomer> Admitted => _answered.Where(each => each.Refusal is null);
+
+    private string[] Sites => [.. study.Sites, .. Admitted.Select(each => each.Site)];
+
+    public string? FindName(ClientId client) => Admitted.FirstOrDefault(each => each.Client == client.Value)?.Site;
+
+    /// <inheritdoc cref="Study.Widen"/>
+    public Study Widen(Study present, string site) => Admitted.First(each => each.Site == site).Addition!.Widen(present);
+
+    public void Hear(PeerIdentity node, SiteTable table)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        if (Sites.Contains(node.Name) || run.Record.End is not null)
+        {
+            return;
+        }
+
+        Newcomer answer = Review(node.Name, node.Client!.Value.Value, table);
+        if (_answered.Contains(answer))
+        {
+            return;
+        }
+
+        _answered = answer.Save(run.Store, run.Name);
+        foreach (Finding finding in answer.Addition?.Findings ?? [answer.Refusal!])
+        {
+            run.Log.Event(LogLevel.Warning, "columns", finding.Describe(), ("run", run.Name), ("node", node.Name));
+        }
+
+        run.Lane.Tables.Repeat();
+    }
+
+    public RunBrief Brief(string site, RunBrief brief)
+    {
+        if (brief.Stage != RunStage.Compute)
+        {
+            return brief;
+        }
+
+        Newcomer? answer = Array.Find(_answered, each => each.Site == site);
+        if (study.Sites.Contains(site) || answer is { Refusal: null })
+        {
+            return brief with { Sites = Sites };
+        }
+
+        // A waiting node describes its table again when it is restarted, perhaps with a corrected file or policy.
+        return new RunBrief(brief.Run, answer is null ? RunStage.Describe : RunStage.Wait)
+        {
+            Version = brief.Version, Description = brief.Description, IsMasked = brief.IsMasked,
+            Detail = answer?.Refusal!.Describe(),
+        };
+    }
+
+    private Newcomer Review(string site, int client, SiteTable table)
+    {
+        try
+        {
+            StudyAddition addition = StudyCore.ValidateNewcomer(study with { Sites = Sites }, site, table) is { } refusal
+                ? throw new AgreementException(refusal)
+                : new StudyGrowth(run.Options, study).Review(site, table);
+            return new Newcomer(site, client, addition with { Findings = [.. addition.Findings, .. CompareUnits(site, table)] });
+        }
+        catch (AgreementException error)
+        {
+            return new Newcomer(site, client, Addition: null, new(site, SafeText.Line(error.Message)));
+        }
+    }
+
+    private IEnumerable<Finding> CompareUnits(string site, SiteTable table)
+    {
+        var first = SiteChecks.Load(run.Store, run.Name).Magnitudes.Select(each => (each.Key, each.Value)).ToArray();
+        IEnumerable<string> alike = study.Columns.Select(column => column.Name).Where(name => UnitCheck.Find(first, [name]) is []);
+        return UnitCheck.Find([.. first, (site, table.ListMagnitudes())], alike);
+    }
+}
