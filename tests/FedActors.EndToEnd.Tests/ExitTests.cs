@@ -44,7 +44,7 @@ public sealed partial class ExitTests
             "CellMin ChecksEvents ChecksOutcomes Classes Columns Consent GivesSums GroupName GroupSize GrowsTrial "
             + "HasDependentRows HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
             + "RowsPerPerson SeriesColumn SitesMin",
-        [typeof(SiteConsent)] = "History IsGiven SitesMin",
+        [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Revealed",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",

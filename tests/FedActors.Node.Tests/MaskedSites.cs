@@ -147,7 +147,8 @@ internal sealed class MaskedSites : IDisposable
     {
         SiteContext site = Open(name);
         SiteRun part = Review(site, Signs(RunDescription.Of(run)));
-        StudyGuard guard = part.IsAccepted ? new(part, Names, site.Ledgers, NullLogger.Instance)
+        StudyGuard guard = part.IsAccepted
+            ? new(part, new(part, Names, core: null, site.Ledgers.Studies(part.Options), NullLogger.Instance), site.Ledgers, NullLogger.Instance)
             : throw new QueryRefusedException(part.Refusal!.ForSite);
         return (part, new StudyAnswerer(run.Study!, run.Methods, part.Data!.Study!.Table, new StudySite(name)
         {

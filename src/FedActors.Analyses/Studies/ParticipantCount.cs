@@ -22,6 +22,11 @@ internal static class ParticipantCount
     // and counts 1, and could not answer further queries.
     private const long LeftOut = 1L << 32;
 
+    // The fields that have a count of people, in the order of those counts.
+    private static readonly string[] OfPeople = ["analysed", "incomplete", "missing", "analysed by site", "incomplete by site"];
+
+    private static readonly string[] Tallied = [.. OfPeople, "incomplete withheld", "missing withheld", "unlisted", "holds back"];
+
     public static SumLayout Layout(Study study) => new SumLayout()
         .Fixed(StudyComputations.SitesField)
         .Count("analysed")
@@ -68,23 +73,41 @@ internal static class ParticipantCount
     /// <exception cref="MalformedInputException">Too few rows are complete, or a site has an unlisted value.</exception>
     public static StudyState Advance(Study study, StudyState state, SumReader total, Func<JsonElement[]> start)
     {
+        IReadOnlyList<RowTally> earlier = state.Tallies ?? [];
+        IEnumerable<string> present = state.Attendance?.Cohort.Select(each => each.Site) ?? study.Sites;
+        RowTally[] tallies = [.. earlier, Tally(study, total, [.. present.Except(ListCounted(state) ?? [])])];
+
         // Sites only ever remove rows, so an unchanged total means that every site has accepted it.
-        Participants counts = Read(study, total);
+        Participants counts = Read(study, tallies);
         if (total.Integers(NeedsTotalField)[0] < 0 && counts.Analysed < (state.Counted?.Analysed ?? long.MaxValue))
         {
             return state with { Counted = counts };
         }
 
-        // A site may have withheld its count because it is close to an earlier one. The other sites' counts would restore it.
-        bool hides = state.Counted is not null && counts.Sites.Any(site => site.Analysed is null);
-        SiteParticipants Published(SiteParticipants site) =>
-            hides ? site with { Analysed = site.Analysed == 0 ? 0 : null, Incomplete = null } : site;
         return state with
         {
-            Rounds = Math.Max(1, state.Rounds), Participants = counts with { Sites = [.. counts.Sites.Select(Published)] },
-            Analyses = start(), Counted = null,
+            Rounds = Math.Max(1, state.Rounds), Participants = state.Counted is null && earlier is [] ? counts : Hide(counts),
+            Analyses = start(), Counted = null, Tallies = state.Attendance is null ? null : tallies,
         };
     }
+
+    /// <summary>Returns the state that counts the newcomers next, and no longer counts sites that left before they trained.</summary>
+    public static StudyState Regroup(StudyState state)
+    {
+        StudyAttendance attendance = state.Attendance!;
+        string[] trained = [.. attendance.Sites.Where(each => each.Sums > 0).Select(each => each.Site)];
+        RowTally[] kept = [.. (state.Tallies ?? []).Where(tally => tally.Sites.Any(trained.Contains))];
+        bool isComplete = attendance.Cohort.Select(each => each.Site).Concat(ListCounted(state) ?? []).All(trained.Contains);
+        return state with { Tallies = kept, Counted = null, Participants = isComplete ? state.Participants : null };
+    }
+
+    /// <summary>Returns the sites whose counts are final, or null if there are none.</summary>
+    public static string[]? ListCounted(StudyState state) =>
+        state.Tallies is [_, ..] tallies ? [.. tallies.SelectMany(tally => tally.Sites)] : null;
+
+    /// <summary>Returns the counts of the sites that have trained, also while newcomers are counted; null if none has.</summary>
+    public static Participants? Recall(Study study, StudyState state) =>
+        state is { Participants: null, Tallies: [_, ..] tallies } ? Hide(Read(study, tallies)) : state.Participants;
 
     /// <summary>Whether the total is below the threshold or zero.</summary>
     public static bool IsTooSmall(Study study, SumReader total) =>
@@ -92,25 +115,50 @@ internal static class ParticipantCount
 
     private static long ChooseUnit(Study study, StudyColumn column) => column.Name == study.Label ? LeftOut : 1;
 
-    private static Participants Read(Study study, SumReader total)
+    /// <summary>A site may withhold its count because it is close to an earlier one. The others' counts would restore it.</summary>
+    private static Participants Hide(Participants counts)
     {
-        long analysed = total.Integers("analysed")[0];
-        ILookup<bool, StudyColumn> unlisted = study.Columns.Zip(total.Integers("unlisted")).Where(each => each.Second > 0)
+        static SiteParticipants Withhold(SiteParticipants site) =>
+            site with { Analysed = site.Analysed == 0 ? 0 : null, Incomplete = null };
+        return counts.Sites.Any(site => site.Analysed is null) ? counts with { Sites = [.. counts.Sites.Select(Withhold)] } : counts;
+    }
+
+    private static RowTally Tally(Study study, SumReader total, string[] sites)
+    {
+        Dictionary<string, long[]> fields = Tallied.ToDictionary(name => name, total.Integers);
+
+        // A newcomer may be the first site whose people have several rows.
+        long[] people = total.ReadPeople(study) ?? [.. OfPeople.SelectMany(total.Integers).Select(rows => Math.Max(0, rows))];
+        foreach (string name in OfPeople)
+        {
+            (fields[$"people {name}"], people) = (people[..fields[name].Length], people[fields[name].Length..]);
+        }
+
+        return new RowTally(sites, fields);
+    }
+
+    private static Participants Read(Study study, IReadOnlyList<RowTally> tallies)
+    {
+        (int columns, int sites) = (study.Columns.Count, study.Sites.Count);
+        long[] Add(string name, int length = 1) => RowTally.Add(tallies, name, length);
+        long analysed = Add("analysed")[0];
+        ILookup<bool, StudyColumn> unlisted = study.Columns.Zip(Add("unlisted", columns)).Where(each => each.Second > 0)
             .ToLookup(
                 each => CodedRows.ToleratesUnlisted(study, each.First) && each.Second % ChooseUnit(study, each.First) == 0,
                 each => each.First);
-        long?[] Totals(string name) =>
-            [.. total.Integers(name).Zip(total.Integers($"{name} withheld"), (count, held) => held > 0 ? (long?)null : count)];
-        long?[] BySite(string name) => [.. total.Integers($"{name} by site").Select(count => count < 0 ? (long?)null : count)];
+        long?[] Totals(string name, int length = 1) =>
+            [.. Add(name, length).Zip(Add($"{name} withheld", length), (count, held) => held > 0 ? (long?)null : count)];
+        long?[] BySite(string name) => [.. Add($"{name} by site", sites).Select(count => count < 0 ? (long?)null : count)];
 
-        (long[]? people, int columns, int sites) = (total.ReadPeople(study), study.Columns.Count, study.Sites.Count);
+        long[]? people = !study.CountsPeople ? null
+            : [.. OfPeople.Zip([1, 1, columns, sites, sites]).SelectMany(each => Add($"people {each.First}", each.Second))];
         long?[] Beside(long?[] counts, long? all, int start, int ofAll) => ShownBeside(
             counts, all, study.CellMin, people is null ? null : [.. people.AsSpan(start, counts.Length), people[ofAll]]);
         long? incomplete = Shown(Totals("incomplete")[0], people?[1], study.CellMin);
-        long?[] missing = Beside(Totals("missing"), incomplete, start: 2, ofAll: 1);
+        long?[] missing = Beside(Totals("missing", columns), incomplete, start: 2, ofAll: 1);
         long?[] analysedBySite = Beside(BySite("analysed"), analysed, start: 2 + columns, ofAll: 0);
         long?[] incompleteBySite = Beside(BySite("incomplete"), incomplete, start: 2 + columns + sites, ofAll: 1);
-        long[] holdsBack = total.Integers("holds back");
+        long[] holdsBack = Add("holds back", sites);
         var participants = new Participants(analysed, incomplete)
         {
             Sites = [.. study.Sites.Select((site, i) => new SiteParticipants(site, analysedBySite[i], incompleteBySite[i])
@@ -121,16 +169,16 @@ internal static class ParticipantCount
                 .ToDictionary(each => each.First.Name, each => each.Second),
             WithRareLevels = unlisted.Contains(true) ? [.. unlisted[true].Select(column => column.Name)] : null,
         };
-        RequireRows(participants, study, total);
+        RequireRows(participants, study, people?[0] ?? analysed);
         RequireListed(study, unlisted[false].FirstOrDefault());
         return participants;
     }
 
     /// <summary>Under a threshold, the message is the same for no rows and for a few.</summary>
-    private static void RequireRows(Participants counts, Study study, SumReader total)
+    private static void RequireRows(Participants counts, Study study, long people)
     {
         int cellMin = study.CellMin;
-        if (!IsTooSmall(study, total))
+        if (people >= cellMin)
         {
             return;
         }

@@ -22,7 +22,7 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 StudyQuery asked = _queries.Read(query.Span);
                 bool isCount = asked.Analyses.Count == 0;
                 Prepared study = _prepared = isCount || asked.Analysed is not null ? Admit(asked) : throw new JsonException();
-                (SumLayout layout, SumWriter sum) = isCount ? Count(study)
+                (SumLayout layout, SumWriter sum) = isCount ? Count(study, asked)
                     : asked.Screening is { IsOpen: true } known ? Screen(study, known)
                     : Compute(study, asked, cancellation);
                 sum.Integers(StudyComputations.SitesField)[0] = 1;
@@ -47,6 +47,11 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
             && JsonMarshal.GetRawUtf8Value(known.Json).SequenceEqual(JsonMarshal.GetRawUtf8Value(asked.Study))
                 ? known
                 : Prepare(asked.Study);
+        if (!KeepsCoreTogether(study.Study, asked))
+        {
+            throw new QueryRefusedException("the query does not ask the same of all sites that must be in every sum");
+        }
+
         AdmittedRows before = study.Admitted, now = site.Admit?.Invoke(study.Study, asked) ?? before;
         if (now.Table == before.Table && now.HidesOwnFigures == before.HidesOwnFigures)
         {
@@ -58,15 +63,34 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         return study with { Admitted = now, Rows = Code(now.Table, study.Study, rules) };
     }
 
+    /// <summary>The query's digest enters the masks, so a sum can be read only if all its sites have passed the same query.</summary>
+    private static bool KeepsCoreTogether(Study study, StudyQuery asked)
+    {
+        if (study.Core is not { } core)
+        {
+            return asked is { Cohort: null, Counted: null };
+        }
+
+        IReadOnlyList<string> counted = asked.Counted ?? [];
+        return asked.Cohort is { } cohort
+            && cohort.All(each => each is { Site: not null, Stride: >= 1 and <= Attendee.StrideMax })
+            && core.All(name => cohort.FirstOrDefault(each => each.Site == name) is { Stride: 1 })
+            && (core.All(counted.Contains) || !core.Any(counted.Contains));
+    }
+
     private CodedRows Code(StudyTable rows, Study study, StudySite rules) => new(rows, study,
         plan.Analyses.Any(analysis => methods.Find(analysis.Kind) is { } method && StudyComputations.CountsRowsOnly(method))
             ? rules with { CellMin = rows.People.RowsMin(rules.CellMin) } : rules);
 
-    private (SumLayout, SumWriter) Count(Prepared study)
+    private (SumLayout, SumWriter) Count(Prepared study, StudyQuery asked)
     {
         SumLayout layout = ParticipantCount.Layout(study.Study);
         var sum = new SumWriter(layout);
-        ParticipantCount.Answer(study.Study, study.Rows, study.Admitted.NeedsTotal, sum, isPooledOnly: plan.CountsPeople);
+        if (asked.Counted?.Contains(site.Name) != true)
+        {
+            ParticipantCount.Answer(study.Study, study.Rows, study.Admitted.NeedsTotal, sum, isPooledOnly: plan.CountsPeople);
+        }
+
         return (layout, sum);
     }
 

@@ -27,6 +27,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Grown { get; init; }
 
+    /// <summary>The final counts of the first sites and of each group of newcomers; null if the study has fixed sites.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RowTally>? Tallies { get; init; }
+
     /// <summary>The provisional counts, while sites decide whether to hold back rows; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Participants? Counted { get; init; }
@@ -48,6 +52,10 @@ internal sealed record StudyQuery(JsonElement Study, IReadOnlyList<JsonElement?>
     /// <summary>The sites in this sum; null if the study has fixed sites.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Attendee>? Cohort { get; init; }
+
+    /// <summary>In a count of newcomers, the sites that have been counted before and add nothing; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Counted { get; init; }
 
     /// <inheritdoc cref="StudyState.Screening"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -65,16 +65,12 @@ internal sealed class StudySource : IStudySource
         IReadOnlyList<StudyColumn> columns = _editions.Find(before).Study.Columns;
         CohortChange change = before.Attendance!.Compare(cohort);
         StudyState next = _editions.Admit(before, cohort.Select(each => each.Site))
-            with { Attendance = before.Attendance.Regroup(cohort), Counted = null };
+            with { Attendance = before.Attendance.Regroup(cohort) };
+        next = ParticipantCount.Regroup(next);
         StudyEdition edition = _editions.Renew(next);
         if (!edition.Study.Columns.Select(each => each.Levels?.Count).SequenceEqual(columns.Select(each => each.Levels?.Count)))
         {
             change = change with { EarlierColumns = columns };
-        }
-
-        if (change.Newcomers.Count > 0)
-        {
-            next = next with { Participants = null, Screening = _screening.Start(edition.Study) };
         }
 
         _lastStep = null;
@@ -86,7 +82,7 @@ internal sealed class StudySource : IStudySource
         JsonElement[] kept = [.. Each(i => edition.Computations[i].Regroup(before.Analyses[i], change)).OfType<JsonElement>()];
         return Write(kept.Length == _plan.Analyses.Count
             ? next with { Analyses = kept }
-            : next with { Analyses = [], Participants = null, ScarceClasses = null, Attendance = next.Attendance.Restart() });
+            : ParticipantCount.Regroup(next with { Analyses = [], ScarceClasses = null, Attendance = next.Attendance!.Restart() }));
     }
 
     public bool IsCheckpointDue(ReadOnlyMemory<byte> state) =>
@@ -117,6 +113,7 @@ internal sealed class StudySource : IStudySource
     public byte[]? FinishEarly(byte[] checkpoint)
     {
         StudyState last = Read(Restore(checkpoint).State);
+        last = last with { Participants = ParticipantCount.Recall(_editions.Find(last).Study, last) };
         AnalysisResult[] results = last.Participants is null ? []
             : [.. Each(i => _editions.Find(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
         return results.Length == _plan.Analyses.Count ? ResultOf(last, results) : null;
@@ -298,6 +295,7 @@ internal sealed class StudySource : IStudySource
         var query = new StudyQuery(study, queries, counts?.Analysed, counts?.Incomplete)
         {
             Screening = now.Screening, Cohort = now.Attendance?.Cohort,
+            Counted = now.Participants is null ? ParticipantCount.ListCounted(now) : null,
         };
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
         return new(body, layout.Length) { Purpose = purpose, IsInSeries = layout.HasHistograms, IsSampled = layout.IsSampled };

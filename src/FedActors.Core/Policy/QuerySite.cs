@@ -16,7 +16,7 @@ internal sealed record QuerySite(bool IsMasked, Sha256Digest Subject)
 
     /// <summary>
     /// The certified names of the sites that must be in every masked sum, if the others may change. It replaces the limit on
-    /// cohorts. The site must have accepted its own place inside or outside this core.
+    /// cohorts. The site must have accepted its own place inside or outside this core, and all sites need the same subject.
     /// </summary>
     public IReadOnlyList<string>? Core { get; init; }
 

@@ -46,8 +46,12 @@ internal sealed record SiteSecurity
     {
         Invariant.Require(Policy is null || Memory is not null);
         var rules = new SiteRules(this);
-        return (rules, Queries is { } approved
-            ? new QueryClient(approved.IsMasked, Secrets, Trust, rules.AdmitCohort) { Core = approved.Core }
-            : Secrets is null || Trust is null ? PlainSumClient.Instance : new MaskedClient(Secrets, Trust, rules));
+        if (Queries is { } approved)
+        {
+            SignedCore? core = approved.Core is { } sites ? new(sites, approved.Subject) : null;
+            return (rules, new QueryClient(approved.IsMasked, Secrets, Trust, rules.AdmitCohort) { Core = core });
+        }
+
+        return (rules, Secrets is null || Trust is null ? PlainSumClient.Instance : new MaskedClient(Secrets, Trust, rules));
     }
 }

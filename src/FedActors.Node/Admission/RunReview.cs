@@ -251,6 +251,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         {
             Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true,
             Claim = refusal is null ? _claim : null,
+            Consent = refusal is null ? _study?.FindConsent(data, isManual) : null,
         };
     }
 

@@ -75,6 +75,12 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>The reason why the site has left the run after accepting it. Any thread may set it.</summary>
     public RunRefusal? Setback { get; set; }
 
+    /// <inheritdoc cref="SiteTable.Consent"/>
+    public SiteConsent? Consent { get; init; }
+
+    /// <summary>Whether the site has accepted a core, so that the run's other sites may change.</summary>
+    public bool HasCore { get; set; }
+
     /// <inheritdoc cref="RunBrief.WordRefusal"/>
     public string? WordRefusal { get; set; }
 

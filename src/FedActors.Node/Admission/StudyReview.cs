@@ -123,8 +123,43 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
                 PermissionNames.Of(StudyPolicy.Required(Needs, description.Protection.IsMasked)), study.Entry.IsBySite)
             {
                 CompleteRows = hasRows ? study.Table.Rows : null, EarlierSites = history.EarlierSites(study.Entry),
+                RevealsOwnSums = description.AllowsCore() && SiteConsent.Read(options.Rules).IsGiven,
             },
         };
+    }
+
+    /// <summary>Returns the terms on which the run's sites may change, or null if this site needs them to be fixed.</summary>
+    /// <param name="isManual">Whether a person has approved the number of sites that the description promises.</param>
+    public SiteConsent? FindConsent(RunData data, bool isManual)
+    {
+        if (!description.AllowsCore() || ReliesOnOtherSites(data))
+        {
+            return null;
+        }
+
+        SiteConsent consent = SiteConsent.Read(options.Rules);
+        int approved = isManual && !consent.IsGiven ? description.Protection.UploadsMin : 1;
+        return consent with
+        {
+            SitesMin = Math.Max(consent.SitesMin, approved),
+            History = site.Ledgers.Studies(options).RecallCohorts(data.Study!.Entry),
+        };
+    }
+
+    /// <summary>Whether the site meets its threshold only with the rows of other sites, any of which could leave.</summary>
+    private bool ReliesOnOtherSites(RunData data)
+    {
+        if (data.Study is not { Entry.CountsOverAllSites: true } study)
+        {
+            return false;
+        }
+
+        bool isCloseFilter = study is { Filter: not null, Entry.IsExact: false }
+            && !site.Ledgers.Rows(options).IsSafeAlone(data.Fingerprints, study.Filter);
+
+        // Few people and nobody must give the same description.
+        return data.People.All < options.Rules.CellMin || isCloseFilter
+            || data.Expressions?.Check(data.Lines, null, records: false) is not null;
     }
 
     private bool UsesSite => Needs.Permissions.HasFlag(SitePermissions.LeaveOneSiteOut)

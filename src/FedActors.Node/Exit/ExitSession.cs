@@ -179,7 +179,7 @@ internal sealed class ExitSession(
             ? $"it belongs to run {terms.RunId}"
         : sum is { NeedsMasks: true } && !task.HidesUpdate ? "it asks for an unmasked sum"
         : part.Description is not { } run ? null
-        : part.NeedsApproval || run.Study is not null ? run.Violation(task)
+        : part.NeedsApproval || run.Study is not null ? run.Violation(task, part.HasCore)
         : sum is null && (part.Code is not null || part.Options.Federation.Model.IsAdapted) ? run.Shortfall(task) : null;
 
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)

@@ -174,7 +174,7 @@ internal sealed class SiteExit(
 
         if (part.Data?.Study is { } study)
         {
-            return StudyDescription.Of(study.Table, rules.CellMin) with { Consent = SiteConsent.Read(rules) };
+            return StudyDescription.Of(study.Table, rules.CellMin) with { Consent = part.Consent };
         }
 
         if (!rules.Metrics.Allows(SiteMetrics.Columns) || rules.ExampleBudget is not null

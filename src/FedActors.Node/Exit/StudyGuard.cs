@@ -7,8 +7,7 @@ namespace FedActors.Node.Exit;
 /// in the site's history before the first counts are sent, and again before the first sums are sent. In between, the
 /// site learns the row count over all sites and settles which rows it uses.
 /// </summary>
-/// <param name="sites">The sites that the seed node announced for the run.</param>
-internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, SiteLedgers ledgers, ILogger log)
+internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers ledgers, ILogger log)
 {
     private readonly Lock _gate = new();
     private readonly SiteStudy _study = part.Data!.Study!;
@@ -19,38 +18,17 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
     private AdmittedRows? _screened;
 
     /// <inheritdoc cref="ISiteData.CountsOverAllSites"/>
-    public bool CountsOverAllSites => _study.Entry is { CountsOverAllSites: true, IsBySite: false };
+    public bool CountsOverAllSites => _study.Entry.CountsOverAllSites && !IsBySite;
 
-    /// <summary>
-    /// The region through which this site takes part in the parent study; null if the site takes part directly.
-    /// </summary>
-    public RegionPlacement? Region { get; init; }
-
-    /// <summary>The sites whose answers are added to this site's answers, both within its region and in the parent run.</summary>
-    private IReadOnlyList<string> Summed => field ??= Region is null ? sites : [.. sites, .. Region.Sites.Where(site => site != Region.Name)];
-
-    private AnsweredStudy Entry => _study.Entry with { Sites = Summed };
-
-    private bool MayChangeSites =>
-        part.Rules.Approval == ApprovalMode.Manual || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
-
-    /// <summary>
-    /// The terms under which the client may answer queries. The client also counts the distinct signed cohorts for which it has
-    /// answered on the same subject, which protects the site even if the seed node misreports the participating sites.
-    /// </summary>
-    public QuerySite Approved => new(Entry.IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(
-        string.Join('\n', [Entry.Rows, .. Entry.Columns, .. MayChangeSites ? sites : []]))));
+    /// <summary>The total of a core alone is unknown, so all sites of such a study take their own sums to be derivable.</summary>
+    private bool IsBySite => _study.Entry.IsBySite || cohort.Core is not null;
 
     /// <summary>Returns the rows on which the site answers the query.</summary>
     /// <exception cref="QueryRefusedException">The site refuses to answer.</exception>
     public AdmittedRows Admit(Study study, StudyQuery query)
     {
-        if (!study.Sites.SequenceEqual(Region?.Sites ?? sites) || !part.Description!.Admits(sites))
-        {
-            throw new QueryRefusedException("the query's sites differ from the sites in the run's description");
-        }
-
-        if (part.Description.Data != part.Description.Data with { Derive = study.Derived })
+        cohort.Admit(study, query);
+        if (part.Description!.Data != part.Description.Data with { Derive = study.Derived })
         {
             throw new QueryRefusedException("the query's derived columns differ from those in the run's description");
         }
@@ -73,26 +51,79 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
 
     private AdmittedRows RowsFor(Study study, StudyQuery query)
     {
-        bool isCount = query.Analyses.Count == 0;
-        if (_admitted is { } last && (last.IsCount, last.Analysed) == (isCount, query.Analysed))
+        // A site adds nothing to a count that already includes it.
+        bool isCount = query.Analyses.Count == 0 && query.Counted?.Contains(part.Options.SiteName!) != true;
+        if (_admitted is { } last && IsRepeat(last.IsCount, last.Analysed))
         {
             return last.Rows;
         }
 
-        SiteStudy used = query.Analysed is null ? _study : RecordedRows();
+        (SiteStudy used, bool needsTotal) = Record(study, query, isCount);
+        ulong[] own = used.Table.Fingerprints;
+        bool isPooled = _study.Entry is { CountsOverAllSites: true, IsBySite: false };
+        var rows = new AdmittedRows(isCount ? used.Table : SettleSides(study, used.Table), needsTotal,
+            HidesOwnFigures: isPooled && own.Length > 0 && !_rows.IsSafeAlone(own, used.Filter));
+        _admitted = (isCount, query.Analysed, rows);
+        return rows;
+
+        bool IsRepeat(bool wasCount, long? analysed) =>
+            cohort.Core is null ? (wasCount, analysed) == (isCount, query.Analysed) : !wasCount && !isCount;
+    }
+
+    private (SiteStudy Used, bool NeedsTotal) Record(Study study, StudyQuery query, bool isCount)
+    {
+        using Lock.Scope turn = _history.EnterScope();
+        SiteStudy used = isCount && query.Analysed is null ? _study : RecordedRows();
         AnsweredStudy entry = used.Entry with
         {
-            Sites = Summed, Total = query.Analysed, Incomplete = query.Incomplete,
+            Sites = ListCounted(query, isCount), Total = query.Analysed, Incomplete = query.Incomplete,
             RowsPerPerson = Math.Max(study.RowsPerPerson, _study.Table.People.Repeat ? _study.Table.RowsPerPerson : 0),
+            Core = cohort.Core, IsBySite = IsBySite, RevealsOwnSums = cohort.RevealsOwnSums,
         };
-        RequireSameSites(entry);
-        if (query.Analysed is null)
+        if (cohort.Core is null)
         {
-            _history.Begin(entry);
+            cohort.RequireSameSites(entry);
+            used = RecordRows(entry, used, query, isCount);
         }
-        else if (!isCount)
+        else
+        {
+            used = !isCount && HasSummed(entry) ? used : RecordRows(entry, used, query, isCount);
+            cohort.Follow(_history.LastOf(entry.Run)!);
+        }
+
+        return (used, isCount && (query.Analysed is not null || _history.NeedsTotal(entry, used.Table.Fingerprints)));
+    }
+
+    /// <summary>Newcomers change the totals, but the site keeps the rows with which it has begun to train.</summary>
+    private bool HasSummed(AnsweredStudy entry) => _history.LastOf(entry.Run) is { Total: not null } last
+        && last.Repeats(entry with
+        {
+            Total = last.Total, Incomplete = last.Incomplete, RowsPerPerson = last.RowsPerPerson, Outside = last.Outside,
+            Selected = last.Selected,
+        });
+
+    /// <summary>Returns the sites whose rows are in the query's total.</summary>
+    private IReadOnlyList<string> ListCounted(StudyQuery query, bool isCount)
+    {
+        if (cohort.Core is null)
+        {
+            return cohort.Summed;
+        }
+
+        return isCount
+            ? [.. query.Cohort!.Select(each => each.Site).Union(query.Counted ?? []).Order(StringComparer.Ordinal)]
+            : _history.LastOf(_study.Entry.Run)!.Sites;
+    }
+
+    private SiteStudy RecordRows(AnsweredStudy entry, SiteStudy used, StudyQuery query, bool isCount)
+    {
+        if (!isCount)
         {
             RequireSafeSums(entry, used);
+        }
+        else if (query.Analysed is null)
+        {
+            _history.Begin(entry);
         }
         else if (_history.LastOf(entry.Run)!.Counted != query.Analysed)
         {
@@ -100,12 +131,7 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
             used = Settle(entry, used);
         }
 
-        ulong[] own = used.Table.Fingerprints;
-        var rows = new AdmittedRows(isCount ? used.Table : SettleSides(study, used.Table),
-            NeedsTotal: isCount && (query.Analysed is not null || _history.NeedsTotal(entry, own)),
-            HidesOwnFigures: CountsOverAllSites && own.Length > 0 && !_rows.IsSafeAlone(own, used.Filter));
-        _admitted = (isCount, query.Analysed, rows);
-        return rows;
+        return used;
     }
 
     private StudyTable SettleSides(Study study, StudyTable table)
@@ -118,7 +144,7 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
 
         try
         {
-            var review = new HoldOutReview(ledgers, part.Options, Entry.IsExact, log);
+            var review = new HoldOutReview(ledgers, part.Options, _study.Entry.IsExact, log);
             return table.WithSides(review.Settle(table.AllFingerprints, keys, drawn, table.TestShare));
         }
         catch (DataRequestException error)
@@ -130,7 +156,7 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
     /// <summary>Returns the rows of the run's latest answer, which may have been given before the node restarted.</summary>
     private SiteStudy RecordedRows()
     {
-        string digest = _history.LastOf(Entry.Run)?.Rows ?? "";
+        string digest = _history.LastOf(_study.Entry.Run)?.Rows ?? "";
         return digest == _study.Entry.Rows ? _study
             : digest == _reduced?.Entry.Rows ? _reduced
             : _rows.Sets().GetValueOrDefault(digest) is { } set && _study.Table.Fingerprints.Count(set.Contains) == set.Count
@@ -155,28 +181,13 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Site
         return kept;
     }
 
-    private void RequireSameSites(AnsweredStudy entry)
-    {
-        if (_history.WithOtherSites(entry) is not { } earlier)
-        {
-            return;
-        }
-
-        string danger = $"despite secure aggregation, comparing this run with run {earlier.Run} reveals the contribution of "
-            + string.Join(" and ", entry.ExposedBeside(earlier));
-        if (!MayChangeSites)
-        {
-            throw new QueryRefusedException($"policy: permissions: {danger}. Use the same sites as the earlier run "
-                + $"({string.Join(", ", earlier.Sites)}), or ask each site to add \"changed-sites\" to node.policy.permissions "
-                + "and restart its node");
-        }
-
-        log.Event(LogLevel.Warning, "sites-changed", $"{SafeText.Line(danger)}; this site allows that "
-            + "disclosure (node.policy.permissions)", ("run", part.Run));
-    }
-
     private void RequireSafeSums(AnsweredStudy entry, SiteStudy used)
     {
+        if (entry.Total is null)
+        {
+            throw new QueryRefusedException("the query takes the site to have trained, but the site has no record of that");
+        }
+
         if (!_history.TrySum(entry, used.Table.Fingerprints, used.Filter))
         {
             throw new QueryRefusedException(

@@ -9,8 +9,14 @@ internal static class StudyStep
     {
         NodeOptions options = part.Options;
         DataSetRules rules = options.Rules;
-        var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers, node.Log) { Region = brief.Region };
-        var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", guard.Approved.IsMasked);
+        var cohort = new CohortGuard(part, brief.Sites!, brief.Core, node.Site.Ledgers.Studies(options), node.Log)
+        {
+            Region = brief.Region, Record = text => node.Exit.Record(node.Exit.Release(part, "message", text)),
+        };
+        QuerySite approved = cohort.Approve();
+        part.HasCore = approved.Core is not null;
+        var guard = new StudyGuard(part, cohort, node.Site.Ledgers, node.Log);
+        var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", approved.IsMasked);
         bool trainsTrees = part.Description!.Study!.TrainsModel;
         bool compares = part.Description.Study.ComparesOnTestRows();
         DeferredComparison? comparison = null;
@@ -25,7 +31,7 @@ internal static class StudyStep
 
         var site = new StudySite(brief.Region?.Name ?? node.Kit.Identity.Name)
         {
-            CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
+            CellMin = rules.CellMin, IsMasked = approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
             Keep = result => node.Site.Keep(part.Run, result, node.Log), Defer = compares ? Defer : null,
             Threads = new PoolRangeRunner(options.Federation.ThreadCount),
             AllowsTrees = StudyPolicy.AllowsTrees(rules), Admit = guard.Admit, Screen = guard.Screen,
@@ -40,7 +46,7 @@ internal static class StudyStep
         var answerer = new StudyAnswerer(part.Description.Study, options.Federation.Methods, part.Data!.Study!.Table, site);
         var run = new HostedRun(brief.Run)
         {
-            Sum = release, HasServed = hasServed, Queries = (guard.Approved, new QuietAnswerer(answerer, node.Log)),
+            Sum = release, HasServed = hasServed, Queries = (approved, new QuietAnswerer(answerer, node.Log)),
             HasManyRounds = trainsTrees, IsExactStudy = true,
         };
         NodeOptions own = options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };

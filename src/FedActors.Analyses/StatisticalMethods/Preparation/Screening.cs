@@ -32,8 +32,8 @@ internal sealed class Screening
 
     private int ProductsLength => Components.Count == 0 ? 0 : SymmetricSystem.PackedLength(1 + Components.Count);
 
-    /// <summary>Returns null if the study needs no totals.</summary>
-    public ScreeningTotals? Start(Study study) => IsEmpty || study is not { IsMasked: true, CellMin: > 1 } ? null
+    /// <summary>Returns null if the study needs no totals. If its sites may change, each decides by its own rows.</summary>
+    public ScreeningTotals? Start(Study study) => IsEmpty || study is not { IsMasked: true, CellMin: > 1, Core: null } ? null
         : new(CountsLength == 0 ? [] : null, ProductsLength == 0 ? [] : null);
 
     public bool IsComplete(ScreeningTotals? totals) =>

@@ -12,16 +12,27 @@ internal sealed record SiteConsent(bool IsGiven, int SitesMin = 1)
     /// <summary>Null if no earlier run restricts the site.</summary>
     public CohortHistory? History { get; init; }
 
+    /// <summary>Whether the site answers a run with fixed sites even if that reveals other sites beside its history.</summary>
+    public bool AllowsRepeats { get; init; }
+
     /// <summary>A policy that demands several sites in every sum overrides the permission.</summary>
     public static SiteConsent Read(DataSetRules rules)
     {
         int least = Math.Max(rules.Policy?.CohortMin ?? 1, rules.Policy?.Masks.CountSitesNeeded() ?? 1);
-        return new SiteConsent(least == 1 && rules.Permissions.HasFlag(SitePermissions.OwnSums), least);
+        return new SiteConsent(least == 1 && rules.Permissions.HasFlag(SitePermissions.OwnSums), least)
+        {
+            AllowsRepeats = rules.Approval == ApprovalMode.Manual || rules.Permissions.HasFlag(SitePermissions.ChangedSites),
+        };
     }
 
-    /// <summary>Returns why the site must not answer in a masked run with this core, as a clause, or null.</summary>
-    public string? ValidateCore(string site, IReadOnlyList<string> core)
+    /// <summary>Returns why the site must not answer in a run with this core, as a clause, or null.</summary>
+    public string? ValidateCore(string site, IReadOnlyList<string> core, bool isMasked = true)
     {
+        if (!isMasked)
+        {
+            return SitesMin > 1 ? $"the policy or approval of {site} requires {SitesMin} sites in every sum" : null;
+        }
+
         if (IsGiven)
         {
             return null;

@@ -17,7 +17,7 @@ internal static class StudyCore
         Dictionary<string, SiteConsent> terms = sites.ToDictionary(each => each.Site, each => each.Table.Consent!);
         if (!isMasked)
         {
-            return terms.Values.All(each => each.SitesMin == 1) ? [] : null;
+            return terms.Values.All(each => each.SitesMin == 1) && ListExposed(sites, [], [.. terms.Keys]) is [] ? [] : null;
         }
 
         // The padding comes from the remembered core if possible, and last from sites whose sums may be known.
@@ -38,7 +38,9 @@ internal static class StudyCore
     public static string[] ListAwaited(IReadOnlyList<(string Site, SiteTable Table)> sites, bool isMasked)
     {
         string[] present = [.. sites.Select(each => each.Site)];
-        return [.. ListExposed(sites, isMasked ? Choose(sites, isMasked) ?? present : [], present).Except(present)];
+        (string, SiteTable)[] strict = [.. sites.Where(each => each.Table.Consent is { AllowsRepeats: false })];
+        string[] hidden = isMasked ? present : [];
+        return Choose(sites, isMasked) is null ? [.. ListExposed(strict, hidden, present).Except(present)] : [];
     }
 
     /// <summary>Returns why a site may not join a study that has begun, as a clause, or null if it may.</summary>
@@ -55,12 +57,7 @@ internal static class StudyCore
             return $"{site} needs fixed sites: it is a region, runs an earlier release, or counts its threshold over all sites";
         }
 
-        if (!study.IsMasked && consent.SitesMin > 1)
-        {
-            return $"the policy or approval of {site} requires {consent.SitesMin} sites in every sum";
-        }
-
-        if (study.IsMasked && consent.ValidateCore(site, core) is { } refusal)
+        if (consent.ValidateCore(site, core, study.IsMasked) is { } refusal)
         {
             return refusal;
         }

@@ -22,6 +22,12 @@ internal static class AccountText
             yield return $"Shared noise holds while at most {Figures.Count(colluders, "other site")} may help the seed node.";
         }
 
+        if (account.DataSets.SelectMany(set => set.RevealingRuns).ToArray() is [_, ..] runs)
+        {
+            yield return $"Despite masks, the seed node may know this site's own sums from {Cells.List(runs)}, as "
+                + $"{SiteConsent.Setting} allows.";
+        }
+
         if (account.Charges.Any(charge => charge.IsOfSite))
         {
             yield return "Client-level noise relies on those who add it: the seed node, or the other sites. A masked "

@@ -15,6 +15,9 @@ internal sealed record DataSetAccount(
 
     public IReadOnlyList<Disclosure> Disclosures { get; private init; } = [];
 
+    /// <inheritdoc cref="StudyHistory.ListRevealingRuns"/>
+    public IReadOnlyList<string> RevealingRuns { get; private init; } = [];
+
     public SitePolicy Policy => Rules.Policy ?? new();
 
     public bool HasDisclosed => Disclosures.Count > 0 || ListCharges(Person).Any();
@@ -30,6 +33,7 @@ internal sealed record DataSetAccount(
         {
             IsOffered = own is not null, SiteLevel = FileSiteMemory.ReadSpent(folder.State),
             Disclosures = [.. disclosures.Where(each => each.DataSet == folder.Name)],
+            RevealingRuns = [.. StudyHistory.ListRevealingRuns(folder.State)],
         };
     }
 

@@ -11,6 +11,18 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
 
     public IReadOnlyList<string> Sites { get; init; } = [];
 
+    /// <summary>The study's core if its sites may change. <see cref="Sites"/> then lists those in <see cref="Total"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Core { get; init; }
+
+    /// <summary>The sites outside <see cref="Core"/> that have been in a sum with this one; null before the first sum.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Outside { get; init; }
+
+    /// <summary>Whether this site is outside the core of a masked study.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RevealsOwnSums { get; init; }
+
     /// <summary>The number of analysed rows across all sites; null while the site has disclosed only counts.</summary>
     public long? Total { get; init; }
 
@@ -40,7 +52,8 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
 
     /// <summary>Whether the two records differ at most in the run's name.</summary>
     public bool Repeats(AnsweredStudy other) => Rows == other.Rows && Columns.SequenceEqual(other.Columns)
-        && Sites.SequenceEqual(other.Sites) && this == other with { Run = Run, Columns = Columns, Sites = Sites };
+        && Sites.SequenceEqual(other.Sites) && AreEqual(Core, other.Core) && AreEqual(Outside, other.Outside)
+        && this == other with { Run = Run, Columns = Columns, Sites = Sites, Core = Core, Outside = Outside };
 
     public bool SharesColumn(AnsweredStudy other) => Columns.Intersect(other.Columns).Any();
 
@@ -50,6 +63,9 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
     /// </summary>
     public IReadOnlyList<string> ExposedBeside(AnsweredStudy other) =>
         [.. HiddenOnlyHere(other).Concat(other.HiddenOnlyHere(this)).Order(StringComparer.Ordinal)];
+
+    private static bool AreEqual(IReadOnlyList<string>? one, IReadOnlyList<string>? other) =>
+        one is null ? other is null : other?.SequenceEqual(one) == true;
 
     private IEnumerable<string> HiddenOnlyHere(AnsweredStudy other) => IsMasked ? Sites.Except(other.Sites) : [];
 }

@@ -41,6 +41,11 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         JsonLines.Read(Path.Combine(state, FileName), RowHistoryJson.Default.AnsweredStudy)
             .Select(each => each?.Run).OfType<string>();
 
+    /// <summary>Returns the masked runs from which the seed node may have derived this site's own sums.</summary>
+    public static IEnumerable<string> ListRevealingRuns(string state) =>
+        JsonLines.Read(Path.Combine(state, FileName), RowHistoryJson.Default.AnsweredStudy)
+            .Where(each => each is { RevealsOwnSums: true, Outside: not null }).Select(each => each!.Run).Distinct();
+
     /// <summary>Whether totals may decide. They may not if <see cref="TrySum"/> has refused the same study before.</summary>
     public bool TrustsTotals(AnsweredStudy study) => _gate.Read(() => !All.Any(earlier =>
         earlier.WasTooClose && earlier.Selected == study.Selected && earlier.Columns.SequenceEqual(study.Columns)));
@@ -67,16 +72,67 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         && earlier.SharesColumn(study))?.Sites);
 
     /// <summary>
-    /// Returns an earlier study of the same rows whose site list differs by one or two sites, or null if there is none.
+    /// Returns an earlier study of the same rows whose fixed sites differ by one or two, or null if there is none.
     /// </summary>
     public AnsweredStudy? WithOtherSites(AnsweredStudy study)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        AnsweredStudy[] comparable =
-            [.. All.Where(earlier => earlier.Total is not null && earlier.Rows == study.Rows && earlier.SharesColumn(study))];
+        AnsweredStudy[] comparable = [.. All.Where(earlier =>
+            earlier is { Total: not null, Core: null } && earlier.Rows == study.Rows && earlier.SharesColumn(study))];
         return comparable.Any(earlier => Covers(earlier, study)) ? null
             : comparable.LastOrDefault(earlier => study.ExposedBeside(earlier).Count is > 0 and < HiddenSitesMin);
     }
+
+    /// <summary>Returns the sites with which the study's rows have been summed, or null if they have not been.</summary>
+    public CohortHistory? RecallCohorts(AnsweredStudy study)
+    {
+        AnsweredStudy[] earlier = ListComparable(study);
+        AnsweredStudy[] masked = Array.FindAll(earlier, each => each.IsMasked);
+        IEnumerable<string> revealed = earlier.Except(masked).SelectMany(each => each.Sites)
+            .Union(earlier.SelectMany(each => each.Outside ?? []));
+        return earlier is [] ? null : new CohortHistory(
+            [.. masked.Select(each => each.Core ?? each.Sites).DistinctBy(group => string.Join(' ', group))],
+            [.. revealed], masked.LastOrDefault(each => each.Core is not null)?.Core ?? []);
+    }
+
+    /// <summary>
+    /// Returns the sites that the study would expose without their consent, and the latest run that contributes to this. Studies
+    /// that all have fixed sites are left to <see cref="WithOtherSites"/>.
+    /// </summary>
+    public (AnsweredStudy Earlier, IReadOnlyList<string> Sites)? FindExposed(AnsweredStudy study)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        if (study.Core is null && WithOtherSites(study) is { } other)
+        {
+            return (other, study.ExposedBeside(other));
+        }
+
+        AnsweredStudy[] earlier = [.. ListComparable(study).Where(each => (each.Core ?? study.Core) is not null)];
+        if (earlier is [])
+        {
+            return null;
+        }
+
+        CohortHistory history = RecallCohorts(study)!;
+        string[] exposed = study.IsMasked
+            ? history.ListExposed(study.Core ?? study.Sites, study.Outside ?? [])
+            : history.ListExposed([], study.Outside ?? study.Sites);
+        return exposed is [] ? null : (earlier.LastOrDefault(each => each.Run != study.Run, earlier[^1]), exposed);
+    }
+
+    /// <summary>Durably records that a run's next sum includes these sites outside its core, whether or not it is completed.</summary>
+    public void RecordOutside(AnsweredStudy summed, IReadOnlyList<string> sites)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        AnsweredStudy entry = summed with { Outside = sites };
+        if (LastOf(summed.Run)?.Repeats(entry) != true)
+        {
+            Append(entry);
+        }
+    }
+
+    /// <summary>Keeps concurrent runs from recording anything between a check and its record.</summary>
+    public Lock.Scope EnterScope() => _gate.EnterScope();
 
     /// <summary>Returns a run's latest record, or null if the site has answered no query of that run.</summary>
     public AnsweredStudy? LastOf(string run) => _gate.Read(() => All.Count == 0 ? null : _lastByRun.GetValueOrDefault(run));
@@ -137,6 +193,10 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         return isSafe;
     }
 
+    private AnsweredStudy[] ListComparable(AnsweredStudy study) => _gate.Read(() => All
+        .Where(each => each is { Total: not null, Core: null } or { Outside: not null } && each.SharesColumn(study))
+        .Where(each => each.Rows == study.Rows || (each.Core is not null && each.Selected == study.Selected)).ToArray());
+
     private void Store(ulong[] fingerprints, string? filter)
     {
         if (cellMin > 1)
@@ -153,6 +213,10 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     private static SummedRows Summed(AnsweredStudy study, RowSet own) =>
         new(own, study.Total - own.Count, study.IsBySite) { RowsPerPerson = study.RowsPerPerson };
 
+    /// <summary>A site that only one of two studies has hides nothing if its part can be subtracted.</summary>
+    private static bool CanCompareTotals(AnsweredStudy one, AnsweredStudy other) =>
+        (one.Core ?? other.Core) is null || one.Sites.SequenceEqual(other.Sites);
+
     /// <summary>Collects the earlier studies and training runs whose sums can be subtracted from this study's.</summary>
     private Differences DifferencesOf(AnsweredStudy study)
     {
@@ -160,7 +224,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         AnsweredStudy[] summed = [.. All.Concat(_settled.Values.Where(each => each.Run != study.Run))
             .Where(each => each.Total is not null && sets.ContainsKey(each.Rows))];
         IEnumerable<SummedRows> studies = summed.Where(each => each.Selected != study.Selected || each.SharesColumn(study))
-            .Select(each => Summed(each, sets[each.Rows]) with
+            .Select(each => Summed(CanCompareTotals(each, study) ? each : each with { Total = null }, sets[each.Rows]) with
             {
                 HasOtherSelection = each.Selected != study.Selected, HasOtherSites = !each.Sites.SequenceEqual(study.Sites),
             });

@@ -38,7 +38,7 @@ internal static class RequestSummary
         ("Rows", StudyRequestSummary.Rows(request)),
         ("Columns", StudyRequestSummary.Columns(request)),
         .. StudyRequestSummary.Analyses(request),
-        (ProtectionHeading, string.Join(Separator, StudyRequestSummary.Protection(request.Description.Protection))),
+        (ProtectionHeading, string.Join(Separator, StudyRequestSummary.Protection(request))),
         (LeavingHeading, string.Join(Separator, StudyRequestSummary.Leaving(request).Append(Threshold(request)
             + (request.Description is { Study.TrainsTrees: true, Protection.IsMasked: false } && request.CellMin > 1
                 ? ", except in the histograms" : "")))),

@@ -58,13 +58,26 @@ internal static class StudyRequestSummary
         }.OfType<string>().DefaultIfEmpty("none"));
     }
 
-    public static IEnumerable<string> Protection(RunProtection protection) =>
-    [
-        protection.IsMasked ? $"answers are masked, so the seed node sees only sums over {protection.UploadsMin} or more sites"
-            : "answers are not masked, so the seed node sees this site's own sums",
-        "the same sites answer every query",
-        "results are exact, without differential privacy",
-    ];
+    public static IEnumerable<string> Protection(SiteRequest request)
+    {
+        const string Unmasked = "answers are not masked, so the seed node sees this site's own sums";
+        const string Fixed = "the same sites answer every query";
+        const string Dispensable = "the run may continue without this site, give it less work or admit it late";
+        RunProtection promised = request.Description.Protection;
+        (string masks, string sites) = (promised.IsMasked, request.Description.AllowsCore()) switch
+        {
+            (false, false) => (Unmasked, Fixed),
+            (false, true) => (Unmasked, Dispensable),
+            (true, false) =>
+                ($"answers are masked, so the seed node sees only sums over {promised.UploadsMin} or more sites", Fixed),
+            _ when request.Study is { RevealsOwnSums: true } =>
+                ("answers are masked, but the seed node may learn this site's own sums, including those of single rows",
+                    $"{Dispensable} ({SiteConsent.Setting})"),
+            _ => ($"answers are masked, so the seed node sees this site only in sums over {SecAggSetting.CohortMin} or more sites",
+                "the run cannot do without this site, and only sites that have consented may come and go"),
+        };
+        return [masks, sites, "results are exact, without differential privacy"];
+    }
 
     public static IEnumerable<string> Leaving(SiteRequest request)
     {

@@ -77,6 +77,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     public bool Admits(IReadOnlyList<string> sites) =>
         sites.Count >= Protection.UploadsMin && Sites?.SequenceEqual(sites) != false;
 
+    /// <summary>Whether the seed node may announce a core for this run, instead of fixed sites.</summary>
+    public bool AllowsCore() => Study is { TrainsModel: true, Validation: null } && Sites is null;
+
     /// <summary>Identifies what the run asks of the sites' data. Equal questions give equal columns and classes.</summary>
     public Sha256Digest DataDigest() => Sha256Digest.Of(Encoding.UTF8.GetBytes(
         JsonSerializer.Serialize(Data, AgreementJson.Default.DataRequest) + (Schema is null ? "" : SchemaJson.Write(Schema))));
@@ -98,7 +101,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     };
 
     /// <summary>Returns a clause that explains how a task violates this description, or null if it complies.</summary>
-    public string? Violation(ClientMessage.TrainTask task)
+    /// <param name="hasCore">Whether the site has accepted a core, which replaces the promised number of sites.</param>
+    public string? Violation(ClientMessage.TrainTask task, bool hasCore = false)
     {
         if (task.Terms is not { } terms || !Covers(terms.RunId))
         {
@@ -112,8 +116,12 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 
         if (Study is not null)
         {
-            return task.Query is null ? "it asks for training in an analysis run"
-                : terms.UploadsMin < Protection.UploadsMin ? $"its sum may cover as few as {terms.UploadsMin} sites" : null;
+            return task.Query switch
+            {
+                null => "it asks for training in an analysis run",
+                _ when hasCore || terms.UploadsMin >= Protection.UploadsMin => null,
+                _ => $"its sum may cover as few as {terms.UploadsMin} sites",
+            };
         }
 
         return terms.RunId == Run || ValidationRuns.Of(terms.RunId)?.Fold is not null

@@ -17,6 +17,10 @@ internal sealed record StudyRequest(
     /// </summary>
     public IReadOnlyList<string>? EarlierSites { get; init; }
 
+    /// <summary>Whether the run may use the site's permission <c>own-sums</c>. An approval without it does not cover that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RevealsOwnSums { get; init; }
+
     /// <summary>Returns a copy without the fields that may change while an approval remains valid.</summary>
     public StudyRequest Lasting() => this with { CompleteRows = null, EarlierSites = null };
 }

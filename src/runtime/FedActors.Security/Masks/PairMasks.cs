@@ -25,15 +25,9 @@ internal sealed class PairMasks : IDisposable
     private int _lastFollowUp;
 
     /// <summary>Generates a key for the task's attempt.</summary>
-    /// <param name="core">
-    /// The sites that are in every sum, if the others may change. Each site signs them with its key, which proves to its peers
-    /// that it has accepted its place inside or outside this core.
-    /// </param>
-    public PairMasks(
-        string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust, IReadOnlyList<string>? core = null)
+    public PairMasks(string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust, SignedCore? core)
     {
-        _signedCore = core is null ? []
-            : [.. "fedactors/cohort-masks/1/core"u8, .. Encoding.UTF8.GetBytes(string.Join('\n', core))];
+        _signedCore = core?.Encode() ?? [];
         (Task, _sites, _trust, _key) = (task, sites, trust, AgreementKey.Generate(randomness));
         var unsigned =
             new KeyAdvertisement(ContextOf(runId, task.Round, task.Attempt, sites), task.Slot, _key.Point, _key.Point, []);

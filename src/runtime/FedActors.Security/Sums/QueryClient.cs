@@ -19,10 +19,10 @@ internal sealed class QueryClient(
     private byte[] _followUpBody = [];
 
     /// <summary>The sites that are in every sum, if the others may change; otherwise null.</summary>
-    public IReadOnlyList<string>? Core { get; init; }
+    public SignedCore? Core { get; init; }
 
     // Each of two sites can derive the other's answer, to which all sites of a run with an empty core have consented.
-    private int SitesMin => Core is [] ? 2 : SecAggSetting.CohortMin;
+    private int SitesMin => Core is { Sites: [] } ? 2 : SecAggSetting.CohortMin;
 
     public string? Validate(ClientMessage.TrainTask task) =>
         task is not { Query: { } query, Terms: { } terms, Masked: null, Deferred: null, IsKept: false }

@@ -1,0 +1,177 @@
+namespace FedActors.Node.Exit;
+
+/// <summary>
+/// Decides with which sites a study's answers may be summed. Under masks it believes only the certified list of keys, in which a
+/// site outside the core has signed its consent. Thread-safe.
+/// </summary>
+/// <param name="sites">The sites that the seed node announced for the run.</param>
+/// <param name="core">The core that it announced; null for fixed sites.</param>
+internal sealed class CohortGuard(
+    SiteRun part, IReadOnlyList<string> sites, IReadOnlyList<string>? core, StudyHistory history, ILogger log)
+{
+    private readonly SortedSet<string> _outside = new(StringComparer.Ordinal);
+    private readonly bool _allowsRepeats = SiteConsent.Read(part.Rules).AllowsRepeats;
+    private AnsweredStudy _entry = part.Data!.Study!.Entry with { Core = core };
+    private string[]? _cohort;
+
+    /// <summary>
+    /// The region through which this site takes part in the parent study; null if the site takes part directly.
+    /// </summary>
+    public RegionPlacement? Region { get; init; }
+
+    /// <summary>Writes a sentence to the site's log, and returns whether that succeeded.</summary>
+    public Func<string, bool> Record { get; init; } = _ => true;
+
+    public IReadOnlyList<string>? Core => core;
+
+    /// <inheritdoc cref="AnsweredStudy.RevealsOwnSums"/>
+    public bool RevealsOwnSums => IsMasked && core?.Contains(part.Options.SiteName!) == false;
+
+    /// <summary>The fixed sites whose answers are added to this site's, both within its region and in the parent run.</summary>
+    public IReadOnlyList<string> Summed =>
+        field ??= Region is null ? sites : [.. sites, .. Region.Sites.Where(site => site != Region.Name)];
+
+    private bool IsMasked => part.Description!.Protection.IsMasked;
+
+    /// <summary>
+    /// Returns the terms under which the client may answer queries. The site signs no core that it refuses. With fixed sites, the
+    /// client also counts the distinct signed cohorts for which it has answered on the same subject.
+    /// </summary>
+    public QuerySite Approve()
+    {
+        if (core is not null && ValidateCore() is null)
+        {
+            return new(IsMasked, part.DescriptionDigest!.Value) { Core = core, ReviewCohort = ReviewChange };
+        }
+
+        AnsweredStudy entry = part.Data!.Study!.Entry;
+        string subject = string.Join('\n', [entry.Rows, .. entry.Columns, .. _allowsRepeats ? sites : []]);
+        return new(IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(subject))) { ReviewCohort = ReviewFixed };
+    }
+
+    /// <exception cref="QueryRefusedException">The query's sites are not those that the site has accepted.</exception>
+    public void Admit(Study study, StudyQuery query)
+    {
+        bool isAnnounced = core is null
+            ? study.Core is null && study.Sites.SequenceEqual(Region?.Sites ?? sites) && part.Description!.Admits(sites)
+            : study.Core?.SequenceEqual(core) == true;
+        Require(isAnnounced ? ValidateCore() : "the query's sites differ from the sites in the run's description");
+        if (core is not null && !IsMasked)
+        {
+            Require(ReviewChange([.. query.Cohort!.Select(each => each.Site)]));
+        }
+    }
+
+    /// <summary>Checks a study with fixed sites against the site's history.</summary>
+    public void RequireSameSites(AnsweredStudy entry)
+    {
+        if (history.FindExposed(entry) is not var (earlier, exposed))
+        {
+            return;
+        }
+
+        string danger = DescribeDanger(earlier, exposed);
+        if (!_allowsRepeats)
+        {
+            throw new QueryRefusedException($"policy: permissions: {danger}. {AdviseOn(earlier)}, or ask each site to add "
+                + "\"changed-sites\" to node.policy.permissions and restart its node");
+        }
+
+        log.Event(LogLevel.Warning, "sites-changed", $"{SafeText.Line(danger)}; this site allows that "
+            + "disclosure (node.policy.permissions)", ("run", part.Run));
+    }
+
+    /// <summary>Notes the latest record of a study with a core. Once sums follow the counts, each cohort is recorded.</summary>
+    public void Follow(AnsweredStudy entry)
+    {
+        using Lock.Scope turn = history.EnterScope();
+        _entry = entry;
+        Require(_cohort is null ? null : ReviewHistory([]));
+    }
+
+    private static void Require(string? refusal)
+    {
+        if (refusal is not null)
+        {
+            throw new QueryRefusedException(refusal);
+        }
+    }
+
+    private static string DescribeDanger(AnsweredStudy earlier, IReadOnlyList<string> exposed) =>
+        $"despite secure aggregation, comparing this run with run {earlier.Run} reveals the contribution of "
+        + string.Join(" and ", exposed);
+
+    private static string AdviseOn(AnsweredStudy earlier) =>
+        $"Use the same sites as the earlier run ({string.Join(", ", earlier.Sites.Union(earlier.Outside ?? []))})";
+
+    private string? ValidateCore()
+    {
+        if (core is null)
+        {
+            return null;
+        }
+
+        return Region is null && part.Consent is { } consent
+            ? consent.ValidateCore(part.Options.SiteName!, core, IsMasked)
+            : "the site has accepted this run only with fixed sites";
+    }
+
+    private string? ReviewFixed(string[] cohort) =>
+        cohort.ToHashSet().SetEquals(sites) ? null : "the sites that share masks differ from the sites in the run's description";
+
+    /// <summary>An answer that comes too late still completes its sum, so the cohort is recorded before the answer leaves.</summary>
+    private string? ReviewChange(string[] cohort)
+    {
+        using Lock.Scope turn = history.EnterScope();
+        if (_cohort?.SequenceEqual(cohort) == true)
+        {
+            return null;
+        }
+
+        if (ReviewHistory(cohort.Except(core!)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (!Record($"the next sums include {string.Join(", ", cohort)}{DescribePlace()}"))
+        {
+            return "the site's log cannot be written";
+        }
+
+        _cohort = cohort;
+        return null;
+    }
+
+    private string? ReviewHistory(IEnumerable<string> added)
+    {
+        string[] outside = [.. _outside.Union(added).Union(_entry.Outside ?? []).Order(StringComparer.Ordinal)];
+        if (history.FindExposed(_entry with { Outside = outside }) is var (earlier, exposed))
+        {
+            return $"policy: permissions: {DescribeDanger(earlier, exposed)}, whose consent this site has not seen. "
+                + AdviseOn(earlier);
+        }
+
+        try
+        {
+            if (_entry.Total is not null)
+            {
+                history.RecordOutside(_entry, outside);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            log.Event(LogLevel.Warning, "memory", $"the sites of a sum could not be recorded: {error.Message}");
+            return "the site cannot record the sites of the sum";
+        }
+
+        _outside.UnionWith(outside);
+        return null;
+    }
+
+    private string DescribePlace() => this switch
+    {
+        { IsMasked: false } => "",
+        { RevealsOwnSums: true } => $"; the seed node may learn this site's own sums ({SiteConsent.Setting})",
+        _ => $"; {string.Join(", ", core!)} are in every sum",
+    };
+}
