@@ -11,4 +11,7 @@ internal enum PrivateRecipe
 
     /// <summary>Covers every peak, keeps rare outcomes, and reviews the trained model.</summary>
     Reviewed,
+
+    /// <summary>The same for a model whose sites may change. Each site adds all of its noise.</summary>
+    Elastic,
 }

@@ -72,6 +72,13 @@ public sealed class SumLayout
         return this;
     }
 
+    /// <summary>Sets <see cref="IsSampled"/>.</summary>
+    internal SumLayout AllowSampling()
+    {
+        IsSampled = true;
+        return this;
+    }
+
     internal AnswerField Find(string name, bool isExact) =>
         !_byName.TryGetValue(name, out AnswerField? field) ? throw new ArgumentException($"The layout has no field \"{name}\".")
         : (field.Kind == FieldKind.Exact) == isExact ? field

@@ -14,10 +14,11 @@ internal static class PrivateCatalogue
     public static PrivateAnalysis Create(AnalysisSpec analysis, MethodCatalogue methods, Study study, PersonPrivacy privacy)
     {
         var settings = new AnalysisSettings(analysis.Settings);
+        bool testsAtEnd = privacy.Numbers is not null || study.Recipe == PrivateRecipe.Elastic;
         return analysis.Kind switch
         {
             StudyPlan.CountKind => new NoisyCount().ToAnalysis(),
-            StudyPlan.TreesKind => new NoisyBoosting(settings, study, testsAtEnd: privacy.Numbers is not null).ToAnalysis(),
+            StudyPlan.TreesKind => new NoisyBoosting(settings, study, testsAtEnd).ToAnalysis(),
             StudyPlan.PrivateModelKind => new NoisyDescent(settings, study).ToAnalysis(),
             StudyPlan.ScoreKind => new NoisyScoring(settings, study).ToAnalysis(),
             "describe" => new NoisyDescription(settings, study, privacy.Bins).ToAnalysis(),

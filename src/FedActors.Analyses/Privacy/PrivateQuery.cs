@@ -24,6 +24,10 @@ internal sealed record PrivateQuery(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public PrivateRecipe Recipe { get; init; }
 
+    /// <summary>The sites in this sum; null if the study has fixed sites.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PrivateSeat>? Cohort { get; init; }
+
     public static string DigestOf(params IEnumerable<string> parts) =>
         $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(string.Concat(parts.Select(part => $"{part.Length}:{part}"))))}";
 
@@ -37,8 +41,20 @@ internal sealed record PrivateQuery(
     /// <summary>Returns the digest that all queries of a run share. A site pays once for each question.</summary>
     public string Question()
     {
+        if (Recipe == PrivateRecipe.Elastic)
+        {
+            return DigestOf(Subject, $"{IsMasked}", $"recipe {(int)Recipe}");
+        }
+
         string first = DigestOf([Subject, $"{IsMasked} {Colluders}", .. Sites]);
         return Recipe == PrivateRecipe.First ? first : DigestOf(first, $"recipe {(int)Recipe}");
+    }
+
+    /// <summary>Returns the key of a site's stored answer, whoever else is in the sum and whatever the site's stride.</summary>
+    public string KeyAnswer(NoisyLayout layout)
+    {
+        PrivateQuery own = this with { Sites = [], Cohort = null, Round = Survey is null ? 0 : Round };
+        return DigestOf($"{Sha256Digest.Of(own.ToBytes())}", $"{layout.Length} {BitConverter.DoubleToInt64Bits(layout.Weight)}");
     }
 }
 
@@ -49,6 +65,10 @@ internal sealed record PrivateState(int Round, IReadOnlyList<JsonElement> Analys
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MeasuredScales? Scales { get; init; }
+
+    /// <summary>Null if the study has fixed sites.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PrivateRoster? Roster { get; init; }
 }
 
 [JsonSourceGenerationOptions(

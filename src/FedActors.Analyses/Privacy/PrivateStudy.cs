@@ -93,6 +93,9 @@ internal sealed class PrivateStudy
         },
     };
 
+    /// <summary>Whether a study's sites could change. Shared noise would be too weak without one of them.</summary>
+    public bool CanChangeSites(Study study) => Plan.TrainsModel && study.Privacy!.Colluders >= study.Sites.Count - 1;
+
     /// <summary>Returns the study with the bounds that the survey has found.</summary>
     /// <exception cref="AnalysisException">The scales do not fit the run.</exception>
     public Study Apply(MeasuredScales? scales, Study study)

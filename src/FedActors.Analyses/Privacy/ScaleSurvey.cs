@@ -30,6 +30,9 @@ internal sealed record SurveyState(
 {
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public PrivateRecipe Recipe { get; init; }
+
+    /// <summary>Estimates the counts for another number of sites. They only size the queries and their thresholds.</summary>
+    public SurveyState Scale(double factor) => this with { People = People * factor, Noise = Noise * Math.Sqrt(factor) };
 }
 
 /// <summary>

@@ -36,7 +36,8 @@ internal sealed class StudyNoise(Study study, int analyses, double left = 1)
         (double norm, double share, AskedPeople people) = layout.Sensitivity
             ?? throw new AnalysisException("a query declares no sensitivity. Call WithSensitivity on the layout of every query.");
         share *= left;
-        int honest = study.Sites.Count - _privacy.Colluders, length = layout.Fields.Sum(field => field.Length);
+        int honest = study.Recipe == PrivateRecipe.Elastic ? 1 : study.Sites.Count - _privacy.Colluders;
+        int length = layout.Fields.Sum(field => field.Length);
         double own = Margin * _multiplier * _privacy.SitesPerPerson / Math.Sqrt(share / analyses * honest);
 
         // The grid is as fine as the sampler allows.
@@ -66,6 +67,11 @@ internal sealed record NoisyLayout(
     /// <inheritdoc cref="StudyGuarantee.AveragesRows"/>
     public bool AveragesRows { get; init; }
 
+    /// <summary>See <see cref="PrivateSeat.Weight"/>.</summary>
+    public double Weight { get; private init; } = 1;
+
+    public NoisyLayout Weigh(double weight) => this with { Weight = weight, Share = Share * weight * weight };
+
     /// <summary>Returns the sum of the people's clipped contributions, without noise.</summary>
     public long[] Sum(IEnumerable<double[][]> people, RowAnswer answer)
     {
@@ -85,7 +91,7 @@ internal sealed record NoisyLayout(
                 own.Add(0, double.NaN);
             }
 
-            own.MoveTo(total, AveragesRows ? Norm * Math.Max(1, person.Length) : Norm, Steps);
+            own.MoveTo(total, AveragesRows ? Norm * Math.Max(1, person.Length) : Norm, Weight * Steps);
         }
 
         return total;

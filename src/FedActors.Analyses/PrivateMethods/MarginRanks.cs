@@ -25,4 +25,7 @@ internal sealed record MarginRanks(double[] Ranks, double Error)
         double Rank(double count, int cell) => Math.Clamp((sums.Values[..cell].Sum() + (count / 2)) / rows, 0, 1);
         return new([.. sums.Values.Select(Rank)], noise / rows);
     }
+
+    /// <summary>Widens the error for scoring other people, because a rank can move by the part of them that has changed.</summary>
+    public MarginRanks AllowFor(double changed) => this with { Error = double.Hypot(Error, changed) };
 }

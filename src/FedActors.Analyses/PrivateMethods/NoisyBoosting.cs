@@ -21,6 +21,10 @@ internal sealed record BoostingQuery(int Step, int[] Leaves, float[] Values, flo
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Floor { get; init; }
 
+    /// <summary>See <see cref="ClassOffsets"/>; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double[]? Offsets { get; init; }
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ReviewQuery? Review { get; init; }
 }
@@ -29,10 +33,11 @@ internal sealed record BoostingQuery(int Step, int[] Leaves, float[] Values, flo
 /// <param name="Mean">The mean of the values over the later iterations.</param>
 /// <param name="Scores">The mean of the test rows' totals so far.</param>
 internal sealed record BoostingState(BoostingQuery Query, double Rows, float[] Hessians, float[] Mean, NoisySums? Scores = null)
+    : NoisyFitState
 {
-    /// <summary>Null in <see cref="PrivateRecipe.First"/>.</summary>
+    /// <summary>While sites are absent, the values that they left behind. Leaves shrink towards these instead of 0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ReviewState? Review { get; init; }
+    public float[]? Taught { get; init; }
 }
 
 /// <summary>
@@ -40,7 +45,7 @@ internal sealed record BoostingState(BoostingQuery Query, double Rows, float[] H
 /// feature, from noisy sums of gradients and Hessians. Trees with the same leaves are added up to one per feature.
 /// </summary>
 /// <remarks>H. Nori et al., ICML 2021, and S. Maddock et al., CCS 2022, found single features best under noise.</remarks>
-internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQuery>, IFinishesEarly<BoostingState>
+internal sealed class NoisyBoosting : NoisyFit<BoostingState, BoostingQuery>, IFinishesEarly<BoostingState>
 {
     private const double CountsShare = 0.1, LeafSignalMin = 3, BurnIn = 0.3, Untested = 0.6;
 
@@ -91,6 +96,8 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         _norm *= Math.Sqrt(_grids.Count);
     }
 
+    public override (int Start, int Length) Census => (_cells, 1 + _problem.Classes);
+
     private TreeOptions Options => _problem.Options;
 
     private (double Middle, double Unit) Scale =>
@@ -127,7 +134,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         double share = (1 - CountsShare - query.Reserved) / Options.Count;
         SumLayout layout = query.Step == 0
             ? Vector(_cells + 1 + Math.Max(1, _problem.Classes), Math.Sqrt(_grids.Count + 2), CountsShare)
-            : Vector((2 * (query.Values.Length - _outputs)) + _scores.Length, _norm, share);
+            : Vector((2 * (query.Values.Length - _outputs)) + _scores.Length, _norm, share).AllowSampling();
         return _test is null ? layout : layout.From(AskedPeople.Training);
     }
 
@@ -140,12 +147,12 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
     ];
 
     /// <summary>The state follows from noisy sums alone, so its model costs no further budget.</summary>
-    public AnalysisResult? FinishEarly(BoostingState state) => state.Query.Step > 1 ? Finish(state) : null;
+    public AnalysisResult? FinishEarly(BoostingState state) => state.Query.Step + state.AddedSteps > 1 ? Finish(state) : null;
 
     public override AnalysisResult Finish(BoostingState state)
     {
-        int done = Math.Min(Options.Count, state.Query.Step - 1);
-        PartialTrees? partial = Ask(state) is not null ? new(done, Options.Count) : null;
+        int done = Math.Min(Options.Count, state.Query.Step - 1) + state.AddedSteps;
+        PartialTrees? partial = Ask(state) is not null ? new(done, Options.Count + state.AddedSteps) : null;
         (double middle, double unit) = Scale;
         double[] shifts = state.Review?.Query.Shifts ?? new double[_outputs];
         var model = new TreeModel(
@@ -167,7 +174,7 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             Statistics = new Dictionary<string, double>
             {
                 ["trees"] = model.Trees.Count, ["leaves"] = state.Hessians.Length, ["features"] = _grids.Count,
-                ["trainingRows"] = Whole(state.Rows),
+                ["trainingRows"] = Whole(state.Turnout?.KnownPeople ?? state.Rows),
             },
             Training = new(done, done, TreeResult.ImportanceOf(model)) { Partial = partial },
             Model = model.ToJson(),
@@ -226,7 +233,10 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             {
                 Predict(query.Leaves, query.Values, row, leaves, margins);
                 margins[0] = query.Floor is { } floor && margins[0] < floor ? floor : margins[0];
-                AddGradients(leaves, margins, row[^2], sum);
+                if (ClassOffsets.TryApply(query.Offsets, margins, row[^2]))
+                {
+                    AddGradients(leaves, margins, row[^2], sum);
+                }
             }
             else if (query.Tested is { } tested)
             {
@@ -251,11 +261,25 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
         return state.Query.Step == 0 ? FixLeaves(sums) : Boost(state, sums) with { Scores = Score(state, sums) };
     }
 
+    protected override (int Step, int Steps) CountSteps(BoostingState state) => (state.Query.Step - 1, Options.Count);
+
+    protected override BoostingState MoveTo(BoostingState state, int step, double[] shifts) => state with
+    {
+        Query = state.Query with { Step = step + 1, Values = Shift(state.Query.Values, shifts), Tested = null },
+        Mean = Shift(state.Mean, shifts),
+    };
+
+    protected override BoostingState Expect(BoostingState state, Turnout turnout) => state with
+    {
+        Query = state.Query with { Offsets = turnout.FindOffsets() },
+        Taught = turnout.IsComplete ? null : state.Taught ?? state.Mean,
+    };
+
     private bool IsTest(BoostingQuery query) => _test is not null && query.Step > Options.Count;
 
     private NoisyVerdict Conclude(BoostingState state, bool isPartial) => state switch
     {
-        { Review: { } review } => _review.Conclude(review),
+        { Review: { } review } => _review.Conclude(review, state.PlannedReview),
         { Scores: { } sums } when _test is not null => _test.Conclude(sums, state.Query.Constant!),
         { Scores: { } sums } when _scores.Read(sums) is { } test => new(ModelSummaries.OfNoisy(test), test),
         { Scores: { } sums } when !isPartial => NoisyVerdict.Hidden(sums),
@@ -366,6 +390,11 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
             (mean, at) => (float)(mean + (((sums.Values[(2 * at) + 1] / _hessianWeight) - mean) / step)))];
         for (int output = 0; output < _outputs; output++)
         {
+            if (state.Query.Offsets?[output] == ClassOffsets.Absent)
+            {
+                continue;
+            }
+
             // The base margin takes the part of the step that all leaves share, or each feature would add it again.
             int[] own = [.. Enumerable.Range(0, hessians.Length).Where(at => at % _outputs == output)];
             double shared = own.Sum(at => sums.Values[2 * at]) / (sums.Deviation + own.Sum(at => Math.Max(0.0, hessians[at])));
@@ -375,17 +404,18 @@ internal sealed class NoisyBoosting : NoisyComputation<BoostingState, BoostingQu
                 // The penalty shrinks a leaf as a Gaussian prior would, so a leaf that noise dominates stays near 0.
                 double hessian = Math.Max(0, hessians[at]),
                 penalty = Options.L2 + (Math.Pow(noise / prior, 2) / (hessian + (noise / 3)));
-                values[at] -= (float)(Rate * (sums.Values[2 * at] - (shared * hessian) + (penalty * values[at])) / (hessian
-                    + penalty + noise));
+                double pull = penalty * (values[at] - (state.Taught?[at] ?? 0));
+                values[at] -= (float)(Rate * (sums.Values[2 * at] - (shared * hessian) + pull) / (hessian + penalty + noise));
             }
         }
 
         // The last values carry the noise of only the last few iterations. Their mean spreads it over most of the budget.
-        int averaged = Math.Max(1, step - (int)(BurnIn * Options.Count));
-        float[] means = [.. state.Mean.Zip(values, (mean, value) => mean + ((value - mean) / averaged))];
-        _problem.Study.Observe?.Invoke(new(step, Options.Count, new Dictionary<string, double>()));
+        (Turnout? turnout, double averaged) = Turnout.Average(state.Turnout, step - (int)(BurnIn * Options.Count));
+        float[] means = [.. state.Mean.Zip(values, (mean, value) => mean + ((value - mean) / (float)averaged))];
+        _problem.Study.Observe?.Invoke(
+            new(step + state.AddedSteps, Options.Count + state.AddedSteps, new Dictionary<string, double>()));
         bool isTested = Options.TestShare > 0 && step >= (_test is null ? (int)(Untested * Options.Count) : Options.Count);
         BoostingQuery next = state.Query with { Step = step + 1, Values = values, Tested = isTested ? means : null };
-        return state with { Query = next, Hessians = hessians, Mean = means };
+        return state with { Query = next, Hessians = hessians, Mean = means, Turnout = turnout };
     }
 }

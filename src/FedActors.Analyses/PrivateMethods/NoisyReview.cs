@@ -14,6 +14,37 @@ internal sealed class NoisyReview(Study study, StudyColumn label)
     /// <summary>Whether the saved model will raise its negative predictions to zero.</summary>
     public bool IsFloored { get; init; } = label.IsNonNegative();
 
+    /// <summary>Returns the review for the people who are present when it begins.</summary>
+    public static ReviewState Address(ReviewState state, Turnout turnout)
+    {
+        if (turnout.People == 0)
+        {
+            return state;
+        }
+
+        double[] constant = turnout.FitPresentConstant() is [_, ..] margins ? margins : state.Query.Constant;
+        return state with { Query = state.Query with { Constant = constant, Offsets = turnout.FindOffsets() } };
+    }
+
+    /// <summary>Prepares for a sum whose people may differ from those of the last one.</summary>
+    public static ReviewState Follow(ReviewState state, Turnout last, Turnout now)
+    {
+        bool isSame = last.Weights.SequenceEqual(now.Weights);
+        return state.Query switch
+        {
+            { Steps: [{ Stage: ReviewStage.Mean }, ..] } => state with { Withheld = isSame ? 1 - now.Coverage : 1 },
+            { Steps: [{ Stage: ReviewStage.Clamping }, ..] } => state with { People = now.People },
+            { Ranks: { } ranks } when !isSame => state with
+            {
+                Query = state.Query with { Ranks = ranks.AllowFor(now.MeasureChange(last)) },
+            },
+            _ => state,
+        };
+    }
+
+    public static ReviewState Skip(ReviewState state) =>
+        state with { Query = state.Query with { Steps = state.Query.Steps[1..] } };
+
     /// <param name="signal">The number of people, in deviations of the noise of a count that gets the whole budget.</param>
     /// <param name="scoreShare">The part of the test people's budget that is left; 0 if nobody is held out.</param>
     public ReviewState Plan(double[] constant, double people, double signal, double scoreShare, bool correctsMean)
@@ -62,11 +93,15 @@ internal sealed class NoisyReview(Study study, StudyColumn label)
             _ when _classes > 0 => (row, sum) => test.Add(row.Margins, query.Constant, row.Label, sum),
             _ => (row, sum) => test.Add([Floor(row.Margins[0]) / unit], [centre / unit], label.Clamp(row.Label) / unit, sum),
         };
+        double[]? offsets = query.Steps[0].Stage == ReviewStage.Mean ? query.Offsets : null;
         return (row, sum) =>
         {
             PredictedRow predicted = predict(row);
             TensorPrimitives.Add(predicted.Margins, query.Shifts, predicted.Margins);
-            add(predicted, sum);
+            if (ClassOffsets.TryApply(offsets, predicted.Margins, predicted.Label))
+            {
+                add(predicted, sum);
+            }
         };
     }
 
@@ -75,17 +110,22 @@ internal sealed class NoisyReview(Study study, StudyColumn label)
         ReviewStage stage = state.Query.Steps[0].Stage;
         ReviewQuery next = stage switch
         {
-            ReviewStage.Mean => state.Query with { Shifts = CreateCorrection(state.Query.Constant).ReadShifts(sums) },
+            ReviewStage.Mean => state.Query with
+            {
+                Shifts = [.. CreateCorrection(state.Query.Constant).ReadShifts(sums).Select(all => all * (1 - state.Withheld))],
+            },
             ReviewStage.Ranks => state.Query with { Ranks = MarginRanks.Read(sums) },
             _ => state.Query,
         };
-        return state with { Query = next with { Steps = next.Steps[1..] }, Answers = new(state.Answers) { [stage] = sums } };
+        return Skip(state with { Query = next, Answers = new(state.Answers) { [stage] = sums } });
     }
 
     /// <summary>Returns what the answers so far show.</summary>
-    public NoisyVerdict Conclude(ReviewState state)
+    /// <param name="planned">The review as it began, if queries may have been skipped.</param>
+    public NoisyVerdict Conclude(ReviewState state, ReviewState? planned = null)
     {
-        var verdict = NoisyVerdict.Unmeasured(hasTestRows: state.Query.Steps.Any(step => step.People == AskedPeople.Test));
+        bool hasTestRows = (planned ?? state).Query.Steps.Any(step => step.People == AskedPeople.Test);
+        var verdict = NoisyVerdict.Unmeasured(hasTestRows);
         if (state.Answers.TryGetValue(ReviewStage.Score, out NoisySums? scores))
         {
             verdict = CreateTest(state.Query).Conclude(scores, state.Query.Constant);

@@ -71,7 +71,7 @@ internal sealed class NoisySiteCheck(Study study, StudyColumn label)
         return
         [
             .. _numbers.Select((_, number) => FindOtherUnit(sites, number, sums.Deviation)).OfType<Finding>(),
-            .. study.Sites.Where((_, site) => skills[site] < -SignalMin && skills.Max() > SignalMin)
+            .. study.Sites.Take(sites.Length).Where((_, site) => skills[site] < -SignalMin && skills.Max() > SignalMin)
                 .Select(site => new Finding.ReversedLabel(site)),
         ];
     }

@@ -13,12 +13,21 @@ internal sealed record ReviewStep(ReviewStage Stage, double Share)
 /// <param name="Steps">The remaining queries.</param>
 /// <param name="Constant">See <see cref="LabelBalance"/>.</param>
 /// <param name="Shifts">What to add to each of the model's margins.</param>
-internal sealed record ReviewQuery(ReviewStep[] Steps, double[] Constant, double[] Shifts, MarginRanks? Ranks = null);
+internal sealed record ReviewQuery(ReviewStep[] Steps, double[] Constant, double[] Shifts, MarginRanks? Ranks = null)
+{
+    /// <summary>See <see cref="ClassOffsets"/>; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double[]? Offsets { get; init; }
+}
 
 /// <param name="People">The noisy number of people who train.</param>
 /// <param name="Answers">The totals so far. They stay at the seed node.</param>
 internal sealed record ReviewState(ReviewQuery Query, double People, Dictionary<ReviewStage, NoisySums> Answers)
 {
+    /// <summary>The part of the mean's correction that is withheld, because it speaks for only some of the people.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double Withheld { get; init; }
+
     [JsonIgnore]
     public bool IsDone => Query.Steps is [];
 

@@ -13,17 +13,17 @@ internal sealed record AdamState(
     public static AdamState Start(float[] parameters) =>
         new(new float[parameters.Length], new float[parameters.Length], parameters);
 
-    /// <summary>Takes a step, counted from 1. The mean covers the second half of the steps, which averages their noise.</summary>
-    public (AdamState State, float[] Parameters) Step(float[] parameters, double[] gradient, int step, DescentRecipe recipe)
+    /// <summary>Takes a step, counted from 1.</summary>
+    /// <param name="averaged">The inverse of the step's part in the mean.</param>
+    public (AdamState State, float[] Parameters) Step(float[] parameters, double[] gradient, int step, double rate, float averaged)
     {
         (var next, var moved) = (Start(new float[parameters.Length]), new float[parameters.Length]);
         (double firstBias, double secondBias) = (1 - Math.Pow(FirstDecay, step), 1 - Math.Pow(SecondDecay, step));
-        int averaged = Math.Max(1, step - (recipe.Steps / 2));
         for (int i = 0; i < parameters.Length; i++)
         {
             next.First[i] = (float)double.Lerp(gradient[i], First[i], FirstDecay);
             next.Second[i] = (float)double.Lerp(gradient[i] * gradient[i], Second[i], SecondDecay);
-            moved[i] = (float)(parameters[i] - (recipe.Rate * next.First[i] / firstBias / Math.Sqrt(
+            moved[i] = (float)(parameters[i] - (rate * next.First[i] / firstBias / Math.Sqrt(
                 1e-20 + (next.Second[i] / secondBias))));
             next.Mean[i] = Mean[i] + ((moved[i] - Mean[i]) / averaged);
         }

@@ -25,6 +25,17 @@ internal sealed record DescentQuery(DescentStage Stage)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? ErrorMax { get; init; }
 
+    /// <summary>
+    /// If set, the vote on <see cref="Clip"/> adds up to zero when this share of the rows is unclipped, however many answer. The
+    /// plain vote has less noise, but needs their number.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? VoteCentre { get; init; }
+
+    /// <summary>See <see cref="ClassOffsets"/>; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double[]? Offsets { get; init; }
+
     /// <inheritdoc cref="ReviewState.Reserved"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public double Reserved { get; init; }
@@ -36,12 +47,7 @@ internal sealed record DescentQuery(DescentStage Stage)
 /// <param name="Step">The number of finished steps.</param>
 /// <param name="Rows">The noisy number of people who train.</param>
 internal sealed record DescentState(
-    DescentQuery Query, int Step = 0, double Rows = 0, AdamState? Adam = null, NoisySums? Test = null)
-{
-    /// <summary>Null in <see cref="PrivateRecipe.First"/>, which ends with <see cref="DescentStage.Test"/> instead.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public ReviewState? Review { get; init; }
-}
+    DescentQuery Query, int Step = 0, double Rows = 0, AdamState? Adam = null, NoisySums? Test = null) : NoisyFitState;
 
 [JsonSerializable(typeof(DescentState))]
 internal sealed partial class DescentJson : JsonSerializerContext;

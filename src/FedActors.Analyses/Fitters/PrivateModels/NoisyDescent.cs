@@ -13,12 +13,12 @@ namespace FedActors.Analyses.Fitters.PrivateModels;
 /// NeurIPS 2021.
 /// </remarks>
 internal sealed class NoisyDescent
-    : NoisyComputation<DescentState, DescentQuery>, IFinishesEarly<DescentState>, IReportsProgress<DescentState>
+    : NoisyFit<DescentState, DescentQuery>, IFinishesEarly<DescentState>, IReportsProgress<DescentState>
 {
     private const double MomentsShare = 0.04;
 
     // Beside its gradient, whose norm is at most 1, a row adds this weight if it was not clipped, and else subtracts it.
-    private const double VoteWeight = 0.2;
+    private const double VoteWeight = 0.2, PlainVoteCentre = 0.5;
 
     // Weights that ignore the label cause no bias, so more rows may get one than may be clipped.
     private const double UnweightedShare = 0.6;
@@ -61,6 +61,8 @@ internal sealed class NoisyDescent
 
     private int Counts => 1 + _classes;
 
+    public override (int Start, int Length) Census => (_inputs.Moments.Length, Counts);
+
     protected override JsonSerializerContext Json => DescentJson.Default;
 
     public override DescentState Start() => new(new DescentQuery(DescentStage.Moments));
@@ -80,7 +82,7 @@ internal sealed class NoisyDescent
                 .From(AskedPeople.Training),
         { Stage: DescentStage.Gradient, Parameters: { } parameters, Recipe.Steps: var steps } =>
             Vector(parameters.Length + 1, double.Hypot(1, VoteWeight), (1 - MomentsShare - query.Reserved) / steps)
-                .From(AskedPeople.Training),
+                .From(AskedPeople.Training).AllowSampling(),
         { Stage: DescentStage.Review, Parameters: not null, Recipe: not null, Scaling: not null, Review: { } review } =>
             _review.Layout(review),
         { Stage: DescentStage.Test, Parameters: not null, Recipe: not null } => new NoisyTest(_classes, unit: 1).Layout(),
@@ -90,12 +92,13 @@ internal sealed class NoisyDescent
     public string? Progress(DescentState state) => state.Query.Stage switch
     {
         DescentStage.Moments => "measuring the inputs",
-        DescentStage.Gradient => $"round {state.Step + 1} of {state.Query.Recipe!.Steps}",
+        DescentStage.Gradient =>
+            $"round {state.Step + state.AddedSteps + 1} of {state.Query.Recipe!.Steps + state.AddedSteps}",
         _ => "scoring the test rows",
     };
 
     /// <summary>The state follows from noisy sums alone, so its model costs no further budget.</summary>
-    public AnalysisResult? FinishEarly(DescentState state) => state.Step > 0 ? Finish(state) : null;
+    public AnalysisResult? FinishEarly(DescentState state) => state.Step + state.AddedSteps > 0 ? Finish(state) : null;
 
     public override AnalysisResult Finish(DescentState state)
     {
@@ -109,13 +112,14 @@ internal sealed class NoisyDescent
 
         var (tensors, card) = _inputs.Complete(_layers.Describe(recipe), parameters, scaling);
         card = card with { IsNonNegative = state.Review is not null && _review.IsFloored };
-        PartialTrees? partial = Ask(state) is null ? null : new(state.Step, recipe.Steps) { CountsSteps = true };
+        int taken = state.Step + state.AddedSteps;
+        PartialTrees? partial = Ask(state) is null ? null : new(taken, recipe.Steps + state.AddedSteps) { CountsSteps = true };
         var result = new AnalysisResult($"Private model for {_label.Name}{(partial is null ? "" : " (partial)")}")
         {
-            Method = $"{_layers.Explain(recipe)} It took {state.Step} steps of Adam on noisy sums of clipped gradients, at a "
+            Method = $"{_layers.Explain(recipe)} It took {taken} steps of Adam on noisy sums of clipped gradients, at a "
                 + $"learning rate of {recipe.Rate:0.###}. Counts include noise.",
-            Statistics = new Dictionary<string, double> { ["trainingRows"] = Whole(state.Rows) },
-            Training = new TrainingResult(state.Step, state.Step, []) { Partial = partial },
+            Statistics = new Dictionary<string, double> { ["trainingRows"] = Whole(state.Turnout?.KnownPeople ?? state.Rows) },
+            Training = new TrainingResult(taken, taken, []) { Partial = partial },
             Model = PrivateModelFile.ToJson((tensors, card)),
         };
         var fit = new TableFit(_label.Name)
@@ -151,7 +155,7 @@ internal sealed class NoisyDescent
             (double[] margins, double label) = (model.Predict(), _inputs.ReadLabel(row, query.Scaling!));
             if (query.Stage == DescentStage.Gradient)
             {
-                AddGradient(model, label, query, sum);
+                AddGradient(model, margins, label, query, sum);
             }
             else if (_classes == 0)
             {
@@ -172,12 +176,34 @@ internal sealed class NoisyDescent
         _ => state with { Query = state.Query with { Stage = DescentStage.Done }, Test = sums },
     };
 
+    protected override (int Step, int Steps) CountSteps(DescentState state) => (state.Step, state.Query.Recipe!.Steps);
+
+    protected override DescentState MoveTo(DescentState state, int step, double[] shifts)
+    {
+        AdamState adam = state.Adam! with { Mean = Shift(state.Adam.Mean, shifts) };
+        DescentQuery query = step < state.Query.Recipe!.Steps
+            ? state.Query with { Stage = DescentStage.Gradient, Parameters = Shift(state.Query.Parameters!, shifts) }
+            : state.Query with { Stage = DescentStage.Review, Parameters = adam.Mean };
+        return state with { Query = query, Step = step, Adam = adam };
+    }
+
+    protected override DescentState Expect(DescentState state, Turnout turnout)
+    {
+        double? centre = turnout.IsComplete ? null : ChooseUnclippedShare(state.Query);
+        return state with { Query = state.Query with { Offsets = turnout.FindOffsets(), VoteCentre = centre } };
+    }
+
     /// <summary>
     /// Clipping would shorten exactly the gradients of a rare outcome. With a bound on the error, a row instead gets a weight
     /// that follows from its inputs alone.
     /// </summary>
-    private static void AddGradient(RowGradient model, double label, DescentQuery query, PersonContribution sum)
+    private static void AddGradient(RowGradient model, double[] margins, double label, DescentQuery query, PersonContribution sum)
     {
+        if (!ClassOffsets.TryApply(query.Offsets, margins, label))
+        {
+            return;
+        }
+
         (double norm, double divisor) = (model.Backpropagate(label), 1);
         if (query.ErrorMax is { } errorMax && model.Error is > 0 and var error)
         {
@@ -185,7 +211,8 @@ internal sealed class NoisyDescent
         }
 
         model.AddTo(sum, 1 / Math.Max(norm, query.Clip) / divisor);
-        sum.Add(query.Parameters!.Length, norm <= query.Clip ? VoteWeight : -VoteWeight);
+        double centre = query.VoteCentre ?? PlainVoteCentre;
+        sum.Add(query.Parameters!.Length, norm <= query.Clip ? VoteWeight * (1 - centre) / centre : -VoteWeight);
     }
 
     /// <summary>Returns what converts an output to a margin, which for a number is in the label's unit.</summary>
@@ -206,7 +233,7 @@ internal sealed class NoisyDescent
 
     private NoisyVerdict Conclude(DescentState state) => state switch
     {
-        { Review: { } review } => _review.Conclude(review),
+        { Review: { } review } => _review.Conclude(review, state.PlannedReview),
         { Test: { } sums } => new NoisyTest(_classes, TableInputs.Limit * FindScale(state.Query.Scaling!).Deviation)
             .Conclude(sums, state.Query.Constant!),
         _ => NoisyVerdict.Unmeasured(hasTestRows: _testShare > 0),
@@ -264,22 +291,28 @@ internal sealed class NoisyDescent
     {
         (DescentQuery query, DescentRecipe recipe, int step) = (state.Query, state.Query.Recipe!, state.Step + 1);
         double[] gradient = [.. sums.Values[..^1].Select(total => total / state.Rows)];
-        (AdamState adam, float[] parameters) = state.Adam!.Step(query.Parameters!, gradient, step, recipe);
-        _study.Observe?.Invoke(new IterationReport(step, recipe.Steps, new Dictionary<string, double>()) { CountsSteps = true });
+
+        // The mean covers the second half of the steps, which averages their noise.
+        (Turnout? turnout, double averaged) = Turnout.Average(state.Turnout, step - (recipe.Steps / 2));
+        (int taken, int steps) = (step + state.AddedSteps, recipe.Steps + state.AddedSteps);
+        (AdamState adam, float[] parameters) = state.Adam!.Step(query.Parameters!, gradient, taken, recipe.Rate, (float)averaged);
+        _study.Observe?.Invoke(new IterationReport(taken, steps, new Dictionary<string, double>()) { CountsSteps = true });
         DescentStage firstEnding = _testShare > 0 ? DescentStage.Test : DescentStage.Done;
         DescentStage ending = state.Review is null ? firstEnding : DescentStage.Review;
         query = step < recipe.Steps
             ? query with { Parameters = parameters, Clip = AdaptClip(state, sums) }
             : query with { Parameters = adam.Mean, Stage = ending };
-        return state with { Query = query, Step = step, Adam = adam };
+        return state with { Query = query, Step = step, Adam = adam, Turnout = turnout };
     }
 
     /// <summary>The noisier the vote is, the more slowly the norm follows it.</summary>
     private double AdaptClip(DescentState state, NoisySums sums)
     {
-        double scale = 2 * VoteWeight * state.Rows;
-        double unclipped = 0.5 + (sums.Values[^1] / scale), speed = Math.Min(1, 0.04 * scale / sums.Deviation);
-        double wanted = state.Query.ErrorMax is null ? UnclippedShare : UnweightedShare;
-        return state.Query.Clip * Math.Exp(speed * (wanted - unclipped));
+        double centre = state.Query.VoteCentre ?? PlainVoteCentre;
+        double scale = VoteWeight / centre * (state.Turnout?.People ?? state.Rows);
+        double unclipped = centre + (sums.Values[^1] / scale), speed = Math.Min(1, 0.04 * scale / sums.Deviation);
+        return state.Query.Clip * Math.Exp(speed * (ChooseUnclippedShare(state.Query) - unclipped));
     }
+
+    private double ChooseUnclippedShare(DescentQuery query) => query.ErrorMax is null ? UnclippedShare : UnweightedShare;
 }
