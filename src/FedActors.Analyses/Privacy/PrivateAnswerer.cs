@@ -110,7 +110,9 @@ internal sealed class PrivateAnswerer(
         bool asksSomething = asked.Survey is null
             ? asked.Analyses.Count == study.Plan.Analyses.Count && (IsElastic || asked.Analyses.Any(each => each is not null))
             : study.Survey is not null;
-        bool hasSites = asked.Recipe == PrivateRecipe.Elastic ? IsElastic : !IsElastic && asked.Sites.SequenceEqual(agreed.Sites);
+        bool hasSites = IsElastic
+            ? asked is { Recipe: PrivateRecipe.Elastic, Core: { } core } && core.SequenceEqual(agreed.Core!)
+            : asked.Recipe != PrivateRecipe.Elastic && asked.Sites.SequenceEqual(agreed.Sites);
         return asked.Subject == study.Subject && asked.IsMasked == agreed.IsMasked && hasSites && asksSomething;
     }
 
@@ -161,7 +163,7 @@ internal sealed class PrivateAnswerer(
             return layout.Sum(chosen.Where(i => study.IsAmong(layout.People, table.People[i])).Select(i => people[i]), answer);
         }
 
-        return seat is { Stride: > 1 } && layout.Layout.IsSampled
+        return seat is not null && layout.Layout.IsSampled
             ? new(layout, () => _rolling.Sum(layout, asked.Round, seat.Stride, Sum))
             : new(layout, () => Sum(Enumerable.Range(0, table.People.Count)));
     }

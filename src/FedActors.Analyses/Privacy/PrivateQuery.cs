@@ -24,6 +24,10 @@ internal sealed record PrivateQuery(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public PrivateRecipe Recipe { get; init; }
 
+    /// <summary>See <see cref="Study.Core"/>. Sums of one stored answer within different cores would expose it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Core { get; init; }
+
     /// <summary>The sites in this sum; null if the study has fixed sites.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<PrivateSeat>? Cohort { get; init; }
@@ -43,7 +47,7 @@ internal sealed record PrivateQuery(
     {
         if (Recipe == PrivateRecipe.Elastic)
         {
-            return DigestOf(Subject, $"{IsMasked}", $"recipe {(int)Recipe}");
+            return DigestOf([Subject, $"{IsMasked} recipe {(int)Recipe}", .. Core!]);
         }
 
         string first = DigestOf([Subject, $"{IsMasked} {Colluders}", .. Sites]);

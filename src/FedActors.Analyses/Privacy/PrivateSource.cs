@@ -200,7 +200,7 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
         int colluders = now.Roster is null ? study.Privacy!.Colluders : PersonPrivacy.AllSites;
         return new(run.Subject, ListSites(now).Sites, study.IsMasked, colluders, now.Round, [])
         {
-            Recipe = study.Recipe, Cohort = now.Roster?.ListSeats(place),
+            Recipe = study.Recipe, Core = study.Core, Cohort = now.Roster?.ListSeats(place),
         };
     }
 

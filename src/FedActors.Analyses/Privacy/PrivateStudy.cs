@@ -93,9 +93,6 @@ internal sealed class PrivateStudy
         },
     };
 
-    /// <summary>Whether a study's sites could change. Shared noise would be too weak without one of them.</summary>
-    public bool CanChangeSites(Study study) => Plan.TrainsModel && study.Privacy!.Colluders >= study.Sites.Count - 1;
-
     /// <summary>Returns the study with the bounds that the survey has found.</summary>
     /// <exception cref="AnalysisException">The scales do not fit the run.</exception>
     public Study Apply(MeasuredScales? scales, Study study)
@@ -152,8 +149,10 @@ internal sealed class PrivateStudy
 
     /// <inheritdoc cref="PrivateQuery.Question"/>
     public string QuestionOf(Study study) =>
-        new PrivateQuery(Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, 0, []) { Recipe = study.Recipe }
-            .Question();
+        new PrivateQuery(Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, 0, [])
+        {
+            Recipe = study.Recipe, Core = study.Core,
+        }.Question();
 
     public PrivateAnalysis[] Create(Study study) =>
         [.. Plan.Analyses.Select(analysis => PrivateCatalogue.Create(analysis, _methods, study, Privacy))];

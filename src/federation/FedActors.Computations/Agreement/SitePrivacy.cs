@@ -21,13 +21,16 @@ internal sealed record SitePrivacy(
     public PrivateRecipe Recipe { get; init; }
 
     /// <summary>Returns the study whose noise satisfies every site.</summary>
+    /// <param name="mayChange">Whether the run lets its sites change. The result has its <see cref="Study.Core"/>.</param>
     /// <exception cref="MalformedInputException">A site cannot pay, so none should.</exception>
-    public static Study Merge(PrivateStudy run, bool isMasked, IReadOnlyList<(string Site, SiteTable Table)> sites)
+    public static Study Merge(
+        PrivateStudy run, bool isMasked, IReadOnlyList<(string Site, SiteTable Table)> sites, bool mayChange = false)
     {
         (string Site, SitePrivacy Terms)[] all = [.. sites.Select(each =>
             (each.Site, each.Table.Privacy ?? throw new MalformedInputException(each.Site, "the site has stated no budget.")))];
         Study study = run.For([.. all.Select(each => each.Site)], isMasked, all.Max(each => each.Terms.Colluders));
         study = AgreeOnRecipe(run, study, all);
+        study = mayChange ? PrivateCore.Choose(run, study, sites) : study;
         string question = run.QuestionOf(study);
         BudgetBalance BudgetOf((string Site, SitePrivacy Terms) each) => each.Terms switch
         {

@@ -34,10 +34,14 @@ internal sealed class LocalStudy
                 ? options.Rehearsed.All(site => site.Own.Data.Csv.Table.Group is not null)
                 : options.Data.Csv.Table.Group is not null;
             Study = Study with { Privacy = Study.Privacy! with { HasGroups = hasGroups } };
+            Study = options.Run.SelectsAll ? PrivateCore.Choose(run, Study, [.. Study.Sites.Select(StatePrivateTerms)]) : Study;
             Source = options.QueriesFor(Study with { Observe = report => Observe?.Invoke(report) });
             ISecretRandomness FindNoise(int site) => options.Rehearsed.ElementAtOrDefault(site)?.Noise ?? SystemRandomness.Instance;
             _private = [.. people!.Select((table, site) =>
-                new PrivateAnswerer(run, Study with { OwnPlace = site }, table, FindNoise(site), _ => AnswerBook.InMemory()))];
+                new PrivateAnswerer(run, Study with { OwnPlace = site }, table, FindNoise(site), _ => AnswerBook.InMemory())
+                {
+                    Site = Study.Sites[site],
+                })];
             return;
         }
 
@@ -81,6 +85,12 @@ internal sealed class LocalStudy
             Defer = SiteCount > 1 && _options.Study!.ComparesOnTestRows() ? compare => _deferred[site.Value] = compare : null,
             Explain = error => $"{error.GetType().Name}: {error.Message}",
         });
+
+    private (string, SiteTable) StatePrivateTerms(string site)
+    {
+        bool reliesOnMasks = _options.Rehearsed.Any(each => each.Name == site && PrivateCore.ReliesOnMasks(each.Rules));
+        return (site, new SiteTable("", []) { Consent = PrivateCore.ReadConsent(FindConsent(site), reliesOnMasks) });
+    }
 
     /// <summary>The author of a run file holds the tables that it names, and so consents for them.</summary>
     private SiteConsent FindConsent(string site) =>
