@@ -149,8 +149,10 @@ internal sealed class PrivateStudy
 
     /// <inheritdoc cref="PrivateQuery.Question"/>
     public string QuestionOf(Study study) =>
-        new PrivateQuery(Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, 0, []) { Recipe = study.Recipe }
-            .Question();
+        new PrivateQuery(Subject, study.Sites, study.IsMasked, study.Privacy!.Colluders, 0, [])
+        {
+            Recipe = study.Recipe, Core = study.Core,
+        }.Question();
 
     public PrivateAnalysis[] Create(Study study) =>
         [.. Plan.Analyses.Select(analysis => PrivateCatalogue.Create(analysis, _methods, study, Privacy))];
