@@ -133,7 +133,10 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         _messages.WarnAll(node.Ineffective.Select(setting => $"{site.Name}: {setting}"));
         FederationOptions own = node.Federation;
         CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, _failure, _messages);
-        DataSetRules rules = node.Rules with { Permissions = node.Rules.Permissions | SitePermissions.OwnSums };
+
+        // The program holds the rows of all its sites, so their sums and their words reveal nothing to it.
+        const SitePermissions OfHolder = SitePermissions.OwnSums | SitePermissions.NewCategories;
+        DataSetRules rules = node.Rules with { Permissions = node.Rules.Permissions | OfHolder };
         return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, rules)
         {
             Noise = site.Noise,

@@ -21,6 +21,8 @@ internal sealed class PrivateAnswerer(
     /// <summary>This site's name. A study whose sites may change needs it.</summary>
     public string? Site { get; init; }
 
+    public int LastStride { get; private set; } = 1;
+
     private bool IsElastic => agreed.Recipe == PrivateRecipe.Elastic;
 
     public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
@@ -32,6 +34,7 @@ internal sealed class PrivateAnswerer(
         long[] answer = seat is null
             ? _book.Answer($"{Sha256Digest.Of(query.Span)}", Shares.Of(layouts), table, () => [.. parts.SelectMany(Draw), 1])
             : [.. parts.SelectMany(part => Release(asked, part)), .. RepeatCensus(asked, seat), 1];
+        LastStride = seat is not null && layouts.Any(each => each.Layout.IsSampled) ? seat.Stride : 1;
         Answered?.Invoke(layouts, answer);
         return answer;
     }

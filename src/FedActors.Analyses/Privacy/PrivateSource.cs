@@ -115,7 +115,8 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
 
     private byte[] WriteResult(PrivateState state, AnalysisResult[] unnamed)
     {
-        AnalysisResult[] results = Each(i => StudyEvidence.Assess(run.NoteScales(NoteTrust(unnamed[i]), state.Scales), study) with
+        AnalysisResult[] results = Each(i => StudyEvidence.Assess(
+            run.NoteScales(NoteTrust(unnamed[i]), state.Scales), study, state.Roster?.Attendance) with
         {
             Name = run.Plan.Analyses[i].Name, Kind = run.Plan.Analyses[i].Kind,
         });

@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Scores;
 internal static class StudyEvidence
 {
     /// <summary>Returns the result with its findings, under the keys that JSON has for them.</summary>
-    public static AnalysisResult Assess(AnalysisResult result, Study study, StudyAttendance? attendance = null)
+    public static AnalysisResult Assess(AnalysisResult result, Study study, StudyAttendance? attendance)
     {
         Finding[] findings = Finding.FindAll(AddAttendance(Gather(result, study), attendance));
         if (findings is [])

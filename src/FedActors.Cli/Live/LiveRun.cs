@@ -90,7 +90,7 @@ internal sealed class LiveRun(LivePlan plan, TextWriter lines, Action<PageRelay>
         }
 
         // No first round can start the clock if the scenario begins without its seed node or its quorum.
-        int needed = Math.Max(_run.MembersNeeded(hasRounds: false), QuorumOf(_run));
+        int needed = Math.Max(_run.FirstMembers, QuorumOf(_run));
         if (!processes.IsRunning(Seed) || plan.Sites.Count(processes.IsRunning) < needed)
         {
             _clock.Start();

@@ -25,14 +25,11 @@ internal static class ConvexCourse
     }
 
     /// <summary>Returns the fit of a new run; null if the run cannot take quasi-Newton steps.</summary>
-    public static ConvexFit? Begin(RunOptions options, RoundPlan first)
+    /// <param name="isShift">Whether a shift has the first round. A simulated run learns of its shifts only then.</param>
+    public static ConvexFit? Begin(RunOptions options, bool isShift)
     {
         bool isExact = options.Local.Compression.IsNone && options.Download.IsNone;
-
-        // A run that describes no tables, such as a simulated one, learns of its shifts only from its first round.
-        bool isShift = options.BeginsInShifts
-            || (options.SmallestShift is not null && first.Slots.Count < options.MembersNeeded(hasRounds: false));
-        return options.Automatic!.FitsConvex && isExact && !isShift ? new ConvexFit() : null;
+        return options.Automatic!.FitsConvex && isExact && !options.BeginsInShifts && !isShift ? new ConvexFit() : null;
     }
 
     /// <summary>Checks before a round that its gradient can be used.</summary>

@@ -33,11 +33,11 @@ internal sealed class TrainingController
     }
 
     /// <summary>Gives the round its tasks.</summary>
-    public RoundPlan Plan(RoundPlan plan, TrainingControl? before)
+    public RoundPlan Plan(RoundPlan plan, TrainingControl? before, bool isShift = false)
     {
         before ??= new TrainingControl(0, 0, [])
         {
-            AnnealsAfter = _may.WhyNotValidated is null ? null : 0, Convex = ConvexCourse.Begin(_options, plan),
+            AnnealsAfter = _may.WhyNotValidated is null ? null : 0, Convex = ConvexCourse.Begin(_options, isShift),
         };
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = ConvexCourse.Plan(control, plan.Round.Value, _attendance.AsksAll(control));

@@ -39,7 +39,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         bool hasGrown = setting.Added?[^1].Round == setting.Committed.Value;
         TrainingControl? control =
             hasGrown ? Controller!.CatchUpAfterGrowth(setting.Control!, setting.Committed.Value) : setting.Control;
-        return Encoding.Plan(UpdateWatch.Plan(Controller?.Plan(plan, control) ?? plan, options), _lastEncoding);
+        return Encoding.Plan(UpdateWatch.Plan(Controller?.Plan(plan, control, IsShift()) ?? plan, options), _lastEncoding);
     }
 
     public override RoundPlan BeforeClose(RoundPlan plan, IEnumerable<UpdateNote> notes) =>

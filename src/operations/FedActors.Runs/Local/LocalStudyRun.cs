@@ -16,9 +16,6 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
     protected abstract StudyHost Host { get; }
 
-    /// <summary>The number of regions that the sites are grouped into, or 0 for none. It is read after the tables.</summary>
-    protected virtual int Regions => 0;
-
     public static void RefuseContributions(bool areMeasured)
     {
         if (areMeasured)
@@ -50,6 +47,8 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
     protected abstract StudyFile LoadTables();
 
+    protected virtual LocalStudy Agree(StudyFile file, CancellationToken stop) => file.Agree(regions: 0);
+
     /// <param name="source">Asks the study's queries.</param>
     /// <param name="observe">Receives the events of the rounds.</param>
     protected abstract QueryOutcome Compute(
@@ -80,8 +79,8 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
             switch (step)
             {
                 case RunStep.FixCohort:
-                    study = file.Agree(Regions);
-                    NameSite = site => study.Study.Sites[site.Value];
+                    study = Agree(file, stop);
+                    NameSite = site => study.Names[site.Value];
                     source = new WatchedSource(study.Source);
                     return null;
                 case RunStep.Compute:

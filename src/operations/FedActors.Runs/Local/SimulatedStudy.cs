@@ -7,13 +7,14 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
 {
     private ClusterOptions? _cluster;
     private SimulatedOutcome? _simulated;
+    private Gathering? _gathering;
 
     /// <summary>The virtual time and the traffic of the run.</summary>
     public SimulatedOutcome Simulated => _simulated ?? throw new InvalidOperationException("The run has not ended.");
 
     protected override StudyHost Host => StudyHost.Simulation;
 
-    protected override int Regions => _cluster!.Regions;
+    private int Regions => _cluster!.Regions;
 
     protected override StudyFile LoadTables()
     {
@@ -29,15 +30,35 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
         return file;
     }
 
+    protected override LocalStudy Agree(StudyFile file, CancellationToken stop)
+    {
+        if (!file.Options.Run.SelectsAll || Regions > 0)
+        {
+            return file.Agree(Regions);
+        }
+
+        List<string> names = file.SiteNames;
+        bool isMasked = names.Count >= SecAggSetting.CohortMin && file.Options.ForStudyOf(names.Count).Run.Encryption is not null;
+        _gathering = Gathering.Play(_cluster!, names, isMasked, stop);
+        string[] late = [.. names.Except(_gathering?.Sites.Select(site => names[site.Value]) ?? names)];
+        return file.Agree(regions: 0, late is [] ? null : new LateSites(late, WereExpected: _gathering!.ExpiredAt is not null));
+    }
+
     protected override QueryOutcome Compute(
         FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop)
     {
+        ClientId[] Number(IEnumerable<string> sites) =>
+            [.. sites.Select(site => new ClientId(study.Names.ToList().IndexOf(site)))];
+        bool lacksSites = study.Study.Sites.Count < study.Names.Count;
         var computation = new SimulatedComputation(source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
         {
-            Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = options.Configuration,
+            Names = study.Names, RowsOf = study.RowsOf, Configuration = options.Configuration,
             HasFollowUps = Regions == 0 && study.Study.Privacy is null,
-            Core = study.Study.Core?.Select(name => new ClientId(study.Study.Sites.ToList().IndexOf(name))).ToArray(),
+            Core = study.Study.Core is { } core ? Number(core) : null,
+            Founders = lacksSites ? Number(study.Study.Sites) : null,
+            Newcomers = Number(study.Newcomers),
+            ShortStartAt = lacksSites ? _gathering!.ExpiredAt : null,
         };
         var exported = new ExportedRun { Options = options, IsVirtualTime = true };
         using TreeProgress? progress = TreeProgress.Follow(study, exported, progressPath: null, Messages);

@@ -55,7 +55,7 @@ internal sealed class StudyFile
 
     /// <summary>Decides whether to use secure aggregation, and negotiates a common set of columns among the sites.</summary>
     /// <param name="regions">The number of regions that the sites are grouped into, or 0 for none.</param>
-    public LocalStudy Agree(int regions)
+    public LocalStudy Agree(int regions, LateSites? late = null)
     {
         int count = _sites.Sites.Count;
         int asked = regions == 0 ? count : Math.Min(regions, count / regions);
@@ -75,7 +75,7 @@ internal sealed class StudyFile
 
         try
         {
-            return new LocalStudy(Options, Needs, _sites.Sites, regions == 0 ? null : NameRegion, _sites.People);
+            return new LocalStudy(Options, Needs, _sites.Sites, regions == 0 ? null : NameRegion, _sites.People, late);
         }
         catch (AnalysisFailedException error)
         {

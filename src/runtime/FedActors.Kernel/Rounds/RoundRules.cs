@@ -12,6 +12,9 @@ internal class RoundRules(RoundOptions options)
 
     public Func<ClientId, bool> IsMember { get; set; } = _ => true;
 
+    /// <summary>Whether the round that is being planned has the lowered quorum of a shift.</summary>
+    public Func<bool> IsShift { get; set; } = () => false;
+
     /// <summary>Whether <see cref="Learn"/> needs to be called.</summary>
     public virtual bool LearnsTimes => false;
 

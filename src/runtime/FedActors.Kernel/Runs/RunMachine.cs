@@ -34,6 +34,7 @@ public sealed class RunMachine
         _limits = options.Sum.CreateLimits();
         Cohorts = new CohortSelector(sampler, Members, _limits);
         (Turns, ShiftQuorum) = (new ShiftTurns(this), new ShiftQuorum(this));
+        Setting.Rules.IsShift = () => ShiftQuorum.Value is not null;
         _schedule = Schedule.For(this);
     }
 
