@@ -174,7 +174,11 @@ internal sealed class SiteExit(
 
         if (part.Data?.Study is { } study)
         {
-            return StudyDescription.Of(study.Table, rules.CellMin) with { Consent = part.Consent };
+            return StudyDescription.Of(study.Table, rules.CellMin) with
+            {
+                Consent = part.Consent,
+                WithholdsNewWords = part.Consent is not null && !rules.Permissions.HasFlag(SitePermissions.NewCategories),
+            };
         }
 
         if (!rules.Metrics.Allows(SiteMetrics.Columns) || rules.ExampleBudget is not null

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// Presents what a training run has measured of its sites: who is in the model, and a scenario for the simulator.
+/// Presents what a run has measured of its sites: who is in the model, and a scenario for the simulator.
 /// </summary>
 internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirectory directory)
 {
@@ -37,9 +37,12 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
             return null;
         }
 
-        RunTimeline? timeline = state.Find(run)?.Timeline?.Snapshot() ?? TimelineCodec.Read(runs.Store.Timelines.Find(run));
+        RunTimeline? timeline = FindTimeline(run);
         return TimeReport.AddUp(timeline ?? RunTimeline.Empty) is { } time ? TimeReport.AddBytes(time, fleet, options.Run) : null;
     }
+
+    /// <summary>Returns null for a study with fixed sites, which is not measured.</summary>
+    public StudyCourse? FindCourse(string run) => Shares(run) is { } shares ? StudyCourse.Create(shares, FindTimeline(run)) : null;
 
     /// <inheritdoc cref="ISeedView.Scenario"/>
     public RunOrder? Scenario(string run, out Problem? problem)
@@ -57,6 +60,9 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         Dictionary<int, string> names = sites.ToDictionary(site => site.Site.Client.Value, site => site.Site.Name);
         return site => names.GetValueOrDefault(site) ?? $"site-{site}";
     }
+
+    private RunTimeline? FindTimeline(string run) =>
+        state.Find(run)?.Timeline?.Snapshot() ?? TimelineCodec.Read(runs.Store.Timelines.Find(run));
 
     private FleetEstimate? FleetOf(string run) => state.Find(run)?.Meter?.Fleet ?? runs.Store.Steering.FleetOf(run);
 

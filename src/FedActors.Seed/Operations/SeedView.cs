@@ -24,10 +24,10 @@ internal sealed class SeedView : ISeedView, IRunResults
         Catalog = new RunCatalog(state, store, kit.Identity.Name);
         var participation = new ParticipationBooks(state, Catalog);
         Results = new RunResults(state, Catalog, participation, log);
-        Studies = new StudyResults(Catalog, kit.Identity.Federation);
         _models = new RunModels(Catalog);
         Blobs = new BlobAccess(state, Catalog, options.ModelsKept);
         Sites = new SiteDirectory(new SitePresence(time), kit.Anchors, options.Sites);
+        Studies = new StudyResults(Catalog, Measured, kit.Identity.Federation);
         _members = new MemberList(state, Catalog, participation, Sites.Presence);
         Expiries = new ExpiryWatch(kit);
         _uploads = new RunUploads(Catalog, Blobs);

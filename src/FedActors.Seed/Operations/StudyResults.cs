@@ -3,7 +3,7 @@ using FedActors.Learning.Models;
 namespace FedActors.Seed.Operations;
 
 /// <summary>Reads the results of analysis runs from the store, so that any seed node can serve them.</summary>
-internal sealed class StudyResults(RunCatalog runs, string federation)
+internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, string federation)
 {
     /// <summary>Returns a run's result, or null if it has none.</summary>
     public StoredStudy? Find(string run, bool allowsPartial = false)
@@ -29,9 +29,18 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
             return null;
         }
 
-        StudyFacts facts = FactsOf(known, last, json) with { Run = run, Partial = runs.RowOf(run).Partial };
+        StudyFacts facts = FactsOf(known, last, json) with
+        {
+            Run = run, Partial = runs.RowOf(run).Partial, Course = scores is null ? measured.FindCourse(run) : null,
+        };
         StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
-        result = result with { Study = result.Study.AddFindings([.. runs.ListAbsences(run)]) };
+        if (result.Analyses is [{ Training: { Summary: { } summary } training } fit]
+            && runs.ListAbsences(run).ToArray() is [_, ..] absences)
+        {
+            training = training with { Summary = ModelSummary.AddFindings(summary, absences) };
+            result = result with { Analyses = [fit with { Training = training }] };
+        }
+
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
     }
 

@@ -171,12 +171,14 @@ internal sealed class FixCohortStep : IRunStep
         {
             (string Site, SiteTable)[] tables = ListTables(sites);
             bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
-            Study study = (needs is null ? new Study([], [.. tables.Select(each => each.Site)])
-                : run.Options.PrivateStudy() is { } declared ? SitePrivacy.Merge(declared, isMasked, tables)
-                : StudyMerge.Run(run.Options.Study!, needs, tables)) with
+            Study study = MergeColumns(run, needs, sites, isMasked) with { IsMasked = isMasked, Seed = run.Options.Seed };
+            if (isMasked && study.Core is not [] && sites.Length < SecAggSetting.CohortMin)
             {
-                IsMasked = isMasked, Seed = run.Options.Seed, Core = ChooseCore(run, sites, isMasked),
-            };
+                // Only the merge shows whether a private run shares its noise, which rules out a core.
+                const int Least = SecAggSetting.CohortMin;
+                return Wait(run, new RunNotice.TooFewSites(need.Ready, Least, Least), need with { SitesMin = Least });
+            }
+
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
@@ -190,6 +192,19 @@ internal sealed class FixCohortStep : IRunStep
             return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
                 : Wait(run, new RunNotice.TablesDiffer(error.Message), need);
         }
+    }
+
+    private static Study MergeColumns(RunScope run, AnalysisNeeds? needs, ReportedTable[] sites, bool isMasked)
+    {
+        (string Site, SiteTable)[] tables = ListTables(sites);
+        if (needs is null)
+        {
+            return new Study([], [.. tables.Select(each => each.Site)]);
+        }
+
+        return run.Options.PrivateStudy() is { } declared
+            ? SitePrivacy.Merge(declared, isMasked, tables, run.Options.Run.SelectsAll)
+            : StudyMerge.Run(run.Options.Study!, needs, tables) with { Core = ChooseCore(run, sites, isMasked) };
     }
 
     private FixedCohort? Wait(RunScope run, RunNotice notice, SiteNeed need)
@@ -236,7 +251,7 @@ internal sealed class FixCohortStep : IRunStep
             { Core: [] } => null,
             { Core: { } core } =>
                 $"cannot do without {string.Join(", ", core)}, because not all sites have consented with {SiteConsent.Setting}",
-            { Privacy: not null } => $"{NeedsAll} they share their noise, or one demands masks or runs an earlier release",
+            { Privacy: not null } => $"has fixed sites. {string.Join(' ', study.Notes ?? [])}",
             _ when unable is not "" => $"{NeedsAll} of {unable}: regions, nodes of earlier releases and thresholds that are "
                 + "counted over all sites need fixed sites",
             _ => $"{NeedsAll} a site's policy, approval or earlier runs require that",

@@ -47,6 +47,10 @@ internal abstract record RunLife
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RefittedAs { get; init; }
 
+    /// <summary>The sites that were missing when the first wait expired; null if it has not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? BeganWithout { get; init; }
+
     /// <inheritdoc cref="RunRecord.Reopenings"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<RunReopening>? Reopenings { get; init; }
@@ -72,6 +76,7 @@ internal abstract record RunLife
             WaitsFor = record.State is LifecycleState.Waiting wait ? new RunWait(wait.For, wait.Parties) : null,
             WaitEnds = record is { State: LifecycleState.Waiting, WaitEnds: { } ends } ? Moment(ends) : null,
             Partial = NamePartialCause(record, committed),
+            BeganWithout = record.ShortStart?.Missing,
             RefittedAs = record.End?.RefittedAs,
             Reopenings = record.Reopenings is [] ? null : [.. record.Reopenings.Select(
                 each => new RunReopening(RunFilter.WordFor(each.Cause), RunFilter.WordFor(each.From), each.By, Moment(each.At)))],
