@@ -7,9 +7,11 @@ namespace FedActors.Analyses.Scores;
 internal static class StudyEvidence
 {
     /// <summary>Returns the result with its findings, under the keys that JSON has for them.</summary>
-    public static AnalysisResult Assess(AnalysisResult result, Study study, StudyAttendance? attendance = null)
+    public static AnalysisResult Assess(AnalysisResult result, Study study, StudyAttendance? attendance = null) =>
+        AddFindings(result, Finding.FindAll(AddAttendance(Gather(result, study), attendance)));
+
+    public static AnalysisResult AddFindings(AnalysisResult result, Finding[] findings)
     {
-        Finding[] findings = Finding.FindAll(AddAttendance(Gather(result, study), attendance));
         if (findings is [])
         {
             return result;
@@ -26,7 +28,7 @@ internal static class StudyEvidence
 
         IEnumerable<string> sentences =
             findings.Select(each => each.Describe()).Select(text => char.ToUpperInvariant(text[0]) + text[1..]);
-        return result with { Findings = findings, Warnings = [.. result.Warnings ?? [], .. sentences] };
+        return result with { Findings = [.. result.Findings ?? [], .. findings], Warnings = [.. result.Warnings ?? [], .. sentences] };
     }
 
     public static TableFit DescribeFit(string label, IEnumerable<FeatureImportance> importance) =>

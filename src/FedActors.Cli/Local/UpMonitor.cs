@@ -20,7 +20,7 @@ internal sealed class UpMonitor(
     private readonly UpResults _results = new(federation, connection, stop);
     private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
     private readonly HashSet<string> _seen = [], _finished = [];
-    private IReadOnlyList<string> _revoked = [];
+    private IReadOnlyList<string> _revoked = [], _dead = [];
     private bool _hasFailedRun, _hasPartialRun, _hasPolled;
 
     /// <summary>Polls until a stop is requested, a process fails or, if <paramref name="exits"/>, all runs have ended.</summary>
@@ -33,12 +33,9 @@ internal sealed class UpMonitor(
         {
             // Wait briefly before reporting a failure: after Ctrl-C, a child may exit before this process has handled the
             // signal.
-            if (FindFailure(_revoked) is not null && !stop.WaitHandle.WaitOne(2 * Interval)
-                && FindFailure(_revoked = Revoked()) is { } failure)
+            if (FindFailure() is not null && !stop.WaitHandle.WaitOne(2 * Interval) && ReviewExits() is { } failure)
             {
-                ErrorLine.Print($"{failure}\nStopping the federation. Committed rounds are kept; to resume: "
-                    + CommandText.Of("up", federation.Root));
-                return ExitCode.Failed;
+                return Fail(failure);
             }
 
             try
@@ -51,6 +48,11 @@ internal sealed class UpMonitor(
                 }
 
                 bool isOver = Poll(status, exits);
+                if (status.Runs?.Any(run => run.WaitsFor?.Parties.Any(_dead.Contains) == true) == true
+                    && processes.FindFailure(_revoked) is { } needed)
+                {
+                    return Fail(needed);
+                }
 
                 if (exits && status.Run is { IsDeclined: true } run && (isOver || _waits.GetValueOrDefault(run.RunId).IsShown))
                 {
@@ -142,7 +144,31 @@ internal sealed class UpMonitor(
         return resumes;
     }
 
-    private string? FindFailure(IReadOnlyList<string> revoked) => processes.FindFailure(revoked) ?? progress.Resignation;
+    private int Fail(string failure)
+    {
+        ErrorLine.Print(
+            $"{failure}\nStopping the federation. Committed rounds are kept; to resume: {CommandText.Of("up", federation.Root)}");
+        return ExitCode.Failed;
+    }
+
+    private string? FindFailure() => processes.FindFailure([.. _revoked, .. _dead]) ?? progress.Resignation;
+
+    /// <summary>Returns the failure that ends the federation. A node's exit does so only when a run waits for that node.</summary>
+    private string? ReviewExits()
+    {
+        _revoked = Revoked();
+        string[] exited = processes.ListExited();
+        string? failure = FindFailure();
+        bool canContinue = !exited.Contains(LocalFederation.SeedName) && federation.Sites.Except(exited).Any();
+        if (failure is null || progress.Resignation is not null || !canContinue)
+        {
+            return failure;
+        }
+
+        _dead = [.. exited.Except(_revoked)];
+        ErrorLine.Warn([$"{failure}\nThe federation continues for as long as no run needs {string.Join(" or ", _dead)}."]);
+        return null;
+    }
 
     private IReadOnlyList<string> Revoked()
     {

@@ -23,6 +23,10 @@ internal sealed class ChildProcess : IDisposable
 
     public IEnumerable<string> Names => _logs.Select(log => log.Name);
 
+    /// <summary>Returns the names of the nodes or the seed node in this process that have exited.</summary>
+    public IEnumerable<string> ListExited() =>
+        _logs.Where(log => _process.HasExited || _exitCodes.ContainsKey(log)).Select(log => log.Name);
+
     /// <summary>Describes the exit of a seed node or node in this process, or returns null if all of them run.</summary>
     /// <param name="expected">The names whose exit is no failure.</param>
     public string? FindExit(params IReadOnlyList<string> expected)

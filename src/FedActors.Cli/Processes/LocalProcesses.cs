@@ -74,6 +74,8 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     public string? FindFailure(params IReadOnlyList<string> revoked) =>
         _running.Values.Select(process => process.FindExit(revoked)).FirstOrDefault(exit => exit is not null);
 
+    public string[] ListExited() => [.. _running.Values.SelectMany(process => process.ListExited())];
+
     public void Dispose()
     {
         Closing?.Invoke();

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Scores;
 using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Operations;
@@ -34,11 +35,9 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
             Run = run, Partial = runs.RowOf(run).Partial, Course = scores is null ? measured.FindCourse(run) : null,
         };
         StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
-        if (result.Analyses is [{ Training: { Summary: { } summary } training } fit]
-            && runs.ListAbsences(run).ToArray() is [_, ..] absences)
+        if (result.Analyses is [var fit])
         {
-            training = training with { Summary = ModelSummary.AddFindings(summary, absences) };
-            result = result with { Analyses = [fit with { Training = training }] };
+            result = result with { Analyses = [StudyEvidence.AddFindings(fit, [.. runs.ListAbsences(run)])] };
         }
 
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
