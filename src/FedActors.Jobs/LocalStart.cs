@@ -133,8 +133,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         _messages.WarnAll(node.Ineffective.Select(setting => $"{site.Name}: {setting}"));
         FederationOptions own = node.Federation;
         CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, _failure, _messages);
-        DataSetRules rules = node.Rules with { Permissions = node.Rules.Permissions | SitePermissions.OwnSums };
-        return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, rules)
+        return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules)
         {
             Noise = site.Noise,
         };

@@ -100,6 +100,11 @@ internal static class JoinCommand
             PermissionNotice.DescribeSite(node.Rules.Permissions, newcomer.Sites).ToList().ForEach(Console.Out.WriteLine);
             OfferProjects(kit, file, approved);
         }
+
+        if (node is not null && SiteConsent.Read(node.Rules) is { IsGiven: false, SitesMin: 1 })
+        {
+            ConsentNotice.Ask(file, Console.IsInputRedirected ? null : Console.In, Console.Out);
+        }
     }
 
     /// <summary>Needs no seed node, and repeats no approval, because the steward may have withdrawn it since.</summary>

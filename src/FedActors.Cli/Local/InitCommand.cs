@@ -189,6 +189,11 @@ internal static class InitCommand
             yield return InitProject.Notice(plan.NodeOf(plan.Sites[0]).Rules, InitSandbox.Confines(plan));
         }
 
+        if (plan.Sites.Any(plan.WritesConsent))
+        {
+            yield return ConsentNotice.OfInit;
+        }
+
         if (InitSandbox.Explain(plan) is { } sandbox)
         {
             yield return sandbox;

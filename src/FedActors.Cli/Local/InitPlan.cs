@@ -111,7 +111,13 @@ internal sealed class InitPlan
         + "node.policy.cell-min-scope = all-sites\n"
         + HoconText.Lines([.. site.Settings, .. NodeSettings])
         + "# Runs may compute their own conditions and derived columns, unless these single out a few rows.\n"
-        + "node.policy.permissions += expressions\n";
+        + "node.policy.permissions += expressions\n"
+        + (WritesConsent(site) ? ConsentNotice.Settings : "");
+
+    /// <summary>The person who holds a site's table consents for it, unless their settings ask for more protection.</summary>
+    public bool WritesConsent(InitSite site) => site is { File: not null, HasImages: false }
+        && NodeOf(site).Rules is { RequiresPrivacy: false, Policy: not { EncryptionRequired: true } } rules
+        && SiteConsent.Read(rules).SitesMin == 1;
 
     /// <summary>Returns a site's data settings and policy as its node will read them.</summary>
     public NodeOptions NodeOf(InitSite site) => ReadNode(site, NodeSettings, NodesIncludeRun);

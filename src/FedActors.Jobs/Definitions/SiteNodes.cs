@@ -6,7 +6,8 @@ internal static class SiteNodes
     // No connection is made, but a node's settings need an address.
     private static readonly string[] Usual =
     [
-        "node.seeds=[\"https://localhost:1\"]", "node.policy.cell-min-scope=all-sites", "node.policy.permissions=[expressions]",
+        "node.seeds=[\"https://localhost:1\"]", "node.policy.cell-min-scope=all-sites",
+        "node.policy.permissions=[expressions,own-sums]",
     ];
 
     // What the others change needs a real node.

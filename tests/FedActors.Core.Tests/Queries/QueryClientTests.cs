@@ -19,6 +19,7 @@ public sealed class QueryClientTests : IDisposable
 
     private readonly LocalSites _identities = new();
     private readonly SiteMemory[] _memories = [.. Enumerable.Range(0, 5).Select(_ => new SiteMemory(() => default))];
+    private readonly string[]?[] _cores = new string[]?[5];
     private int _processes;
 
     public void Dispose() => _identities.Dispose();
@@ -143,6 +144,30 @@ public sealed class QueryClientTests : IDisposable
         Assert.Equal([true, true], site.Uploads.Select(body => body.IsHidden));
     }
 
+    [Fact]
+    public void Two_sites_continue_if_the_core_is_empty()
+    {
+        Array.Fill(_cores, []);
+        int[][] cohorts = [[0, 1, 2, 3], [0, 1, 2], [0, 3], [0, 1]];
+
+        Assert.All(cohorts, cohort => Assert.Equal(
+            cohort.Length, Agree("run", cohort).Aggregate(0L, (sum, site) => unchecked(sum + site.Answer(site.Task, 1)!.Value))));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Site_shares_no_masks_with_a_peer_that_has_signed_another_core_or_none(bool knowsCores)
+    {
+        Array.Fill(_cores, []);
+        _cores[2] = knowsCores ? [.. Enumerable.Range(0, 3).Select(site => $"{new ClientId(site)}")] : null;
+
+        Site[] sites = Agree("run", 0, 1, 2);
+
+        Assert.All(sites, site => Assert.Null(site.Answer(site.Task, 1)));
+        Assert.Contains("slot 2 is not valid", sites[0].Declined);
+    }
+
     private static ClientMessage.TrainTask TaskOf(string run, int slot, int sites) =>
         new(new TaskKey(new RoundNumber(1), 1, slot), First, 0, new LocalTraining(), TimeSpan.Zero, Terms: new(run, sites, sites, null, ReceiptDemand.Off))
         {
@@ -157,7 +182,7 @@ public sealed class QueryClientTests : IDisposable
         Trust = _identities.Of(new ClientId(number)),
         Policy = policy,
         Memory = _memories[number],
-        Queries = new QuerySite(IsMasked: true, Subject: First),
+        Queries = new QuerySite(IsMasked: true, Subject: First) { Core = _cores[number] },
     }.CreateClient(new ClientId(number), examples: 1, new ClientOptions()));
 
     private Site[] Offer(string run, params int[] numbers) => [.. numbers.Select((number, slot) => Start(number, TaskOf(run, slot, numbers.Length)))];

@@ -1,0 +1,140 @@
+using System.Text.Json;
+using Contracts;
+using FedActors.Analyses.Primitive;
+using FedActors.Analyses.Studies;
+using FedActors.Analyses.StudyResults;
+using FedActors.Computations.Agreement;
+using FedActors.Configuration.Options;
+using FedActors.Core.Policy;
+using FedActors.Core.Queries;
+using FedActors.Node.Exit;
+using FedActors.Security.Masks;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FedActors.Node.Tests;
+
+/// <summary>
+/// The sites a to f with 40 rows each, and a seed node that asks whatever a test wants. A string of letters is a set of sites.
+/// The nodes restart at each change, so they know only what they have stored.
+/// </summary>
+internal sealed class ChangingSites : IDisposable
+{
+    public const string Trees = "model { kind = trees, trees { count = 2, depth = 2 } }, data.label = died";
+    public const string Analysis = "analysis.kind = describe";
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly SiteLog _record = new(Stream.Null);
+    private readonly Dictionary<string, (StudyAnswerer Answerer, SiteRules Rules)> _nodes = [];
+    private FederationOptions _run = ReadRun("first", Trees);
+    private Study _study = new([], []);
+    private StudySource? _source;
+    private byte[] _state = [];
+    private string[] _cohort = [];
+    private int _runs;
+
+    public ChangingSites(string consenting)
+    {
+        var random = new Random(1);
+        foreach (string site in Split("abcdef"))
+        {
+            File.WriteAllLines(_directory[$"{site}.csv"],
+                ["age,died", .. Enumerable.Range(0, 40).Select(row => $"{random.Next(4000, 9000) / 100.0},{row % 2}")]);
+            Set(site, $"node {{ seeds = [\"https://localhost:1\"], state = {site}, policy.cell-min-scope = all-sites }}");
+            Set(site, $"data {{ source = csv, csv.file = {site}.csv }}");
+        }
+
+        Set(consenting, "node.policy.permissions = [own-sums]");
+    }
+
+    public static string[] Split(string sites) => [.. sites.Select(site => $"{site}")];
+
+    public void Set(string sites, string setting) =>
+        Array.ForEach(Split(sites), site => File.AppendAllLines(_directory[$"{site}.conf"], [setting]));
+
+    public SiteContext Open(string site) => new(
+        NodeProgram.Read(_directory[$"{site}.conf"], []) with { SiteName = site }, "", _record, new(NullLogger.Instance), false);
+
+    public SiteRun Review(string site, string method = Trees) => Review(Open(site), ReadRun("next", method));
+
+    public (string Site, SiteTable Table)[] Describe(string sites, string method = Trees) => [.. Split(sites).Select(site =>
+    {
+        using SiteRun part = Review(site, method);
+        return (site, StudyDescription.Of(part.Data!.Study!.Table, 5) with { Consent = part.Consent });
+    })];
+
+    public string? ChooseCore(string sites, string method = Trees) =>
+        StudyCore.Choose(Describe(sites, method), isMasked: true) is { } core ? string.Concat(core) : null;
+
+    public ChangingSites Start(string sites, string? core, string method = Trees)
+    {
+        _run = ReadRun($"run-{_runs++}", method);
+        _study = StudyMerge.Run(_run.Study!, StudyNeeds.Of(_run.Study!, _run.Methods), Describe(sites, method))
+            with { IsMasked = true, Core = core is null ? null : Split(core) };
+        _source = _run.SourceFor(_study);
+        (_state, _cohort) = (_source.Start(), Split(sites));
+        _nodes.Clear();
+        return this;
+    }
+
+    public ChangingSites Regroup(string sites, string slow = "")
+    {
+        _cohort = Split(sites);
+        _state = _source!.Regroup(_state, [.. _cohort.Select(site => new Attendee(site, site == slow ? 2 : 1))]);
+        _nodes.Clear();
+        return this;
+    }
+
+    /// <summary>Returns one site's answer to the next query, if it is given the keys of these sites.</summary>
+    public long[] Answer(string site, string keys, Func<string, string>? forge = null)
+    {
+        (StudyAnswerer answerer, SiteRules rules) = _nodes[site] = _nodes.TryGetValue(site, out var node) ? node : Join(site);
+        string query = System.Text.Encoding.UTF8.GetString(_source!.Ask(_state)!.Body);
+        long[] answer = answerer.Answer(System.Text.Encoding.UTF8.GetBytes(forge?.Invoke(query) ?? query), CancellationToken.None);
+        return rules.AdmitCohort([.. keys.Select(name => new CertifiedSite(new(name), $"{name}"))]) is { } refusal
+            ? throw new QueryRefusedException(refusal) : [.. answer];
+    }
+
+    /// <summary>The first two sums are counts.</summary>
+    public ChangingSites Sum(int count = 3)
+    {
+        for (int done = 0; done < count && _source!.Ask(_state) is not null; done++)
+        {
+            _state = _source.Update(_state, _cohort.Select(site => Answer(site, string.Concat(_cohort)))
+                .Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => a + b)]));
+        }
+
+        return this;
+    }
+
+    public StudyResult Finish()
+    {
+        Sum(int.MaxValue);
+        return JsonSerializer.Deserialize(_source!.Finish(_state), ResultJson.Default.StudyResult)!;
+    }
+
+    public void Dispose()
+    {
+        _record.Dispose();
+        _directory.Dispose();
+    }
+
+    private static FederationOptions ReadRun(string name, string method) =>
+        FederationReader.ReadText($"name = {name}, run {{ members-min = 3, uploads-min = 3 }}\n{method}", "run.conf").ForStudyOf(3);
+
+    private static SiteRun Review(SiteContext site, FederationOptions run) =>
+        new RunReview(site, "", NullLogger.Instance).Examine(run.Name, RunDescription.Of(run));
+
+    private (StudyAnswerer, SiteRules) Join(string name)
+    {
+        SiteContext site = Open(name);
+        SiteRun part = Review(site, _run);
+        var cohort = new CohortGuard(part, _study.Sites, _study.Core, site.Ledgers.Studies(part.Options), NullLogger.Instance);
+        var guard = new StudyGuard(part, cohort, site.Ledgers, NullLogger.Instance);
+        var answerer = new StudyAnswerer(_run.Study!, _run.Methods, part.Data!.Study!.Table, new StudySite(name)
+        {
+            CellMin = 5, IsMasked = true, Permissions = StudyPolicy.PermissionsOf(part.Rules), Admit = guard.Admit,
+            CountsOverAllSites = guard.CountsOverAllSites, Screen = guard.Screen, Explain = error => $"{error}",
+        });
+        return (answerer, new SiteRules(new SiteSecurity { Queries = cohort.Approve() }));
+    }
+}
