@@ -90,6 +90,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Core { get; init; }
 
+    /// <summary>At the seed node, the sites that answer the next query; null if the study has fixed sites.</summary>
+    internal IReadOnlyList<Attendee>? Cohort { get; init; }
+
     /// <summary>How often the fit has begun again. A site drops what it has cached whenever the study changes.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal int Restarts { get; init; }

@@ -20,6 +20,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
         (string? grown, StudyEdition known) = _last;
         bool isSame = grown == state.Grown && known.Study.SharesHoldOut == state.SharesHoldOut
             && known.Study.Restarts == (state.Attendance?.Restarts ?? 0)
+            && (state.Attendance?.Cohort ?? []).SequenceEqual(known.Study.Cohort ?? [])
             && (state.ScarceClasses ?? []).SequenceEqual(known.Study.ScarceClasses ?? []);
         return isSame ? known : Renew(state);
     }
@@ -36,6 +37,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
             Split = state.SharesHoldOut == study.SharesHoldOut ? study.Split : null,
             ScarceClasses = state.ScarceClasses,
             Restarts = state.Attendance?.Restarts ?? 0,
+            Cohort = state.Attendance?.Cohort,
         };
         StudyEdition edition = Build(study, create);
         _last = (state.Grown, edition);

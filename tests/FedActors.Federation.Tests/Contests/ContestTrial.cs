@@ -11,6 +11,7 @@ using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
 using FedActors.Core.Findings;
+using FedActors.Core.Queries;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Learning.Predictions;
@@ -42,6 +43,14 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     /// <summary>The run ends early at the first query whose purpose has these words.</summary>
     public string? EndsAt { get; init; }
 
+    /// <summary>
+    /// Returns each site's stride for a round and its pending query, with 0 for an absent site; null for fixed sites.
+    /// </summary>
+    public Func<int, Query, int[]>? Attends { get; init; }
+
+    /// <summary>The number of sites that agree on the study. The others append their classes and categories on joining.</summary>
+    public int Founders { get; init; } = int.MaxValue;
+
     public Action<SumLayout, long[]>? Answered { get; init; }
 
     /// <summary>Receives each query.</summary>
@@ -55,9 +64,14 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         (StudyPlan plan, MethodCatalogue methods) = (options.Study!, MethodCatalogue.BuiltIn);
         AnalysisNeeds needs = StudyNeeds.Of(plan, methods);
         StudyTable[] tables = [.. Tables.Select(text => Read(text, options.Data, plan, needs))];
-        Study study =
-            StudyMerge.Run(plan, needs, [.. tables.Select((table, at) => ($"s{at}", StudyDescription.Of(table, CellMin)))]);
-        study = study with { IsMasked = IsMasked, ProtectsEdges = ProtectsEdges };
+        string[] names = [.. tables.Select((_, at) => $"s{at}")];
+        Study Merge(IEnumerable<string> sites) => StudyMerge.Run(
+            plan, needs, [.. sites.Select(site => (site, StudyDescription.Of(tables[Array.IndexOf(names, site)], CellMin)))]);
+        Study study = Merge(names.Take(Founders)) with
+        {
+            IsMasked = IsMasked, ProtectsEdges = ProtectsEdges, Core = Attends is null ? null : [],
+            Widen = (known, site) => AppendLevels(known, Merge([.. known.Sites, site])),
+        };
         StudyAnswerer Start(int site) => new(plan, methods, tables[site], new StudySite($"s{site}")
         {
             CellMin = CellMin, IsMasked = IsMasked, AllowsTrees = AllowsTrees, Answered = Answered,
@@ -67,15 +81,25 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         var source = new StudySource(plan, methods, study);
         StudyAnswerer[] sites = [.. Enumerable.Range(0, tables.Length).Select(Start)];
         byte[] state = source.Start();
+        int[] strides = [.. names.Select((_, at) => at < Founders ? 1 : 0)];
         for (int round = 1; source.Ask(state) is { } query; round++)
         {
+            if (Attends?.Invoke(round, query) is { } next && !next.SequenceEqual(strides))
+            {
+                strides = [.. next];
+                state = source.Regroup(
+                    state, [.. names.Zip(next, (name, stride) => new Attendee(name, stride)).Where(each => each.Stride > 0)]);
+                query = source.Ask(state)!;
+            }
+
             if (EndsAt is not null && query.Purpose!.Contains(EndsAt, StringComparison.Ordinal))
             {
                 return new Trained(source.FinishEarly(source.Checkpoint(state))!);
             }
 
             Asked?.Invoke(JsonElement.Parse(query.Body));
-            state = source.Update(state, sites.Select(site => site.Answer(query.Body, CancellationToken.None))
+            state = source.Update(state, sites.Where((_, at) => strides[at] > 0)
+                .Select(site => site.Answer(query.Body, CancellationToken.None))
                 .Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => unchecked(a + b))]));
             if (round % RestartEvery == 0)
             {
@@ -87,6 +111,11 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
         return new Trained(source.Finish(state));
     }
+
+    private static Study AppendLevels(Study known, Study all) => known with
+    {
+        Columns = [.. known.Columns.Select(each => each with { Levels = each.Levels?.Union(all.Column(each.Name).Levels!).ToArray() })],
+    };
 
     private StudyTable Read(string text, DataOptions run, StudyPlan plan, AnalysisNeeds needs)
     {

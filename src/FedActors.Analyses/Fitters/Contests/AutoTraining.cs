@@ -19,7 +19,7 @@ internal sealed record AutoTrainingQuery(ContestQuery Contest, PlannedModel? Mod
 /// <summary>Holds the contest, and then scores only its winner on the sites' test rows.</summary>
 internal sealed class AutoTraining(ContestProblem problem)
     : IComputation<AutoTrainingState, AutoTrainingQuery>, IReportsProgress<AutoTrainingState>, IFinishesEarly<AutoTrainingState>,
-        IImmutableMessages
+        IFollowsAttendance<AutoTrainingState>, IImmutableMessages
 {
     private readonly Contest _contest =
         new(problem, _ => throw new InvariantBrokenException("The training describes the result."));
@@ -80,15 +80,18 @@ internal sealed class AutoTraining(ContestProblem problem)
     {
         if (state.Scores is not { } scores)
         {
-            ContestState next = _contest.Update(state.Contest, total);
-            bool scoresNext = next is Decided && problem.Options.TestShare > 0;
-            return new AutoTrainingState(next, scoresNext ? CreateScoring().Start() : null, null);
+            return Enter(_contest.Update(state.Contest, total));
         }
 
         return CreateScoring().Ask(scores) is null
             ? state with { Appraisal = Appraisal.Read(problem.PlanOf(state.Decided.Setup), total) }
             : state with { Scores = CreateScoring().Update(scores, total) };
     }
+
+    public AutoTrainingState? Regroup(AutoTrainingState state, CohortChange change) =>
+        change.EarlierColumns is null && _contest.Regroup(state.Contest, change) is { } next ? Enter(next) : null;
+
+    public bool IsScoring(AutoTrainingState state) => state.Contest is Decided;
 
     public AnalysisResult Finish(AutoTrainingState state)
     {
@@ -127,6 +130,9 @@ internal sealed class AutoTraining(ContestProblem problem)
     private bool MayAppraise(AutoTrainingState state) =>
         CreateScoring().Summarise(state.Scores!, problem.Raw.Label.Levels).Rows >= state.Decided.Setup.Labels.TestRows
         && state.Decided.Setup.Labels.TestRows > 0;
+
+    private AutoTrainingState Enter(ContestState contest) =>
+        new(contest, contest is Decided && problem.Options.TestShare > 0 ? CreateScoring().Start() : null, null);
 
     private PlannedModel LoadWinner(Decided state) => problem.Load(state.Model, ContestJson.Default.PlannedModel);
 

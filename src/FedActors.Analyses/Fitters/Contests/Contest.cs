@@ -38,6 +38,10 @@ internal sealed class Contest(ContestProblem problem, Func<Decided, AnalysisResu
     public ContestState Update(ContestState state, SumReader total) =>
         Find(state.Stage).Update(state, total) with { Step = state.Step + 1 };
 
+    /// <inheritdoc cref="IFollowsAttendance{TState}.Regroup"/>
+    public ContestState? Regroup(ContestState state, CohortChange change) =>
+        state is Decided ? state : Find(state.Stage).Regroup(state, change);
+
     public AnalysisResult Finish(ContestState state) => describe((Decided)state);
 
     private IContestStage Find(ContestStage stage) =>

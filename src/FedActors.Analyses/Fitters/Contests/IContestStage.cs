@@ -15,6 +15,9 @@ internal interface IContestStage
 
     /// <summary>After its last round, a stage begins the next one that has something to do.</summary>
     ContestState Update(ContestState state, SumReader total);
+
+    /// <inheritdoc cref="IFollowsAttendance{TState}.Regroup"/>
+    ContestState? Regroup(ContestState state, CohortChange change);
 }
 
 /// <summary>A stage, with the state in which it runs.</summary>
@@ -27,9 +30,14 @@ internal interface IContestStage<in TState> : IContestStage
 
     ContestState Update(TState state, SumReader total);
 
+    /// <summary>A stage that needs only one sum asks the new cohort for it.</summary>
+    ContestState? Regroup(TState state, CohortChange change) => state;
+
     string IContestStage.Describe(ContestState state) => Describe((TState)state);
 
     ContestQuery IContestStage.Ask(ContestState state) => Ask((TState)state);
 
     ContestState IContestStage.Update(ContestState state, SumReader total) => Update((TState)state, total);
+
+    ContestState? IContestStage.Regroup(ContestState state, CohortChange change) => Regroup((TState)state, change);
 }
