@@ -50,6 +50,11 @@ internal static class StartCommand
             }
 
             Print(parsed, run.Row, isStudy: run.Options.Study is not null, isPrivate: run.Options.PersonPrivacy is not null);
+            if (run.Options is { Study: not null, Run.SelectsAll: true } && !parsed.WantsJson)
+            {
+                run.AwaitCore(isQueued: run.Row is not ({ IsConcurrent: true } or { IsFirstInQueue: true }));
+            }
+
             if (run.Options.Model.CodeDemand == CodeDemand.Same && File.Exists(LocalCode.PathOf(run.Options.Model)))
             {
                 Console.Error.WriteLine(Screen.Printable("A site runs new code only if its steward approves it or trusts you. "

@@ -141,6 +141,11 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
             yield return $"sites: {SiteScoreText.Line(sites)}";
         }
 
+        if (run.Phase != RunPhase.Ended && ConsentNotice.DescribeCore(run) is { } core)
+        {
+            yield return core;
+        }
+
         if (run.Steering is { Pacing.By: { } by } steering)
         {
             yield return $"steered by {by}: {steering}";

@@ -47,6 +47,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             TrialLosses = Iteration?.ValidationLosses,
             Purpose = Activity.OpenRound?.Query?.Purpose,
             Sites = Cluster.Cohort,
+            Indispensable = run.SelectsAll ? Cluster.Core ?? Cluster.Cohort : null,
         };
         return Record is null ? status : RunLife.Add(status, Record, state.Committed);
     }

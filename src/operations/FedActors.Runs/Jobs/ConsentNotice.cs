@@ -18,6 +18,11 @@ internal static class ConsentNotice
         + "them, gives them less work or admits them late. The seed node can then work out their own sums, as if unmasked. To "
         + "withdraw that, delete the line with own-sums in a site's node.conf.";
 
+    /// <summary>Names the sites that a run cannot do without, or returns null if it has none or has not begun.</summary>
+    public static string? DescribeCore(RunStatus run) => run.Indispensable is [_, ..] sites
+        ? $"run {run.RunId} cannot do without {string.Join(", ", sites)}, and waits if one of them is absent"
+        : null;
+
     /// <summary>Asks a new site's steward, and adds the consent to the node's file if the answer is yes.</summary>
     /// <param name="answers">The steward's terminal; null if nobody can be asked, which means no.</param>
     public static void Ask(string file, TextReader? answers, TextWriter output)

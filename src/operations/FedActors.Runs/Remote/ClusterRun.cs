@@ -5,6 +5,11 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
 {
     private static readonly TimeSpan ScoresPause = TimeSpan.FromMilliseconds(100);
 
+    // Connected sites describe tables of a usual size within this time.
+    private static readonly TimeSpan CoreWaitMax = TimeSpan.FromSeconds(5);
+
+    private bool _hasReportedCore;
+
     public ClusterConnection Cluster => cluster;
 
     public string Name => name;
@@ -45,6 +50,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
                 lastRound = rounds[^1].Round;
             }
 
+            ReportCore(status);
             if (status.Phase == RunPhase.Ended)
             {
                 return new ClusterResult(status);
@@ -66,6 +72,32 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
 
         IReadOnlyList<RoundRow> FetchRounds(int from) =>
             cluster.Ask(client => client.RoundsAsync(name, from, cancellation: cancellation));
+    }
+
+    /// <summary>Waits briefly for the sites' terms, and reports the sites that the run cannot do without.</summary>
+    public void AwaitCore(bool isQueued)
+    {
+        TimeSpan patience = isQueued ? TimeSpan.Zero : CoreWaitMax;
+        long began = TimeProvider.System.GetTimestamp();
+        RunStatus known = new ClusterPoller(cluster.Messages).Poll(() =>
+        {
+            RunStatus status = FetchStatus();
+            if (!IsOpen(status) || TimeProvider.System.GetElapsedTime(began) >= patience)
+            {
+                return status;
+            }
+
+            Task.Delay(ClusterPoller.RetryPause).Wait();
+            return null;
+        }, CancellationToken.None);
+        ReportCore(known);
+        if (IsOpen(known))
+        {
+            cluster.Messages.ReportStatus(
+                $"Once the run has begun, `{CommandText.Of("status", "--run", name)}` names any sites that it cannot do without.");
+        }
+
+        static bool IsOpen(RunStatus status) => status is { Indispensable: null, Committed: 0, Phase: not RunPhase.Ended };
     }
 
     /// <summary>Waits until the sites have scored the model of the ended run, as far as they will.</summary>
@@ -154,6 +186,15 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     /// <summary>Returns the result of an analysis, or the trees that the run has grown so far.</summary>
     public StoredStudy FetchStudySoFar(CancellationToken cancellation = default) =>
         cluster.Ask(client => client.ResultSoFarAsync(name, StoredStudyJson.Default.StoredStudy).WaitAsync(cancellation));
+
+    private void ReportCore(RunStatus status)
+    {
+        if (!_hasReportedCore && ConsentNotice.DescribeCore(status) is { } core)
+        {
+            _hasReportedCore = true;
+            cluster.Messages.ReportStatus(core);
+        }
+    }
 
     /// <summary>Whether the status says what holds the run up.</summary>
     private static bool IsStalled(RunStatus run) =>

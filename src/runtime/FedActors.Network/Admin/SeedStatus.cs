@@ -186,6 +186,10 @@ internal sealed record RunStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
 
+    /// <summary>The sites that a model's study cannot do without; null if its settings fix the sites, and until it begins.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Indispensable { get; init; }
+
     /// <inheritdoc cref="CentresSummary.CodeWarning"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CodeWarning? CodeWarning { get; init; }
