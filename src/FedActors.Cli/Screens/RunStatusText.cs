@@ -146,6 +146,11 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
             yield return $"began without {string.Join(", ", missing)}, after waiting for run.wait-max";
         }
 
+        if (run.Phase != RunPhase.Ended && ConsentNotice.DescribeCore(run) is { } core)
+        {
+            yield return core;
+        }
+
         if (run.Steering is { Pacing.By: { } by } steering)
         {
             yield return $"steered by {by}: {steering}";
