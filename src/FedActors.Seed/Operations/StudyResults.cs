@@ -1,9 +1,10 @@
+using FedActors.Analyses.Scores;
 using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Operations;
 
 /// <summary>Reads the results of analysis runs from the store, so that any seed node can serve them.</summary>
-internal sealed class StudyResults(RunCatalog runs, string federation)
+internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, string federation)
 {
     /// <summary>Returns a run's result, or null if it has none.</summary>
     public StoredStudy? Find(string run, bool allowsPartial = false)
@@ -29,9 +30,16 @@ internal sealed class StudyResults(RunCatalog runs, string federation)
             return null;
         }
 
-        StudyFacts facts = FactsOf(known, last, json) with { Run = run, Partial = runs.RowOf(run).Partial };
+        StudyFacts facts = FactsOf(known, last, json) with
+        {
+            Run = run, Partial = runs.RowOf(run).Partial, Course = scores is null ? measured.FindCourse(run) : null,
+        };
         StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
-        result = result with { Study = result.Study.AddFindings([.. runs.ListAbsences(run)]) };
+        if (result.Analyses is [var fit])
+        {
+            result = result with { Analyses = [StudyEvidence.AddFindings(fit, [.. runs.ListAbsences(run)])] };
+        }
+
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
     }
 

@@ -48,7 +48,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         {
             data = data with
             {
-                Pacing = PagePacing.Of(shown.Run, seen.Round, seen.IsStudy || look.Status.RegionOf is not null),
+                Pacing = PagePacing.Of(
+                    shown.Run, seen.Round, (seen.IsStudy && !shown.Run.SelectsAll) || look.Status.RegionOf is not null),
                 Timeline = PageTimeline.Of(look.Timeline, who, part),
             };
         }
@@ -110,7 +111,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         try
         {
             IReadOnlyList<MemberRow> members = view.Members(shown.RunId) ?? [];
-            TimelineView? timeline = status.Run is { IsStudy: false, IsDeleted: false } ? TimelineOf(members) : null;
+            TimelineView? timeline = status.Run is { MeasuresSites: true, IsDeleted: false } ? TimelineOf(members) : null;
             members = IsInactive ? [.. members.Where(member => shown.HasEnded && member.Asked != 0)] : members;
             if (status.Run is { } run)
             {
@@ -127,7 +128,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                 Heard = _sites.Heard,
                 Timeline = timeline,
                 Late = [.. timeline?.Timeline.Rows.Where(row => row.IsLate && !shown.HasEnded).Select(row => row.Site) ?? []],
-                Shares = status.Run is { IsStudy: false } ? view.Measured.Shares(shown.RunId) : null, Queued = queued,
+                Shares = status.Run is { MeasuresSites: true } ? view.Measured.Shares(shown.RunId) : null, Queued = queued,
                 Inactive = inactive.Refresh(status),
             };
         }

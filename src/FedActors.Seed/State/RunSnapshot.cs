@@ -38,6 +38,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             IsDeclined = state.IsDeclined,
             IsConcurrent = Record is { IsConcurrent: true },
             IsStudy = Cluster.Options.Study is not null,
+            MayChangeSites = Cluster.Options.Study is not null && run.SelectsAll,
             Measured = Activity.Metrics,
             Steering = Steering == Steering.None ? null : Steering,
             Members = Activity.End is null ? Members : null,
@@ -47,6 +48,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             TrialLosses = Iteration?.ValidationLosses,
             Purpose = Activity.OpenRound?.Query?.Purpose,
             Sites = Cluster.Cohort,
+            Indispensable = run.SelectsAll ? Cluster.Core ?? Cluster.Cohort : null,
         };
         return Record is null ? status : RunLife.Add(status, Record, state.Committed);
     }

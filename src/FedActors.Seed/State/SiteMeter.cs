@@ -1,6 +1,6 @@
 namespace FedActors.Seed.State;
 
-/// <summary>A training run's measurements of its sites on the leader. Thread-safe.</summary>
+/// <summary>A run's measurements of its sites on the leader. Thread-safe.</summary>
 internal sealed class SiteMeter(string run, FederationStore store, int dimension, bool selectsAll, TimeProvider time)
 {
     // Bounds the delay of a takeover if a long run has no stored measurements.

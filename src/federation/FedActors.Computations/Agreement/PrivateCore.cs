@@ -48,14 +48,17 @@ internal static class PrivateCore
         _ => null,
     };
 
-    /// <summary>Returns the study that also states a newcomer's budget. The declared columns stay as they are.</summary>
-    public static Study Widen(PrivateStudy run, Study study, string site, SiteTable table)
+    /// <summary>Returns what a newcomer adds, which is only its budget. The declared columns stay as they are.</summary>
+    /// <exception cref="AgreementException">The site cannot join.</exception>
+    public static StudyAddition Admit(PrivateStudy run, Study study, string site, SiteTable table)
     {
-        SitePrivacy terms = table.Privacy!;
-        var budgets = new Dictionary<string, BudgetBalance>(study.Privacy!.Budgets!)
+        SitePrivacy terms = ValidateNewcomer(study, site, table) is { } refusal ? throw new AgreementException(refusal) : table.Privacy!;
+        bool isPaid = terms.Stored.ContainsKey(run.QuestionOf(study));
+        if (!isPaid && terms.Excess is { } excess)
         {
-            [site] = terms.Stored.ContainsKey(run.QuestionOf(study)) ? terms.Before : terms.After,
-        };
-        return study with { Privacy = study.Privacy with { Budgets = budgets } };
+            throw new AgreementException(excess);
+        }
+
+        return new StudyAddition(site, new Dictionary<string, string[]>(), []) { Budget = isPaid ? terms.Before : terms.After };
     }
 }

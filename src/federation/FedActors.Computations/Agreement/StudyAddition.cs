@@ -1,3 +1,5 @@
+using FedActors.Analyses.Privacy;
+
 namespace FedActors.Computations.Agreement;
 
 /// <summary>What a newcomer adds to a study that has begun. <see cref="StudyGrowth"/> decides that.</summary>
@@ -11,6 +13,9 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
 
     public IReadOnlyList<string>? MissingWords { get; init; }
 
+    /// <summary>In a private run, the site's budget after paying.</summary>
+    public BudgetBalance? Budget { get; init; }
+
     /// <summary>Appends the words that no other newcomer has brought, so every earlier level keeps its index.</summary>
     public Study Widen(Study study)
     {
@@ -20,6 +25,8 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
         return study.AddFindings(Findings) with
         {
             Columns = [.. study.Columns.Select(Append)],
+            Privacy = Budget is { } budget
+                ? study.Privacy! with { Budgets = study.Privacy.Budgets!.Append(new(Site, budget)).ToDictionary() } : study.Privacy,
             CellMin = Math.Max(study.CellMin, CellMin),
             RowsPerPerson = Math.Max(study.RowsPerPerson, RowsPerPerson),
             MissingWords = MissingWords is null or [] ? study.MissingWords : [.. (study.MissingWords ?? []).Union(MissingWords)],

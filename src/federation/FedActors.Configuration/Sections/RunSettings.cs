@@ -263,6 +263,17 @@ internal static class RunSettings
             "Written to the store by seed nodes: the operator who started the run with \"fedactors start\".").CountsNever()
             .In(Stored);
 
+    private static RunOptions ReadMembersExpected(ConfigSection section, RunOptions run)
+    {
+        if (!section.HasValue("members-expected"))
+        {
+            return run;
+        }
+
+        int expected = section.Int("members-expected", 1, min: 1, max: Roster.PopulationMax);
+        return run with { MembersExpected = run.MembersMin > 1 ? run.MembersMin : expected };
+    }
+
     private static RunOptions WithBestBy(RunOptions options, string? name) =>
         name is null ? options with { BestBy = null, BestMetric = null }
         : ModelMeasures.Parse(name) is not ModelMeasure.Named and var known ? options with { BestBy = known, BestMetric = null }
@@ -343,15 +354,4 @@ internal static class VersionSettings
             .In(When("run.mode = fedasync", o => o.Run.Versions is { Mixes: true }));
 
     private static SettingScope Staleness(StalenessFunction function) => When("staleness", o => o.Run.Versions?.Discount.Function, function);
-
-    private static RunOptions ReadMembersExpected(ConfigSection section, RunOptions run)
-    {
-        if (!section.HasValue("members-expected"))
-        {
-            return run;
-        }
-
-        int expected = section.Int("members-expected", 1, min: 1, max: Roster.PopulationMax);
-        return run with { MembersExpected = run.MembersMin > 1 ? run.MembersMin : expected };
-    }
 }
