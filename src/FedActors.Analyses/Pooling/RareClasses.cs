@@ -24,12 +24,13 @@ internal sealed class RareClasses(string label, int cellMin, string declaration)
         }
 
         // A node of an earlier release keeps the rows, so a third attempt would fail too.
+        IReadOnlyList<string> known = study.ScarceClasses ?? [];
         throw new AnalysisException($"the class \"{scarce[0]}\" of \"{label.Name}\" has fewer than {study.CellMin} "
             + (study.CountsPeople ? "people in the training rows " : "training rows ")
             + "in total across all sites (node.policy.cell-min). Merge it with another class, or exclude its rows with "
             + "data.where.")
         {
-            ScarceClasses = study.ScarceClasses is null ? scarce : null,
+            ScarceClasses = scarce.Intersect(known).Any() ? null : [.. known, .. scarce],
         };
     }
 

@@ -8,6 +8,9 @@ public sealed class AnalysisException(string message) : Exception(message)
 
     /// <summary>The classes without whose rows the study can begin again; null if that would not help.</summary>
     internal IReadOnlyList<string>? ScarceClasses { get; init; }
+
+    /// <summary>Whether a newcomer is the cause, and the fit can begin again with it.</summary>
+    internal bool RestartsFit { get; init; }
 }
 
 /// <summary>

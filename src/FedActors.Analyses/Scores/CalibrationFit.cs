@@ -31,15 +31,38 @@ internal sealed record CalibrationFit(bool HasSlope, double[]? Next)
     {
         for (int row = 0; row < rows.Rows; row++)
         {
-            double logit = rows.Logit(row, 1), eta = coefficients[0] + (coefficients[1] * logit), tail = Math.Exp(-Math.Abs(eta));
-            double residual = rows.Outcomes[row] - ((eta > 0 ? 1 : tail) / (1 + tail)), weight = tail / (1 + tail) / (1 + tail);
-            sums[0] += 2 * (Math.Max(eta, 0) + Math.Log(1 + tail) - (rows.Outcomes[row] * eta));
-            sums[1] += residual;
-            sums[2] += residual * logit;
-            sums[3] += weight;
-            sums[4] += weight * logit;
-            sums[5] += weight * logit * logit;
+            AddRows(coefficients, rows.Logit(row, 1), rows: 1, cases: rows.Outcomes[row], sums);
         }
+    }
+
+    /// <summary>Fits to the pooled bins of the predictions, which needs no further round.</summary>
+    public static CalibrationFit FitBins(bool hasSlope, RankTable table)
+    {
+        CalibrationFit fit = Start(hasSlope);
+        while (fit.Next is { } coefficients)
+        {
+            var sums = new double[Length];
+            foreach ((int bin, long cases) in table.Cases.Index())
+            {
+                AddRows(coefficients, table.Logit(bin), cases + table.Others[bin], cases, sums);
+            }
+
+            fit = fit.Update(sums);
+        }
+
+        return fit;
+    }
+
+    private static void AddRows(double[] coefficients, double logit, double rows, double cases, Span<double> sums)
+    {
+        double eta = coefficients[0] + (coefficients[1] * logit), tail = Math.Exp(-Math.Abs(eta));
+        double residual = cases - (rows * (eta > 0 ? 1 : tail) / (1 + tail)), weight = rows * tail / (1 + tail) / (1 + tail);
+        sums[0] += 2 * ((rows * (Math.Max(eta, 0) + Math.Log(1 + tail))) - (cases * eta));
+        sums[1] += residual;
+        sums[2] += residual * logit;
+        sums[3] += weight;
+        sums[4] += weight * logit;
+        sums[5] += weight * logit * logit;
     }
 
     public CalibrationFit Update(double[] sums)

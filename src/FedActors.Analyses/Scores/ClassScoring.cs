@@ -8,7 +8,15 @@ namespace FedActors.Analyses.Scores;
 /// </param>
 /// <param name="Ranks">One table for two classes; otherwise one table for each class against the rest.</param>
 /// <param name="Fits">The fits of the calibration slope and intercept. Empty for more than two classes.</param>
-internal sealed record ClassScoringState(long[]? Sizes, double[] Losses, RankTable[] Ranks, CalibrationFit[] Fits);
+internal sealed record ClassScoringState(long[]? Sizes, double[] Losses, RankTable[] Ranks, CalibrationFit[] Fits)
+{
+    /// <summary>Ends the scoring after its first round. The AUC and the calibration then come from that round's bins.</summary>
+    public ClassScoringState Conclude() => this with
+    {
+        Ranks = Array.ConvertAll(Ranks, table => table with { Next = null }),
+        Fits = Array.ConvertAll(Fits, fit => CalibrationFit.FitBins(fit.HasSlope, Ranks[0])),
+    };
+}
 
 internal sealed record ClassScoringQuery(bool IsFirst, RankQuery?[] Ranks, double[]?[] Fits);
 
@@ -20,6 +28,9 @@ internal sealed class ClassScoring(PredictionTarget target, int cellMin, Func<IS
     public const string FewOfAClass = "A class has too few rows for AUC and calibration.";
 
     private const int RankedClassesMax = 64;
+
+    /// <summary>Whether the scores must be complete after one round.</summary>
+    public bool IsBrief { get; init; }
 
     private bool IsBinary => target.Classes == 0;
 
@@ -71,7 +82,10 @@ internal sealed class ClassScoring(PredictionTarget target, int cellMin, Func<IS
         }
     }
 
-    public ClassScoringState Update(ClassScoringState state, SumReader total) => new(
+    public ClassScoringState Update(ClassScoringState state, SumReader total) =>
+        IsBrief ? Refine(state, total).Conclude() : Refine(state, total);
+
+    private ClassScoringState Refine(ClassScoringState state, SumReader total) => new(
         state.Sizes ?? total.Integers("classes"), state.Sizes is null ? total.Values("losses") : state.Losses,
         [.. state.Ranks.Select((table, at) => table.Next is null ? table : table.Update(total.Integers($"bins {at}"), cellMin))],
         [.. state.Fits.Select((fit, at) => fit.Next is null ? fit : fit.Update(total.Values($"calibration {at}")))]);

@@ -58,6 +58,11 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
 
     private bool CountsUnits => study.CountsUnits && target.Kind != PredictionKind.Risk;
 
+    private int PresentCount => study.Cohort?.Count ?? study.Sites.Count;
+
+    /// <summary>Scores begin again at each change, and no site samples them, so a changing fleet needs few rounds.</summary>
+    private bool IsBrief => study.Cohort is { } cohort && cohort.Count(each => each.Stride == 1) < study.Sites.Count;
+
     public HeldOutState Start() => new(null, Pooled().Start());
 
     public HeldOutQuery? Ask(HeldOutState state) => state.Sites is null ? new(null, false)
@@ -110,9 +115,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         }
 
         long[] sites = total.Integers("sites");
-        HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), (site, slot) =>
-            IsRegion(site) ? new HeldOutScores(site, null) { Note = "Separate scores are not available for a region." }
-            : ScoresBySite.Read(site, slot))];
+        HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), ReadOwn)];
         var counted = new ScoringSites(sites[0], sites[1], sites[2], sites[3], sites[4], own);
         return state.Sites is null ? state with { Sites = counted }
             : counted.Scoring - state.Sites.Scoring >= MaskedSitesMin ? state with { Sites = counted, HasSmallSites = true }
@@ -125,7 +128,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         const string Causes = "A site gives none if its node.policy.metrics does not list \"test-scores\" or requires noise, or "
             + "if its test rows are too few for its node.policy.cell-min; a higher data.test-share helps with that";
         ScoringSites sites = state.Sites!;
-        int all = (int)Math.Max(study.Sites.Count, sites.Absent + sites.Scoring);
+        int all = (int)Math.Max(PresentCount, sites.Absent + sites.Scoring);
         ModelSummary summary = target.Kind switch
         {
             _ when sites.Absent + sites.Scoring == 0 => ModelSummaries.NoTestRows,
@@ -138,7 +141,15 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
                 isMerged: sites.Coarse > 0),
         };
         summary = state.Units?.Apply(summary) ?? summary;
-        return summary.Covering(sites.Absent == 0 ? all : (int)sites.Scoring, all, Causes);
+        summary = summary.Covering(sites.Absent == 0 ? all : (int)sites.Scoring, all, Causes);
+        int away = study.Sites.Count - PresentCount;
+        if (away == 0 || !HasScores(state))
+        {
+            return summary;
+        }
+
+        return summary.WithNote($"The scores cover only the sites that were present at the end: {all} of {all + away}.")
+            with { SitesInRun = all + away };
     }
 
     /// <summary>
@@ -175,7 +186,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         List<string> notes = [.. result.Notes ?? []];
         if (sites.Absent > 0)
         {
-            long all = Math.Max(study.Sites.Count, sites.Absent + sites.Scoring);
+            long all = Math.Max(PresentCount, sites.Absent + sites.Scoring);
             notes.Add($"The rows of {sites.Absent} of {all} sites are not scored. Possible causes: a site's node.policy.metrics "
                 + "does not list \"test-scores\", its policy requires noise, one of its classes has fewer rows than "
                 + "node.policy.cell-min, or the model has diverged.");
@@ -222,6 +233,18 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         };
     }
 
+    private HeldOutScores ReadOwn(string site, long[] slot)
+    {
+        if (study.Cohort?.All(each => each.Site != site) == true)
+        {
+            return new HeldOutScores(site, null) { Note = "The site was absent." };
+        }
+
+        return IsRegion(site)
+            ? new HeldOutScores(site, null) { Note = "Separate scores are not available for a region." }
+            : ScoresBySite.Read(site, slot);
+    }
+
     private SumLayout AddUnits(SumLayout layout) => CountsUnits ? UnitTotals.AddTo(layout) : layout;
 
     /// <summary>Returns the predictions that a site contributes to the pooled scores.</summary>
@@ -261,7 +284,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     {
         PredictionKind.Mean => Computation.Of(new MeanScoring(cellMin, rows), ScoresJson.Default),
         PredictionKind.Risk => Computation.Of(new RiskScoring(cellMin, rows), ScoresJson.Default),
-        _ => Computation.Of(new ClassScoring(target, cellMin, rows), ScoresJson.Default),
+        _ => Computation.Of(new ClassScoring(target, cellMin, rows) { IsBrief = IsBrief }, ScoresJson.Default),
     };
 }
 

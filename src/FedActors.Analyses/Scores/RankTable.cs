@@ -103,9 +103,11 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
     }
 
     /// <summary>Returns the predicted probability at a position from 0 to 1 within a bin.</summary>
-    public double Probability(int bin, double position = 0.5)
+    public double Probability(int bin, double position = 0.5) => 1 / (1 + Math.Exp(-Logit(bin, position)));
+
+    public double Logit(int bin, double position = 0.5)
     {
         double squashed = Math.ScaleB(Starts[bin] + Math.ScaleB(position, Shifts[bin]), 1 - KeyBits) - 1;
-        return 1 / (1 + Math.Exp(-LogitScale * squashed / (1 - Math.Abs(squashed))));
+        return LogitScale * squashed / (1 - Math.Abs(squashed));
     }
 }

@@ -234,6 +234,11 @@ internal sealed class StudySource : IStudySource
                 Rounds = now.Rounds + 1, Analyses = AdvanceAnalyses(step, sums), Attendance = now.Attendance?.Count(step.Query!),
             };
         }
+        catch (AnalysisFailedException error) when (error.Cause.RestartsFit)
+        {
+            StudyState again = now with { Rounds = now.Rounds + 1, Attendance = now.Attendance!.Restart() };
+            return again with { Analyses = StartAnalyses(again) };
+        }
         catch (AnalysisFailedException error) when (error.Cause.ScarceClasses is { } scarce)
         {
             StudyState again = now with { Rounds = now.Rounds + 1, ScarceClasses = scarce };

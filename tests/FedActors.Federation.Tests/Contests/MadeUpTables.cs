@@ -34,6 +34,14 @@ internal static class MadeUpTables
         return $"{a:0.000},{b:0.000},{random.Normal():0.000},{(a * b > 0 != random.NextDouble() < 0.05 ? "yes" : "no")}";
     });
 
+    /// <summary>Five classes lie on a circle, so each overlaps with two neighbours. A table has only some of them.</summary>
+    public static string Circle(int seed, int rows, params int[] classes) => Draw(seed, rows, "a,b,y", random =>
+    {
+        int level = classes[random.Next(classes.Length)];
+        (double b, double a) = Math.SinCos(level * Math.Tau / 5);
+        return $"{a + (0.36 * random.Normal()):0.0},{b + (0.36 * random.Normal()):0.0},c{level}";
+    });
+
     /// <summary>Hourly counts whose level and rush hour differ by site.</summary>
     public static string[] CountHours(int site, int weeks)
     {

@@ -63,6 +63,6 @@ internal sealed class AdditiveBasis
         return unused;
     }
 
-    private static int WidthOf(PlannedFeature feature) =>
+    public static int WidthOf(PlannedFeature feature) =>
         feature.Levels > 0 ? 1 + feature.Levels : 2 + (feature.Knots?.Length ?? 0);
 }

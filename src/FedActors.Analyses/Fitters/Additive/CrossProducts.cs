@@ -11,6 +11,9 @@ namespace FedActors.Analyses.Fitters.Additive;
 /// <param name="Sums">The packed lower triangle, followed by the squares.</param>
 internal sealed record CrossProducts(int Dense, float[] Sums)
 {
+    // The sums are rounded to float32, which must not make collinear terms look indefinite.
+    private const double Inflation = 1 + 1e-5;
+
     public static int LengthOf(int dense, int width) => SymmetricSystem.PackedLength(dense) + width - dense;
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -42,14 +45,44 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
     public static float[] Read(long[] sums) =>
         Array.ConvertAll(sums, sum => (float)((double)sum / SparseRows.One / SparseRows.One));
 
+    /// <summary>Returns 0 for a pair whose product is not summed.</summary>
+    public float FindProduct(int first, int second)
+    {
+        (int row, int column) = (Math.Max(first, second), Math.Min(first, second));
+        if (row < Dense)
+        {
+            return Sums[SymmetricSystem.At(row, column)];
+        }
+
+        return row == column ? Sums[SymmetricSystem.PackedLength(Dense) + row - Dense] : 0;
+    }
+
+    public CrossProducts Combine(CrossProducts other, double factor) =>
+        this with { Sums = [.. Sums.Zip(other.Sums, (own, added) => (float)(own + (factor * added)))] };
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public double[] Multiply(double[] weights)
+    {
+        var product = new double[weights.Length];
+        for (int row = 0, at = 0; row < weights.Length; row++, at++)
+        {
+            for (int column = 0; column < row && row < Dense; column++, at++)
+            {
+                product[row] += Sums[at] * weights[column];
+                product[column] += Sums[at] * weights[row];
+            }
+
+            product[row] += Inflation * Math.Max(0, Sums[at]) * weights[row];
+        }
+
+        return product;
+    }
+
     /// <summary>Returns a function that divides a gradient by the approximate curvature of a penalised loss.</summary>
     /// <param name="weight">The typical second derivative of a row's loss.</param>
     /// <param name="unused">The terms whose weights stay at zero.</param>
     public Func<double[], double[]> CreateSolver(double weight, Penalty penalty, double strength, bool[] unused)
     {
-        // The sums are rounded to float32, which must not make collinear terms look indefinite.
-        const double Inflation = 1 + 1e-5;
-
         int squaresAt = SymmetricSystem.PackedLength(Dense);
         int[] used = [.. Enumerable.Range(0, Dense).Where(term => !unused[term])];
         var matrix = new double[SymmetricSystem.PackedLength(used.Length)];

@@ -61,6 +61,14 @@ internal sealed class ModelLoss(PlannedLabel label, Link link)
         _ => Square((prediction[0] - truth) / _deviation),
     };
 
+    /// <summary>Converts a mean log loss, Poisson deviance or squared error to the unit of <see cref="Measure"/>.</summary>
+    public double Standardise(double loss) => label.Kind switch
+    {
+        LabelKind.Class => loss,
+        LabelKind.Count => loss / _mean,
+        _ => loss / Square(_deviation),
+    };
+
     /// <summary>Converts a mean of <see cref="Measure"/> to the unit of <see cref="MeasureName"/>.</summary>
     public double Present(double measure) => label.Kind switch
     {
@@ -92,6 +100,17 @@ internal sealed class ModelLoss(PlannedLabel label, Link link)
         margins[margins.Length > 1 ? (int)truth : 0] -= margins.Length > 1 ? 1 : truth;
         return loss;
     }
+
+    /// <summary>
+    /// Estimates a row's second derivative from its first. The mean is right for a calibrated model, and for any other it keeps a
+    /// Newton step below 2.
+    /// </summary>
+    public double EstimateCurvature(double derivative, double truth) => link switch
+    {
+        Link.Logit => Math.Abs(derivative) / 2,
+        Link.Log => (derivative / 2) + (truth / _mean),
+        _ => 1,
+    };
 
     private static double Square(double value) => value * value;
 

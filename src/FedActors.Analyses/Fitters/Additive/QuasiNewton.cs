@@ -17,6 +17,18 @@ internal sealed class QuasiNewton(Penalty penalty, double strength, Func<double[
     /// <summary>Continues a fit that has converged under another penalty.</summary>
     public Descent Restart(Descent fit) => Propose(fit with { Rounds = 0 }, lastGain: double.PositiveInfinity);
 
+    /// <summary>Continues a fit whose best point has been evaluated again. A trial that still descends is kept.</summary>
+    public Descent Resume(Descent fit)
+    {
+        if (fit.Trial is null)
+        {
+            return Propose(fit, lastGain: 0);
+        }
+
+        bool descends = Dot(Subtract(fit.Trial, fit.Best!.Weights), GradientAt(fit.Best)) < 0;
+        return descends ? fit : Propose(fit, lastGain: double.PositiveInfinity);
+    }
+
     public Descent Update(Descent fit, LossPoint trial)
     {
         fit = fit with { Rounds = fit.Rounds + 1 };

@@ -73,6 +73,14 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     /// <exception cref="AnalysisException">The labels are unsuitable for training.</exception>
     public static LabelCensus Read(TreeProblem problem, SumReader total)
     {
+        LabelCensus census = ReadPart(problem, total);
+        census.RequireTrainable(problem, total.ReadPeople(problem.Study)?[1..] ?? census.Classes);
+        return census;
+    }
+
+    /// <summary>Reads the counts of some of the sites, which need not suffice for training.</summary>
+    public static LabelCensus ReadPart(TreeProblem problem, SumReader total)
+    {
         long[] sizes = total.Integers("rows"), counts = total.Integers("labels");
         int step = problem.Classes > 0 ? 0 : Array.FindLastIndex(counts, count => count > 0);
 
@@ -89,7 +97,6 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
                 + "Correct or rescale the column.");
         }
 
-        census.RequireTrainable(problem, people?[1..] ?? census.Classes);
         return census;
     }
 

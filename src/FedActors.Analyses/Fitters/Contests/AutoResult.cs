@@ -6,13 +6,16 @@ using FedActors.Analyses.SavedModels.AutoModels;
 namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>Builds the readable result of a contest.</summary>
-/// <param name="model">The winner, or the best linear model if the run has ended before the winner was complete.</param>
+/// <param name="model">The winner, or the best model so far if the run has ended before the winner was complete.</param>
 internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, PlannedModel model)
 {
     private readonly FeaturePlan _plan = problem.PlanOf(state);
 
     /// <summary>Null if the run has ended early.</summary>
     public ModelSummary? Summary { get; init; }
+
+    /// <summary>Whether all candidates have competed, and the winner has been trained on all rows.</summary>
+    public bool IsDecided { get; init; } = true;
 
     public ValidationResult? Test { get; init; }
 
@@ -28,14 +31,15 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
         int iterations = model.Trees.Count / _plan.Label.Outputs;
         var training = new TrainingResult(iterations, iterations, RankColumns())
         {
-            Contest = contest, Summary = AddBaselines(Summary), TestRows = state.Labels!.TestRows,
+            Contest = contest, Summary = AddBaselines(Summary), TestRows = Appraisal?.Rows ?? state.Labels!.TestRows,
             Partial = Summary is null ? PartialTrees.OfContest : null,
         };
+        string choice = IsDecided ? ContestText.DescribeWinner(contest) : ContestText.DescribeLeader(contest);
         string[] warnings = [.. ListWarnings()];
         return new AnalysisResult($"Automatic model for {_plan.Label.Column.Name}{(Summary is null ? " (partial)" : "")}")
         {
-            Method = string.Join(' ', [ContestText.DescribeWinner(contest), .. FeatureText.Describe(_plan), .. ExplainAbsence()]),
-            Statistics = new Dictionary<string, double> { ["trainingRows"] = state.Labels.Rows },
+            Method = string.Join(' ', [choice, .. FeatureText.Describe(_plan), .. ExplainAbsence()]),
+            Statistics = new Dictionary<string, double> { ["trainingRows"] = state.Survey.Roll?.Rows ?? state.Labels.Rows },
             Tables = contest.Candidates is [] ? null : [ContestText.Tabulate(contest)],
             Training = training,
             Evidence = DescribeForecast(training),
@@ -139,15 +143,16 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
 
     private IEnumerable<string> ListWarnings()
     {
-        if (state.Folds is [])
+        int present = problem.Study.Cohort?.Count ?? problem.Study.Sites.Count;
+        if (state.Candidates is [] && state.ValidationRows == 0)
         {
             yield return "The candidates could not compete, because there are too few validation rows, or too few sites may "
                 + "score them (node.policy.cell-min, and \"test-scores\" in node.policy.metrics). "
                 + "The model follows a rule of thumb.";
         }
-        else if (state.Folds!.Max(fold => fold.Sites) is var sites && 2 * sites <= problem.Study.Sites.Count)
+        else if (state.Folds!.Max(fold => fold.Sites) is var sites && 2 * sites <= present)
         {
-            yield return $"The validation rows of only {sites} of {problem.Study.Sites.Count} sites chose the model, which may "
+            yield return $"The validation rows of only {sites} of {present} sites chose the model, which may "
                 + "not suit the others. A site needs \"test-scores\" in node.policy.metrics, "
                 + "and enough rows for its node.policy.cell-min.";
         }

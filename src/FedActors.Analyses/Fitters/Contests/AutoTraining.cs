@@ -1,4 +1,3 @@
-using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.SavedModels.AutoModels;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
@@ -14,13 +13,19 @@ internal sealed record AutoTrainingState(ContestState Contest, HeldOutState? Sco
 
 /// <summary>A query of the contest, or one with the winner. The latter asks for test scores, or else for the appraisal.</summary>
 /// <param name="Contest">With a model, it holds only the plan.</param>
-internal sealed record AutoTrainingQuery(ContestQuery Contest, PlannedModel? Model, HeldOutQuery? Scores);
+internal sealed record AutoTrainingQuery(ContestQuery Contest, PlannedModel? Model, HeldOutQuery? Scores)
+{
+    /// <summary>Whether the appraisal comes with the test scores.</summary>
+    public bool AlsoAppraises { get; init; }
+}
 
 /// <summary>Holds the contest, and then scores only its winner on the sites' test rows.</summary>
 internal sealed class AutoTraining(ContestProblem problem)
     : IComputation<AutoTrainingState, AutoTrainingQuery>, IReportsProgress<AutoTrainingState>, IFinishesEarly<AutoTrainingState>,
         IFollowsAttendance<AutoTrainingState>, IImmutableMessages
 {
+    private const string AppraisalPart = "appraisal";
+
     private readonly Contest _contest =
         new(problem, _ => throw new InvariantBrokenException("The training describes the result."));
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Raw.Classes);
@@ -34,16 +39,17 @@ internal sealed class AutoTraining(ContestProblem problem)
             return new AutoTrainingQuery(asked, null, null);
         }
 
-        if (state.Scores is not { } scores || state.Appraisal is not null)
+        if (state.Scores is not { } scores)
         {
             return null;
         }
 
         HeldOutQuery? next = CreateScoring().Ask(scores);
         ContestQuery plan = problem.AskWithPlan(ContestStage.Done, state.Decided.Setup) with { LabelRange = null };
-        return next is null && !MayAppraise(state)
+        bool appraises = IsAppraisalDue(state);
+        return next is null && !appraises
             ? null
-            : new AutoTrainingQuery(plan, LoadWinner(state.Decided).ForSites(), next);
+            : new(plan, LoadWinner(state.Decided).ForSites(), next) { AlsoAppraises = appraises && next is not null };
     }
 
     public string? Progress(AutoTrainingState state) => _contest.Progress(state.Contest) ?? "scoring the test rows";
@@ -51,6 +57,8 @@ internal sealed class AutoTraining(ContestProblem problem)
     public SumLayout Layout(AutoTrainingQuery query) => query switch
     {
         { Model: null } => _contest.Layout(query.Contest),
+        { Scores: { } scores, AlsoAppraises: true } =>
+            CreateScoring().Layout(scores).Part(AppraisalPart, Appraisal.Layout(problem.BasisOf(query.Contest).Plan)),
         { Scores: { } scores } => CreateScoring().Layout(scores),
         _ => Appraisal.Layout(problem.BasisOf(query.Contest).Plan),
     };
@@ -73,6 +81,11 @@ internal sealed class AutoTraining(ContestProblem problem)
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(model, ContestJson.Default.PlannedModel);
         HeldOut predicted = data.Cached((rows, Sha256Digest.Of(json)), () => rows.PredictTestRows(model));
         CreateScoring(predicted).Answer(scores, data, sum);
+        if (query.AlsoAppraises && predicted.IsUsable)
+        {
+            Appraisal.Answer(rows, new PlannedScorer(rows.Basis.Plan, model), sum.Part(AppraisalPart));
+        }
+
         data.Defer?.Invoke(ContestAlone.Compare(problem, data, rows, predicted));
     }
 
@@ -83,13 +96,18 @@ internal sealed class AutoTraining(ContestProblem problem)
             return Enter(_contest.Update(state.Contest, total));
         }
 
-        return CreateScoring().Ask(scores) is null
-            ? state with { Appraisal = Appraisal.Read(problem.PlanOf(state.Decided.Setup), total) }
-            : state with { Scores = CreateScoring().Update(scores, total) };
+        HeldOutScoring scoring = CreateScoring();
+        bool hasScores = scoring.Ask(scores) is not null;
+        SumReader appraised = hasScores ? total.Part(AppraisalPart) : total;
+        return state with
+        {
+            Scores = hasScores ? scoring.Update(scores, total) : scores,
+            Appraisal = IsAppraisalDue(state) ? Appraisal.Read(problem.PlanOf(state.Decided.Setup), appraised) : state.Appraisal,
+        };
     }
 
     public AutoTrainingState? Regroup(AutoTrainingState state, CohortChange change) =>
-        change.EarlierColumns is null && _contest.Regroup(state.Contest, change) is { } next ? Enter(next) : null;
+        _contest.Regroup(state.Contest, change) is { } next ? Enter(next) : null;
 
     public bool IsScoring(AutoTrainingState state) => state.Contest is Decided;
 
@@ -97,39 +115,40 @@ internal sealed class AutoTraining(ContestProblem problem)
     {
         HeldOutScoring scoring = CreateScoring();
         Decided contest = state.Decided;
+        ModelSummary summary =
+            state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows;
         return new AutoResult(problem, new(contest.Setup, contest.Ranking), LoadWinner(contest))
         {
-            Summary =
-                state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows,
+            Summary = summary,
             Test = scoring.DetailTest(state.Scores),
-            Appraisal = state.Appraisal,
+            Appraisal = summary.Rows >= state.Appraisal?.Rows ? state.Appraisal : null,
         }.Build();
     }
 
-    /// <summary>Until the winner is complete, the best linear model is the result of a run that ends early.</summary>
-    public AnalysisResult? FinishEarly(AutoTrainingState state)
-    {
-        if (state.Contest is Decided done)
-        {
-            return new AutoResult(problem, new(done.Setup, done.Ranking), LoadWinner(done)).Build();
-        }
-
-        if (state.Contest is not WithTrees { Linear: { } linear } contest)
-        {
-            return null;
-        }
-
-        float[] weights = PackedFloats.Unpack(problem.Pages.Get(linear.Weights));
-        PlannedModel model = problem.CreateLinear(contest.Setup, contest.Link, weights);
-        return new AutoResult(problem, new(contest.Setup, linear.Ranking), model).Build();
-    }
+    public AnalysisResult? FinishEarly(AutoTrainingState state) => new BestSoFar(problem).Find(state.Contest) is { } best
+        ? new AutoResult(problem, new(best.Setup, best.Ranking), LoadWinner(best)) { IsDecided = IsScoring(state) }.Build()
+        : null;
 
     /// <summary>
-    /// The appraisal covers the sites that score on their own. If other sites differ, a subtraction would expose them.
+    /// The appraisal covers the sites that score on their own. If other sites differ, a subtraction would expose them. With fixed
+    /// sites it follows the scores, as in earlier releases. Otherwise it shares the round after those sites have been counted.
     /// </summary>
-    private bool MayAppraise(AutoTrainingState state) =>
-        CreateScoring().Summarise(state.Scores!, problem.Raw.Label.Levels).Rows >= state.Decided.Setup.Labels.TestRows
-        && state.Decided.Setup.Labels.TestRows > 0;
+    private bool IsAppraisalDue(AutoTrainingState state)
+    {
+        (HeldOutScoring scoring, HeldOutState scores) = (CreateScoring(), state.Scores!);
+        if (state.Appraisal is not null || scores.Sites is null)
+        {
+            return false;
+        }
+
+        if (!problem.HasFixedSites)
+        {
+            return scores.HasSmallSites != true && scoring.HasScores(scores);
+        }
+
+        long rows = state.Decided.Setup.Labels.TestRows;
+        return scoring.Ask(scores) is null && rows > 0 && scoring.Summarise(scores, problem.Raw.Label.Levels).Rows >= rows;
+    }
 
     private AutoTrainingState Enter(ContestState contest) =>
         new(contest, contest is Decided && problem.Options.TestShare > 0 ? CreateScoring().Start() : null, null);

@@ -19,6 +19,15 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
     // Bound the buckets of all text columns, and the weights of all folds, because the seed node's state holds many copies.
     private const int BucketsMax = 30_000, WordWeightsMax = 100_000, FoldWeightsMax = 30_000;
 
+    public static void CountLabels(ContestProblem problem, ContestRows rows, SumWriter sum)
+    {
+        LabelCensus.Answer(problem.Raw, rows.Data, rows.Divide(ContestRows.NoFold), sum, rows.Labels);
+        if (PooledQuantiles.HidesSmallCells(rows.Data) && problem.Raw.Classes == 0)
+        {
+            LabelCensus.WithholdMagnitudes(sum);
+        }
+    }
+
     public string Describe(TakingCensus state) => "planning the features";
 
     public ContestQuery Ask(TakingCensus state) => problem.AskWithPlan(state.Stage, state.Plan, state.Survey);
@@ -35,12 +44,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
     {
         ContestRows rows = problem.RowsOf(query, data);
         FeaturePlan plan = rows.Basis.Plan;
-        LabelCensus.Answer(problem.Raw, rows.Data, rows.Divide(ContestRows.NoFold), sum, rows.Labels);
-        if (PooledQuantiles.HidesSmallCells(data) && plan.Label.Classes == 0)
-        {
-            LabelCensus.WithholdMagnitudes(sum);
-        }
-
+        CountLabels(problem, rows, sum);
         for (int fold = 0; fold < problem.Options.FoldsMax; fold++)
         {
             int[] scored = rows.SelectValidation(fold);
@@ -85,9 +89,15 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         string key = problem.Store(plan);
         FoldTrial[] folds = ChooseFolds(problem.LoadBasis(key).Width, labels.Rows, total.Integers(Folds));
         EdgeSearch[] searches = [.. plan.SelectNumbers().Select(EdgeSearch.Start)];
-        var next = new FindingEdges(state.Survey, key, labels with { Mean = plan.Label.Mean }, folds, searches);
+        SiteRoll? roll = problem.HasFixedSites ? null : new SiteRoll(problem.ListPresent(), labels.Rows, labels.Classes);
+        var next =
+            new FindingEdges(state.Survey with { Roll = roll }, key, labels with { Mean = plan.Label.Mean }, folds, searches);
         return EdgeStage.Continue(problem, next);
     }
+
+    /// <summary>A site that has missed the survey may need another plan.</summary>
+    public ContestState? Regroup(TakingCensus state, CohortChange change) =>
+        problem.ListPresent().Except(state.Survey.Roll!.Sites).Any() ? new Surveying(state.Survey.LabelRange) : state;
 
     private static IEnumerable<string> ListTexts(FeaturePlan plan) =>
         plan.Inputs.Where(column => column.IsText).Select(column => column.Name);

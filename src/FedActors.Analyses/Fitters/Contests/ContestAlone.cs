@@ -39,7 +39,10 @@ internal static class ContestAlone
     private static (FeaturePlan Plan, PlannedModel Model) Train(
         ContestProblem run, ISiteData rows, CancellationToken cancellation)
     {
-        Study study = run.Study with { CellMin = 1, RowsPerPerson = 0, IsMasked = false, Pages = null, Observe = null };
+        Study study = run.Study with
+        {
+            CellMin = 1, RowsPerPerson = 0, IsMasked = false, Pages = null, Observe = null, Core = null,
+        };
         var problem = new ContestProblem(run.Options with { TestShare = 0, FoldsMax = 1 }, study);
         ContestState.Decided? last = null;
         var contest = new Contest(problem, state =>

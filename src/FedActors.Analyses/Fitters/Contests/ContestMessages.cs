@@ -24,6 +24,9 @@ internal sealed record ContestQuery(ContestStage Stage)
 
     public FoldModel[]? Models { get; init; }
 
+    /// <summary>The sites of an earlier sum that are still present, with their earlier strides.</summary>
+    public Attendee[]? Stayers { get; init; }
+
     /// <summary>The number of training rows at all sites, from which the trees' settings follow.</summary>
     public long Rows { get; init; }
 

@@ -11,7 +11,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>What all stages of a contest share. The seed node and all sites derive identical values.</summary>
 internal sealed class ContestProblem
 {
-    private const int TextColumnsMax = 16;
+    private const int TextColumnsMax = 16, RestartsMax = 3;
 
     private ReadPlan? _lastPlan;
 
@@ -50,6 +50,36 @@ internal sealed class ContestProblem
     public StudyColumn? Time { get; }
 
     public PageStore Pages { get; }
+
+    public bool HasFixedSites => Study.Core is null;
+
+    /// <summary>At the seed node, the sites that answer the next query; empty if the sites are fixed.</summary>
+    public IReadOnlyList<Attendee> Cohort => Study.Cohort ?? [];
+
+    /// <summary>After a restart every absent site is a newcomer again, so restarts need a limit.</summary>
+    public bool MayRestart => Study.Restarts < RestartsMax;
+
+    public string[] ListPresent() => [.. Cohort.Select(each => each.Site)];
+
+    /// <summary>Returns this site's place among a query's stayers, or null if it has entered since.</summary>
+    /// <exception cref="DisclosureException">The query would separate this site from the core.</exception>
+    public Attendee? FindStayer(ContestQuery query, ISiteData data)
+    {
+        string site = Study.Sites[data.Site];
+        Attendee? own = query.Stayers!.FirstOrDefault(each => each.Site == site);
+        return own is { Stride: 1 } || Study.Core?.Contains(site) == false
+            ? own
+            : throw new DisclosureException("the query leaves this site out of a sum, but the site must be in every sum");
+    }
+
+    public string Store(ContestState state) => Store(state with { Memory = default }, ContestJson.Default.ContestState);
+
+    public T Recall<T>(string key)
+        where T : ContestState => (T)Load(key, ContestJson.Default.ContestState);
+
+    public string Store(CrossProducts products) => Store(products, ContestJson.Default.CrossProducts);
+
+    public CrossProducts LoadProducts(string key) => Load(key, ContestJson.Default.CrossProducts);
 
     public string Store<T>(T value, JsonTypeInfo<T> json) => Pages.Put(JsonSerializer.SerializeToUtf8Bytes(value, json));
 

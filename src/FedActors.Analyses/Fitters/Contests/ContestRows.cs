@@ -69,6 +69,25 @@ internal sealed class ContestRows
     /// <summary>Returns the validation rows that the site may score. They are never test rows.</summary>
     public int[] SelectValidation(int fold) => fold == NoFold ? [] : Divide(fold).Scored;
 
+    /// <summary>
+    /// Returns a slow site's share of some rows. It is spread evenly over the labels, differs by fold, and is the same in every
+    /// round, so that a fit converges. A site that hides small cells takes all rows, because a sample has other rare terms.
+    /// </summary>
+    public int[] Sample(int[] rows, int fold, int stride)
+    {
+        stride = Math.Min(stride, rows.Length / Data.People.RowsMin(Data.CellMin));
+        if (stride <= 1 || _hidesSmallCells)
+        {
+            return rows;
+        }
+
+        return Data.Cached((this, rows, fold, stride), () =>
+        {
+            ulong[] keys = HashContents();
+            return rows.OrderBy(row => (Labels[row], keys[row])).Where((_, rank) => (rank + fold) % stride == 0).ToArray();
+        });
+    }
+
     public HeldOut PredictTestRows(PlannedModel model)
     {
         int[] test = Divide(NoFold).HeldOut;

@@ -3,7 +3,13 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>The wording of a contest's outcome.</summary>
 internal static class ContestText
 {
-    public static string DescribeWinner(ContestResult contest)
+    public static string DescribeWinner(ContestResult contest) =>
+        $"The run chose {NameWinner(contest)}, and trained that on all training rows.";
+
+    public static string DescribeLeader(ContestResult contest) =>
+        $"The run ended early. Its best candidate so far was {NameWinner(contest)}.";
+
+    private static string NameWinner(ContestResult contest)
     {
         string model = contest.Winner.Kind switch
         {
@@ -13,8 +19,7 @@ internal static class ContestText
             CandidateKind.LinearAndTrees => "a linear model with boosted trees on top",
             _ => "the average of boosted trees and a linear model with trees on top",
         };
-        string loss = contest.Winner.IsMultiplicative ? ", with the Poisson loss" : "";
-        return $"The run chose {model}{loss}, and trained that on all training rows.";
+        return contest.Winner.IsMultiplicative ? $"{model}, with the Poisson loss" : model;
     }
 
     public static ResultTable Tabulate(ContestResult contest) => new(

@@ -1,5 +1,6 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.Fitters.Contests.States;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
@@ -19,9 +20,10 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
     // A smaller relative fall of the validation loss does not justify a weaker penalty.
     private const double GainMin = 0.0003;
 
-    private readonly ConcurrentDictionary<(Link Link, bool HasSplines), (double Strength, QuasiNewton Method)> _methods = new();
+    private readonly LinearSums _sums = new(problem);
+    private readonly LinearObjective _objective = new(problem);
 
-    public static ContestState Begin(ContestProblem problem, ContestSetup setup, string products)
+    public static FittingLinear Begin(ContestProblem problem, ContestSetup setup, string products)
     {
         AdditiveBasis basis = problem.LoadBasis(setup.Plan);
         (IReadOnlyList<Link> links, bool hasSplines) = (basis.Plan.Label.Links, basis.Splines.Any());
@@ -40,36 +42,39 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
 
     public string Describe(FittingLinear state) => "fitting the linear models";
 
-    public ContestQuery Ask(FittingLinear state) => problem.AskWithPlan(state.Stage, state.Setup) with
-    {
-        Models =
-        [
-            .. from path in state.Paths
-               from fit in path.Fits.Index()
-               where fit.Item.Trial is not null
-               select new FoldModel(
-                   state is RefittingLinear ? ContestRows.NoFold : state.Setup.Folds[fit.Index].Fold,
-                   problem.CreateLinear(state.Setup, path.Link, fit.Item.Trial!)),
-        ],
-    };
+    public ContestQuery Ask(FittingLinear state) =>
+        problem.AskWithPlan(state.Stage, state.Setup) with { Models = ListModels(state, fit => fit.Trial) };
 
-    public SumLayout Layout(ContestQuery query) => query.Models!.Index()
-        .Aggregate(
-        new SumLayout { HasHistograms = true }, (all, fit) => all.Part($"{fit.Index}", LinearSums.Layout(fit.Item.Model)));
+    /// <param name="pick">Returns the weights to evaluate, or null to skip the fit.</param>
+    public FoldModel[] ListModels(FittingLinear state, Func<Descent, float[]?> pick) =>
+    [
+        .. from path in state.Paths
+           from fit in path.Fits.Select(pick).Index()
+           where fit.Item is not null
+           select new FoldModel(
+               state is RefittingLinear ? ContestRows.NoFold : state.Setup.Folds[fit.Index].Fold,
+               problem.CreateLinear(state.Setup, path.Link, fit.Item)),
+    ];
+
+    public SumLayout Layout(ContestQuery query) => _sums.Layout(query.Models!);
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum) =>
-        LinearSums.Answer(query.Models!, problem.RowsOf(query, data), sum);
+        _sums.Answer(query.Models!, problem.RowsOf(query, data), sum.Stride, sum);
 
     public ContestState Update(FittingLinear state, SumReader total)
     {
         int asked = 0;
-        PenaltyPath Advance(PenaltyPath path) => path with
-        {
-            Fits = Array.ConvertAll(path.Fits, fit => fit.Trial is not { } trial
-                ? fit
-                : FindMethod(state, path).Update(fit, LinearSums.Read(trial, total.Part($"{asked++}")))),
-        };
-        PenaltyPath[] paths = Array.ConvertAll(state.Paths, Advance);
+        Descent Advance(PenaltyPath path, Descent fit) => fit.Trial is not { } trial
+            ? fit
+            : _objective.FindMethod(state, path)
+                .Update(fit, _objective.AddAbsent(state, path, _sums.Read(asked++, trial, total)));
+        return Continue(
+            state, [.. state.Paths.Select(path => path with { Fits = [.. path.Fits.Select(fit => Advance(path, fit))] })]);
+    }
+
+    /// <summary>Returns the next round of the paths, or the next stage if all have ended.</summary>
+    public ContestState Continue(FittingLinear state, PenaltyPath[] paths)
+    {
         paths = state is RefittingLinear ? paths : Array.ConvertAll(paths, path => WeakenIfConverged(state, path));
         if (paths.Any(path => path.Fits.Any(fit => fit.Trial is not null)))
         {
@@ -85,6 +90,19 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
         return TreeStage.BeginRace(problem, state.Setup, paths[0].Link, linear);
     }
 
+    /// <summary>Returns the validation loss of a path's present fits, or null if all sites that score have left.</summary>
+    public static double? Validate(FittingLinear state, PenaltyPath path)
+    {
+        long rows = state.Cohort?.ValidationRows ?? state.Setup.ValidationRows;
+        return rows > 0 ? path.Fits.Sum(fit => fit.Best!.Validation) / rows : null;
+    }
+
+    public static PenaltyPath KeepIfBest(PenaltyPath path, double? loss) => loss >= path.Best?.Loss ? path : path with
+    {
+        Best = Name(path.Link, path.HasSplines, path.Strength, loss),
+        BestWeights = Array.ConvertAll(path.Fits, fit => fit.Best!.Weights),
+    };
+
     private static Candidate Name(Link link, bool hasSplines, double strength, double? loss) =>
         new(hasSplines ? CandidateKind.Splines : CandidateKind.Linear, loss) { IsMultiplicative = link == Link.Log,
             Penalty = strength };
@@ -93,58 +111,34 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
 
     private RefittingLinear BeginRefit(FittingLinear state, PenaltyPath[] paths)
     {
-        Candidate[] candidates = Array.ConvertAll(paths, path => path.Best!);
-        var ranking = new Ranking(candidates, Ranking.Choose(candidates));
+        var ranking = Ranking.Create(Array.ConvertAll(paths, path => path.Best!));
         PenaltyPath best = paths.First(path => path.Best == ranking.Winner);
-        var refit = new PenaltyPath(best.Link, best.HasSplines, best.Best!.Penalty!.Value, [new Descent(best.BestWeights![0])]);
-        return new RefittingLinear(state.Setup, state.Products, [refit], ranking, Array.ConvertAll(best.BestWeights, Store));
+        double growth = TrainingRows.TrialFolds / (TrainingRows.TrialFolds - 1.0);
+        var refit = new PenaltyPath(best.Link, best.HasSplines, best.Best!.Penalty!.Value, [new Descent(best.BestWeights![0])])
+        {
+            StandIns = best.StandIns?.Select(each => each.Scale(growth)).ToArray(),
+        };
+        var next = new RefittingLinear(state.Setup, state.Products, [refit], ranking, Array.ConvertAll(best.BestWeights, Store));
+        return state.Cohort is { } cohort
+            ? next with { Cohort = cohort with { Present = HandoverStage.ListShares(problem, next) } }
+            : next;
     }
 
-    /// <summary>A path that has ended has no fits.</summary>
     private PenaltyPath WeakenIfConverged(FittingLinear state, PenaltyPath path)
     {
-        while (path.Fits is not [] && Array.TrueForAll(path.Fits, fit => fit.Trial is null))
+        while (path is { HasEnded: false, Fits: not [] } && Array.TrueForAll(path.Fits, fit => fit.Trial is null))
         {
-            double loss = path.Fits.Sum(fit => fit.Best!.Validation) / state.Setup.ValidationRows;
-            double before = path.Best?.Loss ?? double.PositiveInfinity;
-            if (loss < before)
+            (double? loss, double? before) = (Validate(state, path), path.Best?.Loss);
+            path = KeepIfBest(path, loss);
+            if (loss > (1 - GainMin) * before || path.Strength / StrengthStep < (loss is null ? StrengthUsual : StrengthMin))
             {
-                path = path with
-                {
-                    Best = Name(path.Link, path.HasSplines, path.Strength, loss),
-                    BestWeights = Array.ConvertAll(path.Fits, fit => fit.Best!.Weights),
-                };
-            }
-
-            if (loss > (1 - GainMin) * before || path.Strength / StrengthStep < StrengthMin)
-            {
-                return path with { Fits = [] };
+                return path with { HasEnded = true, Fits = problem.HasFixedSites ? [] : path.Fits };
             }
 
             path = path with { Strength = path.Strength / StrengthStep };
-            path = path with { Fits = Array.ConvertAll(path.Fits, FindMethod(state, path).Restart) };
+            path = path with { Fits = Array.ConvertAll(path.Fits, _objective.FindMethod(state, path).Restart) };
         }
 
         return path;
-    }
-
-    private QuasiNewton FindMethod(FittingLinear state, PenaltyPath path)
-    {
-        if (_methods.TryGetValue((path.Link, path.HasSplines), out var known) && known.Strength == path.Strength)
-        {
-            return known.Method;
-        }
-
-        AdditiveBasis basis = problem.LoadBasis(state.Setup.Plan);
-        CrossProducts products = problem.Load(state.Products, ContestJson.Default.CrossProducts);
-        double[] shares = [.. state.Setup.Labels.Classes.Select(rows => (double)rows / state.Setup.Labels.Rows)];
-        double weight = shares is [] ? 1 : shares.Average(share => share * (1 - share));
-        var penalty = new Penalty(basis);
-        bool[] unused = basis.FindUnused(path.HasSplines);
-        var method = new QuasiNewton(penalty, path.Strength, products.CreateSolver(weight, penalty, path.Strength, unused))
-        {
-            RoundsMax = products.Dense > 0 ? 30 : 100,
-        };
-        return (_methods[(path.Link, path.HasSplines)] = (path.Strength, method)).Method;
     }
 }

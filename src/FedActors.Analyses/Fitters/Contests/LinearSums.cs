@@ -5,26 +5,42 @@ using FedActors.Analyses.SavedModels.AutoModels;
 namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>A linear model's loss and gradient on a fold's training rows, and its measure on the validation rows.</summary>
-internal static class LinearSums
+internal sealed class LinearSums(ContestProblem problem)
 {
-    private const string Losses = "losses", Gradient = "gradient";
+    private const string Losses = "losses", Gradient = "gradient", Curvature = "curvature";
 
     // Each row's derivative is rounded to this unit, so that the gradient is the same in any order of the rows.
     private const double Unit = 1 << 20, DerivativeMax = 1 << 14;
 
-    public static SumLayout Layout(PlannedModel model) => new SumLayout().Exact(Losses, 2).Fixed(Gradient, model.Weights.Length);
+    /// <summary>The final fit takes few rounds and decides the model, so only the folds are sampled.</summary>
+    public SumLayout Layout(FoldModel[] fits) => fits.Index().Aggregate(
+        new SumLayout { HasHistograms = true, IsSampled = !problem.HasFixedSites && fits[0].Fold != ContestRows.NoFold },
+        (all, fit) => all.Part($"{fit.Index}", Layout(fit.Item.Model)));
 
-    public static void Answer(FoldModel[] fits, ContestRows rows, SumWriter sum)
+    public void Answer(FoldModel[] fits, ContestRows rows, int stride, SumWriter sum)
     {
+        (int[] Rows, double Weight) Sample(int[] all, int fold)
+        {
+            int[] sample = rows.Sample(all, fold, stride);
+            return (sample, sample is [] ? 1 : (double)all.Length / sample.Length);
+        }
+
         // The rows and the writer are not thread-safe, so the threads get what they need in advance.
         SparseRows design = rows.Design;
         var work = fits.Select((fit, at) => (
-            fit.Model, rows.Divide(fit.Fold).Training, Validation: rows.SelectValidation(fit.Fold),
-            Gradient: sum.Part($"{at}").Memory(Gradient))).ToArray();
+            fit.Model, Training: Sample(rows.Divide(fit.Fold).Training, fit.Fold),
+            Validation: Sample(rows.SelectValidation(fit.Fold), fit.Fold), Gradient: sum.Part($"{at}").Memory(Gradient),
+            Curvature: problem.HasFixedSites ? default : sum.Part($"{at}").Memory(Curvature))).ToArray();
         var losses = new (double Training, double Validation)[fits.Length];
-        rows.Data.Threads.Run(fits.Length, at => losses[at] = (
-            AddGradient(work[at].Model, rows, design, work[at].Training, work[at].Gradient.Span),
-            Measure(work[at].Model, rows, design, work[at].Validation)));
+        rows.Data.Threads.Run(fits.Length, at =>
+        {
+            var (model, training, validation, gradient, curvature) = work[at];
+            losses[at] = (
+                training.Weight * AddGradient(model, rows, design, training.Rows, gradient.Span, curvature.Span),
+                validation.Weight * Measure(model, rows, design, validation.Rows));
+            Scale(gradient.Span, training.Weight);
+            Scale(curvature.Span, training.Weight);
+        });
         for (int at = 0; at < fits.Length; at++)
         {
             Span<double> values = sum.Part($"{at}").Values(Losses);
@@ -32,16 +48,35 @@ internal static class LinearSums
         }
     }
 
-    public static LossPoint Read(float[] weights, SumReader total)
+    /// <param name="at">The model's place in the query.</param>
+    public LossPoint Read(int at, float[] weights, SumReader total)
     {
-        double[] losses = total.Values(Losses);
-        float[] gradient = Array.ConvertAll(total.Integers(Gradient), sum => (float)(sum / Unit / SparseRows.One));
-        return new LossPoint(weights, losses[0], gradient, losses[1]);
+        SumReader own = total.Part($"{at}");
+        double[] losses = own.Values(Losses);
+        float[] gradient = Array.ConvertAll(own.Integers(Gradient), sum => (float)(sum / Unit / SparseRows.One));
+        return new LossPoint(weights, losses[0], gradient, losses[1])
+        {
+            Curvature = problem.HasFixedSites ? null : Array.ConvertAll(own.Integers(Curvature), sum => (float)(sum / Unit)),
+        };
+    }
+
+    private SumLayout Layout(PlannedModel model)
+    {
+        SumLayout layout = new SumLayout().Exact(Losses, 2).Fixed(Gradient, model.Weights.Length);
+        return problem.HasFixedSites ? layout : layout.Fixed(Curvature, model.BaseMargins.Length);
+    }
+
+    private static void Scale(Span<long> sums, double weight)
+    {
+        foreach (ref long sum in sums)
+        {
+            sum += (long)(sum * (weight - 1));
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static double AddGradient(
-        PlannedModel model, ContestRows rows, SparseRows design, int[] training, Span<long> gradient)
+        PlannedModel model, ContestRows rows, SparseRows design, int[] training, Span<long> gradient, Span<long> curvature)
     {
         var loss = new ModelLoss(rows.Basis.Plan.Label, model.Link);
         double[] margins = new double[model.BaseMargins.Length];
@@ -55,6 +90,11 @@ internal static class LinearSums
             {
                 long factor = (long)Math.Round(Unit * Math.Clamp(margins[output], -DerivativeMax, DerivativeMax));
                 design.AddTo(row, factor, gradient.Slice(output * design.Width, design.Width));
+                if (!curvature.IsEmpty)
+                {
+                    curvature[output] +=
+                        (long)(Unit * Math.Min(loss.EstimateCurvature(margins[output], rows.Labels[row]), DerivativeMax));
+                }
             }
         }
 

@@ -10,10 +10,22 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
 {
     private const string Sums = "cross products";
 
-    public static ContestState Begin(ContestProblem problem, ContestSetup setup) =>
-        problem.Options.Candidates.Contains(AutoOptions.Linear)
-            ? new SummingProducts(setup)
-            : TreeStage.BeginRace(problem, setup, problem.PlanOf(setup).Label.Links[0], linear: null);
+    /// <summary>If the sites may change, <see cref="HandoverStage"/> asks each cohort for its products.</summary>
+    public static ContestState Begin(ContestProblem problem, ContestSetup setup)
+    {
+        if (!problem.Options.Candidates.Contains(AutoOptions.Linear))
+        {
+            return TreeStage.BeginRace(problem, setup, problem.PlanOf(setup).Label.Links[0], linear: null);
+        }
+
+        if (problem.HasFixedSites)
+        {
+            return new SummingProducts(setup);
+        }
+
+        int[] counted = CohortCount.ListClasses(setup.Labels.Classes);
+        return LinearStage.Begin(problem, setup, products: "") with { Cohort = new LinearCohort([], "", 0, [], counted) };
+    }
 
     public string Describe(SummingProducts state) => "fitting the linear models";
 
@@ -32,14 +44,20 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
         }
 
         ContestRows rows = problem.RowsOf(query, data);
-        CrossProducts.Add(rows.Design, rows.Training, query.Dense, sum.Integers(Sums));
+        int length = sum.Integers(Sums).Length;
+        rows.Data.Cached((rows, Sums, query.Dense), () =>
+        {
+            var sums = new long[length];
+            CrossProducts.Add(rows.Design, rows.Training, query.Dense, sums);
+            return sums;
+        }).CopyTo(sum.Integers(Sums));
     }
 
-    public ContestState Update(SummingProducts state, SumReader total)
-    {
-        var products = new CrossProducts(CountDense(state.Setup), CrossProducts.Read(total.Integers(Sums)));
-        return LinearStage.Begin(problem, state.Setup, problem.Store(products, ContestJson.Default.CrossProducts));
-    }
+    public ContestState Update(SummingProducts state, SumReader total) =>
+        LinearStage.Begin(problem, state.Setup, problem.Store(Read(state.Setup, total)));
 
-    private int CountDense(ContestSetup setup) => setup.Survey.HidingSites > 0 ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
+    public CrossProducts Read(ContestSetup setup, SumReader total) =>
+        new(CountDense(setup), CrossProducts.Read(total.Integers(Sums)));
+
+    public int CountDense(ContestSetup setup) => setup.Survey.HidingSites > 0 ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
 }

@@ -53,7 +53,8 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
     /// <summary>A forecast needs a whole main season of history, so a year is the main one only if a week cannot be.</summary>
     private static bool IsMain(int season, double step) => season * step <= 8 * Day || step > 3.5 * Day;
 
-    private string? FindObstacle()
+    /// <summary>Returns why the rows cannot be forecast, or null.</summary>
+    public string? FindObstacle()
     {
         string? time = problem.Options.TimeColumn;
         if (problem.Time is null || survey.Step == 0)

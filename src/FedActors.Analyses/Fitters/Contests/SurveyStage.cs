@@ -74,7 +74,8 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
         var survey = new SiteSurvey(
             counts[(int)Count.HidingSites], counts[(int)Count.SitesAgainstTrees], series.RepeatsTimes, series.HasEvents);
         FeaturePlan plan = new FeaturePlanner(problem, spreads).Plan(label, new SeriesPlanner(problem, series).Plan());
-        return new TakingCensus(survey with { LabelRange = state.LabelRange }, problem.Store(plan));
+        SiteRoll? roll = problem.HasFixedSites ? null : new SiteRoll(problem.ListPresent(), Rows: 0, Classes: []);
+        return new TakingCensus(survey with { LabelRange = state.LabelRange, Roll = roll }, problem.Store(plan));
     }
 
     private LabelKind ClassifyLabel(long[] counts, double mean)

@@ -13,12 +13,17 @@ internal sealed record PlannedModel(
     Link Link, float[] BaseMargins, float[] Weights,
     [property: JsonConverter(typeof(TreeCodec.Converter))] IReadOnlyList<Tree> Trees)
 {
-    /// <summary>Returns the model whose margins are the means of two models' margins. At most one has a linear part.</summary>
-    public static PlannedModel Average(PlannedModel trees, PlannedModel other) => other with
+    /// <summary>Returns the model whose margins are the means of some models' margins. They have the same constants.</summary>
+    public static PlannedModel Average(params PlannedModel[] models)
     {
-        Weights = Array.ConvertAll(other.Weights, weight => weight / 2),
-        Trees = [.. trees.Trees.Concat(other.Trees).Select(tree => new Tree(Array.ConvertAll(tree.Nodes, Halve)))],
-    };
+        float[][] linear = [.. models.Select(model => model.Weights).Where(weights => weights is not [])];
+        TreeNode Shrink(TreeNode node) => node.IsLeaf ? node with { Value = node.Value / models.Length } : node;
+        return models[^1] with
+        {
+            Weights = [.. linear.FirstOrDefault([]).Select((_, at) => linear.Sum(weights => weights[at]) / models.Length)],
+            Trees = [.. models.SelectMany(model => model.Trees).Select(tree => new Tree(Array.ConvertAll(tree.Nodes, Shrink)))],
+        };
+    }
 
     /// <summary>Removes the nodes' statistics, which would disclose other sites' rows.</summary>
     public PlannedModel ForSites() => this with { Trees = TreeCodec.Decode(TreeCodec.ForSites(Trees)) };
@@ -31,6 +36,4 @@ internal sealed record PlannedModel(
            select new StudyColumn(
                PlannedRows.NameOf(at), levels > 0 ? [.. Enumerable.Range(0, levels).Select(level => $"{level}")] : null),
     ];
-
-    private static TreeNode Halve(TreeNode node) => node.IsLeaf ? node with { Value = node.Value / 2 } : node;
 }

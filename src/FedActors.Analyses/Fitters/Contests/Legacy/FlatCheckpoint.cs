@@ -18,6 +18,10 @@ internal sealed record FlatCheckpoint(
     TreeEntry[]? Trees = null, Candidate[]? Candidates = null, Candidate? Winner = null, string? Model = null,
     NumberRange? LabelRange = null)
 {
+    public ContestMemory Memory { get; init; }
+
+    public LinearCohort? Cohort { get; init; }
+
     private ContestSetup Setup => new(Survey!, Plan!, Labels!, Folds!, Edges!);
 
     private Ranking Ranking => new(Candidates ?? [], Winner!);
@@ -55,8 +59,8 @@ internal sealed record FlatCheckpoint(
         ContestStage.Census => new TakingCensus(Survey!, Plan!),
         ContestStage.Edges => new FindingEdges(Survey!, Plan!, Labels!, Folds!, Searches!),
         ContestStage.Products => new SummingProducts(Setup),
-        ContestStage.Penalties => new ChoosingPenalties(Setup, Products!, Paths!),
-        ContestStage.LinearRefit => new RefittingLinear(Setup, Products!, Paths!, Ranking, FoldWeights ?? []),
+        ContestStage.Penalties => new ChoosingPenalties(Setup, Products!, Paths!) { Cohort = Cohort },
+        ContestStage.LinearRefit => new RefittingLinear(Setup, Products!, Paths!, Ranking, FoldWeights ?? []) { Cohort = Cohort },
         ContestStage.TreeRace => new RacingTrees(Setup, Link, Linear, Trees!),
         ContestStage.Comparison => new Comparing(Setup, Link, Linear, Trees!),
         ContestStage.TreeRefit => new RefittingTrees(Setup, Link, Linear, Trees!, Ranking),
@@ -69,12 +73,15 @@ internal sealed record FlatCheckpoint(
         public override ContestState Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
         {
             var flat = (FlatCheckpoint)JsonSerializer.Deserialize(ref reader, options.GetTypeInfo(typeof(FlatCheckpoint)))!;
-            return flat.Restore() with { Step = flat.Step };
+            return flat.Restore() with { Step = flat.Step, Memory = flat.Memory };
         }
 
         public override void Write(Utf8JsonWriter writer, ContestState value, JsonSerializerOptions options)
         {
-            FlatCheckpoint flat = Flatten(value) with { Stage = value.Stage, Step = value.Step };
+            FlatCheckpoint flat = Flatten(value) with
+            {
+                Stage = value.Stage, Step = value.Step, Memory = value.Memory, Cohort = (value as FittingLinear)?.Cohort,
+            };
             JsonSerializer.Serialize(writer, flat, options.GetTypeInfo(typeof(FlatCheckpoint)));
         }
     }

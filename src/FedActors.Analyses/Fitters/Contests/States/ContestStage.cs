@@ -16,4 +16,10 @@ internal enum ContestStage
 
     /// <summary>Comes before the survey.</summary>
     LabelRange,
+
+    /// <summary>Interrupts a later stage, to count the rows of sites that have missed the census.</summary>
+    Admission,
+
+    /// <summary>Interrupts a linear stage, to evaluate its fits at another cohort.</summary>
+    Handover,
 }

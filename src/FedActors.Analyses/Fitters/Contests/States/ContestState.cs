@@ -14,6 +14,8 @@ internal abstract record ContestState(ContestStage Stage)
     /// <summary>The number of completed rounds.</summary>
     public int Step { get; init; }
 
+    public ContestMemory Memory { get; init; }
+
     public sealed record FindingLabelRange(EdgeSearch Search) : ContestState(ContestStage.LabelRange);
 
     public sealed record Surveying(NumberRange? LabelRange) : ContestState(ContestStage.Survey);
@@ -24,7 +26,7 @@ internal abstract record ContestState(ContestStage Stage)
         SiteSurvey Survey, string Plan, LabelCensus Labels, FoldTrial[] Folds, EdgeSearch[] Searches)
         : ContestState(ContestStage.Edges);
 
-    public sealed record SummingProducts(ContestSetup Setup) : ContestState(ContestStage.Products);
+    public sealed record SummingProducts(ContestSetup Setup) : WithSetup(ContestStage.Products, Setup);
 
     public sealed record ChoosingPenalties(ContestSetup Setup, string Products, PenaltyPath[] Paths)
         : FittingLinear(ContestStage.Penalties, Setup, Products, Paths);
@@ -43,14 +45,20 @@ internal abstract record ContestState(ContestStage Stage)
         : WithTrees(ContestStage.TreeRefit, Setup, Link, Linear, Trees);
 
     /// <param name="Model">The winner, which has learnt from all training rows.</param>
-    public sealed record Decided(ContestSetup Setup, Ranking Ranking, string Model) : ContestState(ContestStage.Done);
+    public sealed record Decided(ContestSetup Setup, Ranking Ranking, string Model) : WithSetup(ContestStage.Done, Setup);
+
+    public abstract record WithSetup(ContestStage Stage, ContestSetup Setup) : ContestState(Stage);
 
     /// <param name="Products">The cross products that all linear candidates share.</param>
     public abstract record FittingLinear(ContestStage Stage, ContestSetup Setup, string Products, PenaltyPath[] Paths)
-        : ContestState(Stage);
+        : WithSetup(Stage, Setup)
+    {
+        /// <summary>Null if the sites are fixed.</summary>
+        public LinearCohort? Cohort { get; init; }
+    }
 
     /// <param name="Link">That of the best linear model, which the trees use too.</param>
     /// <param name="Linear">Null if trees are the only candidate.</param>
     public abstract record WithTrees(ContestStage Stage, ContestSetup Setup, Link Link, LinearFit? Linear, TreeEntry[] Trees)
-        : ContestState(Stage);
+        : WithSetup(Stage, Setup);
 }

@@ -14,6 +14,9 @@ internal sealed record SiteSurvey(long HidingSites, long SitesAgainstTrees, bool
 {
     /// <summary>The pooled range of the label without its extremes; null if no label is capped.</summary>
     public NumberRange? LabelRange { get; init; }
+
+    /// <summary>Null if the sites are fixed.</summary>
+    public SiteRoll? Roll { get; init; }
 }
 
 /// <summary>What is fixed before the first candidate is fitted.</summary>
@@ -30,6 +33,28 @@ internal sealed record Ranking(Candidate[] Candidates, Candidate Winner)
 {
     // A candidate within this share of the lowest loss ties with it.
     private const double Tie = 0.002;
+
+    /// <summary>Ranks the candidates that have been scored. If none has, the last one wins.</summary>
+    public static Ranking Create(Candidate[] simplestFirst)
+    {
+        Candidate[] scored = Array.FindAll(simplestFirst, each => each.Loss is not null);
+        return new Ranking(scored, scored is [] ? simplestFirst[^1] : Choose(scored));
+    }
+
+    /// <summary>Of the linear candidates, only the best can still win, because only it has been fitted to all rows.</summary>
+    public static Ranking AddTrees(Ranking? linear, Candidate[] trees)
+    {
+        Candidate[] all = [.. linear?.Candidates ?? [], .. trees];
+        return new Ranking(all, Choose(Array.FindAll(all, each => each == linear?.Winner || each.Kind >= CandidateKind.Trees)));
+    }
+
+    /// <summary>Gives the winner its loss on other rows. The other losses keep their ratios to it.</summary>
+    public Ranking Rescore(double loss)
+    {
+        Candidate winner = Winner with { Loss = loss };
+        Candidate Scale(Candidate each) => each == Winner ? winner : each with { Loss = each.Loss * loss / Winner.Loss };
+        return new Ranking(Winner.Loss > 0 ? Array.ConvertAll(Candidates, Scale) : [winner], winner);
+    }
 
     /// <summary>Returns the first candidate that ties with the best.</summary>
     public static Candidate Choose(Candidate[] simplestFirst) =>
@@ -56,6 +81,12 @@ internal sealed record PenaltyPath(Link Link, bool HasSplines, double Strength, 
     public Candidate? Best { get; init; }
 
     public float[][]? BestWeights { get; init; }
+
+    /// <summary>Whether no weaker penalty is tried. The fits are kept only if other sites may have to continue them.</summary>
+    public bool HasEnded { get; init; }
+
+    /// <summary>One for each of <see cref="LinearCohort.Absences"/>; null if the sites are fixed.</summary>
+    public StandIn[]? StandIns { get; init; }
 }
 
 /// <summary>One kind of trees, for each fold or for all training rows.</summary>
