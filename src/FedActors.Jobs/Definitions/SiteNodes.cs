@@ -7,7 +7,7 @@ internal static class SiteNodes
     private static readonly string[] Usual =
     [
         "node.seeds=[\"https://localhost:1\"]", "node.policy.cell-min-scope=all-sites",
-        "node.policy.permissions=[expressions,own-sums]",
+        "node.policy.permissions=[expressions,own-sums,new-categories]",
     ];
 
     // What the others change needs a real node.
