@@ -1,4 +1,7 @@
 using System.Text.Json;
+using FedActors.Configuration;
+using FedActors.Simulation.Devices;
+using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Cli.Tests;
 
@@ -17,6 +20,22 @@ public sealed class FleetCommandTests : IDisposable
         Assert.Equal(
             Seconds("fleet.sites = [{ name = north, speed = 20.5 }, { name = south, speed = 300, upload = 2kB, outages = [\"1s..3s\"] }]"),
             Seconds("fleet.file = fleet.csv"));
+    }
+
+    [Theory]
+    [InlineData(',', ';')]
+    [InlineData(',', '|')]
+    [InlineData(';', '|')]
+    public void A_fleet_file_lists_many_outages_without_quotes(char delimiter, char separator)
+    {
+        string outages = string.Join(separator, Enumerable.Range(0, 40).Select(turn => $"{turn}m..{(60 * turn) + 5}s"));
+        File.WriteAllLines(
+            _directory["fleet.csv"], [$"name{delimiter}outages", .. "abcde".Select(site => $"{site}{delimiter}{outages}")]);
+
+        IReadOnlyList<FleetSite> sites =
+            FleetReader.Read(ConfigurationLoader.Load(path: null, [$"fleet.file=\"{_directory["fleet.csv"]}\""]));
+
+        Assert.Equal([40, 40, 40, 40, 40], sites.Select(site => site.Outages.Count));
     }
 
     [Theory]

@@ -1,0 +1,63 @@
+namespace FedActors.Hosting.Tests.Library;
+
+/// <summary>The sites are north, south and east, which is not the order in which a study numbers them.</summary>
+public sealed class StudyScenarioTests : LibraryTest
+{
+    private static readonly Site[] Sites = Patient.DrawSites();
+
+    private static readonly Job Trees = (Mortality with { Rounds = null, Model = ModelType.Trees })
+        .With("model.trees.count", 12).With("model.trees.depth", 3).With("run.wait-max", "2m");
+
+    [Fact]
+    public async Task A_result_says_who_came_who_went_who_trained_and_who_scored()
+    {
+        RunResult result = await SimulateAsync(Trees, Sites[0].DropsOut(round: 10), Sites[1], Sites[2].Joins(round: 5));
+
+        Assert.Equal(["north", "south"], result.Round(4).Contributors);
+        Assert.Equal(["east", "north", "south"], result.Round(6).Contributors);
+        Assert.Equal(["north"], result.Round(10).Dropouts);
+        Assert.Equal(
+            ["east True True", "north True False", "south True True"],
+            result.Sites.Select(site => $"{site.Name} {site.HasTrained} {site.HasScored}"));
+        Assert.Contains("north", Find(result, "score-incomplete"));
+    }
+
+    [Fact]
+    public async Task A_straggler_is_named_and_its_time_follows_its_share_of_the_work()
+    {
+        RunResult result = await SimulateAsync(Trees, Sites[0].SlowerBy(20), Sites[1], Sites[2]);
+
+        Assert.StartsWith("north", Find(result, "site-slow"));
+        Assert.Equal(["north"], result.Sites.Where(site => site.TaskShare < 1).Select(site => site.Name));
+        Assert.True(result.Rounds[result.Rounds.Count / 2].Duration < 0.7 * result.Round(1).Duration);
+    }
+
+    [Fact]
+    public async Task A_site_that_never_comes_is_named_and_the_run_begins_when_the_wait_expires()
+    {
+        Job expectsAll = Trees.With("run.members-expected", 3);
+
+        RunResult result = await SimulateAsync(expectsAll, Sites[0].Joins(TimeSpan.FromDays(1)), Sites[1], Sites[2]);
+
+        Assert.Equal(RunEnding.Finished, result.Ending);
+        Assert.Contains("north", Find(result, "began-without"));
+        Assert.Matches(@"at 1[2-9]\d(\.\d)? s", Find(result, "event-not-reached"));
+    }
+
+    [Fact]
+    public async Task Without_consent_a_newcomer_is_refused_and_a_death_gives_a_partial_result()
+    {
+        Site[] wary = [.. Sites.Append(Site.From("west", Patient.Draw(seed: 9)))
+            .Select(site => site.With("node.policy.permissions", Array.Empty<string>()))];
+
+        RunResult result = await SimulateAsync(Trees, wary[0].DropsOut(round: 12), wary[1], wary[2], wary[3].Joins(round: 3));
+
+        Assert.Equal(RunEnding.Partial, result.Ending);
+        Assert.Contains("own-sums", Find(result, "newcomer-refused"));
+        Assert.DoesNotContain(result.Rounds, round => round.Contributors.Contains("west"));
+        Assert.DoesNotContain(result.Findings, finding => finding.Kind == "event-not-reached");
+    }
+
+    private static string Find(RunResult result, string kind) =>
+        Assert.Single(result.Findings, each => each.Kind == kind).Message;
+}
