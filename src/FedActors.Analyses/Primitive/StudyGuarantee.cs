@@ -36,6 +36,9 @@ internal sealed record StudyGuarantee(double Epsilon, double Delta, int Colluder
             + $"That chance is delta, {Delta:0.##e0}. {declared} are public.");
     }
 
+    public StudyGuarantee AddBudget(string site, BudgetBalance budget) =>
+        this with { Budgets = new Dictionary<string, BudgetBalance>(Budgets!) { [site] = budget } };
+
     private string DescribeUnit() => this switch
     {
         { IsOfImages: true } => "a person with one image",

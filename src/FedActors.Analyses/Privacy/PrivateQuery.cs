@@ -47,7 +47,7 @@ internal sealed record PrivateQuery(
     {
         if (Recipe == PrivateRecipe.Elastic)
         {
-            return DigestOf([Subject, $"{IsMasked} recipe {(int)Recipe}", .. Core!]);
+            return DigestOf([Subject, $"{IsMasked} recipe {(int)Recipe}", .. Core ?? []]);
         }
 
         string first = DigestOf([Subject, $"{IsMasked} {Colluders}", .. Sites]);

@@ -68,10 +68,12 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
         PrivateLedger ledger = site.Ledgers.Private(options);
         int colluders = options.Rules.ChooseColluders(study.Plan);
         SitePrivacy? terms = ledger.Quote(cost, colluders);
+        SiteConsent? consent = FindConsent(options);
         var request = new SiteRequest(site.Federation, run, run.Data.Set ?? SiteRequest.DefaultDataSet, 1, SiteMetrics.None)
         {
             Columns = [.. study.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)],
             Colluders = Math.Max(colluders, study.Privacy.Colluders ?? 0), Guarantee = StateGuarantee(study, terms),
+            RevealsNoisySums = run.Protection.IsMasked && consent is { IsGiven: true },
         };
         RunRefusal? refusal = terms switch
         {
@@ -101,7 +103,7 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
             {
                 Private = new(study, table, ledger, cost, terms!)
                 {
-                    ComparedAs = ReliesOnMasks(options) ? null : options.SiteName,
+                    Site = options.SiteName, ComparedAs = ReliesOnMasks(options) ? null : options.SiteName, Consent = consent,
                 },
                 StudyNotes = [table.Note],
             },
@@ -121,8 +123,20 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
     /// <summary>Whether a policy or an approval has made masks a condition, so that the site's sums stay hidden.</summary>
     private bool ReliesOnMasks(NodeOptions options) => run.Protection.IsMasked
-        && (options.Rules is { Policy.EncryptionRequired: true } or { Approval: ApprovalMode.Manual }
-            || Project is { Terms.RequiresMasks: true });
+        && (PrivateCore.ReliesOnMasks(options.Rules) || Project is { Terms.RequiresMasks: true });
+
+    /// <summary>An approval by hand covers the number of sites that the description promises, unless the site consents.</summary>
+    private SiteConsent? FindConsent(NodeOptions options)
+    {
+        if (!run.AllowsCore())
+        {
+            return null;
+        }
+
+        SiteConsent consent = PrivateCore.ReadConsent(SiteConsent.Read(options.Rules), ReliesOnMasks(options));
+        bool keepsPromise = options.Rules.Approval == ApprovalMode.Manual && !consent.IsGiven;
+        return keepsPromise ? consent with { SitesMin = Math.Max(consent.SitesMin, run.Protection.UploadsMin) } : consent;
+    }
 
     private PrivateTable? Read(NodeOptions options, PrivateStudy study, out RunRefusal? refusal)
     {

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using FedActors.Analyses.Privacy;
 
 namespace FedActors.Node.Lanes;
 
@@ -13,14 +14,13 @@ internal static class PrivateStep
     public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, bool hasServed)
     {
         (RunDescription description, PrivatePart own) = (part.Description!, part.Data!.Private!);
-        if (brief.Region is not null || !description.Admits(brief.Sites!))
+        if (ValidateSites(brief, description, own) is { } problem)
         {
-            const string Problem = "a private run needs the sites of its description, without regions";
-            part.Setback = new(DeclineCause.Policy, Problem, Problem);
+            part.Setback = new(DeclineCause.Policy, problem, problem);
             return null;
         }
 
-        // The seed node sends no query until every site has a session. So no site pays unless all have reserved.
+        // The seed node sends queries only to sites with sessions. So no site pays unless its whole cohort has reserved.
         if (Reserve(node, brief, own) is var (reason, holders))
         {
             part.Setback = new(DeclineCause.Policy, $"policy: budget: {reason}", reason);
@@ -34,8 +34,10 @@ internal static class PrivateStep
         {
             IsHistogram = isLong,
         };
-        (QuerySite terms, IQueryAnswerer answerer) = own.Join(brief.Sites!, SystemRandomness.Instance, (parts, answer) =>
-            release.Values = parts is [{ Length: 1 } one] ? new JsonObject { ["sum"] = answer[0] * one.Norm / one.Steps } : null);
+        void NoteAnswer(IReadOnlyList<NoisyLayout> parts, long[] answer) =>
+            release.Values = parts is [{ Length: 1 } one] ? new JsonObject { ["sum"] = answer[0] * one.Norm / one.Steps } : null;
+        (QuerySite terms, IQueryAnswerer answerer) = own.Join(brief.Sites!, SystemRandomness.Instance, NoteAnswer, brief.Core);
+        part.HasCore = terms.Core is not null;
         var run = new HostedRun(brief.Run)
         {
             Sum = release, HasServed = hasServed, Queries = (terms, new QuietAnswerer(answerer, node.Log)),
@@ -50,12 +52,20 @@ internal static class PrivateStep
             .Exit;
     }
 
+    private static string? ValidateSites(RunBrief brief, RunDescription description, PrivatePart own) => brief switch
+    {
+        { Region: null, Core: { } core } => own.ValidateCore(core),
+        { Region: null } when description.Admits(brief.Sites!) => null,
+        _ => "a private run needs the sites of its description, without regions",
+    };
+
     private static ReservationRefusal? Reserve(NodeContext node, RunBrief brief, PrivatePart own)
     {
         long began = TimeProvider.System.GetTimestamp();
         while (true)
         {
-            ReservationRefusal? refusal = own.Reserve(brief.Sites!, brief.Colluders, brief.Recipe, brief.HasGroups == true);
+            ReservationRefusal? refusal =
+                own.Reserve(brief.Sites!, brief.Colluders, brief.Recipe, brief.HasGroups == true, brief.Core);
             TimeSpan left = (refusal is not { Holders: [_, ..] holders } ? TimeSpan.Zero
                 : holders.Any(other => string.CompareOrdinal(other, brief.Run) < 0) ? ShortWait : LongWait)
                 - TimeProvider.System.GetElapsedTime(began);

@@ -130,8 +130,19 @@ internal sealed class FixCohortStep : IRunStep
         return Math.Max(run.Progress.Quorum.UploadsMin, isMasked ? masksMin : 1);
     }
 
-    private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked) =>
-        run.Options.Run is { SelectsAll: true, IsRegion: false } ? StudyCore.Choose(ListTables(sites), isMasked) : null;
+    private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked)
+    {
+        if (!MayChange(run))
+        {
+            return null;
+        }
+
+        return sites is not [] && run.Options.PrivateStudy() is { } declared
+            ? SitePrivacy.Agree(declared, isMasked, ListTables(sites), mayChange: true).Core
+            : StudyCore.Choose(ListTables(sites), isMasked);
+    }
+
+    private static bool MayChange(RunScope run) => run.Options.Run is { SelectsAll: true, IsRegion: false };
 
     private static (string Site, SiteTable Table)[] ListTables(ReportedTable[] sites) =>
         [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
@@ -172,7 +183,7 @@ internal sealed class FixCohortStep : IRunStep
             (string Site, SiteTable)[] tables = ListTables(sites);
             bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
             Study study = (needs is null ? new Study([], [.. tables.Select(each => each.Site)])
-                : run.Options.PrivateStudy() is { } declared ? SitePrivacy.Merge(declared, isMasked, tables)
+                : run.Options.PrivateStudy() is { } declared ? SitePrivacy.Merge(declared, isMasked, tables, MayChange(run))
                 : StudyMerge.Run(run.Options.Study!, needs, tables)) with
             {
                 IsMasked = isMasked, Seed = run.Options.Seed, Core = ChooseCore(run, sites, isMasked),
@@ -236,7 +247,7 @@ internal sealed class FixCohortStep : IRunStep
             { Core: [] } => null,
             { Core: { } core } =>
                 $"cannot do without {string.Join(", ", core)}, because not all sites have consented with {SiteConsent.Setting}",
-            { Privacy: not null } => $"{NeedsAll} they share their noise, or one demands masks or runs an earlier release",
+            { Privacy: not null, Notes: [var reason] } => $"has fixed sites. {reason}",
             _ when unable is not "" => $"{NeedsAll} of {unable}: regions, nodes of earlier releases and thresholds that are "
                 + "counted over all sites need fixed sites",
             _ => $"{NeedsAll} a site's policy, approval or earlier runs require that",

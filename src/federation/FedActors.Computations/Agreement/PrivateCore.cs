@@ -40,22 +40,19 @@ internal static class PrivateCore
         return isUsable ? elastic : KeepSites("some have stored answers to it. Another random seed pays for new ones");
     }
 
-    /// <summary>Returns why a newcomer cannot join under the study's guarantee, as a clause, or null.</summary>
-    public static string? ValidateNewcomer(Study study, string site, SiteTable table) => table.Privacy switch
+    /// <summary>A newcomer adds only its budget to the study. The declared names stay as they are.</summary>
+    /// <exception cref="AgreementException">The site cannot join under the study's guarantee.</exception>
+    public static StudyAddition Review(PrivateStudy run, Study study, string site, SiteTable table)
     {
-        null => $"{site} has stated no budget",
-        { HasGroups: false } when study.Privacy!.HasGroups => $"the run protects whole people, but {site} has no data.csv.group",
-        _ => null,
-    };
-
-    /// <summary>Returns the study that also states a newcomer's budget. The declared columns stay as they are.</summary>
-    public static Study Widen(PrivateStudy run, Study study, string site, SiteTable table)
-    {
-        SitePrivacy terms = table.Privacy!;
-        var budgets = new Dictionary<string, BudgetBalance>(study.Privacy!.Budgets!)
+        SitePrivacy terms = table.Privacy ?? throw new AgreementException("it has stated no budget.");
+        if (study.Privacy!.HasGroups && !terms.HasGroups)
         {
-            [site] = terms.Stored.ContainsKey(run.QuestionOf(study)) ? terms.Before : terms.After,
+            throw new AgreementException("the run protects whole people. Set the site's data.csv.group, and restart its node.");
+        }
+
+        return new StudyAddition(site, new Dictionary<string, string[]>(), [])
+        {
+            Budget = terms.FindBalance(run.QuestionOf(study)) ?? throw new AgreementException($"{terms.Excess}."),
         };
-        return study with { Privacy = study.Privacy with { Budgets = budgets } };
     }
 }

@@ -26,19 +26,12 @@ internal sealed record SitePrivacy(
     public static Study Merge(
         PrivateStudy run, bool isMasked, IReadOnlyList<(string Site, SiteTable Table)> sites, bool mayChange = false)
     {
-        (string Site, SitePrivacy Terms)[] all = [.. sites.Select(each =>
-            (each.Site, each.Table.Privacy ?? throw new MalformedInputException(each.Site, "the site has stated no budget.")))];
-        Study study = run.For([.. all.Select(each => each.Site)], isMasked, all.Max(each => each.Terms.Colluders));
-        study = AgreeOnRecipe(run, study, all);
-        study = mayChange ? PrivateCore.Choose(run, study, sites) : study;
+        (string Site, SitePrivacy Terms)[] all = ListTerms(sites);
+        Study study = Agree(run, isMasked, sites, mayChange);
         string question = run.QuestionOf(study);
-        BudgetBalance BudgetOf((string Site, SitePrivacy Terms) each) => each.Terms switch
-        {
-            _ when each.Terms.Stored.ContainsKey(question) => each.Terms.Before,
-            { Excess: { } excess } => throw new MalformedInputException(
-                each.Site, $"the stored answer is for other sites or colluders, and {excess}. Nothing was spent."),
-            _ => each.Terms.After,
-        };
+        BudgetBalance BudgetOf((string Site, SitePrivacy Terms) each) => each.Terms.FindBalance(question)
+            ?? throw new MalformedInputException(
+                each.Site, $"the stored answer is for other sites or colluders, and {each.Terms.Excess}. Nothing was spent.");
         return study with
         {
             Privacy = study.Privacy! with
@@ -49,6 +42,28 @@ internal sealed record SitePrivacy(
             },
         };
     }
+
+    /// <summary>Returns the study of <see cref="Merge"/> without its budgets, whether or not the sites can pay.</summary>
+    public static Study Agree(
+        PrivateStudy run, bool isMasked, IReadOnlyList<(string Site, SiteTable Table)> sites, bool mayChange)
+    {
+        (string Site, SitePrivacy Terms)[] all = ListTerms(sites);
+        Study study = run.For([.. all.Select(each => each.Site)], isMasked, all.Max(each => each.Terms.Colluders));
+        study = AgreeOnRecipe(run, study, all);
+        return mayChange ? PrivateCore.Choose(run, study, sites) : study;
+    }
+
+    /// <summary>Returns the site's budget once it has answered a question, or null if it cannot pay.</summary>
+    public BudgetBalance? FindBalance(string question) => this switch
+    {
+        _ when Stored.ContainsKey(question) => Before,
+        { Excess: null } => After,
+        _ => null,
+    };
+
+    private static (string Site, SitePrivacy Terms)[] ListTerms(IReadOnlyList<(string Site, SiteTable Table)> sites) =>
+        [.. sites.Select(each =>
+            (each.Site, each.Table.Privacy ?? throw new MalformedInputException(each.Site, "the site has stated no budget.")))];
 
     private bool ProtectsGroups(string question) => HasGroups && (RecordsUnits || !Stored.ContainsKey(question));
 

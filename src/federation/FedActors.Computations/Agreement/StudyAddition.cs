@@ -11,6 +11,9 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
 
     public IReadOnlyList<string>? MissingWords { get; init; }
 
+    /// <summary>The site's budget after a private run; null for other runs.</summary>
+    public BudgetBalance? Budget { get; init; }
+
     /// <summary>Appends the words that no other newcomer has brought, so every earlier level keeps its index.</summary>
     public Study Widen(Study study)
     {
@@ -20,6 +23,7 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
         return study.AddFindings(Findings) with
         {
             Columns = [.. study.Columns.Select(Append)],
+            Privacy = Budget is null ? study.Privacy : study.Privacy!.AddBudget(Site, Budget),
             CellMin = Math.Max(study.CellMin, CellMin),
             RowsPerPerson = Math.Max(study.RowsPerPerson, RowsPerPerson),
             MissingWords = MissingWords is null or [] ? study.MissingWords : [.. (study.MissingWords ?? []).Union(MissingWords)],

@@ -9,6 +9,11 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
     /// <exception cref="AgreementException">The site cannot join. The message names none of its values.</exception>
     public StudyAddition Review(string site, SiteTable table)
     {
+        if (run.PrivateStudy() is { } declared)
+        {
+            return PrivateCore.Review(declared, study, site, table);
+        }
+
         RequireSameTask(table);
         Dictionary<string, string[]> levels = [];
         List<Finding> findings = [.. Finding.CopiedRows.Find(table.HoldOut is { HasCopies: true } ? [site] : [])];

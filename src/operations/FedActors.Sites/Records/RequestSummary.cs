@@ -52,12 +52,21 @@ internal static class RequestSummary
         .. StudyRequestSummary.Analyses(request),
         (ProtectionHeading, $"differential privacy for each person at up to {Figures.Count(privacy.SitesPerPerson, "site")}, "
             + $"epsilon {privacy.Epsilon} at delta {privacy.Delta:0.##e0}; "
-            + DescribeSharing(request.Description.Protection.IsMasked, request.Colluders ?? privacy.Colluders)),
+            + DescribeSharing(request.Description.Protection.IsMasked, request.Colluders ?? privacy.Colluders)
+            + DescribeAttendance(request)),
         .. request.Guarantee is { } statement
         ? [("Guarantee", $"the result will state: {statement}")]
         : Array.Empty<(string, string)>(),
         (LeavingHeading, "sums with noise; whether the site offers these columns; the state of its privacy budget"),
     ];
+
+    private static string DescribeAttendance(SiteRequest request) => request switch
+    {
+        _ when !request.Description.AllowsCore() => "",
+        { Description.Protection.IsMasked: true, RevealsNoisySums: false } =>
+            "; the run cannot do without this site, but others may come and go",
+        _ => "; unless the noise is shared, sites may come and go, and the seed node may learn this site's own noisy sums",
+    };
 
     private static string DescribeSharing(bool isMasked, int? colluders) => (isMasked, colluders) switch
     {

@@ -36,6 +36,10 @@ internal sealed record SiteRequest(string Federation, RunDescription Description
     /// <summary>The fewest colluders for which this site sizes the noise of <c>person-privacy</c>; null for other runs.</summary>
     public int? Colluders { get; init; }
 
+    /// <summary>Whether a masked private run may do without this site. An approval without this does not cover that.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RevealsNoisySums { get; init; }
+
     /// <summary>Returns a copy without the fields that may change while an approval remains valid.</summary>
     public SiteRequest Lasting() =>
         this with { Rows = null, CloseTo = null, Guarantee = null, Colluders = null, Study = Study?.Lasting(),
