@@ -7,9 +7,11 @@ namespace FedActors.Analyses.Scores;
 internal static class StudyEvidence
 {
     /// <summary>Returns the result with its findings, under the keys that JSON has for them.</summary>
-    public static AnalysisResult Assess(AnalysisResult result, Study study)
+    public static AnalysisResult Assess(AnalysisResult result, Study study, StudyAttendance? attendance = null) =>
+        AddFindings(result, Finding.FindAll(AddAttendance(Gather(result, study), attendance)));
+
+    public static AnalysisResult AddFindings(AnalysisResult result, Finding[] findings)
     {
-        Finding[] findings = Finding.FindAll(Gather(result, study));
         if (findings is [])
         {
             return result;
@@ -26,7 +28,7 @@ internal static class StudyEvidence
 
         IEnumerable<string> sentences =
             findings.Select(each => each.Describe()).Select(text => char.ToUpperInvariant(text[0]) + text[1..]);
-        return result with { Findings = findings, Warnings = [.. result.Warnings ?? [], .. sentences] };
+        return result with { Findings = [.. result.Findings ?? [], .. findings], Warnings = [.. result.Warnings ?? [], .. sentences] };
     }
 
     public static TableFit DescribeFit(string label, IEnumerable<FeatureImportance> importance) =>
@@ -57,6 +59,22 @@ internal static class StudyEvidence
             OnData = result is { Training: null, Summary: null }
                 ? evidence.OnData
                 : [.. study.Findings ?? [], .. evidence.OnData],
+        };
+    }
+
+    private static ModelEvidence AddAttendance(ModelEvidence evidence, StudyAttendance? attendance)
+    {
+        if (attendance is null)
+        {
+            return evidence;
+        }
+
+        string[] ListSites(Func<SiteAttendance, bool> matches) => [.. attendance.Sites.Where(matches).Select(site => site.Site)];
+        bool hasScores = evidence.Summary is { Scores: not [] } && attendance.Sites.Any(site => site.Scored);
+        return evidence with
+        {
+            LostSites = ListSites(site => attendance.Restarts > 0 && site.Sums == 0),
+            UnscoredSites = ListSites(site => hasScores && !site.Scored),
         };
     }
 

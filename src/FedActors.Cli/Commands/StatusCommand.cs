@@ -48,7 +48,7 @@ internal static class StatusCommand
     {
         try
         {
-            return status is { Run: { IsStudy: false } and ({ Committed: > 0 } or { IsFailing: true }) and var run, Store.IsReachable: true } ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
+            return status is { Run: { MeasuresSites: true } and ({ Committed: > 0 } or { IsFailing: true }) and var run, Store.IsReachable: true } ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
         }
         catch (ProblemException)
         {

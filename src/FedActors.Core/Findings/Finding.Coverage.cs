@@ -5,6 +5,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(BeganWithout), "began-without")]
 [JsonDerivedType(typeof(ModelPredatesJoin), "model-predates-join")]
 [JsonDerivedType(typeof(ScoreIncomplete), "score-incomplete")]
+[JsonDerivedType(typeof(SitesLost), "sites-lost")]
 [JsonDerivedType(typeof(RareClass), "rare-class")]
 [JsonDerivedType(typeof(ScarceClass), "scarce-class")]
 [JsonDerivedType(typeof(FewRounds), "few-rounds")]
@@ -14,6 +15,7 @@ internal partial record Finding
     [
         .. SitesDeparted.Find(evidence),
         .. ModelPredatesJoin.Find(evidence),
+        .. SitesLost.Find(evidence),
         .. FewRounds.Find(evidence),
         .. ScoreIncomplete.Find(evidence),
     ];
@@ -43,6 +45,17 @@ internal partial record Finding
                 ? $"{absence} No later model proved clearly better, so the model of round {ExportedRound} is exported."
                 : $"{absence} The other sites trained the model until round {ExportedRound}, so it may suit them better.";
         }
+    }
+
+    /// <summary>Sites that had left when a study's fit began again.</summary>
+    public sealed record SitesLost(IReadOnlyList<string> Sites) : Finding
+    {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence) =>
+            evidence.LostSites is [] ? [] : [new SitesLost(evidence.LostSites)];
+
+        public override string Describe() =>
+            $"the fit began again when its sites changed, so the model has learnt nothing from {string.Join(", ", Sites)}. "
+            + "To include all sites, repeat the run while they are connected.";
     }
 
     /// <summary>The first wait has expired, and the run has begun with its quorum.</summary>
@@ -76,6 +89,11 @@ internal partial record Finding
         /// <summary>A cluster's score comes from the sites that are present at the end.</summary>
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
+            if (evidence.UnscoredSites is not [])
+            {
+                yield return new ScoreIncomplete(evidence.UnscoredSites, Classes: []);
+            }
+
             int? omittedCount = evidence.Sites.TookPart - evidence.Sites.MetricsCentres;
             if (evidence.Last is not { } last || omittedCount is null or <= 0)
             {

@@ -23,7 +23,7 @@ internal sealed class ComputeStep : IRunStep
         });
         run.Progress.Fix(cohort);
         run.Term.WhileLeading(() => Admit(run, study, newcomers));
-        RunMeasurement? measurement = newcomers is null ? null : new(run, dimension: 0);
+        RunMeasurement? measurement = run.Options.Run.SelectsAll ? new(run, dimension: 0) : null;
         Task rounds = MainRounds.LeadAsync(run, async () =>
         {
             lines = new StudyLines(run, cohort);

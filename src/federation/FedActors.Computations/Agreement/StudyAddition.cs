@@ -1,3 +1,5 @@
+using FedActors.Analyses.Privacy;
+
 namespace FedActors.Computations.Agreement;
 
 /// <summary>What a newcomer adds to a study that has begun. <see cref="StudyGrowth"/> decides that.</summary>

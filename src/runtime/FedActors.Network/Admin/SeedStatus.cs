@@ -128,6 +128,14 @@ internal sealed record RunStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Sites { get; init; }
 
+    /// <summary>Whether a study's settings let its sites change. <see cref="Sites"/> then lists those of the latest sum.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayChangeSites { get; init; }
+
+    /// <summary>Whether the seed node measures the sites' participation.</summary>
+    [JsonIgnore]
+    public bool MeasuresSites => !IsStudy || MayChangeSites;
+
     /// <summary>The number of sites in the run; null once it has ended.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Members { get; init; }
@@ -185,6 +193,10 @@ internal sealed record RunStatus(
     /// <inheritdoc cref="CentresSummary.Leak"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
+
+    /// <summary>The sites that a model's study cannot do without; null if its settings fix the sites, and until it begins.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Indispensable { get; init; }
 
     /// <inheritdoc cref="CentresSummary.CodeWarning"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
