@@ -130,8 +130,19 @@ internal sealed class FixCohortStep : IRunStep
         return Math.Max(run.Progress.Quorum.UploadsMin, isMasked ? masksMin : 1);
     }
 
-    private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked) =>
-        run.Options.Run is { SelectsAll: true, IsRegion: false } ? StudyCore.Choose(ListTables(sites), isMasked) : null;
+    private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked)
+    {
+        if (!MayChange(run))
+        {
+            return null;
+        }
+
+        return sites is not [] && run.Options.PrivateStudy() is { } declared
+            ? SitePrivacy.Agree(declared, isMasked, ListTables(sites), mayChange: true).Core
+            : StudyCore.Choose(ListTables(sites), isMasked);
+    }
+
+    private static bool MayChange(RunScope run) => run.Options.Run is { SelectsAll: true, IsRegion: false };
 
     private static (string Site, SiteTable Table)[] ListTables(ReportedTable[] sites) =>
         [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
@@ -172,13 +183,6 @@ internal sealed class FixCohortStep : IRunStep
             (string Site, SiteTable)[] tables = ListTables(sites);
             bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
             Study study = MergeColumns(run, needs, sites, isMasked) with { IsMasked = isMasked, Seed = run.Options.Seed };
-            if (isMasked && study.Core is not [] && sites.Length < SecAggSetting.CohortMin)
-            {
-                // Only the merge shows whether a private run shares its noise, which rules out a core.
-                const int Least = SecAggSetting.CohortMin;
-                return Wait(run, new RunNotice.TooFewSites(need.Ready, Least, Least), need with { SitesMin = Least });
-            }
-
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
