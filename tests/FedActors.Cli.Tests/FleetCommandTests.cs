@@ -1,5 +1,5 @@
 using System.Text.Json;
-using FedActors.Configuration;
+using FedActors.Configuration.Reading;
 using FedActors.Simulation.Devices;
 using FedActors.Simulation.Scenarios;
 
