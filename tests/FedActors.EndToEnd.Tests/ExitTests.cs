@@ -43,7 +43,7 @@ public sealed partial class ExitTests
         [typeof(SiteTable)] =
             "CellMin ChecksEvents ChecksOutcomes Classes Columns GivesSums GroupName GroupSize GrowsTrial HasDependentRows "
             + "HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
-            + "RowsPerPerson SeriesColumn SitesMin",
+            + "RowsPerPerson SeriesColumn SitesMin StaggersTrees",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",

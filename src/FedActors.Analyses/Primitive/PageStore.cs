@@ -54,6 +54,10 @@ internal sealed class PageStore
         }
     }
 
+    /// <summary>Returns the head of the list that has only the oldest items of another.</summary>
+    public string? Truncate(string? head, int count) =>
+        NewestFirst(head).Reverse().Take(count).Aggregate((string?)null, (list, item) => Append(list, item));
+
     /// <summary>Returns all pages in the order of their keys.</summary>
     public byte[][] All()
     {

@@ -58,6 +58,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool LacksTrial { get; init; }
 
+    /// <summary>Whether all nodes know the queries that advance several trees at once.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool StaggersTrees { get; init; }
+
     /// <summary>Whether the run asks for bin edges without extremes, and all nodes know the queries that find them.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool ProtectsEdges { get; init; }

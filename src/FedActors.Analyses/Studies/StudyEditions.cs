@@ -19,6 +19,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
     {
         (string? grown, StudyEdition known) = _last;
         bool isSame = grown == state.Grown && known.Study.SharesHoldOut == state.SharesHoldOut
+            && known.Study.StaggersTrees == state.StaggersTrees
             && known.Study.Restarts == (state.Attendance?.Restarts ?? 0)
             && (state.Attendance?.Cohort ?? []).SequenceEqual(known.Study.Cohort ?? [])
             && (state.ScarceClasses ?? []).SequenceEqual(known.Study.ScarceClasses ?? []);
@@ -34,6 +35,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
         study = study.AddFindings(findings) with
         {
             SharesHoldOut = state.SharesHoldOut,
+            StaggersTrees = state.StaggersTrees,
             Split = state.SharesHoldOut == study.SharesHoldOut ? study.Split : null,
             ScarceClasses = state.ScarceClasses,
             Restarts = state.Attendance?.Restarts ?? 0,

@@ -15,6 +15,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SharesHoldOut { get; init; }
 
+    /// <summary><see cref="Study.StaggersTrees"/> when the run began.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool StaggersTrees { get; init; }
+
     /// <inheritdoc cref="Study.ScarceClasses"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? ScarceClasses { get; init; }

@@ -29,8 +29,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     private readonly PageStore _pages = problem.Study.Pages ?? new PageStore();
     private readonly PooledQuantiles _quantiles = new(problem.Study, keepsExtremes: !problem.Study.ProtectsEdges);
     private readonly TreeCountSearch _search = new(problem);
-    private readonly SeedBooster?[] _trials = new SeedBooster?[TrainingRows.TrialFolds];
-    private SeedBooster? _booster;
+    private readonly ConcurrentDictionary<(int? Fold, string Setup), SeedBooster> _boosters = new();
 
     private TreeModel? Earlier => problem.Options.From is not { } key ? null
         : field ??= EarlierModel.Translate(TreeModel.Read(JsonElement.Parse(_pages.Get(key))), problem);
@@ -66,7 +65,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     public SumLayout Layout(BoostQuery query) => query switch
     {
-        { Level: not null } or { Trials: not null } => LevelsOf(query).Aggregate(new SumLayout { HasHistograms = true },
+        { Level: not null } or { Trials: not null } => LevelsOf(query).Aggregate(
+            new SumLayout { HasHistograms = true, IsSampled = LevelsOf(query).Any(each => each.Level.IsSampled) },
             (layout, each) => layout.Fixed(Field(Behind, each.Fold)).Fixed(Field(Sums, each.Fold), each.Level.Length)),
         { Binning: { } binning } => _quantiles.AddTo(new SumLayout().Fixed(LabelSum), binning.Columns),
         _ => _search.AddCensus(LabelCensus.Layout(problem)),
@@ -90,7 +90,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             {
                 SiteBooster booster = data.Cached((this, fold), () => new SiteBooster(problem, _metrics, data,
                     fold is null ? TrainingRows.Of(problem, data) : TrainingRows.ForTrial(problem, data, fold.Value)));
-                sum.Integers(Field(Behind, fold))[0] = booster.TryAnswer(level, sum.Memory(Field(Sums, fold))) ? 0 : 1;
+                sum.Integers(Field(Behind, fold))[0] = booster.TryAnswer(level, sum.Stride, sum.Memory(Field(Sums, fold))) ? 0 : 1;
             }
         }
         else if (query.Binning is { } binning)
@@ -111,6 +111,35 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         _ => Begin(state, LabelCensus.Read(problem, total), total),
     }) with { Step = state.Step + 1 };
 
+    /// <inheritdoc cref="IFollowsAttendance{TState}.Regroup"/>
+    public BoostState? Regroup(BoostState state, CohortChange change)
+    {
+        if (state.Training is not { } training)
+        {
+            // The labels' mean needs the cohort that counted them. A newcomer is worth new edges if they lose nobody's values.
+            bool beginsAgain = state.Labels?.Mean is null || change is { EarlierColumns: not null } or { Newcomers: not [], Absent: [] };
+            return beginsAgain ? Start() with { Step = state.Step } : state;
+        }
+
+        if (training.Cohort is null)
+        {
+            return null;
+        }
+
+        var regrouping = new TreeRegrouping(problem, _pages, change);
+        bool hasSearch = state.Choice is { Trials: > 0 };
+        int limit = hasSearch ? problem.Options.Count : CountOf(state);
+        int best = state.Choice?.Trees ?? (training.BestValue is null ? limit : training.BestIteration);
+        BoostState next = state with
+        {
+            Training = regrouping.Apply(training, best, limit),
+            Trials = state.Trials?.Select(trial => trial with { Training = regrouping.Apply(trial.Training!, best, limit) }).ToArray(),
+        };
+        return hasSearch && regrouping.BringsNewcomer(training)
+            ? next with { Choice = state.Choice! with { Trees = next.IterationsMin, Stop = null } }
+            : next;
+    }
+
     public AnalysisResult Finish(BoostState state) => describe(Outcome(state));
 
     public BoostOutcome Outcome(BoostState state)
@@ -124,7 +153,13 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         Tree[] trees = [.. booster.Ensemble(training, kept).Select((tree, index) =>
             Earlier is { } earlier && index >= earlier.Trees.Count ? EarlierModel.Extend(tree, earlier, problem) : tree)];
         var model = new TreeModel(problem.Objective, problem.Label, Earlier?.Features ?? problem.Features, booster.Setup.BaseMargins, trees);
-        return new BoostOutcome(model, state.Labels!, trained, kept, _metrics.Names, history)
+        LabelCensus labels = state.Labels!;
+        if (training.Cohort is { ChangedAt: not null } cohort)
+        {
+            labels = labels with { Rows = cohort.KnownRows, TestRows = history is [] ? 0 : cohort.ScoredRows };
+        }
+
+        return new BoostOutcome(model, labels, trained, kept, _metrics.Names, history)
         {
             Choice = state.Choice is { } choice ? choice with { Losses = ValidationLosses(state) } : null,
         };
@@ -193,7 +228,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
                 _metrics.ClassesIn(total.Span(Field(Sums, trial.Fold))[^_metrics.Length..].ToArray());
             next = next with
             {
-                Choice = state.Scored > 0 ? _search.Update(state.Choice!, ValidationLosses(next)!)
+                Choice = state.Scored > 0 ? _search.Update(state.Choice!, ValidationLosses(next)!, next.IterationsMin)
                     : _search.CheckClasses(state.Choice!, state.Labels!, [.. state.Trials!.SelectMany(ClassesOf)]),
             };
         }
@@ -202,17 +237,13 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             && training.Iteration >= choice.Trees ? next with { Training = BoosterOf(state).Stop(training) } : next;
     }
 
-    private SeedBooster BoosterOf(BoostState state, FoldTrial trial) =>
-        _trials[trial.Fold] ??= BoosterWith(BoosterOf(state).Setup, state, isTrial: true);
-
-    private SeedBooster BoosterOf(BoostState state) => _booster ??= BoosterWith(
-        JsonSerializer.Deserialize(_pages.Get(state.Training!.Setup), BoostJson.Default.BoostSetup)!, state);
-
-    private SeedBooster BoosterWith(BoostSetup setup, BoostState state, bool isTrial = false) =>
-        new(problem, _metrics, _pages, setup, Earlier?.Trees ?? [], isTrial || state.Labels!.TestRows > 0)
+    private SeedBooster BoosterOf(BoostState state, FoldTrial? trial = null) => _boosters.GetOrAdd(
+        (trial?.Fold, (trial?.Training ?? state.Training!).Setup),
+        key => new SeedBooster(problem, _metrics, _pages, SeedBooster.LoadSetup(_pages, key.Setup), Earlier?.Trees ?? [],
+            hasTestRows: trial is not null || state.Labels!.TestRows > 0)
         {
             Models = 1 + (state.Trials?.Length ?? 0),
-        };
+        });
 
     private void CountValues(BinningQuery query, ISiteData data, SumWriter sum)
     {
@@ -238,8 +269,14 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         BoostSetup setup = labels.SetupWith(
             problem, [.. problem.StatedEdges.Select((stated, feature) => stated ?? searches.GetValueOrDefault(feature)?.Edges() ?? [])]);
         setup = setup with { BaseMargins = Earlier?.BaseMargins ?? setup.BaseMargins };
-        string key = _pages.Put(JsonSerializer.SerializeToUtf8Bytes(setup, BoostJson.Default.BoostSetup));
-        TrainingState first = SeedBooster.Start(key, problem.Outputs);
+
+        // Stated settings and existing run files keep the model that grows one tree after another.
+        if (problem is { Options.IsUntuned: true, Study: { StaggersTrees: true, Core: not null } })
+        {
+            setup = setup.Stagger(problem, labels.Rows);
+        }
+
+        TrainingState first = SeedBooster.Start(SeedBooster.StoreSetup(_pages, setup), problem, labels);
         FoldTrial[]? trials = state.Trials?.Select(trial => trial with { Training = first }).ToArray();
         return state with { Labels = labels, Searches = null, Training = first, Trials = trials };
     }

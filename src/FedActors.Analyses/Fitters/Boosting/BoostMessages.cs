@@ -24,6 +24,10 @@ internal sealed record BoostState(int Step, LabelCensus? Labels, EdgeSearch[]? S
     [JsonIgnore]
     public int Scored =>
         Trials?.Min(trial => trial.Training?.Iteration + (trial.Training is { StartsIteration: true } ? 0 : 1)) ?? 0;
+
+    /// <inheritdoc cref="TrainingState.IterationsMin"/>
+    [JsonIgnore]
+    public int IterationsMin => Math.Max(Training!.IterationsMin, Trials?.Max(trial => trial.Training?.IterationsMin) ?? 0);
 }
 
 /// <summary>A model that grows without one fold of the training rows.</summary>
@@ -52,6 +56,16 @@ internal sealed record TrainingState(string Setup)
 
     /// <summary>The trees that are still growing, or null if no more trees will be grown.</summary>
     public GrowthState? Growth { get; init; }
+
+    /// <summary>The growing trees of the following iterations; null unless the trees are staggered.</summary>
+    public GrowthState[]? Later { get; init; }
+
+    /// <summary>Null if the study has fixed sites.</summary>
+    public CohortState? Cohort { get; init; }
+
+    /// <summary>The fewest iterations with which the model has learnt from every newcomer.</summary>
+    [JsonIgnore]
+    public int IterationsMin => Cohort?.IterationsMin ?? 0;
 
     /// <summary>
     /// Whether the next query is the first of its iteration. Such a query delivers the previous iteration's trees and requests
@@ -99,6 +113,23 @@ internal sealed record LevelQuery(int Step, int Iteration, int Length, byte[] Gr
 
     /// <summary>All finished trees, including those of any earlier model that the run continues from.</summary>
     public byte[]? Ensemble { get; init; }
+
+    /// <summary>One for each unfinished iteration. If set, they replace <see cref="Growing"/> and <see cref="Nodes"/>.</summary>
+    public LaneQuery[]? Lanes { get; init; }
+
+    /// <summary>Whether a straggler may answer for a sample of its rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSampled { get; init; }
+
+    /// <summary>Whether the answer begins with a <see cref="CohortCensus"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AsksCensus { get; init; }
+
+    /// <summary>
+    /// The latest of <see cref="CohortState.Intercepts"/>, or all of them with <see cref="Setup"/>. If set, the metrics without
+    /// the newest trees precede the usual ones.
+    /// </summary>
+    public float[][]? Intercepts { get; init; }
 }
 
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -16,6 +16,9 @@ namespace FedActors.Analyses.Fitters.Boosting;
 /// </param>
 internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, double LabelBound, bool MostRowsRepeat)
 {
+    /// <summary>The probability with which a class without rows begins.</summary>
+    public const double EmptyClassShare = 1e-6;
+
     // Label magnitudes are counted in coarse buckets, each spanning a factor of 16, so that the counts reveal little about an
     // extreme label.
     private const int StepBits = 4, ExponentMin = -64, ExponentMax = 52, Steps = ((ExponentMax - ExponentMin) / StepBits) + 1;
@@ -24,7 +27,7 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     public double? Mean { get; init; }
 
     public static SumLayout Layout(TreeProblem problem) =>
-        new SumLayout().Fixed("rows", 4).Fixed("labels", problem.Classes > 0 ? problem.Classes : Steps)
+        new SumLayout().Fixed("rows", 4).Fixed("labels", CountCells(problem))
             .WithPeople(problem.Study, 1 + problem.Classes);
 
     /// <param name="capped">The labels that the model learns; null if they are those of the data.</param>
@@ -34,11 +37,17 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         sizes.CopyTo(sum.Integers("rows"));
         sum.WritePeople(problem.Study, () => [data.People.Subset(rows.Scored).All, .. data.People.Subset(rows.Training)
             .CountByCell(problem.Classes, at => problem.Classes > 0 ? (int)data[problem.Label.Name][rows.Training[at]] : -1)]);
-        Span<long> counts = sum.Integers("labels");
-        ReadOnlySpan<double> labels = capped ?? data[problem.Label.Name];
+        CountLabels(problem, capped ?? data[problem.Label.Name], rows.Training, sum.Integers("labels"));
+    }
+
+    public static int CountCells(TreeProblem problem) => problem.Classes > 0 ? problem.Classes : Steps;
+
+    /// <summary>Counts the classes of the training rows, or the magnitudes of all labels.</summary>
+    public static void CountLabels(TreeProblem problem, ReadOnlySpan<double> labels, int[] training, Span<long> counts)
+    {
         if (problem.Classes > 0)
         {
-            foreach (int row in rows.Training)
+            foreach (int row in training)
             {
                 counts[(int)labels[row]]++;
             }
@@ -74,7 +83,6 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     public static LabelCensus Read(TreeProblem problem, SumReader total)
     {
         long[] sizes = total.Integers("rows"), counts = total.Integers("labels");
-        int step = problem.Classes > 0 ? 0 : Array.FindLastIndex(counts, count => count > 0);
 
         // Secure aggregation does not hide a site's scores if only one or two sites contribute.
         bool isExposed = problem.Study is { IsMasked: true, CellMin: > 1 } && sizes[3] < SecAggSetting.CohortMin;
@@ -82,15 +90,22 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         var census = new LabelCensus(
             sizes[0], isExposed || (people?[0] ?? sizes[1]) < problem.Study.CellMin ? 0 : sizes[1],
             problem.Classes > 0 ? counts : [],
-            Math.ScaleB(4, ExponentMin + ((step + 1) * StepBits)), 2 * sizes[2] > sizes[0] + sizes[1]);
+            FindBound(problem, counts), 2 * sizes[2] > sizes[0] + sizes[1]);
+        census.RequireTrainable(problem, people?[1..] ?? census.Classes);
+        return census;
+    }
+
+    /// <summary>Returns <see cref="LabelBound"/> for the sum of <see cref="CountLabels"/>.</summary>
+    public static double FindBound(TreeProblem problem, long[] counts)
+    {
+        int step = problem.Classes > 0 ? 0 : Array.FindLastIndex(counts, count => count > 0);
         if (step == Steps - 1)
         {
             throw new AnalysisException($"\"{problem.Label.Name}\" has a value that is infinite or above 4.5e15 in magnitude. "
                 + "Correct or rescale the column.");
         }
 
-        census.RequireTrainable(problem, people?[1..] ?? census.Classes);
-        return census;
+        return Math.ScaleB(4, ExponentMin + ((step + 1) * StepBits));
     }
 
     /// <summary>
@@ -109,7 +124,7 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         float[] weights = [.. Classes.Select((rows, level) => (float)(options.ClassWeights.Count > 0 ? options.ClassWeights[level]
             : options.BalancesClasses && rows > 0 ? (double)Rows / (present * rows) : 1))];
         double[] masses = [.. Classes.Zip(weights, (rows, weight) => (double)rows * weight)];
-        double[] logs = [.. masses.Select(mass => Math.Log(mass > 0 ? mass / masses.Sum() : 1e-6))];
+        double[] logs = [.. masses.Select(mass => Math.Log(mass > 0 ? mass / masses.Sum() : EmptyClassShare))];
         float[] margins = problem.Objective == TreeObjective.Logistic ? [(float)(logs[1] - logs[0])]
             : [.. logs.Select(log => (float)(log - logs.Average()))];
         return new BoostSetup(edges, margins, weights, Math.ScaleB(2, Math.ILogB(float.BitDecrement(weights.Max()))), countsRows, hasFewRows);

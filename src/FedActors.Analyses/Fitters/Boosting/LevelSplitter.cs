@@ -15,17 +15,13 @@ internal sealed class LevelSplitter(SplitFinder finder)
 
     /// <summary>Splits the nodes of a batch and queues their children.</summary>
     /// <param name="histograms">The summed histograms of the batch's requested nodes, in order.</param>
-    public void Split(TreeGrowth growth, int iteration, OpenSiblings[] batch, HistogramLayout layout, ReadOnlySpan<long> histograms)
+    /// <param name="spansChange">Whether another cohort may have made the earlier splits.</param>
+    public void Split(
+        TreeGrowth growth, int iteration, OpenSiblings[] batch, HistogramLayout layout, ReadOnlySpan<long> histograms, bool spansChange)
     {
-        // Keep this round's parent histograms until the next round, because a round is processed again if its commit fails.
-        Release([.. growth.Open.Select(open => (iteration, open.Output, open.Parent))]);
         if (batch.Any(open => open.AsksBoth == 0 && !_kept.ContainsKey((iteration, open.Output, open.Parent))))
         {
-            for (int i = 0; i < growth.Open.Count; i++)
-            {
-                growth.Open[i] = growth.Open[i] with { AsksBoth = 1 };
-            }
-
+            growth.ForgetHistograms();
             return;
         }
 
@@ -46,7 +42,7 @@ internal sealed class LevelSplitter(SplitFinder finder)
                     TensorPrimitives.Subtract(parent.AsSpan(0, layout.Length), histograms[..layout.Length], histogram);
                 }
 
-                if (!SplitNode(growth, (iteration, open.Output, node), histogram, layout))
+                if (!SplitNode(growth, (iteration, open.Output, node), histogram, layout, spansChange))
                 {
                     ArrayPool<long>.Shared.Return(histogram);
                 }
@@ -57,7 +53,8 @@ internal sealed class LevelSplitter(SplitFinder finder)
     }
 
     /// <summary>Splits a node if its best split has enough gain. Returns whether the node's histogram is cached.</summary>
-    private bool SplitNode(TreeGrowth growth, (int Iteration, int Output, int Node) key, long[] histogram, HistogramLayout layout)
+    private bool SplitNode(
+        TreeGrowth growth, (int Iteration, int Output, int Node) key, long[] histogram, HistogramLayout layout, bool spansChange)
     {
         GradientSum sum = GradientSum.At(histogram, 0, layout.Format);
         if (key.Node == 0)
@@ -66,12 +63,13 @@ internal sealed class LevelSplitter(SplitFinder finder)
         }
 
         NodeTotals totals = growth.TotalsOf(key.Output, key.Node);
-        if (totals.Sum != sum)
+        if (totals.Sum != sum && !spansChange)
         {
             throw new AnalysisException("the histograms of a tree node do not add up to the totals recorded when its parent "
                 + "was split. A site's rows changed during training, or an answer is corrupt. Start the run again.");
         }
 
+        totals = totals with { Sum = sum };
         if (!finder.CanSplit(totals) || finder.Find(totals, histogram, layout) is not var (split, left, right))
         {
             return false;
@@ -88,7 +86,8 @@ internal sealed class LevelSplitter(SplitFinder finder)
         return hasRoom && _kept.TryAdd(key, histogram);
     }
 
-    private void Release(HashSet<(int, int, int)> needed)
+    /// <summary>Keeps only this round's parent histograms, which are needed again if the round's commit fails.</summary>
+    public void Release(HashSet<(int, int, int)> needed)
     {
         foreach (((int, int, int) key, long[] histogram) in _kept)
         {

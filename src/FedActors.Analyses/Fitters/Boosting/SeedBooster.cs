@@ -1,4 +1,3 @@
-using System.Numerics;
 using FedActors.Analyses.Fitters.Histograms;
 using FedActors.Analyses.SavedModels.TreeModels;
 
@@ -13,36 +12,58 @@ namespace FedActors.Analyses.Fitters.Boosting;
 internal sealed class SeedBooster(
     TreeProblem problem, TestMetrics metrics, PageStore pages, BoostSetup setup, IReadOnlyList<Tree> earlier, bool hasTestRows)
 {
-    private const int AnswerLengthMax = 1 << 21, PaddedLengthMin = 1 << 13;
-
-    private readonly SplitFinder _finder = new(problem, setup);
-    private readonly Lock _gate = new();
-    private LevelSplitter? _splitter;
+    private readonly LearningCurve _curve = new(metrics, pages, setup);
 
     public BoostSetup Setup => setup;
 
     /// <summary>The number of models that share each answer.</summary>
     public int Models { get; init; } = 1;
 
+    private TreeLanes Lanes => field ??= new TreeLanes(problem, setup, Models);
+
     public static bool IsFinished(TrainingState state) => state is { Growth: null, StartsIteration: false };
 
-    public static TrainingState Start(string setupKey, int outputs) =>
-        new(setupKey) { Growth = new TreeGrowth(outputs).Save(), StartsIteration = true, Resends = true };
+    public static string StoreSetup(PageStore pages, BoostSetup setup) =>
+        pages.Put(JsonSerializer.SerializeToUtf8Bytes(setup, BoostJson.Default.BoostSetup));
+
+    public static BoostSetup LoadSetup(PageStore pages, string key) =>
+        JsonSerializer.Deserialize(pages.Get(key), BoostJson.Default.BoostSetup)!;
+
+    public static TrainingState Start(string setupKey, TreeProblem problem, LabelCensus labels) => new(setupKey)
+    {
+        Growth = new TreeGrowth(problem.Outputs).Save(), StartsIteration = true, Resends = true,
+        Cohort = problem.Study is { Core: not null, StaggersTrees: true } ? new(labels.Rows, labels.Classes, labels.Rows) : null,
+    };
 
     /// <summary>Ends growth between two iterations. The last one is still scored.</summary>
-    public TrainingState Stop(TrainingState state) => state with { Growth = null, StartsIteration = hasTestRows };
+    public TrainingState Stop(TrainingState state) => state with { Growth = null, Later = null, StartsIteration = hasTestRows };
 
     public LevelQuery Ask(TrainingState state, int step)
     {
-        var layout = new HistogramLayout(problem, setup, state.Iteration);
-        TreeGrowth? growth = state.Growth is null ? null : new TreeGrowth(state.Growth);
-        int[] nodes = growth is null ? []
-            : [.. BatchOf(growth, layout).SelectMany(open => growth.AskedOf(open).SelectMany(node => (int[])[open.Output, node]))];
-        bool asksMetrics = state.StartsIteration && hasTestRows;
-        int length = (Padded(nodes.Length / 2, layout) * layout.Length) + (asksMetrics ? metrics.Length : 0);
-        var query = new LevelQuery(step, state.Iteration, length, TreeCodec.ForSites(growth?.Trees ?? []), nodes, asksMetrics);
-        return state.Resends ? query with { Setup = setup, Ensemble = TreeCodec.ForSites(Ensemble(state, state.Iteration)) }
-            : state.StartsIteration ? query with { Previous = TreeCodec.ForSites(TreeCodec.Decode(pages.NewestFirst(state.Trees).First())) }
+        (LaneQuery[] lanes, int length) = Lanes.Ask(state);
+        float[][]? intercepts = state.Cohort?.Intercepts;
+        bool asksMetrics = state.StartsIteration && hasTestRows, asksCensus = state.Cohort is { IsCounted: false };
+        int scores = intercepts is null ? 1 : 2;
+        length += (asksCensus ? CohortCensus.CountValues(problem) : 0) + (asksMetrics ? scores * metrics.Length : 0);
+        var query = new LevelQuery(step, state.Iteration, length, [], [], asksMetrics)
+        {
+            AsksCensus = asksCensus, IsSampled = setup.IsStaggered, Intercepts = state.Resends ? intercepts : intercepts?[^1..],
+        };
+
+        // Nodes of earlier releases know only the first two forms.
+        query = lanes switch
+        {
+            [] => query,
+            [{ Task: LaneTask.Histograms } only] when !setup.IsStaggered => query with { Growing = only.Trees, Nodes = only.Nodes },
+            _ => query with { Lanes = lanes },
+        };
+        if (state.Resends)
+        {
+            return query with { Setup = setup, Ensemble = TreeCodec.ForSites([.. earlier, .. ListTrees(state, state.Iteration)]) };
+        }
+
+        return state.StartsIteration
+            ? query with { Previous = TreeCodec.ForSites(TreeCodec.Decode(pages.NewestFirst(state.Trees).First())) }
             : query;
     }
 
@@ -52,7 +73,7 @@ internal sealed class SeedBooster(
     {
         if (behind == 0)
         {
-            return Update(state, sums);
+            return state.Cohort is { IsCounted: false } ? Count(state, sums) : Update(state, sums);
         }
 
         return state.Resends
@@ -60,65 +81,70 @@ internal sealed class SeedBooster(
             : state with { Resends = true };
     }
 
-    public TrainingState Update(TrainingState state, ReadOnlySpan<long> sums)
+    /// <summary>Returns the earlier model's trees, followed by this run's trees up to the given number of iterations.</summary>
+    public Tree[] Ensemble(TrainingState state, int iterations)
+    {
+        Tree Weigh(Tree tree, int index) => state.Cohort?.Shift is { } shift && index / problem.Outputs >= shift.From
+            ? tree.MapLeaves(value => value * shift.Weights[index % problem.Outputs])
+            : tree;
+        return [.. earlier, .. ListTrees(state, iterations).Select(Weigh)];
+    }
+
+    /// <summary>Returns the test metrics before the first iteration and after each one.</summary>
+    public double[][] History(TrainingState state) => _curve.Read(state);
+
+    private IEnumerable<Tree> ListTrees(TrainingState state, int iterations) =>
+        pages.NewestFirst(state.Trees).Reverse().Take(iterations).SelectMany(TreeCodec.Decode);
+
+    /// <summary>Reads a cohort's first sum. The query is repeated only if its integers or intercepts did not suit the rows.</summary>
+    private TrainingState Count(TrainingState state, ReadOnlySpan<long> sums)
+    {
+        var census = CohortCensus.Read(problem, sums);
+        BoostSetup fitting = census.Fit(problem, setup);
+        CohortState cohort = new CohortCorrection(problem, setup).Count(state.Cohort!, census, state.Iteration);
+        bool isUsable = fitting == setup && (cohort.Intercepts?[^1] ?? []).SequenceEqual(state.Cohort!.Intercepts?[^1] ?? []);
+        return isUsable
+            ? Update(state with { Cohort = cohort }, sums[CohortCensus.CountValues(problem)..])
+            : state with { Cohort = cohort, Setup = StoreSetup(pages, fitting) };
+    }
+
+    private TrainingState Update(TrainingState state, ReadOnlySpan<long> sums)
     {
         if (state.StartsIteration && hasTestRows)
         {
-            state = Evaluate(state, metrics.Read(sums[^metrics.Length..].ToArray(), setup));
+            state = Evaluate(state with { History = _curve.Append(state, sums) });
         }
 
+        state = state with { StartsIteration = false, Resends = false };
         if (state.Growth is null)
-        {
-            return state with { StartsIteration = false, Resends = false };
-        }
-
-        var growth = new TreeGrowth(state.Growth);
-        var layout = new HistogramLayout(problem, setup, state.Iteration);
-        lock (_gate)
-        {
-            (_splitter ??= new LevelSplitter(_finder)).Split(growth, state.Iteration, BatchOf(growth, layout), layout, sums);
-        }
-
-        bool isLast = state.Iteration + 1 == problem.Options.Count;
-        return growth.Open.Count > 0 ? state with { Growth = growth.Save(), StartsIteration = false, Resends = false } : state with
-        {
-            Iteration = state.Iteration + 1, Trees = pages.Append(state.Trees, TreeCodec.WithStatistics(growth.Finish(_finder))),
-            Growth = isLast ? null : new TreeGrowth(problem.Outputs).Save(), StartsIteration = !isLast || hasTestRows, Resends = false,
-        };
-    }
-
-    /// <summary>Returns the earlier model's trees, followed by this run's trees up to the given number of iterations.</summary>
-    public Tree[] Ensemble(TrainingState state, int iterations) =>
-        [.. earlier, .. pages.NewestFirst(state.Trees).Reverse().Take(iterations).SelectMany(TreeCodec.Decode)];
-
-    /// <summary>Returns the test metrics before the first iteration and after each one.</summary>
-    public double[][] History(TrainingState state) =>
-        [.. pages.NewestFirst(state.History).Reverse().Select(page => MemoryMarshal.Cast<byte, double>(page).ToArray())];
-
-    private OpenSiblings[] BatchOf(TreeGrowth growth, HistogramLayout layout) => growth.Batch(HistogramsMax(layout));
-
-    private int HistogramsMax(HistogramLayout layout) =>
-        Math.Max(2, Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / (2 * Models)) / layout.Length);
-
-    /// <summary>
-    /// Returns the number of histograms in an answer. If the histograms are large, the number is rounded up to a power of two,
-    /// so that answers have few distinct lengths and buffers can be reused.
-    /// </summary>
-    private int Padded(int histograms, HistogramLayout layout) => layout.Length < PaddedLengthMin ? histograms
-        : Math.Min(HistogramsMax(layout), (int)BitOperations.RoundUpToPowerOf2((uint)histograms));
-
-    private TrainingState Evaluate(TrainingState state, double[] values)
-    {
-        TreeOptions options = problem.Options;
-        state = state with { History = pages.Append(state.History, MemoryMarshal.AsBytes(values.AsSpan())) };
-        if (options.BestBy is not { } name || state.Iteration + earlier.Count == 0)
         {
             return state;
         }
 
-        int direction = TestMetrics.DirectionOf(name);
-        double value = direction * values[Array.IndexOf(metrics.Names, name)];
-        state = value <= state.BestValue ? state : state with { BestIteration = state.Iteration, BestValue = value };
+        (state, Tree[]? finished) = Lanes.Update(state, sums);
+        if (finished is null)
+        {
+            return state;
+        }
+
+        state = state with { Iteration = state.Iteration + 1, Trees = pages.Append(state.Trees, TreeCodec.WithStatistics(finished)) };
+        return state.Iteration == problem.Options.Count ? Stop(state) : state with { StartsIteration = true };
+    }
+
+    private TrainingState Evaluate(TrainingState state)
+    {
+        TreeOptions options = problem.Options;
+        if (options.BestBy is not { } name || state.Iteration + earlier.Count == 0 || state.Iteration < state.IterationsMin)
+        {
+            return state;
+        }
+
+        // A change of the cohort rescales the curve, and with it the best value.
+        int direction = TestMetrics.DirectionOf(name), metric = Array.IndexOf(metrics.Names, name);
+        double[][] curve = _curve.Read(state);
+        double value = direction * curve[^1][metric];
+        bool isWorse = state.BestValue is not null && value <= direction * curve[state.BestIteration][metric];
+        state = isWorse ? state : state with { BestIteration = state.Iteration, BestValue = value };
         bool stops = value >= direction * options.Target
             || (options.Patience > 0 && state.Iteration - state.BestIteration >= options.Patience);
         return stops ? state with { Growth = null } : state;

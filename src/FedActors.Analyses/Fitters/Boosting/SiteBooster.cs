@@ -22,13 +22,14 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     private Shard[] _shards = [];
     private long[][] _partials = [];
     private int _iteration = -1;
-    private (int Iteration, HistogramLayout Layout)? _layout;
-    
+
+    // The test rows' margins without the newest trees. They are kept only after a change of the cohort.
+    private float[][] _earlierMargins = [];
 
     /// <summary>
     /// Writes the requested sums. Returns false if the site is missing earlier trees, which the seed node must then resend.
     /// </summary>
-    public bool TryAnswer(LevelQuery query, Memory<long> sums)
+    public bool TryAnswer(LevelQuery query, int stride, Memory<long> sums)
     {
         if (!CatchUp(query))
         {
@@ -36,21 +37,16 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
             return false;
         }
 
-        if (_layout?.Iteration != query.Iteration)
+        if (query.AsksCensus)
         {
-            _layout = (query.Iteration, new HistogramLayout(problem, _setup!, query.Iteration));
+            CohortCensus.Answer(problem, data, rows, _shards[..^1], sums.Span);
+            sums = sums[CohortCensus.CountValues(problem)..];
         }
 
-        HistogramLayout layout = _layout.Value.Layout;
-        int length = query.Nodes.Length / 2 * layout.Length;
-        if (query.Nodes.Length > 0)
-        {
-            AddHistograms(query, layout, sums[..length]);
-        }
-
+        AddLanes(query, _setup!.IsStaggered ? stride : 1, sums);
         if (query.AsksMetrics)
         {
-            metrics.Add(_shards[^1], _setup!, sums.Span[^metrics.Length..]);
+            AddMetrics(_shards[^1], query.Intercepts?[^1], sums.Span);
         }
 
         return true;
@@ -58,7 +54,9 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
 
     private bool CatchUp(LevelQuery query)
     {
-        if (query.Iteration == _iteration)
+        // In a study whose sites may change, resent trees can differ from those that the site has.
+        bool isReplaced = query.Setup is not null && problem.Study.Core is not null;
+        if (query.Iteration == _iteration && !isReplaced)
         {
             return true;
         }
@@ -68,13 +66,13 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
         if (query is { Setup: { } setup, Ensemble: { } ensemble })
         {
             Tree[] trees = TreeCodec.Decode(ensemble);
-            (_shards, _setup) = _setup is null ? (Divide(setup), setup) : (_shards, _setup);
-            _threads.Run(_shards.Length, shard => _shards[shard].Restart(trees));
+            (_shards, _setup) = (FitsShards(setup) ? _shards : Divide(setup), setup);
+            _threads.Run(_shards.Length, shard => Replay(_shards[shard], query, trees));
         }
         else if (query.Previous is { } previous && before >= 0 && query.Iteration == before + 1)
         {
             Tree[] trees = TreeCodec.Decode(previous);
-            _threads.Run(_shards.Length, shard => _shards[shard].Finish(trees));
+            _threads.Run(_shards.Length, shard => Advance(_shards[shard], query, before, trees));
         }
         else
         {
@@ -85,9 +83,64 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
         return true;
     }
 
+    private bool FitsShards(BoostSetup setup) => _setup?.Lead == setup.Lead && _setup.Edges.Length == setup.Edges.Length
+        && _setup.Edges.Zip(setup.Edges).All(pair => pair.First.SequenceEqual(pair.Second));
+
+    /// <summary>Adds the last trees one iteration at a time, which restores the gradients of each growing tree.</summary>
+    private void Replay(Shard shard, LevelQuery query, Tree[] trees)
+    {
+        int recent = Math.Min(query.Iteration, Math.Max(1, _setup!.Lead)), first = query.Iteration - recent;
+        shard.Restart(_setup);
+        shard.Add(trees[..^(recent * problem.Outputs)]);
+        KeepMargins(shard, query);
+        for (int iteration = query.Iteration; iteration <= first + _setup.Lead; iteration++)
+        {
+            Begin(shard, query, iteration, seen: first);
+        }
+
+        foreach ((int at, Tree[] finished) in trees.TakeLast(recent * problem.Outputs).Chunk(problem.Outputs).Index())
+        {
+            Advance(shard, query, first + at, finished);
+        }
+    }
+
+    private void Advance(Shard shard, LevelQuery query, int iteration, Tree[] finished)
+    {
+        KeepMargins(shard, query);
+        shard.Finish(iteration, finished);
+        Begin(shard, query, iteration + 1 + _setup!.Lead, seen: iteration + 1);
+    }
+
+    private void KeepMargins(Shard shard, LevelQuery query)
+    {
+        if (shard == _shards[^1] && query.Intercepts is not null)
+        {
+            _earlierMargins = [.. shard.Margins.Select(margins => margins.ToArray())];
+        }
+    }
+
+    /// <param name="seen">The number of iterations in the shard's margins.</param>
+    private void Begin(Shard shard, LevelQuery query, int iteration, int seen)
+    {
+        if (shard != _shards[^1])
+        {
+            shard.Begin(iteration, query.Intercepts?[^Math.Min(query.Intercepts.Length, 1 + query.Iteration - seen)]);
+        }
+    }
+
+    private void AddMetrics(Shard test, float[]? intercepts, Span<long> sums)
+    {
+        metrics.Add(test, test.Shift(test.Margins, intercepts), _setup!, sums[^metrics.Length..]);
+        if (intercepts is not null)
+        {
+            metrics.Add(test, test.Shift(_earlierMargins, intercepts), _setup!, sums[^(2 * metrics.Length)..]);
+        }
+    }
+
     private Shard[] Divide(BoostSetup setup)
     {
-        if (setup.BaseMargins.Length != problem.Outputs || setup.Edges.Length != problem.Features.Count)
+        if (setup.BaseMargins.Length != problem.Outputs || setup.Edges.Length != problem.Features.Count
+            || setup.Lead is < 0 or > TreeOptions.DepthMax + 1)
         {
             throw new DisclosureException("the query does not match the approved label and features");
         }
@@ -96,7 +149,8 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
         int Start(int shard) => (int)((long)rows.Training.Length * shard / count);
         var shards = new Shard[count + 1];
         _threads.Run(shards.Length, shard => shards[shard] = new Shard(
-            problem, setup, data, shard == count ? rows.Scored : rows.Training.AsMemory(Start(shard)..Start(shard + 1)))
+            problem, setup, data, shard == count ? rows.Scored : rows.Training.AsMemory(Start(shard)..Start(shard + 1)),
+            lanes: shard == count ? 1 : 1 + setup.Lead)
         {
             SamplingKeys = rows.SamplingKeys,
         });
@@ -104,9 +158,12 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
         return shards;
     }
 
-    private void AddHistograms(LevelQuery query, HistogramLayout layout, Memory<long> histograms)
+    private void AddLanes(LevelQuery query, int stride, Memory<long> sums)
     {
-        Tree[] growing = TreeCodec.Decode(query.Growing);
+        LaneQuery[] lanes = query.Lanes ?? [new(LaneTask.Histograms, query.Growing, query.Nodes)];
+        HistogramLayout[] layouts =
+            [.. lanes.Select((lane, at) => new HistogramLayout(problem, _setup!, query.Iteration + at, new(lane.Packing)))];
+        Memory<long> histograms = sums[..lanes.Zip(layouts, (lane, layout) => lane.CountValues(layout)).Sum()];
         _threads.Run(_shards.Length - 1, shard =>
         {
             Span<long> target = histograms.Span;
@@ -117,7 +174,11 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
                 target.Clear();
             }
 
-            _shards[shard].AddHistograms(query.Iteration, growing, query.Nodes, layout, target);
+            foreach ((int at, LaneQuery lane) in lanes.Index())
+            {
+                _shards[shard].AddSums(query.Iteration + at, lane, layouts[at], stride, target);
+                target = target[lane.CountValues(layouts[at])..];
+            }
         });
         foreach (long[] partial in _partials)
         {

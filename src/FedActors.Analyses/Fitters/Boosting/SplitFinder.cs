@@ -3,26 +3,6 @@ using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Boosting;
 
-/// <summary>
-/// The fixed-point gradient and Hessian sums of a set of rows. <paramref name="Rows"/> is 0 if histograms have no counts.
-/// </summary>
-[StructLayout(LayoutKind.Sequential)]
-internal readonly record struct GradientSum(long Gradient, long Hessian, long Rows)
-{
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static GradientSum At(ReadOnlySpan<long> histogram, int at, BinFormat format) => new(
-        histogram[at], histogram[at + 1] & ~(-1L << format.CountShift),
-        format.Width > 2 ? histogram[at + 2] : histogram[at + 1] >>> format.CountShift);
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static GradientSum operator +(GradientSum a, GradientSum b) =>
-        new(a.Gradient + b.Gradient, a.Hessian + b.Hessian, a.Rows + b.Rows);
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static GradientSum operator -(GradientSum a, GradientSum b) =>
-        new(a.Gradient - b.Gradient, a.Hessian - b.Hessian, a.Rows - b.Rows);
-}
-
 /// <summary>The gradient sums, weight bounds and depth of a node in a growing tree.</summary>
 /// <param name="Lower">The smallest weight that the monotone constraints of the node's ancestors allow.</param>
 /// <param name="Upper">The largest weight that the monotone constraints of the node's ancestors allow.</param>
@@ -62,6 +42,13 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
             Cover = (float)(node.Sum.Hessian * _hessianUnit),
         };
 
+    /// <summary>Values a leaf from a later sum. If too few rows are left in it, the model reveals nothing of them.</summary>
+    public TreeNode Revalue(NodeTotals node, GradientSum sum)
+    {
+        TreeNode leaf = LeafOf(node with { Sum = sum });
+        return sum.Rows < _rowsMin || sum.Hessian == 0 ? leaf with { Cover = LeafOf(node).Cover } : leaf;
+    }
+
     /// <summary>Returns the best split, with its child index not yet set, or null if no split has enough gain.</summary>
     public (TreeNode Split, NodeTotals Left, NodeTotals Right)? Find(NodeTotals node, ReadOnlySpan<long> histogram, HistogramLayout layout)
     {
@@ -70,8 +57,8 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
         foreach (int feature in layout.Features)
         {
             ReadOnlySpan<long> bins =
-                histogram.Slice(layout.Offsets[feature], setup.BinsOf(problem, feature) * layout.Format.Width);
-            best = (problem.Features[feature].Levels is null ? ScanNumbers(feature, bins, layout.Format)
+                histogram.Slice(layout.Offsets[feature], layout.Bins[feature].Count * layout.Format.Width);
+            best = (problem.Features[feature].Levels is null ? ScanNumbers(feature, bins, layout.Format, layout.Bins[feature])
                 : ScanLevels(feature, bins, layout.Format)) ?? best;
         }
 
@@ -93,9 +80,9 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private TreeNode? ScanNumbers(int feature, ReadOnlySpan<long> bins, BinFormat format)
+    private TreeNode? ScanNumbers(int feature, ReadOnlySpan<long> bins, BinFormat format, MergedBins merged)
     {
-        int direction = problem.Monotone[feature], firstRight = -1, width = format.Width;
+        int direction = problem.Monotone[feature], firstRight = -1, width = format.Width, filled = Math.Min(1, width - 1);
         bool missingGoesLeft = false;
         var screen = new Screen(_node.Sum.Gradient, _node.Sum.Hessian, _l2 / _hessianUnit);
         double bar = Bar;
@@ -103,7 +90,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
         for (int at = 0; at < bins.Length; at += width)
         {
             below += GradientSum.At(bins, at, format);
-            if (screen.Reaches(below, bar) && bins[at + 1] != 0 && Improves(below, direction))
+            if (screen.Reaches(below, bar) && bins[at + filled] != 0 && Improves(below, direction))
             {
                 (firstRight, bar) = (at + width, Bar);
             }
@@ -113,17 +100,19 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
         for (int at = below == left ? 0 : bins.Length - width; at > 0; at -= width)
         {
             left -= GradientSum.At(bins, at, format);
-            if (screen.Reaches(left, bar) && bins[at + 1] != 0 && Improves(left, direction))
+            if (screen.Reaches(left, bar) && bins[at + filled] != 0 && Improves(left, direction))
             {
                 (firstRight, missingGoesLeft, bar) = (at, true, Bar);
             }
         }
 
-        return firstRight < 0 ? null
-            : new TreeNode(feature, firstRight == bins.Length ? float.MaxValue : setup.Edges[feature][(firstRight / width) - 1], -1)
-            {
-                MissingGoesLeft = missingGoesLeft,
-            };
+        if (firstRight < 0)
+        {
+            return null;
+        }
+
+        float edge = firstRight == bins.Length ? float.MaxValue : setup.Edges[feature][merged.FindFirst(firstRight / width) - 1];
+        return new TreeNode(feature, edge, -1) { MissingGoesLeft = missingGoesLeft };
     }
 
     private TreeNode? ScanLevels(int feature, ReadOnlySpan<long> bins, BinFormat format)
@@ -207,7 +196,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     }
 
     private float Weight(GradientSum sum, NodeTotals bounds) =>
-        sum.Rows < _rowsMin ? 0 : Math.Clamp(FreeWeight(sum), bounds.Lower, bounds.Upper);
+        Math.Clamp(sum.Rows < _rowsMin ? 0 : FreeWeight(sum), bounds.Lower, bounds.Upper);
 
     private float FreeWeight(GradientSum sum) =>
         sum.Hessian < _hessianMin ? 0 : (float)(-sum.Gradient * GradientUnit / ((sum.Hessian * _hessianUnit) + _l2));

@@ -48,7 +48,7 @@ internal sealed class TestMetrics
     /// <summary>Returns 1 if larger values of a metric are better, otherwise -1.</summary>
     public static int DirectionOf(string name) => name is "loss" or "mean-absolute-error" ? -1 : 1;
 
-    public void Add(Shard rows, BoostSetup setup, Span<long> sums)
+    public void Add(Shard rows, float[][] margins, BoostSetup setup, Span<long> sums)
     {
         sums[0] += rows.Count;
         Span<double> probabilities = stackalloc double[_classes];
@@ -56,7 +56,7 @@ internal sealed class TestMetrics
         {
             if (_classes > 0)
             {
-                Probabilities(rows.Margins, row, probabilities);
+                Probabilities(margins, row, probabilities);
                 AddClass(probabilities, (int)rows.Labels[row], sums);
                 continue;
             }
@@ -64,12 +64,12 @@ internal sealed class TestMetrics
             if (setup.IsPoisson)
             {
                 // Only the loss is measured. 
-                double mean = Math.Exp(Math.Clamp(rows.Margins[0][row], -80, 80));
+                double mean = Math.Exp(Math.Clamp(margins[0][row], -80, 80));
                 AddFraction(sums, 0, Math.Min(1, PoissonLoss.Deviance(mean, rows.Labels[row]) / setup.GradientBound / LossMax));
                 continue;
             }
 
-            double error = Math.Min(1, Math.Abs((double)rows.Margins[0][row] - rows.Labels[row]) / setup.GradientBound);
+            double error = Math.Min(1, Math.Abs((double)margins[0][row] - rows.Labels[row]) / setup.GradientBound);
             double deviation = Math.Clamp(((double)rows.Labels[row] - setup.BaseMargins[0]) / setup.GradientBound, -1, 1);
             AddFraction(sums, 0, error * error);
             AddFraction(sums, 1, error);
@@ -109,6 +109,9 @@ internal sealed class TestMetrics
         return _curves == 0 ? metrics : [.. metrics, Enumerable.Range(0, _curves).Select(curve => Auc(sums, curve)).Average()
             ?? throw new AnalysisException("the AUC needs test rows of at least two classes. Raise data.csv.test-share.")];
     }
+
+    /// <summary>Whether enough rows were scored for <see cref="Read"/>. The sites that had them may have left.</summary>
+    public bool CanRead(long[] sums) => sums[0] > 0 && (_curves == 0 || ClassesIn(sums).Count() > 1);
 
     /// <summary>Returns the classes that a scored row has.</summary>
     public IEnumerable<int> ClassesIn(long[] sums) =>

@@ -39,7 +39,7 @@ internal sealed class TrainingRows
 
     private TrainingRows(TreeProblem problem, ISiteData data, TrainingRows all, int fold)
     {
-        (Training, SamplingKeys) = (all.Training, all.SamplingKeys);
+        (Training, WithValidation, SamplingKeys) = (all.Training, all.Training, all.SamplingKeys);
         if (fold > 0 && data.Times is not null && !problem.Options.SplitsByTimeAlone)
         {
             return;
@@ -60,6 +60,9 @@ internal sealed class TrainingRows
     }
 
     public int[] Training { get; }
+
+    /// <summary>The training rows before a fold was held out.</summary>
+    public int[] WithValidation { get => field ?? Training; }
 
     public int[] HeldOut { get; } = [];
 

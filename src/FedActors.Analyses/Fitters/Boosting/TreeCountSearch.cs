@@ -68,16 +68,23 @@ internal sealed class TreeCountSearch(TreeProblem problem)
         : choice with { LacksClass = present.Count < labels.Classes.Count(rows => rows > 0) };
 
     /// <param name="losses">The validation loss after 0, 1, 2, ... iterations.</param>
-    public TreeChoice Update(TreeChoice choice, double[] losses)
+    /// <param name="first">The fewest iterations that the model may keep.</param>
+    public TreeChoice Update(TreeChoice choice, double[] losses, int first = 0)
     {
-        // A new model keeps its first tree, even if no tree beats the constant prediction.
-        int grown = losses.Length - 1, best = Math.Max(choice.Trees, Array.IndexOf(losses, losses.Min()));
-        bool hasSettled = grown >= Patience && losses.Min() >= (1 - Tolerance) * losses[..^Patience].Min();
-        return choice with
+        if (losses.Length <= first)
         {
-            Trees = best,
-            Stop = hasSettled ? TreeStop.Converged : grown == problem.Options.Count ? TreeStop.Limit : null,
-        };
+            return choice;
+        }
+
+        // A new model keeps its first tree, even if no tree beats the constant prediction.
+        double[] open = losses[first..];
+        choice = choice with { Trees = Math.Max(choice.Trees, first + Array.IndexOf(open, open.Min())) };
+        if (open.Length > Patience && open.Min() >= (1 - Tolerance) * open[..^Patience].Min())
+        {
+            return choice with { Stop = TreeStop.Converged };
+        }
+
+        return losses.Length > problem.Options.Count ? choice with { Stop = TreeStop.Limit } : choice;
     }
 
     /// <summary>Small tables overfit sooner: at the default rate, 100 rows get 10 trees, and 10,000 or more get 100.</summary>

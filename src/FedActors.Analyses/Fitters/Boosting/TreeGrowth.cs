@@ -1,3 +1,4 @@
+using FedActors.Analyses.Fitters.Histograms;
 using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Boosting;
@@ -9,7 +10,7 @@ namespace FedActors.Analyses.Fitters.Boosting;
 internal readonly record struct OpenSiblings(int Output, int Parent, int AsksBoth);
 
 /// <summary>The stored form of <see cref="TreeGrowth"/>.</summary>
-internal sealed record GrowthState(byte[] Trees, byte[] Totals, byte[] Open);
+internal sealed record GrowthState(byte[] Trees, byte[] Totals, byte[] Open, int? Packing = null);
 
 /// <summary>
 /// The unfinished trees of one iteration. Nodes are split in breadth-first order, so the trees do not depend on how many nodes a
@@ -40,7 +41,11 @@ internal sealed class TreeGrowth
         }
 
         Open = [.. MemoryMarshal.Cast<byte, OpenSiblings>(state.Open)];
+        Packing = state.Packing;
     }
+
+    /// <summary>The <see cref="BinPacking.Code"/> of staggered trees; null until their gradients have been measured.</summary>
+    public int? Packing { get; set; }
 
     /// <summary>The queue of nodes to split. The trees are finished when it is empty.</summary>
     public List<OpenSiblings> Open { get; }
@@ -53,7 +58,18 @@ internal sealed class TreeGrowth
 
     public GrowthState Save() => new(
         TreeCodec.WithStatistics(Trees), MemoryMarshal.AsBytes<NodeTotals>([.. _totals.SelectMany(totals => totals)]).ToArray(),
-        MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(Open)).ToArray());
+        MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(Open)).ToArray(), Packing);
+
+    /// <summary>Asks for both children of each open split, because its own histogram is lost or out of date.</summary>
+    public void ForgetHistograms()
+    {
+        for (int i = 0; i < Open.Count; i++)
+        {
+            Open[i] = Open[i] with { AsksBoth = 1 };
+        }
+    }
+
+    public int[] ListLeaves(int output) => [.. Enumerable.Range(0, _nodes[output].Count).Where(node => _nodes[output][node].IsLeaf)];
 
     public NodeTotals TotalsOf(int output, int node) => _totals[output][node];
 
@@ -89,6 +105,21 @@ internal sealed class TreeGrowth
         _nodes[output][node] = split with { Left = _nodes[output].Count };
         _nodes[output].AddRange(TreeNode.Leaf(0), TreeNode.Leaf(0));
         _totals[output].AddRange(left, right);
+    }
+
+    /// <summary>Returns a tree whose leaves are valued from other sums than those that chose its splits.</summary>
+    public Tree Revalue(int output, SplitFinder finder, GradientSum[] leaves)
+    {
+        TreeNode[] nodes = [.. _nodes[output]];
+        for (int index = nodes.Length - 1, leaf = leaves.Length; index >= 0; index--)
+        {
+            TreeNode node = nodes[index];
+            nodes[index] = node.IsLeaf
+                ? finder.Revalue(TotalsOf(output, index), leaves[--leaf])
+                : node with { Cover = nodes[node.Left].Cover + nodes[node.Left + 1].Cover };
+        }
+
+        return new Tree(nodes);
     }
 
     /// <summary>Returns the trees with their leaf values.</summary>

@@ -7,11 +7,11 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>A site's side of all trees in a contest. Trees that start from a model get its margins as offsets.</summary>
 internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
 {
-    private readonly Dictionary<(bool IsStacked, int Fold), SiteBooster> _boosters = [];
+    private readonly Dictionary<(bool IsStacked, int Fold), StartedTrees> _boosters = [];
     private readonly Dictionary<(bool IsStacked, int Fold), Concealment> _concealments = [];
 
     /// <inheritdoc cref="SiteBooster.TryAnswer"/>
-    public bool TryAnswer(ContestQuery query, GrowthQuery growth, Memory<long> sums)
+    public bool TryAnswer(ContestQuery query, GrowthQuery growth, int stride, Memory<long> sums)
     {
         if (growth is { Fold: ContestRows.NoFold, Level.AsksMetrics: true })
         {
@@ -19,21 +19,14 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
         }
 
         (bool, int) key = (growth.IsStacked, growth.Fold);
-        if (growth.Start is { } start && !_boosters.ContainsKey(key))
+        if (growth.Start is { } start)
         {
-            // The folds' trees are not needed once the final ones grow.
-            foreach (var done in _boosters.Keys.Where(each => growth.Fold == ContestRows.NoFold && each.Fold != growth.Fold)
-                .ToArray())
-            {
-                _boosters.Remove(done);
-            }
-
-            _boosters[key] = CreateBooster(problem.RowsOf(query, data), query.Rows, growth, start);
+            Prepare(query, growth, start);
         }
 
-        if (_boosters.TryGetValue(key, out SiteBooster? booster))
+        if (_boosters.TryGetValue(key, out StartedTrees? trees))
         {
-            return booster.TryAnswer(growth.Level, sums);
+            return trees.Booster.TryAnswer(growth.Level, stride, sums);
         }
 
         _concealments.TryAdd(key, new Concealment());
@@ -52,6 +45,25 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
         return offsets;
     }
 
+    private void Prepare(ContestQuery query, GrowthQuery growth, PlannedModel start)
+    {
+        ContestRows rows = problem.RowsOf(query, data);
+        (bool, int) key = (growth.IsStacked, growth.Fold);
+        if (_boosters.GetValueOrDefault(key) is { } known && known.Rows == rows && known.Start.Link == start.Link
+            && known.Start.Weights.SequenceEqual(start.Weights))
+        {
+            return;
+        }
+
+        // The folds' trees are not needed if the final ones begin after them.
+        if (growth is { Fold: ContestRows.NoFold, Level.Setup.IsStaggered: false })
+        {
+            Array.ForEach([.. _boosters.Keys.Where(each => each.Fold != growth.Fold)], done => _boosters.Remove(done));
+        }
+
+        _boosters[key] = new StartedTrees(rows, start, CreateBooster(rows, query.Rows, growth, start));
+    }
+
     private SiteBooster CreateBooster(ContestRows rows, long allRows, GrowthQuery growth, PlannedModel start)
     {
         TreeProblem trees = TreeRecipe.Create(problem.Study, rows.Basis.Plan, start.Link, allRows, growth.IsStacked);
@@ -65,4 +77,6 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
         var planned = new SiteData(rows.Planned.Count, columns) { Threads = data.Threads };
         return new SiteBooster(trees, new TestMetrics(trees), planned, rows.Divide(growth.Fold));
     }
+
+    private sealed record StartedTrees(ContestRows Rows, PlannedModel Start, SiteBooster Booster);
 }

@@ -11,7 +11,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>The seed node's side of the trees that grow in one stage.</summary>
 internal sealed class TreeGrower(ContestProblem problem)
 {
-    private readonly ConcurrentDictionary<(bool IsStacked, int Fold), SeedBooster> _boosters = new();
+    private readonly ConcurrentDictionary<(bool IsStacked, int Fold, string Setup), SeedBooster> _boosters = new();
 
     public TreeEntry Start(WithTrees state, bool isStacked, int count)
     {
@@ -21,21 +21,38 @@ internal sealed class TreeGrower(ContestProblem problem)
             state.Setup.Labels.SetupWith(trees, [.. problem.PlanOf(state.Setup).SelectForTrees().Select(at => edges[at])]);
         setup = setup with { BaseMargins = problem.CreateLinear(state.Setup, state.Link, []).BaseMargins,
             IsPoisson = state.Link == Link.Log };
-        var first = SeedBooster.Start(problem.Store(setup, BoostJson.Default.BoostSetup), trees.Outputs);
-        FoldTrial[] trials = state is RefittingTrees ? [new FoldTrial(ContestRows.NoFold, Rows: 0, Sites: 0)] : state.Setup.Folds;
-        return new TreeEntry(isStacked, Array.ConvertAll(trials, trial => trial with { Training = first }), count);
+        setup = problem.Study.StaggersTrees ? setup.Stagger(trees, state.Setup.Labels.Rows) : setup;
+        var first = SeedBooster.Start(SeedBooster.StoreSetup(problem.Pages, setup), trees, state.Setup.Labels);
+        var final = new FoldTrial(ContestRows.NoFold, Rows: 0, Sites: 0);
+        TreeEntry entry = state is RefittingTrees
+            ? new(isStacked, [final], count)
+            : new(isStacked, state.Setup.Folds, count) { Final = setup.IsStaggered ? final : null };
+        return entry.MapModels(_ => first);
+    }
+
+    /// <summary>Prepares one kind of trees for another cohort. A newcomer lets trees that have ended grow again.</summary>
+    public TreeEntry Regroup(WithTrees state, TreeEntry entry, CohortChange change)
+    {
+        int limit = FindLimit(entry);
+        var regrouping = new TreeRegrouping(CreateProblem(state, entry.IsStacked, limit), problem.Pages, change)
+        {
+            BaseMargins = problem.CreateLinear(state.Setup, state.Link, []).BaseMargins,
+        };
+        TreeEntry next = entry.MapModels(trial => regrouping.Apply(trial.Training!, entry.Count, limit));
+        return entry.Final is { Training: { } final } && regrouping.BringsNewcomer(final)
+            ? next with { End = null, Loss = null, Count = next.ListModels().Max(trial => trial.Training!.IterationsMin) }
+            : next with { Loss = null };
     }
 
     public SeedBooster FindBooster(WithTrees state, TreeEntry entry, FoldTrial trial) =>
-        _boosters.GetOrAdd((entry.IsStacked, trial.Fold), _ =>
+        _boosters.GetOrAdd((entry.IsStacked, trial.Fold, trial.Training!.Setup), key =>
     {
-        bool isRefit = state is RefittingTrees;
-        int count = isRefit ? entry.Count : TreeRecipe.CountMax;
-        TreeProblem trees = CreateProblem(state, entry.IsStacked, count);
-        BoostSetup setup = problem.Load(trial.Training!.Setup, BoostJson.Default.BoostSetup);
-        return new SeedBooster(trees, new TestMetrics(trees), problem.Pages, setup, earlier: [], hasTestRows: !isRefit)
+        TreeProblem trees = CreateProblem(state, entry.IsStacked, FindLimit(entry));
+        BoostSetup setup = SeedBooster.LoadSetup(problem.Pages, key.Setup);
+        bool isScored = trial.Fold != ContestRows.NoFold;
+        return new SeedBooster(trees, new TestMetrics(trees), problem.Pages, setup, earlier: [], isScored)
         {
-            Models = state.Trees.Sum(each => each.Trials.Length),
+            Models = state.Trees.Sum(each => each.ListModels().Length),
         };
     });
 
@@ -63,13 +80,15 @@ internal sealed class TreeGrower(ContestProblem problem)
         }
 
         PlannedModel start = FindStart(state, isStacked: kind != CandidateKind.Trees, fold);
-        if (state.Trees.FirstOrDefault(each => each.IsStacked == (kind != CandidateKind.Trees)) is not { } entry)
+        TreeEntry? entry = state.Trees.FirstOrDefault(each => each.IsStacked == (kind != CandidateKind.Trees));
+        if (entry is null || kind < CandidateKind.Trees)
         {
             return start;
         }
 
-        FoldTrial trial = entry.Trials.First(each => each.Fold == fold);
-        return start with { Trees = FindBooster(state, entry, trial).Ensemble(trial.Training!, entry.Count) };
+        FoldTrial trial = entry.ListModels().First(each => each.Fold == fold);
+        int count = trial == entry.Final ? entry.FinalCount : entry.Count;
+        return start with { Trees = FindBooster(state, entry, trial).Ensemble(trial.Training!, count) };
     }
 
     /// <summary>Returns the validation loss after 0, 1, 2, ... iterations, as far as all folds have been scored.</summary>
@@ -83,6 +102,8 @@ internal sealed class TreeGrower(ContestProblem problem)
                 .Select(at => all.Sum(each => each.Rows * each.History[at][0]) / all.Sum(each => each.Rows)),
         ];
     }
+
+    private static int FindLimit(TreeEntry entry) => entry.Trials is [{ Fold: ContestRows.NoFold }] ? entry.Count : TreeRecipe.CountMax;
 
     private TreeProblem CreateProblem(WithTrees state, bool isStacked, int count) =>
         TreeRecipe.Create(problem.Study, problem.PlanOf(state.Setup), state.Link, state.Setup.Labels.Rows, isStacked, count);

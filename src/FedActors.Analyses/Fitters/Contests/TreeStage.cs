@@ -9,7 +9,8 @@ namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>
 /// Grows trees from a constant and trees on top of the best linear model, in the same rounds, until their validation losses stop
-/// falling. The refit grows the winner's trees again on all training rows.
+/// falling. Trees for all training rows grow beside them, and so learn from the same sites; the refit completes the winner's.
+/// With a node of an earlier release, the refit grows them from the start.
 /// </summary>
 internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTrees>
 {
@@ -21,9 +22,6 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
 
     // Trees are dropped if this many further spans of patience, at their present pace, would leave them clearly behind.
     private const double SpansAhead = 10, LeadMin = 0.1;
-
-    // A fifth more rows support a few more trees.
-    private const double RefitGrowth = 1.1;
 
     private readonly TreeGrower _grower = new(problem);
 
@@ -57,25 +55,40 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
 
     public static ContestState BeginRefit(ContestProblem problem, WithTrees race, Ranking ranking)
     {
-        bool IsNeeded(TreeEntry entry) => entry.Count > 0 && ranking.Winner.Kind switch
-        {
-            CandidateKind.Trees => !entry.IsStacked,
-            CandidateKind.LinearAndTrees => entry.IsStacked,
-            var kind => kind == CandidateKind.Average,
-        };
         var grower = new TreeGrower(problem);
-        var refit = new RefittingTrees(race.Setup, race.Link, race.Linear, Trees: [], ranking);
-        TreeEntry[] entries =
-            [.. race.Trees.Where(IsNeeded).Select(each => grower.Start(refit, each.IsStacked, (int)(RefitGrowth * each.Count)))];
-        return entries is [] ? Decide(problem, grower, refit) : refit with { Trees = entries };
+        var refit = new RefittingTrees(race.Setup, race.Link, race.Linear, race.Trees, ranking);
+        if (race.Trees is [{ Final: null }, ..])
+        {
+            IEnumerable<TreeEntry> needed = race.Trees.Where(entry => IsNeeded(ranking, entry));
+            refit = refit with { Trees = [.. needed.Select(entry => grower.Start(refit, entry.IsStacked, entry.FinalCount))] };
+        }
+
+        return ListDue(refit).Any() ? refit : Decide(problem, grower, refit);
+    }
+
+    /// <summary>Takes any state with trees. A newcomer reopens the race, also after the comparison.</summary>
+    public ContestState? Regroup(WithTrees state, CohortChange change)
+    {
+        if (!problem.Study.StaggersTrees)
+        {
+            return null;
+        }
+
+        TreeEntry[] entries = Array.ConvertAll(state.Trees, entry => _grower.Regroup(state, entry, change));
+        return state is not RacingTrees && entries.Any(entry => entry is { Final: not null, End: null })
+            ? new RacingTrees(state.Setup, state.Link, state.Linear, entries) { Step = state.Step }
+            : state with { Trees = entries };
     }
 
     public string Describe(WithTrees state)
     {
-        int iteration = 1 + state.Trees.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration));
-        return state is RefittingTrees
-            ? $"final model: tree {iteration} of {state.Trees.Max(entry => entry.Count)}"
-            : $"candidates: tree {iteration}";
+        if (state is not RefittingTrees)
+        {
+            return $"candidates: tree {1 + state.Trees.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration))}";
+        }
+
+        (TreeEntry longest, FoldTrial final) = ListDue(state).MaxBy(due => due.Entry.Count);
+        return $"final model: tree {1 + final.Training!.Iteration} of {(longest.Final is null ? longest.Count : longest.FinalCount)}";
     }
 
     public ContestQuery Ask(WithTrees state)
@@ -83,8 +96,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         GrowthQuery[] queries =
         [
             .. from entry in state.Trees
-               from trial in entry.Trials
-               where IsDue(entry, trial)
+               from trial in entry.ListModels()
+               where IsDue(state, entry, trial)
                let level = _grower.FindBooster(state, entry, trial).Ask(trial.Training!, state.Step)
                select new GrowthQuery(entry.IsStacked, trial.Fold, level)
                {
@@ -97,7 +110,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     }
 
     public SumLayout Layout(ContestQuery query) => query.Trees!.Index().Aggregate(
-        new SumLayout { HasHistograms = true },
+        new SumLayout { HasHistograms = true, IsSampled = query.Trees!.Any(each => each.Level.IsSampled) },
         (all, each) => all.Fixed(NameBehind(each.Index)).Fixed(NameSums(each.Index), each.Item.Level.Length));
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
@@ -110,38 +123,62 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         SiteTrees trees = data.Cached((problem, typeof(SiteTrees)), () => new SiteTrees(problem, data));
         foreach ((int at, GrowthQuery growth) in query.Trees!.Index())
         {
-            sum.Integers(NameBehind(at))[0] = trees.TryAnswer(query, growth, sum.Memory(NameSums(at))) ? 0 : 1;
+            sum.Integers(NameBehind(at))[0] = trees.TryAnswer(query, growth, sum.Stride, sum.Memory(NameSums(at))) ? 0 : 1;
         }
     }
 
     public ContestState Update(WithTrees state, SumReader total)
     {
         int asked = 0;
-        FoldTrial Advance(TreeEntry entry, FoldTrial trial)
+        TrainingState Advance(TreeEntry entry, FoldTrial trial)
         {
             int at = asked++;
             SeedBooster booster = _grower.FindBooster(state, entry, trial);
-            return trial with { Training =
-                booster.Advance(trial.Training!, total.Span(NameBehind(at))[0], total.Span(NameSums(at))) };
+            return booster.Advance(trial.Training!, total.Span(NameBehind(at))[0], total.Span(NameSums(at)));
         }
 
         TreeEntry[] entries = Array.ConvertAll(state.Trees, entry =>
         {
-            TreeEntry next = entry with { Trials =
-                Array.ConvertAll(entry.Trials, trial => IsDue(entry, trial) ? Advance(entry, trial) : trial) };
+            TreeEntry next = entry.MapModels(trial => IsDue(state, entry, trial) ? Advance(entry, trial) : trial.Training!);
             return state is RacingTrees && CountScores(next) > CountScores(entry) ? Judge(state, next) : next;
         });
         state = state with { Trees = entries };
-        return entries.Any(entry => entry.Trials.Any(trial => IsDue(entry, trial))) ? state : End(state);
+        return ListDue(state).Any() ? state : End(state);
     }
 
     private static string NameBehind(int at) => $"{at} behind";
 
     private static string NameSums(int at) => $"{at} histograms";
 
-    /// <summary>A fold that is ahead waits for the others, because its next tree may not be needed.</summary>
-    private static bool IsDue(TreeEntry entry, FoldTrial trial) => entry.End is null && !SeedBooster.IsFinished(trial.Training!)
-        && entry.Trials.All(other => other.Training!.Iteration >= trial.Training!.Iteration);
+    private static bool IsNeeded(Ranking ranking, TreeEntry entry) => entry.Count > 0 && ranking.Winner.Kind switch
+    {
+        CandidateKind.Trees => !entry.IsStacked,
+        CandidateKind.LinearAndTrees => entry.IsStacked,
+        var kind => kind == CandidateKind.Average,
+    };
+
+    private static IEnumerable<(TreeEntry Entry, FoldTrial Trial)> ListDue(WithTrees state) =>
+        from entry in state.Trees from trial in entry.ListModels() where IsDue(state, entry, trial) select (entry, trial);
+
+    /// <summary>A model that is ahead waits for the others, because its next tree may not be needed.</summary>
+    private static bool IsDue(WithTrees state, TreeEntry entry, FoldTrial trial)
+    {
+        int iteration = trial.Training!.Iteration;
+        if (SeedBooster.IsFinished(trial.Training))
+        {
+            return false;
+        }
+
+        if (trial != entry.Final)
+        {
+            return entry.End is null && entry.Trials.All(other => other.Training!.Iteration >= iteration);
+        }
+
+        // The folds have always finished one more tree than they have scored.
+        return state is RefittingTrees refit
+            ? IsNeeded(refit.Ranking, entry) && iteration < entry.FinalCount
+            : entry.End is null && iteration <= entry.FinalCount + 1;
+    }
 
     private static int CountScores(TreeEntry entry) =>
         entry.Trials.Min(trial => trial.Training!.Iteration + (trial.Training.StartsIteration ? 0 : 1));
@@ -159,15 +196,25 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     private TreeEntry Judge(WithTrees state, TreeEntry entry)
     {
         double[] losses = _grower.ListLosses(state, entry);
-        (int grown, double lowest) = (losses.Length - 1, losses.Min());
-        entry = entry with { Count = Array.IndexOf(losses, lowest), Loss = lowest };
+        int grown = losses.Length - 1, first = entry.ListModels().Max(trial => trial.Training!.IterationsMin);
         if (!entry.IsStacked && grown > 0)
         {
             problem.Study.Observe?.Invoke(
                 new(grown, TreeRecipe.CountMax, new Dictionary<string, double>()) { ValidationLosses = losses });
         }
 
-        if (grown < Patience)
+        if (grown < first)
+        {
+            return entry;
+        }
+
+        losses = losses[first..];
+        double lowest = losses.Min();
+        entry = entry with
+        {
+            Count = first + Array.IndexOf(losses, lowest), Loss = lowest, End = grown == TreeRecipe.CountMax ? GrowthEnd.Limit : null,
+        };
+        if (losses.Length <= Patience)
         {
             return entry;
         }
@@ -178,11 +225,6 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
             return entry with { End = GrowthEnd.Converged };
         }
 
-        if (lowest - (SpansAhead * pace) > (1 + LeadMin) * leader)
-        {
-            return entry with { End = GrowthEnd.Dropped };
-        }
-
-        return grown == TreeRecipe.CountMax ? entry with { End = GrowthEnd.Limit } : entry;
+        return lowest - (SpansAhead * pace) > (1 + LeadMin) * leader ? entry with { End = GrowthEnd.Dropped } : entry;
     }
 }

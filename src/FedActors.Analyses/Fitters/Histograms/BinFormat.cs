@@ -6,7 +6,8 @@ namespace FedActors.Analyses.Fitters.Histograms;
 /// </summary>
 /// <param name="Width">The number of int64 values.</param>
 /// <param name="CountShift">The number of low bits of the second value that hold the Hessian sum.</param>
-internal readonly record struct BinFormat(int Width, int CountShift)
+/// <param name="Packing">The fields of a bin whose width is 1.</param>
+internal readonly record struct BinFormat(int Width, int CountShift, BinPacking Packing = default)
 {
     /// <summary>The bit position of the row count when it is packed into the same value as the Hessian sum.</summary>
     public const int PackedShift = 46;

@@ -19,9 +19,18 @@ internal sealed record BoostSetup(
     /// <summary>The largest row count for which no int64 sum of gradients or Hessians can overflow.</summary>
     public const long RowsMax = long.MaxValue >> GradientBits;
 
+    private const int LeadRowsMax = 1 << 20;
+
     /// <summary>Whether the Hessians are in the label's unit, as the gradients are.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPoisson { get; init; }
+
+    /// <summary>The number of later iterations whose trees grow beside those of the oldest unfinished one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Lead { get; init; }
+
+    [JsonIgnore]
+    public bool IsStaggered => Lead > 0;
 
     /// <summary>The real value of one fixed-point gradient unit.</summary>
     [JsonIgnore]
@@ -36,6 +45,17 @@ internal sealed record BoostSetup(
 
     [JsonIgnore]
     public BinFormat Format => !CountsRows ? BinFormat.WithoutCounts : HasFewRows ? BinFormat.Packed : BinFormat.WithCounts;
+
+    /// <summary>
+    /// Returns the setup with which each query finishes a tree. A tree needs one sum for its packing, one for each level and one
+    /// for its leaves. A large table grows fewer at once, because a site keeps 12 bytes for each row and growing tree.
+    /// </summary>
+    public BoostSetup Stagger(TreeProblem problem, long rows) => this with
+    {
+        Lead = (int)Math.Clamp(LeadRowsMax / rows / problem.Outputs, 1, problem.Options.Depth + 1),
+        CountsRows = true,
+        HasFewRows = false,
+    };
 
     public int BinsOf(TreeProblem problem, int feature) => problem.Features[feature].Levels?.Count ?? Edges[feature].Length + 1;
 }

@@ -44,11 +44,13 @@ internal sealed unsafe class HistogramBuilder
     /// <param name="pairs">
     /// One 64-bit word per row, with the Hessian in the high 32 bits and the gradient in the low 32 bits, or 0 to skip the row.
     /// </param>
-    public void Add(ReadOnlySpan<int> rows, ulong[] pairs, HistogramLayout layout, Span<long> histogram)
+    /// <param name="weight">The factor of a staggered tree's gradients and Hessians. Each row still counts once.</param>
+    public void Add(ReadOnlySpan<int> rows, ulong[] pairs, int weight, HistogramLayout layout, Span<long> histogram)
     {
         for (int start = 0; start < rows.Length; start += ChunkRows)
         {
-            int end = Math.Min(start + ChunkRows, rows.Length), count = Gather(rows[start..], end - start, pairs);
+            int end = Math.Min(start + ChunkRows, rows.Length);
+            int count = Gather(rows[start..], end - start, pairs, layout.Format.Packing);
             for (int group = 0; group < _groups; group++)
             {
                 int slots = Math.Min(BinnedRows.GroupSlots, _rows.Slots.Count - (group * BinnedRows.GroupSlots));
@@ -57,7 +59,7 @@ internal sealed unsafe class HistogramBuilder
 
             if (end == rows.Length || end % (1 << BatchBits) == 0)
             {
-                Drain(layout, histogram);
+                Drain(layout, weight, histogram);
             }
         }
 
@@ -101,6 +103,37 @@ internal sealed unsafe class HistogramBuilder
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void AddCells(
+        ReadOnlySpan<Vector128<long>> cells, HistogramLayout layout, MergedBins merged, int first, int weight, Span<long> bins)
+    {
+        BinFormat format = layout.Format;
+        if (!layout.IsStaggered)
+        {
+            AddCells(cells, format, bins[(first * format.Width)..]);
+            return;
+        }
+
+        for (int at = 0, bin = (first + merged.Phase) / merged.Step; at < cells.Length; bin++)
+        {
+            Vector128<long> cell = default;
+            for (int end = Math.Min(cells.Length, merged.FindFirst(bin + 1) - first); at < end; at++)
+            {
+                cell += cells[at];
+            }
+
+            var sum = new GradientSum(weight * cell[0], weight * (cell[1] & ~(-1L << CountShift)), cell[1] >>> CountShift);
+            if (format.Width == 1)
+            {
+                bins[bin] += format.Packing.Pack(sum.Gradient, sum.Hessian, sum.Rows);
+            }
+            else
+            {
+                MemoryMarshal.Cast<long, GradientSum>(bins)[bin] += sum;
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void AddCells(ReadOnlySpan<Vector128<long>> cells, BinFormat format, Span<long> bins)
     {
         Vector128<long> kept = Vector128.Create(-1, format == BinFormat.Packed ? -1 : (1L << CountShift) - 1);
@@ -127,9 +160,11 @@ internal sealed unsafe class HistogramBuilder
     /// Copies the next chunk of rows into the chunk buffer, and returns the number of sampled rows in the chunk.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    private int Gather(ReadOnlySpan<int> rows, int length, ulong[] allPairs)
+    private int Gather(ReadOnlySpan<int> rows, int length, ulong[] allPairs, BinPacking packing)
     {
-        Vector128<long> one = Vector128.Create(0, 1L << CountShift);
+        // A gradient is rounded to the nearest unit. A Hessian is rounded up, so that it stays positive.
+        Vector128<long> kept = Vector128.Create(-1L << packing.GradientShift, -1L << packing.HessianShift);
+        Vector128<long> added = Vector128.Create(-kept[0] / 2, (1L << CountShift) + ~kept[1]);
         Vector128<long>* chunkPairs = _chunkPairs;
         ulong* chunkWords = _chunkWords;
         nint groups = _groups, count = 0, prefetched = rows.Length - Lookahead;
@@ -153,7 +188,7 @@ internal sealed unsafe class HistogramBuilder
                     *to = *from++;
                 }
 
-                chunkPairs[count] = Vector128.WidenLower(Vector128.CreateScalarUnsafe(pairs[row]).AsInt32()) + one;
+                chunkPairs[count] = (Vector128.WidenLower(Vector128.CreateScalarUnsafe(pairs[row]).AsInt32()) + added) & kept;
                 count += pairs[row] != 0 ? 1 : 0;
             }
         }
@@ -163,22 +198,22 @@ internal sealed unsafe class HistogramBuilder
 
     /// <summary>Adds the accumulated sums to the histogram, and then clears the accumulators.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void Drain(HistogramLayout layout, Span<long> histogram)
+    private void Drain(HistogramLayout layout, int weight, Span<long> histogram)
     {
-        Vector128<long> total = default;
-        for (int code = 0; code <= byte.MaxValue; code++)
+        Vector128<long> total = _cells[byte.MaxValue];
+        for (int code = Math.Min(_rows.Slots[0].Bins, byte.MaxValue) - 1; code >= 0; code--)
         {
             total += _cells[code];
         }
 
-        AddCells([total], layout.Format, histogram);
+        AddCells([total], layout, new MergedBins(Count: 1, Step: 1, Phase: 0), first: 0, weight, histogram);
         for (int index = 0; index < _rows.Slots.Count; index++)
         {
             BinSlot slot = _rows.Slots[index];
             var cells = new Span<Vector128<long>>(_cells + (index * SlotStride), slot.Bins);
             if (layout.Offsets[slot.Feature] is >= 0 and var offset)
             {
-                AddCells(cells, layout.Format, histogram[(offset + (slot.FirstBin * layout.Format.Width))..]);
+                AddCells(cells, layout, layout.Bins[slot.Feature], slot.FirstBin, weight, histogram[offset..]);
             }
 
             cells.Clear();

@@ -2,24 +2,40 @@ using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Histograms;
 
+/// <summary>A feature's bins in a histogram, each of which holds <paramref name="Step"/> neighbouring bins of the setup.</summary>
+/// <param name="Phase">The number of those that the first one lacks.</param>
+internal readonly record struct MergedBins(int Count, int Step, int Phase)
+{
+    /// <summary>Returns the first of the setup's bins in a merged bin.</summary>
+    public int FindFirst(int merged) => (merged * Step) - Phase;
+}
+
 /// <summary>
 /// The order of the int64 values in one tree node's histogram: the node's totals, then the bins of each sampled feature.
 /// Missing values have no bin, because their sums can be derived by subtracting a feature's bins from the totals.
 /// </summary>
 internal sealed class HistogramLayout
 {
-    public HistogramLayout(TreeProblem problem, BoostSetup setup, int iteration)
+    // A staggered tree sees only every few edges. The next tree sees the next ones, so the ensemble can split at all of them.
+    private const int MergedBinsMin = 16, StepMax = 4;
+
+    public HistogramLayout(TreeProblem problem, BoostSetup setup, int iteration, BinPacking packing = default)
     {
         int count = problem.Features.Count;
         ulong salt = RowFingerprints.Mix(RowFingerprints.Mix(problem.Study.Seed + 3) + (ulong)iteration);
         Features = problem.Options.ColumnShare == 1 ? [.. Enumerable.Range(0, count)]
             : [.. Enumerable.Range(0, count).OrderBy(feature => RowFingerprints.Mix(salt + (ulong)feature))
                 .Take(Math.Max(1, (int)Math.Round(problem.Options.ColumnShare * count))).Order()];
-        (Offsets, Format, Length) = ([.. Enumerable.Repeat(-1, count)], setup.Format, setup.Format.Width);
+        Format = packing == default ? setup.Format : new BinFormat(Width: 1, CountShift: 0, packing);
+        (Offsets, Bins, Length) = ([.. Enumerable.Repeat(-1, count)], new MergedBins[count], Format.Width);
+        IsStaggered = setup.IsStaggered;
         foreach (int feature in Features)
         {
+            int step = IsStaggered ? Math.Clamp(setup.Edges[feature].Length / MergedBinsMin, 1, StepMax) : 1;
+            int phase = (iteration + feature) % step;
+            Bins[feature] = new MergedBins((setup.BinsOf(problem, feature) + phase + step - 1) / step, step, phase);
             Offsets[feature] = Length;
-            Length += setup.BinsOf(problem, feature) * Format.Width;
+            Length += Bins[feature].Count * Format.Width;
         }
     }
 
@@ -28,6 +44,10 @@ internal sealed class HistogramLayout
 
     /// <summary>The position of each feature's first bin, or -1 if the feature is not sampled.</summary>
     public int[] Offsets { get; }
+
+    public MergedBins[] Bins { get; }
+
+    public bool IsStaggered { get; }
 
     public BinFormat Format { get; }
 

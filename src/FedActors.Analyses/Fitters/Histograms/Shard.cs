@@ -1,3 +1,4 @@
+using System.Numerics.Tensors;
 using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Histograms;
@@ -6,16 +7,21 @@ namespace FedActors.Analyses.Fitters.Histograms;
 internal sealed class Shard
 {
     private readonly TreeProblem _problem;
-    private readonly BoostSetup _setup;
     private readonly ISiteData _data;
     private readonly ReadOnlyMemory<int> _rows;
     private readonly BinnedRows _binned;
-    private readonly RowPartition[] _partitions;
-    private ulong[][]? _pairs;
-    private bool _hasGradients;
+    private readonly int[] _scratch;
+
+    // Iteration i uses the lane i modulo their number.
+    private readonly RowPartition[][] _partitions;
+    private readonly ulong[][]?[] _pairs;
+    private BoostSetup _setup;
+    private float[]? _weights;
+    private float[][]? _shifted;
 
     /// <param name="rows">Indices into the site's data.</param>
-    public Shard(TreeProblem problem, BoostSetup setup, ISiteData data, ReadOnlyMemory<int> rows)
+    /// <param name="lanes">The number of iterations that grow at once.</param>
+    public Shard(TreeProblem problem, BoostSetup setup, ISiteData data, ReadOnlyMemory<int> rows, int lanes)
     {
         (_problem, _setup, _data, _rows) = (problem, setup, data, rows);
         _binned = new BinnedRows(problem, setup, data, rows.Span);
@@ -26,9 +32,9 @@ internal sealed class Shard
             Labels[i] = (float)labels[rows.Span[i]];
         }
 
-        var scratch = new int[rows.Length];
+        (_scratch, _pairs) = (new int[rows.Length], new ulong[lanes][][]);
         Margins = [.. setup.BaseMargins.Select(_ => new float[Labels.Length])];
-        _partitions = [.. Margins.Select(_ => new RowPartition(_binned, setup, problem, scratch))];
+        _partitions = [.. _pairs.Select(_ => Array.ConvertAll(Margins, _ => new RowPartition(_binned, setup, problem, _scratch)))];
     }
 
     public int Count => _rows.Length;
@@ -44,60 +50,129 @@ internal sealed class Shard
 
     private HistogramBuilder Builder => field ??= new HistogramBuilder(_binned);
 
-    private float[] Weights => field ??= Array.ConvertAll(
+    private float[] Weights => _weights ??= Array.ConvertAll(
         Labels, label => (float)((_setup.ClassWeights.Length == 0 ? 1 : _setup.ClassWeights[(int)label]) / _setup.GradientUnit));
 
-    /// <summary>Recomputes the margins from the raw values, because an earlier model's thresholds need not be bin edges.</summary>
-    public void Restart(IReadOnlyList<Tree> trees)
+    /// <summary>Forgets all trees. The setup must have the same edges as before.</summary>
+    public void Restart(BoostSetup setup)
     {
+        (_setup, _weights) = (setup, null);
         for (int output = 0; output < Margins.Length; output++)
         {
             Margins[output].AsSpan().Fill(_setup.BaseMargins[output]);
-            _partitions[output].Reset();
+            Array.ForEach(_partitions, lane => lane[output].Reset());
             if (_problem.Options.HasOffsets)
             {
                 AddOffsets(_data[TreeOptions.NameOffsets(output)], Margins[output]);
             }
         }
-
-        SiteMargins.Add(trees, _problem.Features, _data, _rows.Span, Margins);
-        _hasGradients = false;
     }
+
+    /// <summary>Adds trees to the margins by the raw values, because an earlier model's thresholds need not be bin edges.</summary>
+    public void Add(IReadOnlyList<Tree> trees) => SiteMargins.Add(trees, _problem.Features, _data, _rows.Span, Margins);
 
     /// <summary>Adds the finished trees of one iteration to the margins.</summary>
-    public void Finish(IReadOnlyList<Tree> trees)
+    public void Finish(int iteration, IReadOnlyList<Tree> trees)
     {
         for (int output = 0; output < Margins.Length; output++)
         {
-            _partitions[output].Finish(trees[output], Margins[output]);
+            _partitions[iteration % _pairs.Length][output].Finish(trees[output], Margins[output]);
         }
-
-        _hasGradients = false;
     }
 
-    /// <summary>Adds this shard's sums to one histogram for each requested node.</summary>
-    /// <param name="nodes">The requested nodes, as pairs of an output index and a node index in that output's tree.</param>
-    public void AddHistograms(
-        int iteration, IReadOnlyList<Tree> growing, ReadOnlySpan<int> nodes, HistogramLayout layout, Span<long> histograms)
+    /// <summary>Fixes an iteration's gradients at the present margins.</summary>
+    public void Begin(int iteration, float[]? intercepts)
     {
-        ulong[][] pairs = _pairs ??= [.. Margins.Select(margins => new ulong[margins.Length])];
-        if (!_hasGradients)
+        ulong[][] pairs = _pairs[iteration % _pairs.Length] ??= [.. Margins.Select(margins => new ulong[margins.Length])];
+        Gradients.Compute(_problem.Objective, Shift(Margins, intercepts), Labels, Weights, pairs);
+        Sample(iteration, pairs);
+    }
+
+    /// <summary>Returns margins with a cohort's intercepts, if it has any. The result is valid until the next call.</summary>
+    public float[][] Shift(float[][] margins, float[]? intercepts)
+    {
+        if (intercepts is null)
         {
-            Gradients.Compute(_problem.Objective, Margins, Labels, Weights, pairs);
-            Sample(iteration, pairs);
-            _hasGradients = true;
+            return margins;
         }
 
-        for (int output = 0; output < Margins.Length; output++)
+        _shifted ??= [.. margins.Select(each => new float[each.Length])];
+        for (int output = 0; output < margins.Length; output++)
         {
-            _partitions[output].Follow(growing[output]);
+            TensorPrimitives.Add(margins[output], intercepts[output], _shifted[output]);
         }
 
-        for (int i = 0; i < nodes.Length / 2; i++)
+        return _shifted;
+    }
+
+    /// <summary>
+    /// Adds this shard's sums for each requested node. A straggler samples its rows only for the splits: every row passes
+    /// through the finished tree anyway, so exact leaves cost little.
+    /// </summary>
+    public void AddSums(int iteration, LaneQuery query, HistogramLayout layout, int stride, Span<long> sums)
+    {
+        RowPartition[] partitions = _partitions[iteration % _pairs.Length];
+        foreach ((int output, Tree tree) in TreeCodec.Decode(query.Trees).Index())
         {
-            (int output, int node) = (nodes[2 * i], nodes[(2 * i) + 1]);
-            Builder.Add(_partitions[output].RowsOf(node), pairs[output], layout, histograms.Slice(i * layout.Length, layout.Length));
+            partitions[output].Follow(tree);
         }
+
+        ulong[][] own = _pairs[iteration % _pairs.Length]!, newest = _pairs[(iteration + _setup.Lead) % _pairs.Length]!;
+        Span<GradientSum> totals = MemoryMarshal.Cast<long, GradientSum>(sums);
+        for (int i = 0; i < query.Nodes.Length / 2; i++)
+        {
+            int output = query.Nodes[2 * i];
+            ReadOnlySpan<int> rows = partitions[output].RowsOf(query.Nodes[(2 * i) + 1]);
+            switch (query.Task)
+            {
+                case LaneTask.Leaves:
+                    totals[i] += Sum(rows, newest[output], weight: 1, dropsSigns: false);
+                    break;
+                case LaneTask.Magnitudes:
+                    totals[i] += Sum(Thin(rows, iteration, stride), own[output], stride, dropsSigns: true);
+                    break;
+                default:
+                    Builder.Add(Thin(rows, iteration, stride), own[output], stride, layout, sums[(i * layout.Length)..]);
+                    break;
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static GradientSum Sum(ReadOnlySpan<int> rows, ulong[] pairs, int weight, bool dropsSigns)
+    {
+        long gradients = 0, hessians = 0, count = 0, signs = dropsSigns ? -1 : 0;
+        foreach (int row in rows)
+        {
+            long pair = (long)pairs[row], gradient = (int)pair, sign = (gradient >> 63) & signs;
+            gradients += (gradient ^ sign) - sign;
+            hessians += pair >> 32;
+            count += pair != 0 ? 1 : 0;
+        }
+
+        return new GradientSum(weight * gradients, weight * hessians, count);
+    }
+
+    /// <summary>Takes each row once in every <paramref name="stride"/> iterations.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private ReadOnlySpan<int> Thin(ReadOnlySpan<int> rows, int iteration, int stride)
+    {
+        if (stride == 1)
+        {
+            return rows;
+        }
+
+        // Multiples of the golden ratio spread evenly, and follow no period of the table.
+        const uint Golden = 0x9E3779B9;
+        ReadOnlySpan<int> numbers = _rows.Span;
+        int count = 0, turn = iteration % stride;
+        foreach (int row in rows)
+        {
+            _scratch[count] = row;
+            count += ((long)unchecked((uint)numbers[row] * Golden) * stride) >> 32 == turn ? 1 : 0;
+        }
+
+        return _scratch.AsSpan(0, count);
     }
 
     private void AddOffsets(ReadOnlySpan<double> offsets, float[] margins)

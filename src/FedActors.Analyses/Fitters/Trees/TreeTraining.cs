@@ -19,7 +19,7 @@ internal sealed partial class TreeTrainingJson : JsonSerializerContext;
 /// <summary>Grows the trees, and then scores the final model on the sites' test rows.</summary>
 internal sealed class TreeTraining(TreeProblem problem)
     : IComputation<TreeTrainingState, TreeTrainingQuery>, IReportsProgress<TreeTrainingState>, IFinishesEarly<TreeTrainingState>,
-        IImmutableMessages
+        IFollowsAttendance<TreeTrainingState>, IImmutableMessages
 {
     private readonly BoostComputation _boost = new(problem, outcome => TreeResult.Of(problem, outcome, test: null));
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Classes);
@@ -61,23 +61,28 @@ internal sealed class TreeTraining(TreeProblem problem)
 
         BoostState next = _boost.Update(state.Boost, total);
         Report(state.Boost, next);
-        bool scoresNext = next is { Training: { } training } && problem.Options.TestShare > 0 && SeedBooster.IsFinished(training);
-        return new(next, scoresNext ? Scorer().Start() : null);
+        return Enter(next);
     }
+
+    public TreeTrainingState? Regroup(TreeTrainingState state, CohortChange change) =>
+        _boost.Regroup(state.Boost, change) is { } next ? Enter(next) : null;
+
+    public bool IsScoring(TreeTrainingState state) => state.Scores is not null;
 
     public AnalysisResult Finish(TreeTrainingState state)
     {
         ModelSummary summary =
             state.Scores is { } scores ? Scorer().Summarise(scores, problem.Label.Levels) : ModelSummaries.NoTestRows;
         ValidationResult? test = Scorer().DetailTest(state.Scores);
+        BoostOutcome outcome = _boost.Outcome(state.Boost);
 
         // A curve of the test rows omits the small sites, so it differs from the final scores by their rows.
-        if (Threshold.IsFew(summary.Rows - state.Boost.Labels!.TestRows, problem.Study.RowsMin))
+        if (Threshold.IsFew(summary.Rows - outcome.Labels.TestRows, problem.Study.RowsMin))
         {
             (summary, test) = (ModelSummary.None("the smallest sites have too few test rows. Raise data.test-share"), null);
         }
 
-        AnalysisResult result = TreeResult.Of(problem, _boost.Outcome(state.Boost), test);
+        AnalysisResult result = TreeResult.Of(problem, outcome, test);
         summary = summary with { IsOptimistic = problem.Options.BestBy is not null };
         return result with { Training = result.Training! with { Summary = summary } };
     }
@@ -85,6 +90,12 @@ internal sealed class TreeTraining(TreeProblem problem)
     public AnalysisResult? FinishEarly(TreeTrainingState state) =>
         state.Boost.Training is not null && _boost.Outcome(state.Boost) is { Trained: > 0 } outcome
             ? TreeResult.Of(problem, outcome, test: null, new PartialTrees(outcome.Trained, _boost.CountOf(state.Boost))) : null;
+
+    private TreeTrainingState Enter(BoostState boost)
+    {
+        bool scoresNext = boost is { Training: { } training } && problem.Options.TestShare > 0 && SeedBooster.IsFinished(training);
+        return new(boost, scoresNext ? Scorer().Start() : null);
+    }
 
     /// <summary>Reports an iteration once its test metrics are known, which is one round after its last split.</summary>
     private void Report(BoostState last, BoostState next)

@@ -49,7 +49,7 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
     public EdgeSearch Update(ReadOnlySpan<long> counts, int bins, long allRows, int rowsMin = 1, bool[]? isExtreme = null)
     {
         long rows = Shift == EdgeQuery.FirstShift ? System.Numerics.Tensors.TensorPrimitives.Sum(counts) : Rows;
-        List<KeyInterval> intervals = Subdivide(counts, isExtreme);
+        List<KeyInterval> intervals = Subdivide(counts, isExtreme, rows, rowsMin);
         intervals.RemoveAll(interval => interval.Before + interval.Count < rowsMin || rows - interval.Before < rowsMin);
         if (FindsRange && intervals.Count > 2)
         {
@@ -74,12 +74,16 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
     private static bool HasQuantile(KeyInterval interval, int bins, long rows) =>
         ((interval.Before * bins) + rows - 1) / rows * rows / bins < interval.Before + interval.Count;
 
-    private List<KeyInterval> Subdivide(ReadOnlySpan<long> counts, bool[]? isExtreme)
+    /// <summary>
+    /// The ranks remain those of the first round. If the sites have changed since, the new counts divide each interval's ranks
+    /// in proportion, but only real rows decide what is a tail or a single value.
+    /// </summary>
+    private List<KeyInterval> Subdivide(ReadOnlySpan<long> counts, bool[]? isExtreme, long rows, int rowsMin)
     {
         bool isFirst = Shift == EdgeQuery.FirstShift;
         int parts = isFirst ? counts.Length : 1 << EdgeQuery.StepBits, start = 0;
         var intervals = new List<KeyInterval>();
-        foreach (KeyInterval whole in isFirst ? [new KeyInterval(int.MinValue, 1, 0, 0)] : Intervals)
+        foreach (KeyInterval whole in isFirst ? [new KeyInterval(int.MinValue, 1, 0, rows)] : Intervals)
         {
             if (whole.IsOpen == 0)
             {
@@ -87,13 +91,22 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
                 continue;
             }
 
-            long before = whole.Before;
-            for (int part = 0; part < parts; before += counts[part++])
+            long total = System.Numerics.Tensors.TensorPrimitives.Sum(counts[..parts]), passed = 0;
+            long Rank(long count) => whole.Before + (long)((Int128)count * whole.Count / Math.Max(1, total));
+            (int known, long beyond) = (intervals.Count, rows - whole.Before - whole.Count);
+            for (int part = 0; part < parts; passed += counts[part++])
             {
-                if (counts[part] > 0 && isExtreme?[start + part] != true)
+                bool isTail = Math.Min(whole.Before + passed + counts[part], beyond + total - passed) < rowsMin;
+                long ranks = counts[part] == 0 ? 0 : Rank(passed + counts[part]) - Rank(passed);
+                if (ranks > 0 && !isTail && isExtreme?[start + part] != true)
                 {
-                    intervals.Add(new KeyInterval(unchecked(whole.Lower + (part << Shift)), 1, before, counts[part]));
+                    intervals.Add(new(unchecked(whole.Lower + (part << Shift)), counts[part] > 1 ? 1 : 0, Rank(passed), ranks));
                 }
+            }
+
+            if (total != whole.Count && intervals.Count == known)
+            {
+                intervals.Add(whole with { IsOpen = 0 });
             }
 
             counts = counts[parts..];

@@ -17,7 +17,7 @@ internal sealed record PlannedModel(
     public static PlannedModel Average(PlannedModel trees, PlannedModel other) => other with
     {
         Weights = Array.ConvertAll(other.Weights, weight => weight / 2),
-        Trees = [.. trees.Trees.Concat(other.Trees).Select(tree => new Tree(Array.ConvertAll(tree.Nodes, Halve)))],
+        Trees = [.. trees.Trees.Concat(other.Trees).Select(tree => tree.MapLeaves(value => value / 2))],
     };
 
     /// <summary>Removes the nodes' statistics, which would disclose other sites' rows.</summary>
@@ -31,6 +31,4 @@ internal sealed record PlannedModel(
            select new StudyColumn(
                PlannedRows.NameOf(at), levels > 0 ? [.. Enumerable.Range(0, levels).Select(level => $"{level}")] : null),
     ];
-
-    private static TreeNode Halve(TreeNode node) => node.IsLeaf ? node with { Value = node.Value / 2 } : node;
 }

@@ -4,13 +4,16 @@ namespace FedActors.Analyses.SavedModels.TreeModels;
 internal static class TreeCodec
 {
     [Flags]
-    private enum Form : byte { Leaf = 0, Split = 1, MissingLeft = 2, Levels = 4, Statistics = 8 }
+    private enum Form : byte { Leaf = 0, Split = 1, MissingLeft = 2, Levels = 4, Statistics = 8, NoValue = 16 }
 
     /// <summary>
     /// Encodes the trees without node statistics, because Hessian sums and gains would disclose information about other sites'
     /// rows.
     /// </summary>
     public static byte[] ForSites(IEnumerable<Tree> trees) => Encode(trees, Form.Leaf);
+
+    /// <summary>Also omits the leaves' values, which a growing tree does not have yet. Earlier releases cannot read this.</summary>
+    public static byte[] EncodeSplits(IEnumerable<Tree> trees) => Encode(trees, Form.NoValue);
 
     public static byte[] WithStatistics(IEnumerable<Tree> trees) => Encode(trees, Form.Statistics);
 
@@ -34,26 +37,30 @@ internal static class TreeCodec
         return [.. trees];
     }
 
-    private static byte[] Encode(IEnumerable<Tree> trees, Form statistics)
+    private static byte[] Encode(IEnumerable<Tree> trees, Form content)
     {
         var bytes = new MemoryStream();
         using var writer = new BinaryWriter(bytes);
         foreach (Tree tree in trees)
         {
-            WriteTree(writer, tree, statistics);
+            WriteTree(writer, tree, content);
         }
 
         return bytes.ToArray();
     }
 
     // Child indices are not stored, because breadth-first order determines them.
-    private static void WriteTree(BinaryWriter writer, Tree tree, Form statistics)
+    private static void WriteTree(BinaryWriter writer, Tree tree, Form content)
     {
         foreach (ref readonly TreeNode node in tree.Nodes.AsSpan())
         {
-            writer.Write((byte)(statistics | (node.IsLeaf ? 0 : Form.Split) | (node.MissingGoesLeft ? Form.MissingLeft : 0)
+            writer.Write((byte)(content | (node.IsLeaf ? 0 : Form.Split) | (node.MissingGoesLeft ? Form.MissingLeft : 0)
                 | (node.RightLevels is null ? 0 : Form.Levels)));
-            writer.Write(node.Value);
+            if (node is { IsLeaf: false, RightLevels: null } || content != Form.NoValue)
+            {
+                writer.Write(node.Value);
+            }
+
             if (!node.IsLeaf)
             {
                 writer.Write7BitEncodedInt(node.Feature);
@@ -65,7 +72,7 @@ internal static class TreeCodec
                 Array.ForEach(levels, writer.Write7BitEncodedInt);
             }
 
-            if (statistics != 0)
+            if (content == Form.Statistics)
             {
                 writer.Write(node.Cover);
                 writer.Write(node.Gain);
@@ -79,8 +86,9 @@ internal static class TreeCodec
         for (int count = 1; nodes.Count < count;)
         {
             var form = (Form)reader.ReadByte();
-            float value = reader.ReadSingle();
             bool isSplit = form.HasFlag(Form.Split), hasStatistics = form.HasFlag(Form.Statistics);
+            bool hasValue = (isSplit && !form.HasFlag(Form.Levels)) || !form.HasFlag(Form.NoValue);
+            float value = hasValue ? reader.ReadSingle() : 0;
             nodes.Add(new TreeNode(isSplit ? ReadIndex(reader) : -1, value, isSplit ? count : -1)
             {
                 MissingGoesLeft = form.HasFlag(Form.MissingLeft),

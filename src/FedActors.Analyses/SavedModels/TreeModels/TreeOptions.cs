@@ -77,6 +77,14 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     /// <summary>Whether the latest rows of every group are held out, instead of the groups that end last.</summary>
     public bool SplitsByTimeAlone { get; init; }
 
+    /// <summary>Whether the run leaves the number and the shape of the trees to FedActors.</summary>
+    public bool IsUntuned => this is { IsAutomatic: true, Increasing: [], Decreasing: [], Edges.Count: 0, From: null }
+        && Tuning == new TreeOptions(Label, IsRegression).Tuning;
+
+    // MinRows is left out, because a local run states it to reproduce a cluster's model.
+    private (int, double, double, double, double, int, double, double) Tuning =>
+        (Depth, LearningRate, L2, MinGain, MinChildWeight, Bins, RowShare, ColumnShare);
+
     public static string NameOffsets(int output) => $"(offset {output})";
 
     /// <exception cref="AnalysisException">A setting is missing or out of range.</exception>

@@ -55,6 +55,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool GrowsTrial { get; init; }
 
+    /// <summary>Whether the node can grow several trees at once. Nodes of earlier releases cannot.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool StaggersTrees { get; init; }
+
     /// <summary>Whether a model's test rows have groups or times. It is null for analyses, and from earlier releases.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? HasDependentRows { get; init; }

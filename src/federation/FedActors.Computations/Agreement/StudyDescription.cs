@@ -30,6 +30,7 @@ internal static class StudyDescription
         SeriesColumn = table.People.All >= cellMin ? table.SeriesColumn : null,
         ChecksOutcomes = true,
         ChecksEvents = true,
+        StaggersTrees = table.Options.Label is not null,
         GrowsTrial = table.Options.Label is not null,
         HasDependentRows = table is { Options.Label: null, Sides: null } ? null
             : table.Groups is not null || table.Times is not null,

@@ -116,6 +116,7 @@ internal sealed class StudyMerge
             CountsUnits = _sites.All(each => each.Table.HasDependentRows is not null)
                 && _sites.Any(each => each.Table.HasDependentRows == true),
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
+            StaggersTrees = _plan is { TrainsModel: true, Privacy: null } && _sites.All(each => each.Table.StaggersTrees),
             LacksTrial = _plan.ChoosesTrees && _sites.Any(each => !each.Table.GrowsTrial),
         };
         return new SplitAgreement(_sites).Apply(_plan, study);

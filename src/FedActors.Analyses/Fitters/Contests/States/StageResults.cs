@@ -68,4 +68,20 @@ internal sealed record TreeEntry(bool IsStacked, FoldTrial[] Trials, int Count)
 
     /// <summary>Null while the trees grow.</summary>
     public GrowthEnd? End { get; init; }
+
+    /// <summary>The trees for all training rows, if they grow beside the folds' trees; null if they are grown afterwards.</summary>
+    public FoldTrial? Final { get; init; }
+
+    /// <summary>The number of iterations for all training rows. A fifth more rows support a few more trees.</summary>
+    [JsonIgnore]
+    public int FinalCount => (int)(1.1 * Count);
+
+    public FoldTrial[] ListModels() => Final is null ? Trials : [.. Trials, Final];
+
+    /// <summary>Replaces the progress of each model, in the order of <see cref="ListModels"/>.</summary>
+    public TreeEntry MapModels(Func<FoldTrial, TrainingState> map) => this with
+    {
+        Trials = Array.ConvertAll(Trials, trial => trial with { Training = map(trial) }),
+        Final = Final is null ? null : Final with { Training = map(Final) },
+    };
 }
