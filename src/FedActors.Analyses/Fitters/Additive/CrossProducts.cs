@@ -16,20 +16,22 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
 
     public static int LengthOf(int dense, int width) => SymmetricSystem.PackedLength(dense) + width - dense;
 
+    /// <param name="weigh">Returns a row's weight.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Add(SparseRows design, int[] rows, int dense, Span<long> sums)
+    public static void Add(SparseRows design, int[] rows, Func<int, long> weigh, int dense, Span<long> sums)
     {
         int squaresAt = SymmetricSystem.PackedLength(dense) - dense;
         foreach (int row in rows)
         {
             ReadOnlySpan<int> terms = design.TermsOf(row);
             ReadOnlySpan<short> values = design.ValuesOf(row);
+            long weight = weigh(row);
             for (int at = 0; at < terms.Length; at++)
             {
-                long value = values[at];
+                long value = weight * values[at];
                 if (terms[at] >= dense)
                 {
-                    sums[squaresAt + terms[at]] += value * value;
+                    sums[squaresAt + terms[at]] += value * values[at];
                     continue;
                 }
 
@@ -42,8 +44,9 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
         }
     }
 
-    public static float[] Read(long[] sums) =>
-        Array.ConvertAll(sums, sum => (float)((double)sum / SparseRows.One / SparseRows.One));
+    /// <param name="unit">The weight of an average row.</param>
+    public static float[] Read(long[] sums, int unit) =>
+        Array.ConvertAll(sums, sum => (float)((double)sum / unit / SparseRows.One / SparseRows.One));
 
     /// <summary>Returns 0 for a pair whose product is not summed.</summary>
     public float FindProduct(int first, int second)

@@ -12,6 +12,8 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// </summary>
 internal sealed class BestSoFar(ContestProblem problem)
 {
+    private readonly TreeGrower _grower = new(problem);
+
     /// <summary>Returns null if nothing has been learnt.</summary>
     public Decided? Find(ContestState state) => state switch
     {
@@ -31,8 +33,9 @@ internal sealed class BestSoFar(ContestProblem problem)
         Candidate[] trees =
         [
             .. from each in race.Trees.Zip(ComparisonStage.ListCandidates(race))
-               where each.First is { Count: > 0, Loss: not null }
-               select each.Second with { Loss = Standardise(race, each.First.Loss!.Value, loss) },
+               let curve = _grower.ListLosses(race, each.First).Take(1 + each.First.Count).ToArray()
+               where curve.Length > 1
+               select each.Second with { Loss = Standardise(race, curve[^1], loss) },
         ];
         return trees is [] ? race.Linear?.Ranking : Ranking.AddTrees(race.Linear?.Ranking, trees);
     }
@@ -48,7 +51,7 @@ internal sealed class BestSoFar(ContestProblem problem)
             return loss.Standardise(ofTrees);
         }
 
-        double[] stacked = new TreeGrower(problem).ListLosses(race, race.Trees.First(entry => entry.IsStacked));
+        double[] stacked = _grower.ListLosses(race, race.Trees.First(entry => entry.IsStacked));
         return stacked is [> 0 and var first, ..] ? ofTrees * linear / first : linear;
     }
 
@@ -81,6 +84,11 @@ internal sealed class BestSoFar(ContestProblem problem)
 
     private Decided? StopRefit(RefittingTrees state)
     {
+        if (state.Trees[0].Final is not null)
+        {
+            return Assemble(state, state.Ranking);
+        }
+
         if (state.Memory.Race is { } race)
         {
             return Assemble(problem.Recall<WithTrees>(race), state.Ranking);
@@ -92,16 +100,15 @@ internal sealed class BestSoFar(ContestProblem problem)
             return Assemble(state, linear.Ranking);
         }
 
-        PlannedModel grown = new TreeGrower(problem).Assemble(state, CandidateKind.Trees, ContestRows.NoFold);
-        return grown.Trees is [] ? null : Decide(state, new Ranking([], state.Ranking.Winner with { Loss = null }), [grown]);
+        PlannedModel grown = _grower.Assemble(state, CandidateKind.Trees, ContestRows.NoFold);
+        return grown.Trees is [] ? null : Decide(state, Ranking.Create([state.Ranking.Winner with { Loss = null }]), [grown]);
     }
 
     private Decided Assemble(WithTrees race, Ranking ranking)
     {
-        var grower = new TreeGrower(problem);
-        return Decide(race, ranking, ranking.Winner.Kind < CandidateKind.Trees
-            ? [grower.FindStart(race, isStacked: true, ContestRows.NoFold)]
-            : race.Setup.Folds.Select(fold => grower.Assemble(race, ranking.Winner.Kind, fold.Fold)));
+        bool hasFinal = ranking.Winner.Kind < CandidateKind.Trees || race.Trees[0].Final is not null;
+        IEnumerable<int> folds = hasFinal ? [ContestRows.NoFold] : race.Setup.Folds.Select(each => each.Fold);
+        return Decide(race, ranking, folds.Select(fold => _grower.Assemble(race, ranking.Winner.Kind, fold)));
     }
 
     private Decided Decide(WithSetup state, Ranking ranking, IEnumerable<PlannedModel> models) =>

@@ -109,8 +109,7 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
 
     private PlannedModel Assemble(Comparing state, CandidateKind kind, int fold)
     {
-        PlannedModel model =
-            kind < CandidateKind.Trees ? _grower.FindStart(state, isStacked: true, fold) : _grower.Assemble(state, kind, fold);
+        PlannedModel model = _grower.Assemble(state, kind, fold);
         return FindShifts(state) is [_, ..] shifts
             ? model with { BaseMargins = [.. model.BaseMargins.Zip(shifts, (margin, shift) => (float)(margin + shift))] }
             : model;

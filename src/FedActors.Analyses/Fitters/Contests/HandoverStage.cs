@@ -20,6 +20,14 @@ internal sealed class HandoverStage(ContestProblem problem) : IContestStage<Fitt
     public static bool IsDue(ContestProblem problem, FittingLinear state) =>
         state.Cohort?.Present.SequenceEqual(ListShares(problem, state)) == false;
 
+    /// <summary>
+    /// Whether a present site is unknown to the fits, or has missed most of the rounds so far. The second case needs twice as
+    /// many rounds each time, so a site that keeps returning cannot keep the fits open.
+    /// </summary>
+    public static bool HasNewcomer(ContestProblem problem, FittingLinear state) => problem.ListPresent()
+        .Except(state.Cohort!.Present.Select(each => each.Site))
+        .Except(state.Cohort.Absences.Where(each => state.Step <= 2 * each.Since).SelectMany(each => each.Sites)).Any();
+
     /// <summary>Returns the cohort with the strides that apply in a state.</summary>
     public static IReadOnlyList<Attendee> ListShares(ContestProblem problem, FittingLinear state) =>
         state is RefittingLinear ? [.. problem.Cohort.Select(each => each with { Stride = 1 })] : problem.Cohort;
@@ -62,7 +70,9 @@ internal sealed class HandoverStage(ContestProblem problem) : IContestStage<Fitt
         FittingLinear next = ReplaceLeavers(state, total.Part(FindStayers(state) is null ? OfAll : OfStayers));
         next = SeatCohort(DropReturned(next), total);
         LossPoint[][] points = ReadPoints(state, total.Part(OfAll));
-        return _linear.Continue(next, [.. next.Paths.Zip(points, (path, own) => Resume(state.Cohort!, next, path, own))]);
+        PenaltyPath Continue(PenaltyPath path, LossPoint[] own) =>
+            HasNewcomer(problem, state) ? Reopen(state.Cohort!, next, path, own) : Resume(state.Cohort!, next, path, own);
+        return _linear.Continue(next, [.. next.Paths.Zip(points, Continue)]);
     }
 
     private static float[] SelectWeights(Descent fit) => fit.Best?.Weights ?? fit.Trial!;
@@ -100,10 +110,11 @@ internal sealed class HandoverStage(ContestProblem problem) : IContestStage<Fitt
 
         LinearCohort cohort = state.Cohort!;
         CrossProducts products = problem.LoadProducts(cohort.Products).Combine(_products.Read(state.Setup, ofStayers), -1);
+        var absence = new Absence(leavers, leavers.Length, problem.Store(products), state.Step);
         return state with
         {
             Paths = [.. state.Paths.Zip(ReadPoints(state, ofStayers), AddStandIn)],
-            Cohort = cohort with { Absences = [.. cohort.Absences, new(leavers, leavers.Length, problem.Store(products))] },
+            Cohort = cohort with { Absences = [.. cohort.Absences, absence] },
         };
     }
 
@@ -137,11 +148,6 @@ internal sealed class HandoverStage(ContestProblem problem) : IContestStage<Fitt
     /// <param name="points">The new cohort's sums for each fit.</param>
     private PenaltyPath Resume(LinearCohort before, FittingLinear state, PenaltyPath path, LossPoint[] points)
     {
-        if (!before.Covers(problem.Cohort))
-        {
-            return Reopen(before, state, path, points);
-        }
-
         // The loss of the best penalty is linked to the new validation rows through that of the present one.
         double ratio = points.Sum(point => point.Validation) / state.Cohort!.ValidationRows
             / (path.Fits.Sum(fit => fit.Best!.Validation) / before.ValidationRows);

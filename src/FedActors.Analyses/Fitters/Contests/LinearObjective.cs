@@ -17,7 +17,8 @@ internal sealed class LinearObjective(ContestProblem problem)
         foreach ((StandIn standIn, Absence absence) in (path.StandIns ?? []).Zip(state.Cohort?.Absences ?? []))
         {
             CrossProducts products = _products.GetOrAdd(absence.Products, problem.LoadProducts);
-            point = point.Add(standIn.Evaluate(point.Weights, products), sign * absence.Share);
+            LossPoint absent = standIn.Evaluate(point.Weights, products, problem.PlanOf(state.Setup).Label, path.Link);
+            point = point.Add(absent, sign * absence.Share);
         }
 
         return point;

@@ -20,6 +20,9 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
     // A smaller relative fall of the validation loss does not justify a weaker penalty.
     private const double GainMin = 0.0003;
 
+    // After a larger fall, the next penalty is tried anyway, so the fits need not converge.
+    private const double GainClear = 0.01;
+
     private readonly LinearSums _sums = new(problem);
     private readonly LinearObjective _objective = new(problem);
 
@@ -103,6 +106,9 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
         BestWeights = Array.ConvertAll(path.Fits, fit => fit.Best!.Weights),
     };
 
+    private static bool GainsClearly(FittingLinear state, PenaltyPath path) => path.Strength / StrengthStep >= StrengthMin
+        && path.Fits.All(fit => fit.Trial is null || fit.Rounds > 1) && Validate(state, path) < (1 - GainClear) * path.Best?.Loss;
+
     private static Candidate Name(Link link, bool hasSplines, double strength, double? loss) =>
         new(hasSplines ? CandidateKind.Splines : CandidateKind.Linear, loss) { IsMultiplicative = link == Link.Log,
             Penalty = strength };
@@ -113,12 +119,20 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
     {
         var ranking = Ranking.Create(Array.ConvertAll(paths, path => path.Best!));
         PenaltyPath best = paths.First(path => path.Best == ranking.Winner);
-        double growth = TrainingRows.TrialFolds / (TrainingRows.TrialFolds - 1.0);
-        var refit = new PenaltyPath(best.Link, best.HasSplines, best.Best!.Penalty!.Value, [new Descent(best.BestWeights![0])])
+        float growth = TrainingRows.TrialFolds / (TrainingRows.TrialFolds - 1f);
+        float[][] folds = best.BestWeights!;
+
+        // The folds' mean is close to the optimum for all rows, and their steps have measured its curvature.
+        var start = new Descent([.. folds[0].Select((_, at) => folds.Average(weights => weights[at]))])
+        {
+            Steps = best.Fits.FirstOrDefault()?.Steps
+                ?.Select(step => step with { Gradient = Array.ConvertAll(step.Gradient, each => growth * each) }).ToArray(),
+        };
+        var refit = new PenaltyPath(best.Link, best.HasSplines, best.Best!.Penalty!.Value, [start])
         {
             StandIns = best.StandIns?.Select(each => each.Scale(growth)).ToArray(),
         };
-        var next = new RefittingLinear(state.Setup, state.Products, [refit], ranking, Array.ConvertAll(best.BestWeights, Store));
+        var next = new RefittingLinear(state.Setup, state.Products, [refit], ranking, Array.ConvertAll(folds, Store));
         return state.Cohort is { } cohort
             ? next with { Cohort = cohort with { Present = HandoverStage.ListShares(problem, next) } }
             : next;
@@ -126,13 +140,14 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
 
     private PenaltyPath WeakenIfConverged(FittingLinear state, PenaltyPath path)
     {
-        while (path is { HasEnded: false, Fits: not [] } && Array.TrueForAll(path.Fits, fit => fit.Trial is null))
+        while (path is { HasEnded: false, Fits: not [] }
+            && (Array.TrueForAll(path.Fits, fit => fit.Trial is null) || GainsClearly(state, path)))
         {
             (double? loss, double? before) = (Validate(state, path), path.Best?.Loss);
             path = KeepIfBest(path, loss);
             if (loss > (1 - GainMin) * before || path.Strength / StrengthStep < (loss is null ? StrengthUsual : StrengthMin))
             {
-                return path with { HasEnded = true, Fits = problem.HasFixedSites ? [] : path.Fits };
+                return path with { HasEnded = true };
             }
 
             path = path with { Strength = path.Strength / StrengthStep };

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Additive;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
@@ -9,6 +10,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 internal sealed class ProductStage(ContestProblem problem) : IContestStage<SummingProducts>
 {
     private const string Sums = "cross products";
+    private const int WeightUnit = 64, WeightMax = 1 << 18;
 
     /// <summary>If the sites may change, <see cref="HandoverStage"/> asks each cohort for its products.</summary>
     public static ContestState Begin(ContestProblem problem, ContestSetup setup)
@@ -48,7 +50,7 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
         rows.Data.Cached((rows, Sums, query.Dense), () =>
         {
             var sums = new long[length];
-            CrossProducts.Add(rows.Design, rows.Training, query.Dense, sums);
+            CrossProducts.Add(rows.Design, rows.Training, row => Weigh(rows, row), query.Dense, sums);
             return sums;
         }).CopyTo(sum.Integers(Sums));
     }
@@ -57,7 +59,23 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
         LinearStage.Begin(problem, state.Setup, problem.Store(Read(state.Setup, total)));
 
     public CrossProducts Read(ContestSetup setup, SumReader total) =>
-        new(CountDense(setup), CrossProducts.Read(total.Integers(Sums)));
+        new(CountDense(setup), CrossProducts.Read(total.Integers(Sums), IsWeighted(problem.PlanOf(setup)) ? WeightUnit : 1));
 
     public int CountDense(ContestSetup setup) => setup.Survey.HidingSites > 0 ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
+
+    /// <summary>The curvature of the Poisson loss grows with the label. Nodes of earlier releases weigh all rows alike.</summary>
+    private bool IsWeighted(FeaturePlan plan) => !problem.HasFixedSites && plan.Label.Kind == LabelKind.Count;
+
+    /// <summary>The label stands for the fitted mean. A share of the first guess gives the zeros some weight.</summary>
+    private long Weigh(ContestRows rows, int row)
+    {
+        if (!IsWeighted(rows.Basis.Plan))
+        {
+            return 1;
+        }
+
+        double mean = Math.Max(rows.Basis.Plan.Label.Mean, rows.Basis.Plan.Label.Size / 100);
+        double guess = rows.Planned.Levels is { } levels ? Math.Exp(levels[row]) : mean;
+        return (long)Math.Clamp(WeightUnit * ((0.75 * rows.Labels[row]) + (0.25 * guess)) / mean, 1, WeightMax);
+    }
 }

@@ -8,7 +8,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// </summary>
 internal sealed class Reopening(ContestProblem problem)
 {
-    private readonly IContestStage _trees = new TreeStage(problem);
+    private readonly TreeStage _trees = new(problem);
 
     /// <summary>Returns the state after a round with its memory. A race that has waited for the linear fits resumes.</summary>
     public ContestState Follow(ContestState before, ContestState after)
@@ -33,40 +33,34 @@ internal sealed class Reopening(ContestProblem problem)
     /// <summary>Returns null if the contest must begin again.</summary>
     public ContestState? Regroup(WithSetup state, CohortChange change)
     {
-        (FittingLinear? linear, WithTrees? race) = (FindLinear(state), FindRace(state));
-        bool isNew = AdmissionStage.IsDue(problem, state) || linear?.Cohort!.Covers(change.After) == false;
-        if (!isNew && state is not FittingLinear)
-        {
-            ContestState? next = state is Decided or Comparing ? state : _trees.Regroup(state, change);
-            return next is null ? null : next with { Memory = state.Memory };
-        }
-
-        ContestMemory memory = state.Memory;
-        if (isNew && new BestSoFar(problem).Find(state) is { } best)
-        {
-            memory = memory with { Best = problem.Store(best) };
-        }
-
-        // A final fit without sums could not replace a site that leaves.
-        linear = !isNew && state is RefittingLinear { Paths: [{ Fits: [{ Best: not null }] }] } refit ? refit : linear;
+        var linear = (FittingLinear?)(HoldsLinearCandidates(state) ? state : Recall(state.Memory.Linear, state.Setup));
+        var race = (WithTrees?)(HoldsTreeCandidates(state) ? state : Recall(state.Memory.Race, state.Setup));
         if (change.EarlierColumns is not null)
         {
             var widening = new ContestWidening(problem, state.Setup);
             linear = linear is null ? null : widening.Widen(linear);
-            race = null;
+            race = race is null ? null : race with { Setup = widening.Setup };
         }
 
-        race = race is null ? null : (WithTrees?)_trees.Regroup(race, change);
-        if (linear is null)
+        WithTrees? trees = race is null ? null : (WithTrees?)_trees.Regroup(race, change);
+        if (race is not null && trees is null)
         {
-            return race is null ? null : race with { Memory = memory with { Race = null } };
+            return null;
         }
 
-        return linear with
+        if (linear is not null && (state is FittingLinear || HandoverStage.HasNewcomer(problem, linear)))
         {
-            Paths = Array.FindAll(linear.Paths, path => race is null || path.Link == race.Link),
-            Memory = memory with { Race = race is null ? null : problem.Store(race) },
-        };
+            return ContinueLinear(state, linear, trees);
+        }
+
+        bool growsWithoutFolds = trees is RefittingTrees && (state is not Decided || change.Newcomers is not []);
+        if (trees is RacingTrees || growsWithoutFolds)
+        {
+            return trees! with { Memory = state.Memory with { Race = null } };
+        }
+
+        ContestState next = state is RefittingTrees refit ? _trees.Regroup(refit, change)! : state;
+        return next with { Memory = state.Memory with { Race = Store(trees) } };
     }
 
     private static bool HoldsLinearCandidates(ContestState state) =>
@@ -82,17 +76,30 @@ internal sealed class Reopening(ContestProblem problem)
             return ended.Memory with { Linear = problem.Store(ended) };
         }
 
-        return HoldsTreeCandidates(ended) ? ended.Memory with { Race = problem.Store(ended) } : ended.Memory;
+        return ended is not RacingTrees && HoldsTreeCandidates(ended) ? ended.Memory with { Race = Store(ended) } : ended.Memory;
     }
 
-    private FittingLinear? FindLinear(WithSetup state) =>
-        (FittingLinear?)(HoldsLinearCandidates(state) ? state : Recall(state.Memory.Linear, state.Setup));
-
-    private WithTrees? FindRace(WithSetup state)
+    private FittingLinear ContinueLinear(WithSetup state, FittingLinear candidates, WithTrees? race)
     {
-        var race = (WithTrees?)(HoldsTreeCandidates(state) ? state : Recall(state.Memory.Race, state.Setup));
-        return race is Comparing ? new RacingTrees(race.Setup, race.Link, race.Linear, race.Trees) : race;
+        ContestMemory memory = state.Memory with { Race = Store(race) };
+        if (state is not FittingLinear)
+        {
+            memory = memory with { Best = Store(new BestSoFar(problem).Find(state)) };
+        }
+
+        // A final fit without sums could not replace a site that leaves, so the candidates repeat their last round.
+        if (state is RefittingLinear { Paths: [{ Fits: [{ Best: not null }] }] } refit
+            && !HandoverStage.HasNewcomer(problem, candidates))
+        {
+            return refit with { Memory = memory };
+        }
+
+        // The trees that exist have decided the link.
+        PenaltyPath[] paths = Array.FindAll(candidates.Paths, path => race is null || path.Link == race.Link);
+        return candidates with { Paths = paths, Memory = memory };
     }
+
+    private string? Store(ContestState? state) => state is null ? null : problem.Store(state);
 
     private WithSetup? Recall(string? key, ContestSetup setup) =>
         key is null ? null : problem.Recall<WithSetup>(key) with { Setup = setup };

@@ -95,7 +95,7 @@ internal sealed class TreeGrower(ContestProblem problem)
     public double[] ListLosses(WithTrees state, TreeEntry entry)
     {
         (long Rows, double[][] History)[] all =
-            [.. entry.Trials.Select(trial => (trial.Rows, FindBooster(state, entry, trial).History(trial.Training!)))];
+            [.. entry.Trials.Select(trial => (Math.Max(1, trial.Rows), FindBooster(state, entry, trial).History(trial.Training!)))];
         return
         [
             .. Enumerable.Range(0, all.Min(each => each.History.Length))

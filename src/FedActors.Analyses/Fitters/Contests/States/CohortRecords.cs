@@ -30,17 +30,14 @@ internal sealed record SiteRoll(string[] Sites, long Rows, long[] Classes)
 /// <param name="ValidationRows">Their rows in all folds.</param>
 /// <param name="Taught">The classes of which the fits have seen rows.</param>
 internal sealed record LinearCohort(
-    IReadOnlyList<Attendee> Present, string Products, long ValidationRows, Absence[] Absences, int[] Taught)
-{
-    public bool Covers(IEnumerable<Attendee> cohort) => !cohort.Select(each => each.Site)
-        .Except(Present.Select(each => each.Site)).Except(Absences.SelectMany(each => each.Sites)).Any();
-}
+    IReadOnlyList<Attendee> Present, string Products, long ValidationRows, Absence[] Absences, int[] Taught);
 
 /// <summary>Sites that have left a linear fit together.</summary>
 /// <param name="Sites">Those that have not returned.</param>
 /// <param name="Count">How many have left.</param>
 /// <param name="Products">The key of the cross products of all that have left.</param>
-internal sealed record Absence(string[] Sites, int Count, string Products)
+/// <param name="Since">The contest's step at which they left.</param>
+internal sealed record Absence(string[] Sites, int Count, string Products, int Since)
 {
     [JsonIgnore]
     public double Share => (double)Sites.Length / Count;

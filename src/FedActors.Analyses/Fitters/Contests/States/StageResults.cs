@@ -82,7 +82,7 @@ internal sealed record PenaltyPath(Link Link, bool HasSplines, double Strength, 
 
     public float[][]? BestWeights { get; init; }
 
-    /// <summary>Whether no weaker penalty is tried. The fits are kept only if other sites may have to continue them.</summary>
+    /// <summary>Whether no weaker penalty is tried. Release 0.6.0 removes the fits instead.</summary>
     public bool HasEnded { get; init; }
 
     /// <summary>One for each of <see cref="LinearCohort.Absences"/>; null if the sites are fixed.</summary>
