@@ -33,6 +33,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     public bool ProtectsEdges { get; init; } = true;
 
+    public bool StaggersTrees { get; init; } = true;
+
     public string? Group { get; init; }
 
     /// <summary>Every so many rounds, a site loses its memory and the seed node resumes from a checkpoint.</summary>
@@ -50,6 +52,11 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     /// <summary>The number of sites that agree on the study. The others append their classes and categories on joining.</summary>
     public int Founders { get; init; } = int.MaxValue;
+
+    public string[] Core { get; init; } = [];
+
+    /// <summary>Receives the result that the run would have if it ended before each round.</summary>
+    public Action<Trained?>? Interrupted { get; init; }
 
     public Action<SumLayout, long[]>? Answered { get; init; }
 
@@ -69,7 +76,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
             plan, needs, [.. sites.Select(site => (site, StudyDescription.Of(tables[Array.IndexOf(names, site)], CellMin)))]);
         Study study = Merge(names.Take(Founders)) with
         {
-            IsMasked = IsMasked, ProtectsEdges = ProtectsEdges, Core = Attends is null ? null : [],
+            IsMasked = IsMasked, ProtectsEdges = ProtectsEdges, Core = Attends is null ? null : Core,
+            StaggersTrees = StaggersTrees,
             Widen = (known, site) => AppendLevels(known, Merge([.. known.Sites, site])),
         };
         StudyAnswerer Start(int site) => new(plan, methods, tables[site], new StudySite($"s{site}")
@@ -97,6 +105,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
                 return new Trained(source.FinishEarly(source.Checkpoint(state))!);
             }
 
+            Interrupted?.Invoke(source.FinishEarly(state) is { } partial ? new Trained(partial) : null);
             Asked?.Invoke(JsonElement.Parse(query.Body));
             state = source.Update(state, sites.Where((_, at) => strides[at] > 0)
                 .Select(site => site.Answer(query.Body, CancellationToken.None))
@@ -114,7 +123,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     private static Study AppendLevels(Study known, Study all) => known with
     {
-        Columns = [.. known.Columns.Select(each => each with { Levels = each.Levels?.Union(all.Column(each.Name).Levels!).ToArray() })],
+        Columns =
+            [.. known.Columns.Select(each => each with { Levels = each.Levels?.Union(all.Column(each.Name).Levels!).ToArray() })],
     };
 
     private StudyTable Read(string text, DataOptions run, StudyPlan plan, AnalysisNeeds needs)

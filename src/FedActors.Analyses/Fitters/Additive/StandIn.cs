@@ -9,6 +9,9 @@ internal sealed record StandIn(LossPoint Anchor)
     // Sites without some class have almost no curvature for it, but their loss would rise if the model gave them that class.
     private const double CurvatureShareMin = 0.25;
 
+    /// <summary>The validation loss of the model for which it has its present weight; null if its weight is final.</summary>
+    public double? ModelLoss { get; init; }
+
     /// <summary>Averages the sums of a model's folds.</summary>
     public static StandIn Create(LossPoint[] folds) => new(new LossPoint(
         Average(folds, fold => fold.Weights), folds.Average(fold => fold.Loss), Average(folds, fold => fold.Gradient), 0)
@@ -17,6 +20,10 @@ internal sealed record StandIn(LossPoint Anchor)
     });
 
     public StandIn Scale(double factor) => new(Anchor.Add(Anchor, factor - 1));
+
+    /// <summary>A quadratic around a poor model would hold a good one back, so its weight falls with the model's loss.</summary>
+    public StandIn Fade(double loss) =>
+        ModelLoss is { } before && loss < before ? Scale(Math.Pow(loss / before, 2)) with { ModelLoss = loss } : this;
 
     /// <param name="products">Those of the absent sites' rows.</param>
     public LossPoint Evaluate(float[] weights, CrossProducts products, PlannedLabel label, Link link)

@@ -105,7 +105,8 @@ internal sealed class HandoverStage(ContestProblem problem) : IContestStage<Fitt
         {
             LossPoint[] folds =
                 [.. path.Fits.Zip(stayers, (fit, own) => _objective.AddAbsent(state, path, fit.Best!, sign: -1).Add(own, -1))];
-            return path with { StandIns = [.. path.StandIns!, StandIn.Create(folds)] };
+            StandIn standIn = StandIn.Create(folds) with { ModelLoss = LinearStage.Validate(state, path) };
+            return path with { StandIns = [.. path.StandIns!, standIn] };
         }
 
         LinearCohort cohort = state.Cohort!;
@@ -151,11 +152,13 @@ internal sealed class HandoverStage(ContestProblem problem) : IContestStage<Fitt
         // The loss of the best penalty is linked to the new validation rows through that of the present one.
         double ratio = points.Sum(point => point.Validation) / state.Cohort!.ValidationRows
             / (path.Fits.Sum(fit => fit.Best!.Validation) / before.ValidationRows);
+        ratio = double.IsFinite(ratio) ? ratio : 1;
         Descent[] fits = [.. path.Fits.Zip(points, (fit, own) => fit with { Best = _objective.AddAbsent(state, path, own) })];
         return path with
         {
             Fits = path.HasEnded ? fits : Array.ConvertAll(fits, _objective.FindMethod(state, path).Resume),
-            Best = path.Best is { } best && double.IsFinite(ratio) ? best with { Loss = best.Loss * ratio } : path.Best,
+            Best = path.Best is { } best ? best with { Loss = best.Loss * ratio } : null,
+            StandIns = [.. path.StandIns!.Select(each => each with { ModelLoss = each.ModelLoss * ratio })],
         };
     }
 

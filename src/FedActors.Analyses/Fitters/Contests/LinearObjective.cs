@@ -24,6 +24,21 @@ internal sealed class LinearObjective(ContestProblem problem)
         return point;
     }
 
+    /// <summary>
+    /// Lets the stand-ins fade, unless they are exact, as for the squared error, or are all that remains of a class.
+    /// </summary>
+    public PenaltyPath FadeAbsent(FittingLinear state, PenaltyPath path, double? loss)
+    {
+        if (path.StandIns is null or [] || loss is null || path.Link == Link.Identity || state.Setup.Survey.Roll!.LacksClass)
+        {
+            return path;
+        }
+
+        PenaltyPath faded = path with { StandIns = Array.ConvertAll(path.StandIns, each => each.Fade(loss.Value)) };
+        LossPoint Reweigh(LossPoint point) => AddAbsent(state, faded, AddAbsent(state, path, point, sign: -1));
+        return faded with { Fits = Array.ConvertAll(path.Fits, fit => fit with { Best = Reweigh(fit.Best!) }) };
+    }
+
     public QuasiNewton FindMethod(FittingLinear state, PenaltyPath path)
     {
         if (_methods.TryGetValue((path.Link, path.HasSplines), out var known) && known.Strength == path.Strength)

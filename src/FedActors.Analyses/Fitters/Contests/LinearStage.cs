@@ -78,7 +78,7 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
     /// <summary>Returns the next round of the paths, or the next stage if all have ended.</summary>
     public ContestState Continue(FittingLinear state, PenaltyPath[] paths)
     {
-        paths = state is RefittingLinear ? paths : Array.ConvertAll(paths, path => WeakenIfConverged(state, path));
+        paths = state is RefittingLinear ? paths : Array.ConvertAll(paths, path => Weaken(state, path));
         if (paths.Any(path => path.Fits.Any(fit => fit.Trial is not null)))
         {
             return state with { Paths = paths };
@@ -138,7 +138,7 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
             : next;
     }
 
-    private PenaltyPath WeakenIfConverged(FittingLinear state, PenaltyPath path)
+    private PenaltyPath Weaken(FittingLinear state, PenaltyPath path)
     {
         while (path is { HasEnded: false, Fits: not [] }
             && (Array.TrueForAll(path.Fits, fit => fit.Trial is null) || GainsClearly(state, path)))
@@ -150,7 +150,7 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
                 return path with { HasEnded = true };
             }
 
-            path = path with { Strength = path.Strength / StrengthStep };
+            path = _objective.FadeAbsent(state, path, loss) with { Strength = path.Strength / StrengthStep };
             path = path with { Fits = Array.ConvertAll(path.Fits, _objective.FindMethod(state, path).Restart) };
         }
 
