@@ -17,10 +17,26 @@ internal sealed class LinearObjective(ContestProblem problem)
         foreach ((StandIn standIn, Absence absence) in (path.StandIns ?? []).Zip(state.Cohort?.Absences ?? []))
         {
             CrossProducts products = _products.GetOrAdd(absence.Products, problem.LoadProducts);
-            point = point.Add(standIn.Evaluate(point.Weights, products), sign * absence.Share);
+            LossPoint absent = standIn.Evaluate(point.Weights, products, problem.PlanOf(state.Setup).Label, path.Link);
+            point = point.Add(absent, sign * absence.Share);
         }
 
         return point;
+    }
+
+    /// <summary>
+    /// Lets the stand-ins fade, unless they are exact, as for the squared error, or are all that remains of a class.
+    /// </summary>
+    public PenaltyPath FadeAbsent(FittingLinear state, PenaltyPath path, double? loss)
+    {
+        if (path.StandIns is null or [] || loss is null || path.Link == Link.Identity || state.Setup.Survey.Roll!.LacksClass)
+        {
+            return path;
+        }
+
+        PenaltyPath faded = path with { StandIns = Array.ConvertAll(path.StandIns, each => each.Fade(loss.Value)) };
+        LossPoint Reweigh(LossPoint point) => AddAbsent(state, faded, AddAbsent(state, path, point, sign: -1));
+        return faded with { Fits = Array.ConvertAll(path.Fits, fit => fit with { Best = Reweigh(fit.Best!) }) };
     }
 
     public QuasiNewton FindMethod(FittingLinear state, PenaltyPath path)
