@@ -64,7 +64,11 @@ internal sealed class FolderRehearsal(LocalFederation federation)
                 + (set is null ? "its data section." : $"node.data-sets.{set}."));
         }
 
-        return new RehearsedSite(name, node.Federation, node.Rules);
+        // A study with fixed sites can count its threshold over all of them, which takes the checks of a real node.
+        return new RehearsedSite(name, node.Federation, node.Rules)
+        {
+            StudyCellMin = run.Run.SelectsAll ? node.Rules.CellMin : 1,
+        };
     }
 
     private IEnumerable<string> ListUnapplied(HoconObject section, string prefix) => section.Fields.SelectMany(entry =>

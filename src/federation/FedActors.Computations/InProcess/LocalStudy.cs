@@ -3,8 +3,8 @@ using FedActors.Analyses.Privacy;
 namespace FedActors.Computations.InProcess;
 
 /// <summary>
-/// The aggregator side and site side of a study that runs in one process. Columns are merged as on a cluster, but without
-/// disclosure thresholds or site policies.
+/// The aggregator side and site side of a study that runs in one process. Columns are merged as on a cluster, but of
+/// a site's policy only its consent and its <see cref="RehearsedSite.StudyCellMin"/> apply.
 /// </summary>
 internal sealed class LocalStudy
 {
@@ -78,6 +78,7 @@ internal sealed class LocalStudy
         _options.Study!, _options.Methods, _sites[site.Value].Table, new StudySite(_regionOf?.Invoke(site.Value) ?? _sites[site.Value].Site)
         {
             IsMasked = Study.IsMasked,
+            CellMin = FindCellMin(_sites[site.Value].Site),
             Threads = new PoolRangeRunner(Math.Max(1, _options.ThreadCount / SiteCount)),
             Permissions = Enum.GetValues<SitePermissions>().Aggregate((all, one) => all | one),
             Keep = result => _kept[(site.Value, result.Name ?? result.Title)] = result,
@@ -154,12 +155,19 @@ internal sealed class LocalStudy
         return new PrivateAnswerer(run, own, table, noise, _ => AnswerBook.InMemory()) { Site = Names[site] };
     }
 
-    private SiteTable Describe(string site) => StudyDescription.Of(_sites.First(each => each.Site == site).Table, cellMin: 1) with
+    private SiteTable Describe(string site) => StudyDescription.Of(FindTable(site), FindCellMin(site)) with
     {
         Consent = FindConsent(site),
         WithholdsNewWords =
             _options.Rehearsed.Any(each => each.Name == site && !each.Rules.Permissions.HasFlag(SitePermissions.NewCategories)),
     };
+
+    private StudyTable FindTable(string site) => _sites.First(each => each.Site == site).Table;
+
+    /// <summary>No simulated site declines, not even one with fewer people than its threshold.</summary>
+    private int FindCellMin(string site) =>
+        _options.Rehearsed.FirstOrDefault(each => each.Name == site) is { } real
+            && FindTable(site).People.All >= real.StudyCellMin ? real.StudyCellMin : 1;
 
     private (string Site, SiteTable Table) StatePrivateTerms(string site)
     {

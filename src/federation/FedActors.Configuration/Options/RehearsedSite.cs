@@ -6,4 +6,7 @@ internal sealed record RehearsedSite(string Name, FederationOptions Own, DataSet
 {
     /// <summary>Replaces the system's randomness in a private study. Only tests set it, so that they can repeat a run.</summary>
     public ISecretRandomness? Noise { get; init; }
+
+    /// <summary>The disclosure threshold in an exact study. It shapes a model's bins, leaves and categories.</summary>
+    public int StudyCellMin { get; init; } = 1;
 }
