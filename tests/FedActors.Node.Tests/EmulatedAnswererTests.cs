@@ -1,3 +1,5 @@
+using FedActors.Core.Queries;
+
 namespace FedActors.Node.Tests;
 
 public sealed class EmulatedAnswererTests

@@ -5,7 +5,7 @@ public sealed class StudyScenarioTests : LibraryTest
 {
     private static readonly Site[] Sites = Patient.DrawSites();
 
-    private static readonly Job Trees = (Mortality with { Rounds = null, Model = ModelType.Trees })
+    private static readonly Job Trees = Job.Classify(nameof(Patient.Outcome), ModelType.Trees)
         .With("model.trees.count", 12).With("model.trees.depth", 3).With("run.wait-max", "2m");
 
     [Fact]

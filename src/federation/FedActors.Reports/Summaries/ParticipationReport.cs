@@ -103,12 +103,11 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         }
 
         (double own, double others) = isSlow ? (site.MeanSeconds, usual.MeanSeconds) : (site.RecentSeconds, usual.RecentSeconds);
-        string work = share.TaskShare < 1 ? $", although its tasks were shortened to {Figures.Percent(share.TaskShare)}" : "";
         return share with
         {
             Cause = site.UploadBytesPerSecond * LagMin < usual.UploadBytesPerSecond ? "link" : "computing",
             Finding = $"{share.Name} is a straggler: the others wait {Figures.Seconds(own)} for an answer that usually takes "
-                + $"{Figures.Seconds(others)}{work}",
+                + $"{Figures.Seconds(others)}",
             Fix = "A faster machine or link at that site would shorten the run.",
         };
     }
@@ -139,7 +138,9 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             };
         }
 
-        if (!share.IsLeftOut && !(share.TaskShare < 0.5))
+        // Pacing trims many training tasks a little, but a study gives less work only to a straggler.
+        bool isShortened = share.TaskShare < (IsStudy ? 1 : 0.5);
+        if (!share.IsLeftOut && !isShortened)
         {
             return share;
         }

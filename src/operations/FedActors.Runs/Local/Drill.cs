@@ -3,10 +3,10 @@ namespace FedActors.Runs.Local;
 /// <summary>A ready-made scenario for any tables: a straggler, a newcomer, a death and a failover.</summary>
 internal static class Drill
 {
-    private const int SitesMin = 3, Slowdown = 10, JoinSeconds = 2, LeaderSeconds = 14, DeathSeconds = 26;
+    private const int SitesMin = 3, Slowdown = 6, JoinSeconds = 1, DeathSeconds = 24, LeaderSeconds = 28;
 
     // Every machine is slowed to this pace, whatever its rows, so that the run lasts long enough to meet the faults.
-    private const int QueriesPerSecond = 16;
+    private const int QueriesPerSecond = 8;
 
     private static readonly string[] Own = ["fleet", "faults", "membership", "run.members-min"];
 
@@ -25,8 +25,8 @@ internal static class Drill
         };
         string Describe(string site, int number) => $"{{ name = {HoconText.Quoted(site)}, "
             + $"speed = {QueriesPerSecond * Math.Max(1L, file.CountRows(number))}, {faults.GetValueOrDefault(site)} }}";
-        messages.Inform($"Drill: {straggler} is {Slowdown} times slower, {newcomer} starts at {JoinSeconds} s, the leader is "
-            + $"killed at {LeaderSeconds} s, and {victim} dies at {DeathSeconds} s.");
+        messages.Inform($"Drill: {straggler} is {Slowdown} times slower, {newcomer} starts at {JoinSeconds} s, {victim} dies at "
+            + $"{DeathSeconds} s, and the leader is killed at {LeaderSeconds} s.");
         return overrides with
         {
             Settings =
