@@ -85,6 +85,24 @@ public sealed class RunSubmissionTests
         Assert.NotNull(_accepted);
     }
 
+    [Theory]
+    [InlineData("trees", false)]
+    [InlineData("mlp", true)]
+    public void An_earlier_seed_waits_for_all_the_sites_that_a_run_expects(string kind, bool selectsAll)
+    {
+        var refusal = new Problem(400, Reasons.BadSettings, "run.members-expected: found an unknown setting", Retryable: false);
+        string[] settings = new RemoteRun([$"model.kind={kind}", "data.label=y"]).Complete("first", known: 4);
+        FederationOptions? sent = null;
+
+        RunSubmission.Send(FederationReader.ReadAlone(RemoteRun.Parse(settings)), MessageSink.None, text =>
+        {
+            sent = FederationReader.ReadText(text, "run.conf");
+            return sent.Run.MembersExpected is null ? null! : throw new ProblemException(refusal);
+        });
+
+        Assert.Equal((4, selectsAll), (sent!.Run.MembersMin, sent.Run.SelectsAll));
+    }
+
     private static FederationOptions Run(string text) => FederationReader.ReadText($"data.source = declared, {text}", "run.conf");
 
     /// <summary>Simulates an older seed node, which rejects newer settings with the configuration reader's message.</summary>

@@ -34,6 +34,45 @@ public sealed class ChurnClusterTests : IDisposable
     }
 
     [Fact]
+    public void A_contest_ends_unattended_after_a_straggler_a_newcomer_a_death_and_a_killed_leader()
+    {
+        const string Consent = "node.policy.permissions=[own-sums, new-categories]";
+        HostProcess leader = _cluster.Leading(_cluster.Cluster.SeedProcess(_cluster.Sites));
+        HostProcess dying = _cluster.Cluster.NodeProcess(0, [.. Configure(0), Consent]);
+        Start(1, Consent);
+        Start(2, Consent, "node.emulate.overhead=40ms");
+        Start(3, Consent);
+        _cluster.Ask("start", "--label", "defect", "--model", "auto", "--set", "name=parts");
+        void AwaitCohort(string key, string site) => leader.Await(
+            "cohort", line => line.TryGetProperty(key, out var sites) && $"{sites}".Contains(site, StringComparison.Ordinal));
+
+        // The pause keeps a fast machine from finishing before the newcomer has started.
+        leader.UntilRound(1);
+        _cluster.Ask("pause");
+        _cluster.Ask("steer", "--deadline-min", "10ms");
+        Start(4, Consent);
+        _cluster.Ask("resume");
+        AwaitCohort("sites", "node-4");
+        leader.UntilRound(leader.LastRound() + 5);
+        dying.Kill();
+        AwaitCohort("without", "node-0");
+        leader.Kill();
+        _cluster.Seed();
+
+        _cluster.Await("parts", "finished");
+        Assert.All(Enumerable.Range(0, Defects.Length), defect => Assert.InRange(MeasureRecall(defect), 0.7, 1));
+        Assert.Contains("omits the test rows of node-0", ReadSummary());
+        OperatorCommand.Run("verify", "--store", _cluster.Cluster.Store);
+        using FederationStore store = _cluster.Cluster.OpenStore();
+        RunTimeline timeline = TimelineCodec.Read(store.Timelines.Find("parts"))!;
+        Assert.Contains(timeline.Marks, mark => mark.Kind == MarkKind.Leader);
+        Assert.NotEmpty(timeline.Rows.Single(row => row.Site == 0).Absences);
+        Assert.NotEmpty(timeline.Rows.Single(row => row.Site == 4).Tasks);
+        Assert.Contains(store.ReadEntries("parts", 1, 1000).SelectMany(entry => entry.Open(store.Name).Attendance!.Cohort),
+            seat => seat is { Client.Value: 2, Stride: > 1 });
+    }
+
+    [Fact]
     public void The_summary_does_not_give_away_the_class_of_a_dead_site_that_withholds_its_columns()
     {
         Site seed = _cluster.Seed();

@@ -17,18 +17,19 @@ internal static class StudyEvidence
             return result;
         }
 
+        Finding[] all = [.. result.Findings ?? [], .. findings];
         if (result.Training is { Summary: { } summary } training)
         {
-            result = result with { Training = training with { Summary = ModelSummary.AddFindings(summary, findings) } };
+            result = result with { Training = training with { Summary = ModelSummary.AddFindings(summary, all) } };
         }
         else if (result.Summary is { } scores)
         {
-            result = result with { Summary = ModelSummary.AddFindings(scores, findings) };
+            result = result with { Summary = ModelSummary.AddFindings(scores, all) };
         }
 
         IEnumerable<string> sentences =
             findings.Select(each => each.Describe()).Select(text => char.ToUpperInvariant(text[0]) + text[1..]);
-        return result with { Findings = [.. result.Findings ?? [], .. findings], Warnings = [.. result.Warnings ?? [], .. sentences] };
+        return result with { Findings = all, Warnings = [.. result.Warnings ?? [], .. sentences] };
     }
 
     public static TableFit DescribeFit(string label, IEnumerable<FeatureImportance> importance) =>

@@ -158,6 +158,14 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 + "Leave out the columns in which it has missing values, or run without this site");
         }
 
+        // Counting such a table would end the run for all sites, whereas a newcomer that refuses is only left out.
+        if (rows.HasErrors && study.Core?.Contains(site.Name) == false)
+        {
+            StudyColumn wrong = study.Columns.Where((each, i) => rows.IsUnlisted[i] && !CodedRows.ToleratesUnlisted(study, each)).First();
+            throw new QueryRefusedException($"the site's column \"{wrong.Name}\" contains a few values of another type. "
+                + "`fedactors data show FILE` shows how it is read");
+        }
+
         if (plan.ScoresModel && rows.MostlyUnlisted is { } misfit)
         {
             throw new QueryRefusedException($"most values of \"{misfit}\" are unknown to the model. If the site has other names "

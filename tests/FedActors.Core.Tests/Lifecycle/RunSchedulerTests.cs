@@ -45,6 +45,38 @@ public sealed class RunSchedulerTests
         Assert.Equal("ada", Assert.Single(Stored("run").Reopen(ReopenCause.Resumed, "ada", _now)!.Reopenings).By);
     }
 
+    [Theory]
+    [InlineData(2, 1, "a", true)]
+    [InlineData(null, 1, "a", false)]
+    [InlineData(3, 1, "a", false)]
+    [InlineData(2, 3, "a", false)]
+    [InlineData(2, 1, "c", false)]
+    public void A_run_begins_without_a_site_that_never_came_unless_its_minimum_masks_or_history_need_it(
+        int? fewest, int masksMin, string core, bool begins)
+    {
+        Submit("run", Training with { SitesMin = 3, FewestSites = fewest, WaitMax = TimeSpan.FromSeconds(60) });
+        Connect("a", "b");
+        Take(new LifecycleInput.Stalled("run", new SiteNeed(["a", "b"]) { SitesMin = masksMin, Core = [core] }));
+        Pass(59);
+        Assert.Null(Stored("run").ShortStart);
+
+        Pass(1);
+
+        Assert.Equal((begins, !begins), (Stored("run").State == Running, IsInterrupted));
+        Assert.Equal(begins ? ["c"] : null, Stored("run").ShortStart?.Missing);
+    }
+
+    [Fact]
+    public void A_run_with_a_quorum_waits_only_for_its_core()
+    {
+        Submit("run", Training with { HasRounds = true });
+        Connect("a");
+        Take(new LifecycleInput.Stalled("run", new SiteNeed(["a"]) { Core = ["a", "b"] }));
+        Pass(5);
+
+        Assert.Equal(new LifecycleState.Waiting(WaitReason.Sites, ["b"]), Stored("run").State);
+    }
+
     [Fact]
     public void A_failover_does_not_extend_the_longest_wait()
     {
