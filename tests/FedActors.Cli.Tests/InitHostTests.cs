@@ -76,7 +76,8 @@ public sealed class InitHostTests : IDisposable
         string[] settings = new RemoteRun(["model.kind=mlp", "data.label=y", set]).Complete("first", known);
         FederationOptions run = FederationReader.ReadAlone(RemoteRun.Parse(settings));
 
-        Assert.Equal((first, quorum, true, true), (run.Run.MembersMin, run.Run.UploadsMin, run.Run.SelectsAll, run.IsAutomatic));
+        Assert.Equal(
+            (first, quorum, true, true), (run.Run.FirstMembers, run.Run.UploadsMin, run.Run.SelectsAll, run.IsAutomatic));
         Assert.Contains("run.deadline=auto", settings);
     }
 
