@@ -158,8 +158,10 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
 
         if (sites?.Participation is { Count: <= SharesShownMax } shares && run.Committed > 0)
         {
-            yield return "share of data / work: " + string.Join(", ", shares.Select(
-                site => $"{site.Name} {Figures.Percent(site.DataShare)} / {Figures.Percent(site.WorkShare)}"));
+            // A study's rounds do not tell the seed node how many rows a site has.
+            string Describe(SiteShare site) =>
+                $"{site.Name} {(run.IsStudy ? "" : $"{Figures.Percent(site.DataShare)} / ")}{Figures.Percent(site.WorkShare)}";
+            yield return $"share of {(run.IsStudy ? "" : "data / ")}work: {string.Join(", ", shares.Select(Describe))}";
         }
 
         foreach (string line in TimeReport.Lines(sites?.Time ?? run.Time).Concat(ParticipationReport.Lines(sites?.Participation)))

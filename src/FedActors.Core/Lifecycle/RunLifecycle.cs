@@ -206,7 +206,7 @@ internal sealed class RunLifecycle
 
     private void EndWait(LifecycleClock clock, LifecycleState.Waiting wait)
     {
-        if (HasRounds || wait.For == WaitReason.PrivacyBudget || _sites.PlanShortStart() is not { } start)
+        if (wait.For == WaitReason.PrivacyBudget || _sites.PlanShortStart() is not { } start)
         {
             _end = Expire(wait);
             return;

@@ -86,6 +86,7 @@ internal sealed class RunSites(RunPlan plan)
     }
 
     /// <summary>Returns how the run can begin without the sites that it still expects, or null if it cannot.</summary>
+    /// <remarks>The first commit lowers <see cref="Quorum"/> to <see cref="Fewest"/> or less, so no later wait ends so.</remarks>
     public ShortStart? PlanShortStart()
     {
         // If enough sites are connected, the run has been waiting for one that never got ready.

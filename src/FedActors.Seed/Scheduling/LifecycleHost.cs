@@ -168,7 +168,8 @@ internal sealed class LifecycleHost : IRunKeeper
     private void Refresh(LoadedRun run, ActiveRun command)
     {
         bool hasRounds = run.HasRounds || run.Scope?.Progress.HasRounds == true;
-        if (command != run.Command || (hasRounds != run.HasRounds && run.Plan.Options.Run.SelectsAll))
+        bool needsMoreToBegin = run.Plan.Options.Run is { SelectsAll: true } or { MembersExpected: not null };
+        if (command != run.Command || (hasRounds != run.HasRounds && needsMoreToBegin))
         {
             (run.Command, run.HasRounds) = (command, hasRounds);
             run.Scope?.Change(command.Quorum);

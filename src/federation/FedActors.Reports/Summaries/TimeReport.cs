@@ -29,7 +29,7 @@ internal static class TimeReport
         (double down, double up) = fleet.UploadBits is null
             ? (updates * run.Download.BitsPerValue, updates * run.Local.Compression.BitsPerValue)
             : (fleet.DownloadBitsSum, fleet.UploadBitsSum);
-        return up == 0 ? time : time with
+        return up == 0 || fleet.Dimension == 0 ? time : time with
         {
             DownloadedBytes = (long)(down * fleet.Dimension / 8), UploadedBytes = (long)(up * fleet.Dimension / 8),
         };

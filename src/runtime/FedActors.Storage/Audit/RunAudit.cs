@@ -98,7 +98,7 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
     }
 
     /// <summary>
-    /// Checks that every query was answered by the same set of sites, because a computation is exact only in that case.
+    /// Checks that every query was answered by its whole cohort, and that only a round without a sum changes the cohort.
     /// </summary>
     private void CheckAnswers(RoundRecord record)
     {
@@ -107,9 +107,10 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
             return;
         }
 
-        _cohort ??= record.Cohort;
+        _cohort = record.IsRegrouping ? [.. record.Attendance!.Cohort.Select(seat => seat.Client)] : _cohort ?? record.Cohort;
         notes.Require(
-            record.Accepted.Select(answer => answer.Client).Order().SequenceEqual(_cohort.Order()), runId, record.Round,
+            record.IsRegrouping || record.Accepted.Select(answer => answer.Client).Order().SequenceEqual(_cohort.Order()),
+            runId, record.Round,
             $"the round's sum does not cover exactly the run's {_cohort.Count} sites, each of which must answer every query.");
         notes.Require(!_hasResult, runId, record.Round, "this round was committed after the run had already produced its "
             + "result.");
