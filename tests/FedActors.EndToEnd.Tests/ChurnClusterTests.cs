@@ -1,3 +1,5 @@
+using FedActors.Reports.Timeline;
+using FedActors.Storage;
 using static FedActors.EndToEnd.Tests.StandingCluster;
 
 namespace FedActors.EndToEnd.Tests;

@@ -161,7 +161,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         // Counting such a table would end the run for all sites, whereas a newcomer that refuses is only left out.
         if (rows.HasErrors && study.Core?.Contains(site.Name) == false)
         {
-            StudyColumn wrong = study.Columns.Where((each, i) => rows.IsUnlisted[i] && !CodedRows.ToleratesUnlisted(study, each)).First();
+            StudyColumn wrong = study.Columns
+                .Where((each, i) => rows.IsUnlisted[i] && !CodedRows.ToleratesUnlisted(study, each)).First();
             throw new QueryRefusedException($"the site's column \"{wrong.Name}\" contains a few values of another type. "
                 + "`fedactors data show FILE` shows how it is read");
         }

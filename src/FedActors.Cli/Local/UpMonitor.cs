@@ -153,7 +153,7 @@ internal sealed class UpMonitor(
 
     private string? FindFailure() => processes.FindFailure([.. _revoked, .. _dead]) ?? progress.Resignation;
 
-    /// <summary>Returns the failure that ends the federation. A node's exit does so only when a run waits for that node.</summary>
+    /// <summary>Returns the failure that ends the federation. A node's exit does so only if a run waits for it.</summary>
     private string? ReviewExits()
     {
         _revoked = Revoked();

@@ -42,7 +42,8 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
     }
 
     /// <summary>Returns null for a study with fixed sites, which is not measured.</summary>
-    public StudyCourse? FindCourse(string run) => Shares(run) is { } shares ? StudyCourse.Create(shares, FindTimeline(run)) : null;
+    public StudyCourse? FindCourse(string run) =>
+        Shares(run) is { } shares ? StudyCourse.Create(shares, FindTimeline(run)) : null;
 
     /// <inheritdoc cref="ISeedView.Scenario"/>
     public RunOrder? Scenario(string run, out Problem? problem)

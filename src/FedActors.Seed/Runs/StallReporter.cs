@@ -133,7 +133,8 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
     private void Tell(SiteNeed? need)
     {
         if (need is not null && !(_told is { } told && (told.SitesMin, told.Obstacle) == (need.SitesMin, need.Obstacle)
-            && told.Ready.SequenceEqual(need.Ready) && told.Awaited.SequenceEqual(need.Awaited) && told.Core.SequenceEqual(need.Core)
+            && told.Ready.SequenceEqual(need.Ready) && told.Awaited.SequenceEqual(need.Awaited)
+            && told.Core.SequenceEqual(need.Core)
             && told.Required.SequenceEqual(need.Required) && told.Answered.SequenceEqual(need.Answered)))
         {
             (_told, _isUnderWay, _hasCommitted) = (need, false, false);

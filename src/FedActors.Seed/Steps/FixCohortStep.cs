@@ -109,7 +109,7 @@ internal sealed class FixCohortStep : IRunStep
         return Math.Max(known, run.Options.Run.MembersExpected ?? 0);
     }
 
-    /// <summary>A site may describe its table in one shift and answer in the next, unless masks need all sites together.</summary>
+    /// <summary>A site may describe its table in one shift and answer in the next, unless masks need all together.</summary>
     private static ReportedTable[] ListReady(RunScope run, bool isMasked, int promised, int sites)
     {
         RunOptions options = run.Options.Run;

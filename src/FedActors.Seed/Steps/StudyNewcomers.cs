@@ -81,7 +81,8 @@ internal sealed class StudyNewcomers(RunScope run, Study study) : INewcomers
     private IEnumerable<Finding> CompareUnits(string site, SiteTable table)
     {
         var first = SiteChecks.Load(run.Store, run.Name).Magnitudes.Select(each => (each.Key, each.Value)).ToArray();
-        IEnumerable<string> alike = study.Columns.Select(column => column.Name).Where(name => UnitCheck.Find(first, [name]) is []);
+        IEnumerable<string> alike =
+            study.Columns.Select(column => column.Name).Where(name => UnitCheck.Find(first, [name]) is []);
         return UnitCheck.Find([.. first, (site, table.ListMagnitudes())], alike);
     }
 }

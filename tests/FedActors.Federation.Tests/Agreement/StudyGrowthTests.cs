@@ -55,7 +55,8 @@ public sealed class StudyGrowthTests
             (Describe("Riss Beule", "left"), "data.csv.spellings"),
         ];
 
-        Assert.All(misfits, each => Assert.Contains(each.Reason, Assert.Throws<AgreementException>(() => Review(each.Table)).Message));
+        Assert.All(misfits,
+            each => Assert.Contains(each.Reason, Assert.Throws<AgreementException>(() => Review(each.Table)).Message));
     }
 
     private static StudyAddition Review(SiteTable table) => new StudyGrowth(Run, Begun).Review("d", table);

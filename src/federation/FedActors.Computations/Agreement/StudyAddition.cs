@@ -17,9 +17,10 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
     /// <summary>Appends the words that no other newcomer has brought, so every earlier level keeps its index.</summary>
     public Study Widen(Study study)
     {
-        StudyColumn Append(StudyColumn column) => Levels.TryGetValue(column.Name, out string[]? words)
-            ? column with { Levels = [.. column.Levels!, .. words.ExceptBy(column.Levels!.Select(CategoryKey.Of), CategoryKey.Of)] }
-            : column;
+        string[] ListNew(StudyColumn column) =>
+            [.. Levels[column.Name].ExceptBy(column.Levels!.Select(CategoryKey.Of), CategoryKey.Of)];
+        StudyColumn Append(StudyColumn column) =>
+            Levels.ContainsKey(column.Name) ? column with { Levels = [.. column.Levels!, .. ListNew(column)] } : column;
         return study.AddFindings(Findings) with
         {
             Columns = [.. study.Columns.Select(Append)],

@@ -1,6 +1,6 @@
 namespace FedActors.Computations.Agreement;
 
-/// <summary>Compares a newcomer's table with a model's study that has begun. The study's columns stay, and can gain levels.</summary>
+/// <summary>Compares a newcomer's table with a model's study that has begun. Its columns stay, and can gain levels.</summary>
 /// <param name="study">The study with which the run began.</param>
 internal sealed class StudyGrowth(FederationOptions run, Study study)
 {

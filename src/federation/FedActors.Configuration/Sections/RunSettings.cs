@@ -211,7 +211,8 @@ internal static class RunSettings
                 + "not at the same time, the run trains with those that are present. It then does not end before the other "
                 + "shifts of its data.centres sites have had their turn. Masks and the sites' policies keep their minimums. "
                 + "null needs the sites online together.", "whole number, 1 or more, or null", "null", [])])
-            .CountsNever().In(TheRun & When("run.cohort = all", o => o.Run.SelectsAll || o is { Study: { }, Run.MembersExpected: { } }))
+            .CountsNever()
+            .In(TheRun & When("run.cohort = all", o => o.Run.SelectsAll || o is { Study: { }, Run.MembersExpected: { } }))
         .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),

@@ -133,8 +133,9 @@ internal abstract partial record RunNotice
             _ => $"{string.Join(", ", Core)} must be in every sum, to hide those that have not granted \"own-sums\"",
         };
 
-        public override Advice Next => !IsForQuorum && FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) is { } restart
-            ? $"{Recall}. {restart}" : Recall;
+        public override Advice Next =>
+            !IsForQuorum && FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) is { } restart
+                ? $"{Recall}. {restart}" : Recall;
 
         public static SitesMissing Create(QueryOptions cohort, IEnumerable<ClientId> missing, FederationOptions run) =>
             new(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, run)

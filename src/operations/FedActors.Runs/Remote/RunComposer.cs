@@ -118,7 +118,8 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
             if (Stopwatch.GetElapsedTime(began) > ConnectingMax)
             {
                 cluster.Messages.Warn($"the run begins without the sites that are offline: {string.Join(", ", offline)}. They "
-                    + $"join when they return. To wait for all sites, start a run with --set run.members-min={run.FirstMembers}.");
+                    + "join when they return. To wait for all sites, start a run with "
+                    + $"--set run.members-min={run.FirstMembers}.");
                 return online;
             }
 

@@ -107,7 +107,8 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         }
 
         run = run with { Data = run.Data with { Request = data } };
-        bool leavesSitesOpen = run is { Study: not null, Run: { Sites: [], MembersMin: 1, UploadsMin: 1, MembersExpected: null } };
+        bool leavesSitesOpen =
+            run is { Study: not null, Run: { Sites: [], MembersMin: 1, UploadsMin: 1, MembersExpected: null } };
         if (leavesSitesOpen && project.Sites is { } sites)
         {
             run = run with { Run = run.Run with { Sites = sites } };

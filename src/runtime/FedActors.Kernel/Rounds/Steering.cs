@@ -11,7 +11,7 @@ internal sealed record Steering(int? MembersMin = null, int? UploadsMin = null, 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Note { get; init; }
 
-    /// <summary>The sites that the first round still waits for, after the wait for more has expired. No operator sets it.</summary>
+    /// <summary>The sites that the first round still waits for, after the wait for more has expired.</summary>
     [JsonIgnore]
     public int? MembersExpected { get; init; }
 

@@ -128,7 +128,7 @@ internal sealed record RunStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Sites { get; init; }
 
-    /// <summary>Whether a study's settings let its sites change. <see cref="Sites"/> then lists those of the latest sum.</summary>
+    /// <summary>Whether a study's settings let its sites change. <see cref="Sites"/> then lists the latest cohort.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayChangeSites { get; init; }
 
