@@ -47,7 +47,9 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
         _reconvening = null;
         Run.ShiftQuorum.Review(now);
         ClientId[] ready = ListReady(now);
-        if (!Suffices(ready) || Run.Members.Responsive < Run.MembersMin)
+
+        // The expected sites have come once they have been asked, even if one is lost before the first commit.
+        if (!Suffices(ready) || (_asked.Count == 0 && Run.Members.Responsive < Run.MembersMin))
         {
             Wait(now, ready);
             return;
