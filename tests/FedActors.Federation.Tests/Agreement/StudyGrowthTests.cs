@@ -1,3 +1,9 @@
+using FedActors.Analyses.Primitive;
+using FedActors.Computations.Agreement;
+using FedActors.Configuration.Options;
+using FedActors.Configuration;
+using FedActors.Learning.Tables;
+
 namespace FedActors.Federation.Tests.Agreement;
 
 public sealed class StudyGrowthTests
