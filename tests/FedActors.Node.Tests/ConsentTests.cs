@@ -125,12 +125,12 @@ public sealed class ConsentTests
     }
 
     [Fact]
-    public void No_series_of_accepted_runs_separates_a_site_without_consent_from_two_others()
+    public void No_series_of_later_runs_separates_a_site_without_consent_from_two_others()
     {
         var random = new Random(1);
         string[] all = ChangingSites.Split("abcdef");
         int accepted = 0;
-        for (int trial = 0; trial < 40; trial++)
+        for (int trial = 0; trial < 200; trial++)
         {
             Dictionary<string, CohortHistory> known = all.ToDictionary(site => site, _ => new CohortHistory([], [], []));
             List<string[]> sums = [];
@@ -138,7 +138,7 @@ public sealed class ConsentTests
             {
                 string[] cohort = [.. all.Where(_ => random.Next(3) > 0)], core = [.. cohort.Where(_ => random.Next(3) > 0)];
                 string[] outside = [.. cohort.Except(core)];
-                if (cohort.Any(site => new SiteConsent(site != "a").ValidateCore(site, core) is not null
+                if ((sums is [] && !cohort.Contains("a")) || cohort.Any(site => new SiteConsent(site != "a").ValidateCore(site, core) is not null
                     || known[site].ListExposed(core, outside) is not []))
                 {
                     continue;
@@ -150,10 +150,10 @@ public sealed class ConsentTests
             }
 
             int together = all.Count(site => sums.All(sum => sum.Contains(site) == sum.Contains("a")));
-            Assert.True(together >= 3 || !sums.Any(sum => sum.Contains("a")), string.Join(' ', sums.Select(sum => string.Concat(sum))));
+            Assert.True(together >= 3, string.Join(' ', sums.Select(sum => string.Concat(sum))));
         }
 
-        Assert.InRange(accepted, 100, 4000);
+        Assert.InRange(accepted, 400, 20_000);
     }
 
     private static void Refuses(string reason, Action ask) => Assert.Contains(reason, Assert.Throws<QueryRefusedException>(ask).Message);

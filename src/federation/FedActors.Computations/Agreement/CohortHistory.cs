@@ -10,7 +10,7 @@ namespace FedActors.Computations.Agreement;
 internal sealed record CohortHistory(
     IReadOnlyList<IReadOnlyList<string>> Groups, IReadOnlyList<string> Revealed, IReadOnlyList<string> Core)
 {
-    /// <summary>Returns the sites that a further run would leave in a new batch of one or two.</summary>
+    /// <summary>Returns the sites that a further run could expose. None means that the run is safe.</summary>
     /// <param name="together">The sites that are in every sum of that run.</param>
     /// <param name="outside">Its other sites, whose own sums the seed node may learn.</param>
     public string[] ListExposed(IReadOnlyList<string> together, IReadOnlyList<string> outside)
@@ -18,12 +18,17 @@ internal sealed record CohortHistory(
         // A site that has since entered the core may have withdrawn its consent, so that no longer covers its absence.
         IEnumerable<string> revealed = Revealed.Except(Core.Except(together)).Union(outside);
         string[][] before = ListBatches(Groups, Revealed);
-        return
+        IEnumerable<string> isolated = ListBatches([.. Groups, together], revealed)
+            .Where(batch => batch.Length < SecAggSetting.CohortMin && !before.Any(known => known.SequenceEqual(batch)))
+            .SelectMany(batch => batch);
+
+        // A batch must witness its division. Otherwise its sites could leave in separate runs, each relying on the rest.
+        string[] unaware =
         [
-            .. ListBatches([.. Groups, together], revealed)
-                .Where(batch => batch.Length < SecAggSetting.CohortMin && !before.Any(known => known.SequenceEqual(batch)))
-                .SelectMany(batch => batch).Order(StringComparer.Ordinal),
+            .. before.Where(batch => batch.Intersect(outside.Concat(Core.Intersect(together))).Any())
+                .SelectMany(batch => batch).Except(together).Except(outside),
         ];
+        return [.. (unaware is [] ? isolated : unaware).Order(StringComparer.Ordinal)];
     }
 
     private static string[][] ListBatches(IReadOnlyList<IReadOnlyList<string>> groups, IEnumerable<string> revealed) =>
