@@ -40,25 +40,19 @@ internal static class PrivateCore
         return isUsable ? elastic : KeepSites("some have stored answers to it. Another random seed pays for new ones");
     }
 
-    /// <summary>Returns why a newcomer cannot join under the study's guarantee, as a clause, or null.</summary>
-    public static string? ValidateNewcomer(Study study, string site, SiteTable table) => table.Privacy switch
+    /// <summary>A newcomer adds only its budget to the study. The declared names stay as they are.</summary>
+    /// <exception cref="AgreementException">The site cannot join under the study's guarantee.</exception>
+    public static StudyAddition Review(PrivateStudy run, Study study, string site, SiteTable table)
     {
-        null => $"{site} has stated no budget",
-        { HasGroups: false } when study.Privacy!.HasGroups => $"the run protects whole people, but {site} has no data.csv.group",
-        _ => null,
-    };
-
-    /// <summary>Returns what a newcomer adds, which is only its budget. The declared columns stay as they are.</summary>
-    /// <exception cref="AgreementException">The site cannot join.</exception>
-    public static StudyAddition Admit(PrivateStudy run, Study study, string site, SiteTable table)
-    {
-        SitePrivacy terms = ValidateNewcomer(study, site, table) is { } refusal ? throw new AgreementException(refusal) : table.Privacy!;
-        bool isPaid = terms.Stored.ContainsKey(run.QuestionOf(study));
-        if (!isPaid && terms.Excess is { } excess)
+        SitePrivacy terms = table.Privacy ?? throw new AgreementException("it has stated no budget.");
+        if (study.Privacy!.HasGroups && !terms.HasGroups)
         {
-            throw new AgreementException(excess);
+            throw new AgreementException("the run protects whole people. Set the site's data.csv.group, and restart its node.");
         }
 
-        return new StudyAddition(site, new Dictionary<string, string[]>(), []) { Budget = isPaid ? terms.Before : terms.After };
+        return new StudyAddition(site, new Dictionary<string, string[]>(), [])
+        {
+            Budget = terms.FindBalance(run.QuestionOf(study)) ?? throw new AgreementException($"{terms.Excess}."),
+        };
     }
 }

@@ -1,5 +1,3 @@
-using FedActors.Analyses.Privacy;
-
 namespace FedActors.Computations.Agreement;
 
 /// <summary>What a newcomer adds to a study that has begun. <see cref="StudyGrowth"/> decides that.</summary>
@@ -13,7 +11,7 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
 
     public IReadOnlyList<string>? MissingWords { get; init; }
 
-    /// <summary>In a private run, the site's budget after paying.</summary>
+    /// <summary>The site's budget after a private run; null for other runs.</summary>
     public BudgetBalance? Budget { get; init; }
 
     /// <summary>Appends the words that no other newcomer has brought, so every earlier level keeps its index.</summary>
@@ -25,8 +23,7 @@ internal sealed record StudyAddition(string Site, IReadOnlyDictionary<string, st
         return study.AddFindings(Findings) with
         {
             Columns = [.. study.Columns.Select(Append)],
-            Privacy = Budget is { } budget
-                ? study.Privacy! with { Budgets = study.Privacy.Budgets!.Append(new(Site, budget)).ToDictionary() } : study.Privacy,
+            Privacy = Budget is null ? study.Privacy : study.Privacy!.AddBudget(Site, Budget),
             CellMin = Math.Max(study.CellMin, CellMin),
             RowsPerPerson = Math.Max(study.RowsPerPerson, RowsPerPerson),
             MissingWords = MissingWords is null or [] ? study.MissingWords : [.. (study.MissingWords ?? []).Union(MissingWords)],

@@ -11,7 +11,7 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
     {
         if (run.PrivateStudy() is { } declared)
         {
-            return PrivateCore.Admit(declared, study, site, table);
+            return PrivateCore.Review(declared, study, site, table);
         }
 
         RequireSameTask(table);
