@@ -105,7 +105,7 @@ public sealed class ConsentTests
         StudyResult result = sites.Start("abc", core: "").Sum(8).Regroup("abf").Sum(2).Regroup("de").Sum().Regroup("ad").Finish();
 
         Assert.Equal(200, result.Participants.Analysed);
-        Assert.Equal([40, 40, 40, 0, 40, 40], result.Participants.Sites.Select(site => site.Analysed));
+        Assert.Equal(["a 40", "b 40", "c 40", "d 40", "e 40"], result.Participants.Sites.Select(each => $"{each.Site} {each.Analysed}"));
         Assert.Equal("", sites.ChooseCore("abd"));
         sites.Start("abd", core: "").Sum();
     }

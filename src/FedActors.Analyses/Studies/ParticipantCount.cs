@@ -164,7 +164,7 @@ internal static class ParticipantCount
             Sites = [.. study.Sites.Select((site, i) => new SiteParticipants(site, analysedBySite[i], incompleteBySite[i])
             {
                 HoldsBack = holdsBack[i] > 0,
-            })],
+            }).IntersectBy(tallies.SelectMany(tally => tally.Sites), each => each.Site)],
             Missing = study.Columns.Zip(missing).Where(each => each.Second != 0)
                 .ToDictionary(each => each.First.Name, each => each.Second),
             WithRareLevels = unlisted.Contains(true) ? [.. unlisted[true].Select(column => column.Name)] : null,

@@ -49,6 +49,9 @@ internal sealed record Participants(long? Analysed, long? Incomplete)
     /// missing values.
     /// </summary>
     public IReadOnlyList<string>? WithRareLevels { get; init; }
+
+    /// <summary>Returns the number of sites behind the counts. A study may list others, which never trained.</summary>
+    public int CountSites(Study study) => Sites is [] ? study.Sites.Count : Sites.Count;
 }
 
 internal sealed record SiteParticipants(string Site, long? Analysed, long? Incomplete)

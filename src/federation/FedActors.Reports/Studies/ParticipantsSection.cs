@@ -15,7 +15,7 @@ internal static class ParticipantsSection
         }
 
         Participants rows = result.Participants;
-        string source = $"Rows at {Figures.Count(result.Study.Sites.Count, "site")}"
+        string source = $"Rows at {Figures.Count(rows.CountSites(result.Study), "site")}"
             + (facts.Data?.Where is { } filter ? $" where {filter}" : "")
             + (rows.HoldsBack ? ", excluding a few rows that sites withhold" : "");
         string missing = string.Concat(rows.Missing.OrderByDescending(pair => pair.Value)

@@ -65,7 +65,7 @@ internal static class StudyText
             || sites.Any(site => site.Analysed is null || site.Incomplete is null);
         return
         [
-            $"Participants at {study.Sites.Count} site{(study.Sites.Count == 1 ? "" : "s")} "
+            $"Participants at {Figures.Count(participants.CountSites(study), "site")} "
             + $"({(study.IsMasked ? "masked sums" : "no secure aggregation")})",
             .. Table(
             [

@@ -20,7 +20,8 @@ internal static class ConsentNotice
 
     /// <summary>Names the sites that a run cannot do without, or returns null if it has none or has not begun.</summary>
     public static string? DescribeCore(RunStatus run) => run.Indispensable is [_, ..] sites
-        ? $"run {run.RunId} cannot do without {string.Join(", ", sites)}, and waits if one of them is absent"
+        ? $"run {run.RunId} cannot do without {string.Join(", ", sites.Order(StringComparer.Ordinal))}, "
+            + "and waits if one of them is absent"
         : null;
 
     /// <summary>Asks a new site's steward, and adds the consent to the node's file if the answer is yes.</summary>
