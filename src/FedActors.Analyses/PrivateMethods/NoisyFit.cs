@@ -103,9 +103,10 @@ internal abstract class NoisyFit<TState, TQuery> : NoisyComputation<TState, TQue
     protected static float[] Shift(float[] values, double[] shifts) =>
         [.. values[..^shifts.Length], .. values[^shifts.Length..].Zip(shifts, (value, shift) => value + (float)shift)];
 
-    private static TState Count(TState state, CensusSums census)
+    private TState Count(TState state, CensusSums census)
     {
-        Turnout turnout = state.Turnout! with { Present = census.Present, Weights = census.Weights };
+        (int step, int steps) = CountSteps(state);
+        Turnout turnout = state.Turnout!.Follow(census, (double)step / steps);
         return state with { Turnout = turnout, Review = NoisyReview.Follow(state.Review!, state.Turnout, turnout) };
     }
 

@@ -12,11 +12,20 @@ namespace FedActors.Analyses.PrivateMethods;
 /// <param name="Noise">The standard deviation of the noise in one site's counts.</param>
 internal sealed record Turnout(double[] Known, double[] Present, double[] Weights, double Noise)
 {
-    // In standard deviations: the shortfall that is certain, and the count that may be nobody.
-    private const double ShortfallMin = 3, TraceMax = 2;
+    // In standard deviations: a smaller count may be nobody, and a smaller shortfall may be none.
+    private const double SignalMin = 3;
+
+    // Before this part of the steps, a model is too weak to be kept for the sake of one class.
+    private const double HoldProgressMin = 0.25;
 
     /// <summary>The sum of the censuses of the steps that the model averages; null before the first.</summary>
     public double[]? Averaged { get; init; }
+
+    /// <summary>
+    /// Whether the model stays as it was when a class left, until that class returns. The margins of the other classes would
+    /// otherwise outgrow it.
+    /// </summary>
+    public bool HoldsModel { get; init; }
 
     [JsonIgnore]
     public bool IsComplete => Weights.All(weight => weight == 1);
@@ -52,6 +61,11 @@ internal sealed record Turnout(double[] Known, double[] Present, double[] Weight
             return (null, Math.Max(1, position));
         }
 
+        if (turnout.HoldsModel)
+        {
+            return (turnout, double.PositiveInfinity);
+        }
+
         if (position < 1)
         {
             // What earlier sites have taught is kept while the fit settles again.
@@ -63,12 +77,23 @@ internal sealed record Turnout(double[] Known, double[] Present, double[] Weight
         return (turnout with { Averaged = all }, all.Zip(own, (total, part) => total / part).Min());
     }
 
+    /// <summary>Returns the turnout of the next sum.</summary>
+    /// <param name="progress">The part of the steps that is finished.</param>
+    public Turnout Follow(CensusSums census, double progress)
+    {
+        Turnout next = this with { Present = census.Present, Weights = census.Weights };
+        (int[] before, int[] after) = (ListAbsentClasses(), next.ListAbsentClasses());
+        bool holds = before is [] ? progress >= HoldProgressMin : HoldsModel && before.All(after.Contains);
+        return next with { HoldsModel = holds && after is not [] };
+    }
+
     /// <summary>Returns the turnout that the next sum will have if these newcomers stay.</summary>
     public Turnout Add(double[] census, int sites) => this with
     {
         Known = [.. Known.Zip(census, (known, added) => known + added)],
         Present = [.. Present.Zip(census, (present, added) => present + added)],
         Weights = [.. Weights, .. Enumerable.Repeat(1.0, sites)],
+        HoldsModel = false,
     };
 
     /// <summary>Returns the largest part of the people, or of a class, that newcomers bring.</summary>
@@ -103,6 +128,9 @@ internal sealed record Turnout(double[] Known, double[] Present, double[] Weight
         return offsets is [var no, var yes] ? [yes - no] : offsets;
     }
 
+    private int[] ListAbsentClasses() =>
+        [.. (FindOffsets() ?? []).Index().Where(each => each.Item == ClassOffsets.Absent).Select(each => each.Index)];
+
     /// <summary>A site repeats its counts, so only the noise of the sites that have changed is in the gap.</summary>
     private double FindOffset(int cell)
     {
@@ -113,7 +141,7 @@ internal sealed record Turnout(double[] Known, double[] Present, double[] Weight
             return 0;
         }
 
-        if (Classes > 2 && gap < -ShortfallMin * Math.Sqrt(variance) && Present[cell] < TraceMax * PresentNoise)
+        if (Classes > 2 && gap < -SignalMin * Math.Sqrt(variance) && Present[cell] < SignalMin * PresentNoise)
         {
             return ClassOffsets.Absent;
         }

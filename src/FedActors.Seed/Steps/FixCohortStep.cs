@@ -132,7 +132,7 @@ internal sealed class FixCohortStep : IRunStep
 
     private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked)
     {
-        if (!MayChange(run))
+        if (run.Options.Run is not { SelectsAll: true, IsRegion: false })
         {
             return null;
         }
@@ -141,8 +141,6 @@ internal sealed class FixCohortStep : IRunStep
             ? SitePrivacy.Agree(declared, isMasked, ListTables(sites), mayChange: true).Core
             : StudyCore.Choose(ListTables(sites), isMasked);
     }
-
-    private static bool MayChange(RunScope run) => run.Options.Run is { SelectsAll: true, IsRegion: false };
 
     private static (string Site, SiteTable Table)[] ListTables(ReportedTable[] sites) =>
         [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
