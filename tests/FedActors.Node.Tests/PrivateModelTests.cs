@@ -199,11 +199,11 @@ public sealed class PrivateModelTests
 
     private static SavedModel Open(StudyResult result) => SavedModel.FromBytes(StudyModels.Find(result)!.ToBytes(), "model");
 
-    private static double LogLoss(double[] predicted, double[][] rows) =>
+    internal static double LogLoss(double[] predicted, double[][] rows) =>
         predicted.Zip(rows, (chance, row) => -Math.Log(row[0] == 1 ? chance : 1 - chance)).Average();
 
     /// <summary>Predicts as the command does, from the bytes of the model's file.</summary>
-    private static double[] Predict(StudyResult result, double[][] rows)
+    internal static double[] Predict(StudyResult result, double[][] rows)
     {
         using var directory = new TemporaryDirectory();
         static string Cell(double value) => double.IsNaN(value) ? "" : FormattableString.Invariant($"{value}");

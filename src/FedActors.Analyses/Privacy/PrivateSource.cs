@@ -115,14 +115,15 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
 
     private byte[] WriteResult(PrivateState state, AnalysisResult[] unnamed)
     {
-        AnalysisResult[] results = Each(i => StudyEvidence.Assess(run.NoteScales(NoteTrust(unnamed[i]), state.Scales), study) with
+        (Study measured, StudyAttendance? attendance) = (StageOf(state).Study, state.Roster?.Attendance);
+        AnalysisResult Note(int analysis) => run.NoteScales(NoteTrust(unnamed[analysis]), state.Scales);
+        AnalysisResult[] results = Each(i => StudyEvidence.Assess(Note(i), study, attendance) with
         {
             Name = run.Plan.Analyses[i].Name, Kind = run.Plan.Analyses[i].Kind,
         });
-        Study measured = StageOf(state).Study;
         var result = new StudyResult(state.Roster?.Extend(measured) ?? measured, new(null, null), results)
         {
-            Attendance = state.Roster?.Attendance,
+            Attendance = attendance,
         };
         return JsonSerializer.SerializeToUtf8Bytes(result, ResultJson.Default.StudyResult);
     }

@@ -26,6 +26,6 @@ internal sealed record MarginRanks(double[] Ranks, double Error)
         return new([.. sums.Values.Select(Rank)], noise / rows);
     }
 
-    /// <summary>Widens the error for scoring other people, because a rank can move by the part of them that has changed.</summary>
+    /// <summary>Widens the error for scoring other people. A rank can move by the part of them that has changed.</summary>
     public MarginRanks AllowFor(double changed) => this with { Error = double.Hypot(Error, changed) };
 }

@@ -141,7 +141,8 @@ internal abstract class NoisyFit<TState, TQuery> : NoisyComputation<TState, TQue
         Turnout after = before.Add(census.Arrived, census.Newcomers);
         int owed = (int)Math.Ceiling(2 * steps * before.MeasureNovelty(census.Arrived, census.Newcomers));
         double[] shifts = [.. after.FitKnownConstant().Zip(before.FitKnownConstant(), (now, then) => now - then)];
-        return Reschedule(state with { Turnout = after, Review = state.PlannedReview }, Math.Clamp(steps - owed, 0, step), shifts);
+        state = state with { Turnout = after, Review = state.PlannedReview };
+        return Reschedule(state, Math.Clamp(steps - owed, 0, step), shifts);
     }
 
     private TState Reschedule(TState state, int step, double[] shifts) =>
