@@ -109,7 +109,7 @@ internal sealed class FixCohortStep : IRunStep
         return Math.Max(known, run.Options.Run.MembersExpected ?? 0);
     }
 
-    /// <summary>A site may describe its table in one shift and answer in the next, unless masks need all sites together.</summary>
+    /// <summary>A site may describe its table in one shift and answer in the next, unless masks need all together.</summary>
     private static ReportedTable[] ListReady(RunScope run, bool isMasked, int promised, int sites)
     {
         RunOptions options = run.Options.Run;
@@ -132,7 +132,7 @@ internal sealed class FixCohortStep : IRunStep
 
     private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked)
     {
-        if (run.Options.Run is not { SelectsAll: true, IsRegion: false })
+        if (!MayChange(run))
         {
             return null;
         }
@@ -141,6 +141,8 @@ internal sealed class FixCohortStep : IRunStep
             ? SitePrivacy.Agree(declared, isMasked, ListTables(sites), mayChange: true).Core
             : StudyCore.Choose(ListTables(sites), isMasked);
     }
+
+    private static bool MayChange(RunScope run) => run.Options.Run is { SelectsAll: true, IsRegion: false };
 
     private static (string Site, SiteTable Table)[] ListTables(ReportedTable[] sites) =>
         [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
@@ -180,7 +182,12 @@ internal sealed class FixCohortStep : IRunStep
         {
             (string Site, SiteTable)[] tables = ListTables(sites);
             bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
-            Study study = MergeColumns(run, needs, sites, isMasked) with { IsMasked = isMasked, Seed = run.Options.Seed };
+            Study study = (needs is null ? new Study([], [.. tables.Select(each => each.Site)])
+                : run.Options.PrivateStudy() is { } declared ? SitePrivacy.Merge(declared, isMasked, tables, MayChange(run))
+                : StudyMerge.Run(run.Options.Study!, needs, tables)) with
+            {
+                IsMasked = isMasked, Seed = run.Options.Seed, Core = ChooseCore(run, sites, isMasked),
+            };
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
@@ -194,19 +201,6 @@ internal sealed class FixCohortStep : IRunStep
             return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
                 : Wait(run, new RunNotice.TablesDiffer(error.Message), need);
         }
-    }
-
-    private static Study MergeColumns(RunScope run, AnalysisNeeds? needs, ReportedTable[] sites, bool isMasked)
-    {
-        (string Site, SiteTable)[] tables = ListTables(sites);
-        if (needs is null)
-        {
-            return new Study([], [.. tables.Select(each => each.Site)]);
-        }
-
-        return run.Options.PrivateStudy() is { } declared
-            ? SitePrivacy.Merge(declared, isMasked, tables, run.Options.Run.SelectsAll)
-            : StudyMerge.Run(run.Options.Study!, needs, tables) with { Core = ChooseCore(run, sites, isMasked) };
     }
 
     private FixedCohort? Wait(RunScope run, RunNotice notice, SiteNeed need)
@@ -253,7 +247,7 @@ internal sealed class FixCohortStep : IRunStep
             { Core: [] } => null,
             { Core: { } core } =>
                 $"cannot do without {string.Join(", ", core)}, because not all sites have consented with {SiteConsent.Setting}",
-            { Privacy: not null } => $"has fixed sites. {string.Join(' ', study.Notes ?? [])}",
+            { Privacy: not null, Notes: [var reason] } => $"has fixed sites. {reason}",
             _ when unable is not "" => $"{NeedsAll} of {unable}: regions, nodes of earlier releases and thresholds that are "
                 + "counted over all sites need fixed sites",
             _ => $"{NeedsAll} a site's policy, approval or earlier runs require that",
