@@ -43,7 +43,7 @@ public sealed partial class ExitTests
         [typeof(SiteTable)] =
             "CellMin ChecksEvents ChecksOutcomes Classes Columns Consent GivesSums GroupName GroupSize GrowsTrial "
             + "HasDependentRows HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
-            + "RowsPerPerson SeriesColumn SitesMin WithholdsNewWords",
+            + "RowsPerPerson SeriesColumn SitesMin StaggersTrees WithholdsNewWords",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Revealed",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
