@@ -17,11 +17,10 @@ internal sealed record PlannedModel(
     public static PlannedModel Average(params PlannedModel[] models)
     {
         float[][] linear = [.. models.Select(model => model.Weights).Where(weights => weights is not [])];
-        TreeNode Shrink(TreeNode node) => node.IsLeaf ? node with { Value = node.Value / models.Length } : node;
         return models[^1] with
         {
             Weights = [.. linear.FirstOrDefault([]).Select((_, at) => linear.Sum(weights => weights[at]) / models.Length)],
-            Trees = [.. models.SelectMany(model => model.Trees).Select(tree => new Tree(Array.ConvertAll(tree.Nodes, Shrink)))],
+            Trees = [.. models.SelectMany(model => model.Trees).Select(tree => tree.MapLeaves(value => value / models.Length))],
         };
     }
 
