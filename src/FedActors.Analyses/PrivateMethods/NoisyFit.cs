@@ -103,9 +103,10 @@ internal abstract class NoisyFit<TState, TQuery> : NoisyComputation<TState, TQue
     protected static float[] Shift(float[] values, double[] shifts) =>
         [.. values[..^shifts.Length], .. values[^shifts.Length..].Zip(shifts, (value, shift) => value + (float)shift)];
 
-    private static TState Count(TState state, CensusSums census)
+    private TState Count(TState state, CensusSums census)
     {
-        Turnout turnout = state.Turnout! with { Present = census.Present, Weights = census.Weights };
+        (int step, int steps) = CountSteps(state);
+        Turnout turnout = state.Turnout!.Follow(census, (double)step / steps);
         return state with { Turnout = turnout, Review = NoisyReview.Follow(state.Review!, state.Turnout, turnout) };
     }
 
@@ -140,7 +141,8 @@ internal abstract class NoisyFit<TState, TQuery> : NoisyComputation<TState, TQue
         Turnout after = before.Add(census.Arrived, census.Newcomers);
         int owed = (int)Math.Ceiling(2 * steps * before.MeasureNovelty(census.Arrived, census.Newcomers));
         double[] shifts = [.. after.FitKnownConstant().Zip(before.FitKnownConstant(), (now, then) => now - then)];
-        return Reschedule(state with { Turnout = after, Review = state.PlannedReview }, Math.Clamp(steps - owed, 0, step), shifts);
+        state = state with { Turnout = after, Review = state.PlannedReview };
+        return Reschedule(state, Math.Clamp(steps - owed, 0, step), shifts);
     }
 
     private TState Reschedule(TState state, int step, double[] shifts) =>
