@@ -67,6 +67,18 @@ public sealed class ChangingSitesTests
         RequireAllClasses(Run(Unlike with { Founders = 2 }, (_, query) => (hasScored |= query.IsScoring) ? "00111" : "11000"));
     }
 
+    [Fact]
+    public void A_run_that_ends_while_it_learns_a_third_class_delivers_its_earlier_model()
+    {
+        bool hasTrees = false;
+        ContestTrial trial = Unlike with { Settings = "", Founders = 2, EndsAt = "counting the new sites" };
+
+        ContestTrial.Trained partial = Run(
+            trial, (_, query) => (hasTrees |= query.Purpose!.EndsWith("tree 3", StringComparison.Ordinal)) ? "11100" : "11000");
+
+        Assert.InRange(partial.Predict(Circle(9, 100, 0, 1)).Average(row => row.Class == row.Truth ? 1 : 0), 0.85, 1);
+    }
+
     [Theory]
     [InlineData(500, 0)]
     [InlineData(-500, 1)]

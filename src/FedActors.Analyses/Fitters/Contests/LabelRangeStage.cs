@@ -11,6 +11,9 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// </summary>
 internal sealed class LabelRangeStage(ContestProblem problem) : IContestStage<FindingLabelRange>
 {
+    // Only labels far outside the range are capped, so its ends need be known only to this share of its width.
+    private const double Precision = 0.01;
+
     private readonly PooledQuantiles _quantiles = new(problem.Study);
 
     /// <summary>Nodes of earlier releases do not know this stage.</summary>
@@ -30,12 +33,16 @@ internal sealed class LabelRangeStage(ContestProblem problem) : IContestStage<Fi
     public ContestState Update(FindingLabelRange state, SumReader total)
     {
         EdgeSearch search = _quantiles.Update([state.Search], total, bins: 2, state.Search.Rows)[0];
-        if (!search.IsComplete)
+        float[] bounds = search.LowerBounds();
+        if (!search.IsComplete && !IsPrecise(search, bounds))
         {
             return state with { Search = search };
         }
 
-        float[] bounds = search.LowerBounds();
         return new Surveying(bounds is [] ? null : new NumberRange(bounds[0], bounds[^1]));
     }
+
+    private static bool IsPrecise(EdgeSearch search, float[] bounds) => bounds.All(bound =>
+        FloatKey.ValueOf(FloatKey.Of(bound) + (1 << (search.Shift + EdgeQuery.StepBits))) - bound
+            < Precision * (bounds[^1] - bounds[0]));
 }

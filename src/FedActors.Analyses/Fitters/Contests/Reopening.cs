@@ -50,7 +50,7 @@ internal sealed class Reopening(ContestProblem problem)
 
         if (linear is not null && (state is FittingLinear || HandoverStage.HasNewcomer(problem, linear)))
         {
-            return ContinueLinear(state, linear, trees);
+            return ContinueLinear(state, linear, trees, change);
         }
 
         bool growsWithoutFolds = trees is RefittingTrees && (state is not Decided || change.Newcomers is not []);
@@ -79,12 +79,13 @@ internal sealed class Reopening(ContestProblem problem)
         return ended is not RacingTrees && HoldsTreeCandidates(ended) ? ended.Memory with { Race = Store(ended) } : ended.Memory;
     }
 
-    private FittingLinear ContinueLinear(WithSetup state, FittingLinear candidates, WithTrees? race)
+    private FittingLinear ContinueLinear(WithSetup state, FittingLinear candidates, WithTrees? race, CohortChange change)
     {
         ContestMemory memory = state.Memory with { Race = Store(race) };
         if (state is not FittingLinear)
         {
-            memory = memory with { Best = Store(new BestSoFar(problem).Find(state)) };
+            Study earlier = problem.Study with { Columns = change.EarlierColumns ?? problem.Study.Columns };
+            memory = memory with { Best = Store(new BestSoFar(new ContestProblem(problem.Options, earlier)).Find(state)) };
         }
 
         // A final fit without sums could not replace a site that leaves, so the candidates repeat their last round.
