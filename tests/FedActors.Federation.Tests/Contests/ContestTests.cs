@@ -71,12 +71,12 @@ public sealed class ContestTests
     }
 
     [Fact]
-    public void A_run_that_ends_early_keeps_its_best_linear_model()
+    public void A_run_that_ends_early_keeps_its_trees()
     {
         ContestTrial.Trained early = (OfQuadrants with { EndsAt = "candidates: tree 3" }).Run();
 
         Assert.Equal(
-            (PartialTrees.OfContest, true, 0), (early.Study.Partial, early.Model.IsPartial, early.Model.Model.Trees.Count));
+            (PartialTrees.OfContest, true, 1), (early.Study.Partial, early.Model.IsPartial, early.Model.Model.Trees.Count));
         Assert.All(early.Predict(Quadrants(seed: 9, rows: 20)), row => Assert.Null(row.Problem));
     }
 
