@@ -66,16 +66,12 @@ internal sealed class StudySource : IStudySource
         IReadOnlyList<StudyColumn> columns = _editions.Find(before).Study.Columns;
         CohortChange change = before.Attendance!.Compare(cohort);
         StudyState next = _editions.Admit(before, cohort.Select(each => each.Site))
-            with { Attendance = before.Attendance.Regroup(cohort), Counted = null };
+            with { Attendance = before.Attendance.Regroup(cohort) };
+        next = ParticipantCount.Regroup(next);
         StudyEdition edition = _editions.Renew(next);
         if (!edition.Study.Columns.Select(each => each.Levels?.Count).SequenceEqual(columns.Select(each => each.Levels?.Count)))
         {
             change = change with { EarlierColumns = columns };
-        }
-
-        if (change.Newcomers.Count > 0)
-        {
-            next = next with { Participants = null, Screening = _screening.Start(edition.Study) };
         }
 
         _lastStep = null;
@@ -87,7 +83,7 @@ internal sealed class StudySource : IStudySource
         JsonElement[] kept = [.. Each(i => edition.Computations[i].Regroup(before.Analyses[i], change)).OfType<JsonElement>()];
         return Write(kept.Length == _plan.Analyses.Count
             ? next with { Analyses = kept }
-            : next with { Analyses = [], Participants = null, ScarceClasses = null, Attendance = next.Attendance.Restart() });
+            : ParticipantCount.Regroup(next with { Analyses = [], ScarceClasses = null, Attendance = next.Attendance!.Restart() }));
     }
 
     public bool IsCheckpointDue(ReadOnlyMemory<byte> state) =>
@@ -118,6 +114,7 @@ internal sealed class StudySource : IStudySource
     public byte[]? FinishEarly(byte[] checkpoint)
     {
         StudyState last = Read(Restore(checkpoint).State);
+        last = last with { Participants = ParticipantCount.Recall(_editions.Find(last).Study, last) };
         AnalysisResult[] results = last.Participants is null ? []
             : [.. Each(i => _editions.Find(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
         return results.Length == _plan.Analyses.Count ? ResultOf(last, results) : null;
@@ -139,7 +136,7 @@ internal sealed class StudySource : IStudySource
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
-            return IsWritable(result) ? StudyEvidence.Assess(result, study)
+            return IsWritable(result) ? StudyEvidence.Assess(result, study, last.Attendance)
                 : throw new AnalysisException("its result contains a value that is infinite or not a number.");
         });
         return JsonSerializer.SerializeToUtf8Bytes(
@@ -304,6 +301,7 @@ internal sealed class StudySource : IStudySource
         var query = new StudyQuery(study, queries, counts?.Analysed, counts?.Incomplete)
         {
             Screening = now.Screening, Cohort = now.Attendance?.Cohort,
+            Counted = now.Participants is null ? ParticipantCount.ListCounted(now) : null,
         };
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
         return new(body, layout.Length) { Purpose = purpose, IsInSeries = layout.HasHistograms, IsSampled = layout.IsSampled };

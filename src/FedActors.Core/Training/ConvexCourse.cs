@@ -25,10 +25,11 @@ internal static class ConvexCourse
     }
 
     /// <summary>Returns the fit of a new run; null if the run cannot take quasi-Newton steps.</summary>
-    public static ConvexFit? Begin(RunOptions options)
+    /// <param name="isShift">Whether a shift has the first round. A simulated run learns of its shifts only then.</param>
+    public static ConvexFit? Begin(RunOptions options, bool isShift)
     {
         bool isExact = options.Local.Compression.IsNone && options.Download.IsNone;
-        return options.Automatic!.FitsConvex && isExact && !options.BeginsInShifts ? new ConvexFit() : null;
+        return options.Automatic!.FitsConvex && isExact && !options.BeginsInShifts && !isShift ? new ConvexFit() : null;
     }
 
     /// <summary>Checks before a round that its gradient can be used.</summary>

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.State;
 
 /// <summary>
-/// Records a training run's timeline on the leader, and keeps it in the store for the next one. Saving neither blocks nor
+/// Records a run's timeline on the leader, and keeps it in the store for the next one. Saving neither blocks nor
 /// throws, because a run must not suffer for its chart. Thread-safe.
 /// </summary>
 internal sealed class LeaderTimeline(string run, FederationStore store, Epoch epoch, Func<Instant> clock)
