@@ -97,6 +97,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>At the seed node, the sites that answer the next query; null if the study has fixed sites.</summary>
     internal IReadOnlyList<Attendee>? Cohort { get; init; }
 
+    /// <summary>The fewest sites behind a masked score. Two suffice if all have agreed to reveal their own sums.</summary>
+    internal int MaskedSitesMin => Core is [] ? 2 : SecAggSetting.CohortMin;
+
     /// <summary>How often the fit has begun again. A site drops what it has cached whenever the study changes.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal int Restarts { get; init; }

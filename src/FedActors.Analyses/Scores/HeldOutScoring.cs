@@ -71,7 +71,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         : Pooled().Ask(state.Pooled) is not { } query ? null
         : new(query, IsExposed(state.Sites)) { HasSmallSites = state.HasSmallSites == true };
 
-    /// <summary>Whether enough sites contribute. A masked figure needs three.</summary>
+    /// <summary>Whether enough sites contribute. A masked figure needs <see cref="Study.MaskedSitesMin"/>.</summary>
     public bool HasScores(HeldOutState state) => state.Sites!.Scoring > 0 && !(IsExposed(state.Sites) && study.CellMin > 1);
 
     public SumLayout Layout(HeldOutQuery query) => query.Pooled is { } pooled ? AddUnits(Pooled().Layout(pooled))
@@ -132,7 +132,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         ModelSummary summary = target.Kind switch
         {
             _ when sites.Absent + sites.Scoring == 0 => ModelSummaries.NoTestRows,
-            _ when !HasScores(state) => ModelSummary.None($"a masked sum needs the scores of three sites. {Causes}"),
+            _ when !HasScores(state) => ModelSummary.None(
+                $"a masked sum needs the scores of {(study.MaskedSitesMin == 2 ? "two" : "three")} sites. {Causes}"),
             PredictionKind.Mean => ModelSummaries.Of(
                 state.Pooled.Deserialize(ScoresJson.Default.MeanScoringState)!.Totals ?? new(0, 0, 0, null), study.RowsMin),
             PredictionKind.Risk => ModelSummaries.OfRisks(state.Pooled.Deserialize(ScoresJson.Default.RiskScoringState)!.Result),
@@ -276,7 +277,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     private bool CountsSmallSites(HeldOutState state) =>
         PoolsSmallSites && study.IsMasked && state is { HasSmallSites: null, Sites.Absent: >= MaskedSitesMin };
 
-    private bool IsExposed(ScoringSites sites) => study.IsMasked && sites.Scoring < MaskedSitesMin;
+    private bool IsExposed(ScoringSites sites) => study.IsMasked && sites.Scoring < study.MaskedSitesMin;
 
     private Computation Pooled() => Scorer(study.RowsMin, heldOut);
 

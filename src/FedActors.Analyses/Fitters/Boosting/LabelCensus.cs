@@ -93,7 +93,7 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         long[] sizes = total.Integers("rows"), counts = total.Integers("labels");
 
         // Secure aggregation does not hide a site's scores if only one or two sites contribute.
-        bool isExposed = problem.Study is { IsMasked: true, CellMin: > 1 } && sizes[3] < SecAggSetting.CohortMin;
+        bool isExposed = problem.Study is { IsMasked: true, CellMin: > 1 } && sizes[3] < problem.Study.MaskedSitesMin;
         long[]? people = total.ReadPeople(problem.Study);
         return new LabelCensus(
             sizes[0], isExposed || (people?[0] ?? sizes[1]) < problem.Study.CellMin ? 0 : sizes[1],

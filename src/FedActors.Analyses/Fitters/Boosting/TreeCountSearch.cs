@@ -43,7 +43,7 @@ internal sealed class TreeCountSearch(TreeProblem problem)
         {
             (long rows, long people, long sites) = (sizes[0], sizes[1], sizes[2]);
             bool isExposed = people < problem.Study.CellMin
-                || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < SecAggSetting.CohortMin);
+                || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < problem.Study.MaskedSitesMin);
             if (!isExposed && labels.Rows - rows >= Math.Max(RowsMin, problem.LeafRowsMin)
                 && trials.Sum(trial => trial.Rows) < RowsWanted && trials.Count < trialsMax)
             {

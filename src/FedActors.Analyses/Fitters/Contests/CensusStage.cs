@@ -146,7 +146,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         {
             (long rows, long people, long sites) = (sizes[0], sizes[1], sizes[2]);
             bool isExposed = people < problem.Study.CellMin
-                || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < SecAggSetting.CohortMin);
+                || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < problem.Study.MaskedSitesMin);
             bool isNeeded = folds.Sum(each => each.Rows) < rowsWanted && folds.Count < foldsMax;
             if (!isExposed && isNeeded && trainingRows - rows >= Math.Max(RowsMin, problem.Raw.LeafRowsMin))
             {
