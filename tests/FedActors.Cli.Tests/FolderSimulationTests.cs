@@ -37,10 +37,10 @@ public sealed class FolderSimulationTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--label died --set run.rounds=3")]
-    [InlineData("--label died --model trees --set model.trees.count=2")]
-    [InlineData("--analysis glm --family gaussian --formula pressure~age")]
-    public void A_fleet_names_the_folders_sites(string run)
+    [InlineData("--label died --set run.rounds=3", 0, "began without south")]
+    [InlineData("--label died --model trees --set model.trees.count=2", 0, "began without south")]
+    [InlineData("--analysis glm --family gaussian --formula pressure~age", 5, "run.wait-max for south")]
+    public void A_fleet_names_the_folders_sites(string run, int code, string message)
     {
         Run($"{Init} {run}");
         Assert.Contains("simulate study ", Run("simulate study").Output);
@@ -48,8 +48,23 @@ public sealed class FolderSimulationTests : IDisposable
 
         CliOutcome absent = Try("simulate study --set fleet.file=fleet.csv --set run.wait-max=1m");
 
-        Assert.Equal(5, absent.Code);
-        Assert.Contains("run.wait-max for south", absent.Errors);
+        Assert.Equal(code, absent.Code);
+        Assert.Contains(message, absent.Output + absent.Errors);
+    }
+
+    [Fact]
+    public void A_drill_ends_with_a_scored_model_and_shows_its_four_faults()
+    {
+        Run($"{Init} --label died --model trees --set model.trees.count=30");
+
+        JsonNode result = JsonNode.Parse(Run("simulate study --drill --report report --json").Output)!;
+
+        Assert.Equal(["north false", "south true", "east true"],
+            result["attendance"]!["sites"]!.AsArray().Select(site => $"{site!["site"]} {site["scored"]}"));
+        Assert.NotEmpty(result["summary"]!["scores"]!.AsArray());
+        Assert.Contains("too slow", $"{result["participation"]![2]!["finding"]}");
+        Assert.Matches(
+            @"(?s)id=""timeline"".*absent.*shortened.*A new leader", File.ReadAllText(_directory["report/index.html"]));
     }
 
     [Fact]
@@ -68,7 +83,8 @@ public sealed class FolderSimulationTests : IDisposable
     [InlineData("--set fleet.sites=[{name=nort}]", "Did you mean north?")]
     [InlineData("--set data.centres=9", "determine the number of sites")]
     [InlineData("--set data.set=labs", "node.data-sets.labs")]
-    [InlineData("--live", "up study")]
+    [InlineData("--live --set network.loss=0.1", "cannot play network.loss")]
+    [InlineData("--drill", "describe the faults in fleet.sites")]
     public void A_mistake_is_named(string arguments, string expected)
     {
         Run($"{Init} --label died");
