@@ -1,4 +1,6 @@
+using FedActors.Configuration.Options;
 using FedActors.Core.Queries;
+using FedActors.Node.Training;
 
 namespace FedActors.Node.Tests;
 
