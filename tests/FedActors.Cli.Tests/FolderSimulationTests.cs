@@ -62,9 +62,8 @@ public sealed class FolderSimulationTests : IDisposable
         Assert.Equal(["north false", "south true", "east true"],
             result["attendance"]!["sites"]!.AsArray().Select(site => $"{site!["site"]} {site["scored"]}"));
         Assert.NotEmpty(result["summary"]!["scores"]!.AsArray());
-        Assert.Contains("too slow", $"{result["participation"]![2]!["finding"]}");
-        Assert.Matches(
-            @"(?s)id=""timeline"".*absent.*shortened.*A new leader", File.ReadAllText(_directory["report/index.html"]));
+        Assert.Equal("computing", $"{result["participation"]![2]!["cause"]}");
+        Assert.Matches(@"(?s)id=""timeline"".*absent.*A new leader", File.ReadAllText(_directory["report/index.html"]));
     }
 
     [Fact]

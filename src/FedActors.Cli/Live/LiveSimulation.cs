@@ -74,7 +74,8 @@ internal static class LiveSimulation
             NextSteps = _ =>
             [
                 $"{inVirtualTime}   the same scenario in virtual time",
-                $"{CommandText.Of("simulate", Path.Combine(output, LiveTraining.MeasuredName))}   the fleet as this run measured it",
+                $"{CommandText.Of("simulate", Path.Combine(output, LiveTraining.MeasuredName))}   the fleet as this run "
+                    + "measured it",
             ],
         };
     }

@@ -47,7 +47,8 @@ internal sealed class LiveTraining(
     private string[] SeedSettings()
     {
         FederationOptions options = scenario.Options;
-        string[] run = [.. RunSettings(), $"name={HoconText.Quoted(scenario.Name)}", $"run.members-min={scenario.Run.MembersMin}"];
+        string[] run =
+            [.. RunSettings(), $"name={HoconText.Quoted(scenario.Name)}", $"run.members-min={scenario.Run.MembersMin}"];
         if (!options.Model.IsOfProcess || options.Model.IsKnownToSites)
         {
             return run;

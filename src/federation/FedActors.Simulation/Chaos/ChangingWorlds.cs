@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Worlds whose computation continues through stragglers, deaths and newcomers, of which only some sites approve.</summary>
+/// <summary>Worlds whose computation continues through stragglers, deaths and newcomers. Only some sites consent.</summary>
 internal static class ChangingWorlds
 {
     private static readonly WorldSize Size =

@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Checks that no combination of a run's sums isolates a site that has not agreed to that, and that the run has a result. A sum is
+/// Checks that no combination of a run's sums isolates a site that has not agreed, and that the run has a result. A sum is
 /// known as soon as the masks of the answers that have been sent cancel, even if no aggregator has received or wanted them. All
 /// queries count as the same question, because consecutive ones of a real fit nearly are.
 /// </summary>

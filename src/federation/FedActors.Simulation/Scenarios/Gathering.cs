@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Scenarios;
 
 /// <summary>
-/// The end of a study's first wait. A cluster agrees on its columns only then, among the sites that have come. The simulator needs
+/// The end of a study's first wait. Only then does a cluster agree on the columns of the sites so far. The simulator needs
 /// the study before it starts, so it plays that wait once in advance.
 /// </summary>
 /// <param name="Sites">The sites that have come, in ascending order.</param>

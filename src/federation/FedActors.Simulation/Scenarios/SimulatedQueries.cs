@@ -102,7 +102,7 @@ internal static class SimulatedQueries
 }
 
 /// <summary>How a simulated computation ended.</summary>
-/// <param name="Elapsed">The virtual time until the run ended, with all of its waiting, or until the simulation was abandoned.</param>
+/// <param name="Elapsed">The virtual time until the run ended, waiting included, or was abandoned.</param>
 internal sealed record SimulatedOutcome(
     QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes)
 {
