@@ -25,7 +25,10 @@ public sealed class StudyScenarioTests : LibraryTest
     [Fact]
     public async Task A_straggler_is_named_and_its_time_follows_its_share_of_the_work()
     {
-        RunResult result = await SimulateAsync(Trees, Sites[0].SlowerBy(20), Sites[1], Sites[2]);
+        // Trees with stated settings are exact, so every site does all of its work.
+        Job automatic = Job.Classify(nameof(Patient.Outcome), ModelType.Trees);
+
+        RunResult result = await SimulateAsync(automatic, Sites[0].SlowerBy(20), Sites[1], Sites[2]);
 
         Assert.StartsWith("north", Find(result, "site-slow"));
         Assert.Equal(["north"], result.Sites.Where(site => site.TaskShare < 1).Select(site => site.Name));
