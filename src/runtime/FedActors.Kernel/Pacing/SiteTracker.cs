@@ -112,7 +112,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
     }
 
     private static long Disclosed(long examples, long otherwise) =>
-        examples is <= 1 or UpdateNote.ExamplesOpen ? otherwise : examples;
+        examples is <= 1 or UpdateNote.ExamplesOpen or long.MaxValue ? otherwise : examples;
 
     private Activity? Track(ClientId client) =>
         _sites.TryGetValue(client, out Activity? site) || _sites.Count > SitesMax ? site
