@@ -23,7 +23,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         Func<int, string> registered = NamesOf(sites);
         var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
         {
-            SteerCommand = command, Excluded = excluded,
+            SteerCommand = command, Excluded = excluded, IsStudy = OptionsOf(run)?.Study is not null,
         };
         return report.Shares(sites.Where(site => site.FirstSeen <= until && !directory.Revoked.Contains(site.Site.Name))
             .Select(site => (site.Site.Client.Value, 0L)).Concat(unnumbered.Select((_, index) => (~index, 0L))));
