@@ -129,12 +129,14 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
         ClientId[] faulty = ListSites(SlotOutcome.Declined, SlotOutcome.Refused), lost = ListSites(SlotOutcome.DroppedOut);
         bool AreDispensable(ClientId[] sites) => sites.Length > 0 && Suffices([.. ListReady(now).Except(sites)]);
         TimeSpan wasted = now - failed.Plan.StartedAt;
-        if (AreDispensable(lost))
+        bool isRepeated = failed.Plan.Attempt >= Math.Min(FaultsMax, Run.Options.AttemptsMax);
+
+        // A needed site that keeps restarting is kept out too. The run then waits, and that wait can expire.
+        if (isRepeated || AreDispensable(lost))
         {
             Exclude(now, lost, SlotOutcome.DroppedOut, wasted);
         }
 
-        bool isRepeated = failed.Plan.Attempt >= Math.Min(FaultsMax, Run.Options.AttemptsMax);
         bool givesUp = RefusalsOf(failed) is null ? isRepeated : faulty.All(_readmission.HasEnteredLate);
         if (!givesUp || !AreDispensable(faulty))
         {
