@@ -15,8 +15,7 @@ internal static class StudyWarnings
             $"{site.Site} withholds a few complete rows to protect them: this result, alone or compared with earlier ones, "
             + "could otherwise reveal fewer rows than the site's disclosure threshold (node.policy.cell-min)."),
         .. participants.Sites.Where(site => site is { Analysed: 0, Incomplete: 0 or null, HoldsBack: false }).Select(site =>
-            $"{site.Site} contributes no row{(study.Core is null ? "" : ", or was absent from the last fit")}. "
-            + "If that is unexpected, check how the site spells the values in data.where."),
+            $"{site.Site} contributes no row. If that is unexpected, check how the site spells the values in data.where."),
         .. (participants.WithRareLevels ?? []).Select(column => DescribeRare(study, column)),
         .. (study.Notes ?? []).Select(note => $"{StudyNumbers.Capitalised(note).TrimEnd('.')}."),
     ];

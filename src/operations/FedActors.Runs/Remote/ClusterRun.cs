@@ -94,7 +94,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         if (IsOpen(known))
         {
             cluster.Messages.ReportStatus(
-                $"Once the run has begun, `{CommandText.Of("status", "--run", name)}` names any sites that it cannot do without.");
+                $"Once the run has begun, `{CommandText.Of("status", "--run", name)}` names any sites that it must wait for.");
         }
 
         static bool IsOpen(RunStatus status) => status is { Indispensable: null, Committed: 0, Phase: not RunPhase.Ended };
