@@ -1,3 +1,7 @@
+using FedActors.Configuration.Options;
+using FedActors.Core.Queries;
+using FedActors.Node.Training;
+
 namespace FedActors.Node.Tests;
 
 public sealed class EmulatedAnswererTests
