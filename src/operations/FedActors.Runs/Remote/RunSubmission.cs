@@ -39,7 +39,7 @@ internal static class RunSubmission
                         return Send(
                             RemoveWaits(run), messages, send, withoutCode is null ? null : () => RemoveWaits(withoutCode()));
                     case EarlierSeedRefusal.SharedSplit when $"{Find(settings, ["data", "split"])}" == "shared":
-                        messages.Warn("the seed node runs an earlier release, so each kind of model has its own test rows.");
+                        messages.WarnOnce("the seed node runs an earlier release, so each kind of model has its own test rows.");
                         settings["data"]!["split"] = "stable";
                         break;
                     case EarlierSeedRefusal.UnknownSetting { Path: "model.named-code" } when withoutCode is not null:
@@ -68,7 +68,7 @@ internal static class RunSubmission
         bool isDefault = JsonNode.DeepEquals(Find(settings, names), Find(ToJson(FederationSettings.Defaults), names));
         if (Consequences.TryGetValue(path, out string? consequence))
         {
-            messages.Warn($"the seed node runs an earlier release, so {consequence}.");
+            messages.WarnOnce($"the seed node runs an earlier release, so {consequence}.");
         }
         else if (!isDefault && !Dispensable.Contains(path))
         {
