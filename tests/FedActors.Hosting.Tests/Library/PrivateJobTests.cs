@@ -22,14 +22,14 @@ public sealed class PrivateJobTests : LibraryTest
     }
 
     [Fact]
-    public async Task A_private_run_waits_for_late_and_absent_sites_and_outlives_its_leader()
+    public async Task A_private_run_that_needs_all_waits_for_late_and_absent_sites_and_outlives_its_leader()
     {
         Site[] sites = Patient.DrawSites(1500);
         sites[0] = sites[0].Joins(TimeSpan.FromMinutes(5));
         sites[1] = sites[1].DropsOut(round: 10).Returns(TimeSpan.FromHours(1));
         var federation = new SimulatedFederation(sites) { Logger = Log }.KillLeader(round: 20);
 
-        RunResult result = await federation.RunAsync(Declare(Job.Classify("Outcome")), Cancellation);
+        RunResult result = await federation.RunAsync(Declare(Job.Classify("Outcome")).With("run.uploads-min", 3), Cancellation);
 
         Assert.Equal(RunEnding.Finished, result.Ending);
         Assert.All(result.Rounds, round => Assert.Equal(3, round.Contributors.Count));
