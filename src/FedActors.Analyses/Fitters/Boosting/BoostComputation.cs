@@ -90,7 +90,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             {
                 SiteBooster booster = data.Cached((this, fold), () => new SiteBooster(problem, _metrics, data,
                     fold is null ? TrainingRows.Of(problem, data) : TrainingRows.ForTrial(problem, data, fold.Value)));
-                sum.Integers(Field(Behind, fold))[0] = booster.TryAnswer(level, sum.Stride, sum.Memory(Field(Sums, fold))) ? 0 : 1;
+                sum.Integers(Field(Behind, fold))[0] =
+                    booster.TryAnswer(level, sum.Stride, sum.Memory(Field(Sums, fold))) ? 0 : 1;
             }
         }
         else if (query.Binning is { } binning)
@@ -117,7 +118,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         if (state.Training is not { } training)
         {
             // The labels' mean needs the cohort that counted them. A newcomer is worth new edges if they lose nobody's values.
-            bool beginsAgain = state.Labels?.Mean is null || change is { EarlierColumns: not null } or { Newcomers: not [], Absent: [] };
+            bool beginsAgain =
+                state.Labels?.Mean is null || change is { EarlierColumns: not null } or { Newcomers: not [], Absent: [] };
             return beginsAgain ? Start() with { Step = state.Step } : state;
         }
 
@@ -133,7 +135,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         BoostState next = state with
         {
             Training = regrouping.Apply(training, best, limit),
-            Trials = state.Trials?.Select(trial => trial with { Training = regrouping.Apply(trial.Training!, best, limit) }).ToArray(),
+            Trials = state.Trials?
+                .Select(trial => trial with { Training = regrouping.Apply(trial.Training!, best, limit) }).ToArray(),
         };
         return hasSearch && regrouping.BringsNewcomer(training)
             ? next with { Choice = state.Choice! with { Trees = next.IterationsMin, Stop = null } }

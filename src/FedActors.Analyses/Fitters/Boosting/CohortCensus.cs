@@ -29,7 +29,8 @@ internal sealed record CohortCensus(long Rows, long ScoredRows, long[] Labels, l
                 TestMetrics.Probabilities(shard.Margins, row, probabilities);
                 for (int level = 0; level < probabilities.Length; level++)
                 {
-                    sums[2 + problem.Classes + level] += (long)Math.Ceiling(probabilities[level] * (1 << BoostSetup.GradientBits));
+                    sums[2 + problem.Classes + level] +=
+                        (long)Math.Ceiling(probabilities[level] * (1 << BoostSetup.GradientBits));
                 }
             }
         }

@@ -12,18 +12,22 @@ internal sealed class CohortCorrection(TreeProblem problem, BoostSetup setup)
     // In logits: the distance that rules a class out, and the shortfall from which the model does not know a class.
     private const float Excluded = 16, LiftMin = 4;
 
+    // A few trees are too noisy to stand for many.
+    private const double StretchMax = 3;
+
     // A model can be sure and wrong about a newcomer's rows. Their Hessians are then tiny, and a Newton step overshoots.
     private readonly float _stepMax = problem.Objective == TreeObjective.SquaredError ? float.MaxValue : 1;
 
     /// <summary>Notes a change. Its effects follow from the next census.</summary>
     public CohortState Change(CohortState cohort, int iteration, bool hasAbsentSites)
     {
-        CohortIntercept[] outputs =
-            hasAbsentSites && cohort.Outputs?.Length == problem.Outputs ? cohort.Outputs : new CohortIntercept[problem.Outputs];
+        CohortIntercept[] outputs = cohort.Outputs?.Length == problem.Outputs
+            ? Array.ConvertAll(cohort.Outputs, each => hasAbsentSites ? each : each with { Own = 0, IsNew = false })
+            : new CohortIntercept[problem.Outputs];
         return cohort with
         {
             IsCounted = false, ChangedAt = iteration, HasAbsentSites = hasAbsentSites,
-            Outputs = outputs, Intercepts = [AddUp(outputs)], Shift = hasAbsentSites ? cohort.Shift : null,
+            Outputs = outputs, Intercepts = [AddUp(outputs)],
         };
     }
 
@@ -56,7 +60,7 @@ internal sealed class CohortCorrection(TreeProblem problem, BoostSetup setup)
         {
             IsCounted = true, Events = CohortEvents.None, Rows = census.Rows, Classes = classes, KnownRows = known,
             ScoredRows = census.ScoredRows, Outputs = outputs, Intercepts = [AddUp(outputs)],
-            ModelShare = ChooseModelShare(cohort, iteration, share / weight),
+            ModelShare = ChooseModelShare(cohort, iteration, share / weight), Shift = cohort.HasAbsentSites ? cohort.Shift : null,
         };
     }
 
@@ -73,14 +77,36 @@ internal sealed class CohortCorrection(TreeProblem problem, BoostSetup setup)
             double curvature = (Math.Max(1, root.Hessian) * setup.HessianUnit) + problem.Options.L2;
             double step = Math.Clamp(-root.Gradient * setup.GradientUnit / curvature, -_stepMax, _stepMax);
             double slope = step * setup.HessianUnit / setup.GradientUnit;
-            GradientSum[] centred = [.. leaves[output].Select(sum => sum with { Gradient = sum.Gradient + (long)(slope * sum.Hessian) })];
-            float learnt = (float)(cohort.ModelShare * step);
+            GradientSum[] centred =
+                [.. leaves[output].Select(sum => sum with { Gradient = sum.Gradient + (long)(slope * sum.Hessian) })];
+            float pace = ChoosePace(cohort, intercept), learnt = (float)(pace * cohort.ModelShare * step);
             trees[output] = growth.Revalue(output, finder, centred)
-                .MapLeaves(value => Math.Clamp(value, -_stepMax, _stepMax) + learnt + intercept.Lift);
+                .MapLeaves(value => (pace * Math.Clamp(value, -_stepMax, _stepMax)) + learnt + intercept.Lift);
             outputs[output] = intercept with { Own = intercept.Own + (float)step - learnt, Lift = 0 };
         }
 
-        return (cohort with { Outputs = outputs, Intercepts = [.. cohort.Intercepts!.TakeLast(setup.Lead), AddUp(outputs)] }, trees);
+        float[][] intercepts = [.. cohort.Intercepts!.TakeLast(setup.Lead), AddUp(outputs)];
+        return (cohort with { Outputs = outputs, Intercepts = intercepts }, trees);
+    }
+
+    /// <summary>Returns the trees as the model has them, which differ from those on which the present cohort trains.</summary>
+    public Tree[] Export(CohortState cohort, Tree[] trees)
+    {
+        Tree[][] iterations = [.. trees.Chunk(problem.Outputs)];
+        foreach ((int output, CohortIntercept intercept) in cohort.Outputs!.Index())
+        {
+            foreach (Tree[] each in iterations.Skip(cohort.Shift?.From ?? iterations.Length))
+            {
+                each[output] = each[output].MapLeaves(value => value * cohort.Shift!.Weights[output]);
+            }
+
+            if (intercept.Exclusion < 0 && problem.Objective == TreeObjective.Softmax)
+            {
+                Sharpen(iterations, output);
+            }
+        }
+
+        return [.. iterations.SelectMany(each => each)];
     }
 
     private static float[] AddUp(CohortIntercept[] outputs) => [.. outputs.Select(each => each.Own + each.Exclusion + each.Lift)];
@@ -96,6 +122,40 @@ internal sealed class CohortCorrection(TreeProblem problem, BoostSetup setup)
         return Math.Max(rows, cohort.HasAbsentSites ? cohort.KnownRows + added : 1);
     }
 
+    /// <summary>
+    /// The other classes' margins keep growing without an absent class, and would outbid it on its own rows. So its trees are
+    /// stretched by what the iterations that it has missed would have added.
+    /// </summary>
+    private void Sharpen(Tree[][] iterations, int output)
+    {
+        // Softmax trees take half a Newton step.
+        double MeasureProgress(int count) => 1 - Math.Pow(1 - (problem.Options.LearningRate / 2), count);
+        Tree[][] taught = Array.FindAll(iterations, each => each[output].Leaves.DistinctBy(leaf => leaf.Value).Count() > 1);
+        foreach (Tree[] each in taught)
+        {
+            float factor = (float)Math.Min(StretchMax, MeasureProgress(iterations.Length) / MeasureProgress(taught.Length));
+            Tree tree = each[output];
+            float mean = tree.Leaves.Sum(leaf => leaf.Cover * leaf.Value) / tree.Leaves.Sum(leaf => leaf.Cover);
+            each[output] = tree.MapLeaves(value => mean + (factor * (value - mean)));
+        }
+    }
+
+    /// <summary>
+    /// Returns the factor of an output's leaves. Only the old classes relate a new class to an absent one, so they hold still as
+    /// far as they have been learnt.
+    /// </summary>
+    private float ChoosePace(CohortState cohort, CohortIntercept own)
+    {
+        if (own.Exclusion != 0)
+        {
+            return 0;
+        }
+
+        bool relatesClasses = !own.IsNew && cohort.Outputs!.Any(each => each is { IsNew: true, Exclusion: 0 })
+            && cohort.Outputs!.Any(each => each.Exclusion != 0);
+        return relatesClasses ? (float)(1 - MeasureMaturity(cohort.ChangedAt!.Value)) : 1;
+    }
+
     /// <param name="newcomersShare">The share that makes the model's intercepts those of all known rows.</param>
     private double ChooseModelShare(CohortState cohort, int iteration, double newcomersShare)
     {
@@ -109,7 +169,9 @@ internal sealed class CohortCorrection(TreeProblem problem, BoostSetup setup)
         return cohort.Events.HasFlag(CohortEvents.Joined) ? newcomersShare : 0;
     }
 
-    /// <summary>Rises from 0 to 1 as the trees explain what they can. At the default rate, it passes 0.5 after 18 trees.</summary>
+    /// <summary>
+    /// Rises from 0 to 1 as the trees explain what they can. At the default rate, it passes 0.5 after 18 trees.
+    /// </summary>
     private double MeasureMaturity(int iterations) => Math.Pow(1 - Math.Pow(1 - problem.Options.LearningRate, iterations), 4);
 
     private CohortIntercept Adapt(CohortIntercept intercept, int output, CohortCensus census)
@@ -121,7 +183,9 @@ internal sealed class CohortCorrection(TreeProblem problem, BoostSetup setup)
         }
 
         double[] masses = [.. census.Labels.Zip(setup.ClassWeights, (rows, weight) => (double)rows * weight)];
-        float shortfall = (float)Math.Log(masses[output] / masses.Sum() * census.Predicted.Sum() / (1 + census.Predicted[output]));
-        return intercept with { Exclusion = Exclude(output), Lift = shortfall > LiftMin ? shortfall : 0 };
+        float shortfall =
+            (float)Math.Log(masses[output] / masses.Sum() * census.Predicted.Sum() / (1 + census.Predicted[output]));
+        float lift = shortfall > LiftMin ? shortfall : 0;
+        return new CohortIntercept(intercept.Own, Exclude(output), lift, intercept.IsNew || lift > 0);
     }
 }

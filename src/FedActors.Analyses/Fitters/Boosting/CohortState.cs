@@ -55,7 +55,8 @@ internal enum CohortEvents
 /// <param name="Own">How the cohort's labels differ from those of all sites. It never enters the model.</param>
 /// <param name="Exclusion">Rules out a class of which the cohort has no rows, so that the trees do not unlearn it.</param>
 /// <param name="Lift">Raises a class that the model has never seen to its share of the rows. The next tree takes it over.</param>
-internal readonly record struct CohortIntercept(float Own, float Exclusion, float Lift);
+/// <param name="IsNew">Whether the class has had such a lift.</param>
+internal readonly record struct CohortIntercept(float Own, float Exclusion, float Lift, bool IsNew);
 
 /// <summary>The factor of each output's leaves in the exported model, for the iterations of the last shift.</summary>
 internal sealed record ShiftWeights(int From, float[] Weights);

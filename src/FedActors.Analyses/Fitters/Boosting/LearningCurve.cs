@@ -16,7 +16,8 @@ internal sealed class LearningCurve(TestMetrics metrics, PageStore pages, BoostS
     /// <summary>Returns the metrics before the first iteration and after each one.</summary>
     public double[][] Read(TrainingState state)
     {
-        double[][] curve = [.. pages.NewestFirst(state.History).Reverse().Select(page => MemoryMarshal.Cast<byte, double>(page).ToArray())];
+        double[][] curve =
+            [.. pages.NewestFirst(state.History).Reverse().Select(page => MemoryMarshal.Cast<byte, double>(page).ToArray())];
         if (state.Cohort?.ChangedAt is null)
         {
             return curve;

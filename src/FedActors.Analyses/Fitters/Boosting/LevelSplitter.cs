@@ -17,7 +17,8 @@ internal sealed class LevelSplitter(SplitFinder finder)
     /// <param name="histograms">The summed histograms of the batch's requested nodes, in order.</param>
     /// <param name="spansChange">Whether another cohort may have made the earlier splits.</param>
     public void Split(
-        TreeGrowth growth, int iteration, OpenSiblings[] batch, HistogramLayout layout, ReadOnlySpan<long> histograms, bool spansChange)
+        TreeGrowth growth, int iteration, OpenSiblings[] batch, HistogramLayout layout, ReadOnlySpan<long> histograms,
+        bool spansChange)
     {
         if (batch.Any(open => open.AsksBoth == 0 && !_kept.ContainsKey((iteration, open.Output, open.Parent))))
         {

@@ -54,12 +54,14 @@ internal sealed class SeedBooster(
         query = lanes switch
         {
             [] => query,
-            [{ Task: LaneTask.Histograms } only] when !setup.IsStaggered => query with { Growing = only.Trees, Nodes = only.Nodes },
+            [{ Task: LaneTask.Histograms } only] when !setup.IsStaggered =>
+                query with { Growing = only.Trees, Nodes = only.Nodes },
             _ => query with { Lanes = lanes },
         };
         if (state.Resends)
         {
-            return query with { Setup = setup, Ensemble = TreeCodec.ForSites([.. earlier, .. ListTrees(state, state.Iteration)]) };
+            Tree[] all = [.. earlier, .. ListTrees(state, state.Iteration)];
+            return query with { Setup = setup, Ensemble = TreeCodec.ForSites(all) };
         }
 
         return state.StartsIteration
@@ -84,10 +86,9 @@ internal sealed class SeedBooster(
     /// <summary>Returns the earlier model's trees, followed by this run's trees up to the given number of iterations.</summary>
     public Tree[] Ensemble(TrainingState state, int iterations)
     {
-        Tree Weigh(Tree tree, int index) => state.Cohort?.Shift is { } shift && index / problem.Outputs >= shift.From
-            ? tree.MapLeaves(value => value * shift.Weights[index % problem.Outputs])
-            : tree;
-        return [.. earlier, .. ListTrees(state, iterations).Select(Weigh)];
+        Tree[] own = [.. ListTrees(state, iterations)];
+        own = state.Cohort is { ChangedAt: not null } cohort ? new CohortCorrection(problem, setup).Export(cohort, own) : own;
+        return [.. earlier, .. own];
     }
 
     /// <summary>Returns the test metrics before the first iteration and after each one.</summary>
@@ -96,7 +97,9 @@ internal sealed class SeedBooster(
     private IEnumerable<Tree> ListTrees(TrainingState state, int iterations) =>
         pages.NewestFirst(state.Trees).Reverse().Take(iterations).SelectMany(TreeCodec.Decode);
 
-    /// <summary>Reads a cohort's first sum. The query is repeated only if its integers or intercepts did not suit the rows.</summary>
+    /// <summary>
+    /// Reads a cohort's first sum. The query is repeated only if its integers or intercepts did not suit the rows.
+    /// </summary>
     private TrainingState Count(TrainingState state, ReadOnlySpan<long> sums)
     {
         var census = CohortCensus.Read(problem, sums);
@@ -127,7 +130,8 @@ internal sealed class SeedBooster(
             return state;
         }
 
-        state = state with { Iteration = state.Iteration + 1, Trees = pages.Append(state.Trees, TreeCodec.WithStatistics(finished)) };
+        state =
+            state with { Iteration = state.Iteration + 1, Trees = pages.Append(state.Trees, TreeCodec.WithStatistics(finished)) };
         return state.Iteration == problem.Options.Count ? Stop(state) : state with { StartsIteration = true };
     }
 

@@ -69,7 +69,8 @@ internal sealed class TreeGrowth
         }
     }
 
-    public int[] ListLeaves(int output) => [.. Enumerable.Range(0, _nodes[output].Count).Where(node => _nodes[output][node].IsLeaf)];
+    public int[] ListLeaves(int output) =>
+        [.. Enumerable.Range(0, _nodes[output].Count).Where(node => _nodes[output][node].IsLeaf)];
 
     public NodeTotals TotalsOf(int output, int node) => _totals[output][node];
 

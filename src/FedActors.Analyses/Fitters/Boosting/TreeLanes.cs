@@ -32,7 +32,9 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
             return growth.Save();
         }
 
-        return state.Growth is null ? state : state with { Growth = Forget(state.Growth), Later = state.Later?.Select(Forget).ToArray() };
+        return state.Growth is null
+            ? state
+            : state with { Growth = Forget(state.Growth), Later = state.Later?.Select(Forget).ToArray() };
     }
 
     /// <summary>Returns the lanes' queries, and the number of int64 values in their answers.</summary>
@@ -53,7 +55,8 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
         {
             Lane[] lanes = _asked is { } asked && ReferenceEquals(asked.State.Growth, state.Growth) ? asked.Lanes : Plan(state);
             _asked = null;
-            Splitter.Release([.. lanes.SelectMany(lane => lane.Growth.Open, (lane, open) => (lane.Iteration, open.Output, open.Parent))]);
+            Splitter.Release(
+                [.. lanes.SelectMany(lane => lane.Growth.Open, (lane, open) => (lane.Iteration, open.Output, open.Parent))]);
             int start = 0;
             foreach (Lane lane in lanes)
             {
@@ -143,7 +146,8 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
         else if (lane.Query.Task == LaneTask.Magnitudes)
         {
             GradientSum[] roots = [.. MemoryMarshal.Cast<long, GradientSum>(sums)];
-            lane.Growth.Packing = BinPacking.Choose(roots[0].Rows, roots.Max(sum => sum.Gradient), roots.Max(sum => sum.Hessian)).Code;
+            lane.Growth.Packing =
+                BinPacking.Choose(roots[0].Rows, roots.Max(sum => sum.Gradient), roots.Max(sum => sum.Hessian)).Code;
         }
     }
 
@@ -170,7 +174,8 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
             return new CohortCorrection(problem, setup).Finish(cohort, growth, _finder, leaves);
         }
 
-        return (state.Cohort, hasLeafSums ? [.. leaves.Select((own, at) => growth.Revalue(at, _finder, own))] : growth.Finish(_finder));
+        return (state.Cohort,
+            hasLeafSums ? [.. leaves.Select((own, at) => growth.Revalue(at, _finder, own))] : growth.Finish(_finder));
     }
 
     private sealed record Lane(int Iteration, TreeGrowth Growth, HistogramLayout Layout, OpenSiblings[] Batch, LaneQuery Query);

@@ -29,13 +29,15 @@ internal sealed class TreeRegrouping(TreeProblem problem, PageStore pages, Cohor
             (state, setup) = (AddClasses(state), AddClasses(setup));
         }
 
-        setup = setup with { BaseMargins = BaseMargins ?? setup.BaseMargins, CountsRows = setup.CountsRows || problem.LeafRowsMin > 1 };
+        setup =
+            setup with { BaseMargins = BaseMargins ?? setup.BaseMargins, CountsRows = setup.CountsRows || problem.LeafRowsMin > 1 };
         string[] present = [.. change.After.Select(each => each.Site)];
         bool hasStayers = change.Before.Any(each => present.Contains(each.Site));
         CohortState cohort = new CohortCorrection(problem, setup).Change(state.Cohort!, state.Iteration, change.Absent.Count > 0);
         cohort = cohort with
         {
-            Sites = [.. ListSites(state).Union(present)], Events = hasStayers ? cohort.Events : cohort.Events | CohortEvents.Replaced,
+            Sites = [.. ListSites(state).Union(present)],
+            Events = hasStayers ? cohort.Events : cohort.Events | CohortEvents.Replaced,
         };
         return TreeLanes.ForgetSums(state) with { Setup = SeedBooster.StoreSetup(pages, setup), Cohort = cohort, Resends = true };
     }
@@ -70,27 +72,29 @@ internal sealed class TreeRegrouping(TreeProblem problem, PageStore pages, Cohor
         string? trees = null;
         foreach (byte[] page in pages.NewestFirst(state.Trees).Reverse())
         {
-            trees = pages.Append(trees, TreeCodec.WithStatistics(Widen(TreeCodec.Decode(page), empty, empty)));
+            Tree[] widened = Widen(TreeCodec.Decode(page), (tree, factor) => tree.MapLeaves(value => factor * value), empty);
+            trees = pages.Append(trees, TreeCodec.WithStatistics(widened));
         }
 
         ShiftWeights? shift = state.Cohort!.Shift;
+        shift = shift is null ? null : shift with { Weights = Widen(shift.Weights, (weight, _) => weight, 1) };
         return state with
         {
             Trees = trees, Growth = state.Growth is null ? null : new TreeGrowth(problem.Outputs).Save(), Later = null,
-            Cohort = state.Cohort with { Shift = shift is null ? null : shift with { Weights = Widen(shift.Weights, 1, 1) } },
+            Cohort = state.Cohort with { Shift = shift },
         };
     }
 
     private BoostSetup AddClasses(BoostSetup setup) => setup with
     {
-        BaseMargins = Widen(setup.BaseMargins, 0, (float)Math.Log(LabelCensus.EmptyClassShare)),
-        ClassWeights = Widen(setup.ClassWeights, 1, 1),
+        BaseMargins = Widen(setup.BaseMargins, (margin, factor) => factor * margin, (float)Math.Log(LabelCensus.EmptyClassShare)),
+        ClassWeights = Widen(setup.ClassWeights, (weight, _) => weight, 1),
     };
 
-    /// <param name="first">The value for the first of two classes, which had no output.</param>
-    private T[] Widen<T>(T[] outputs, T first, T added)
+    /// <param name="scale">Multiplies the single output of two classes, of which each gets half.</param>
+    private T[] Widen<T>(T[] outputs, Func<T, float, T> scale, T added)
     {
-        T[] known = outputs is [var second] ? [first, second] : outputs;
+        T[] known = outputs is [var logit] ? [scale(logit, -0.5f), scale(logit, 0.5f)] : outputs;
         return [.. known, .. Enumerable.Repeat(added, problem.Outputs - known.Length)];
     }
 }

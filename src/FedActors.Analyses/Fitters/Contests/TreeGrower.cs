@@ -95,7 +95,8 @@ internal sealed class TreeGrower(ContestProblem problem)
     public double[] ListLosses(WithTrees state, TreeEntry entry)
     {
         (long Rows, double[][] History)[] all =
-            [.. entry.Trials.Select(trial => (Math.Max(1, trial.Rows), FindBooster(state, entry, trial).History(trial.Training!)))];
+            [.. entry.Trials.Select(trial =>
+                (Math.Max(1, trial.Rows), FindBooster(state, entry, trial).History(trial.Training!)))];
         return
         [
             .. Enumerable.Range(0, all.Min(each => each.History.Length))
@@ -103,7 +104,8 @@ internal sealed class TreeGrower(ContestProblem problem)
         ];
     }
 
-    private static int FindLimit(TreeEntry entry) => entry.Trials is [{ Fold: ContestRows.NoFold }] ? entry.Count : TreeRecipe.CountMax;
+    private static int FindLimit(TreeEntry entry) =>
+        entry.Trials is [{ Fold: ContestRows.NoFold }] ? entry.Count : TreeRecipe.CountMax;
 
     private TreeProblem CreateProblem(WithTrees state, bool isStacked, int count) =>
         TreeRecipe.Create(problem.Study, problem.PlanOf(state.Setup), state.Link, state.Setup.Labels.Rows, isStacked, count);

@@ -88,7 +88,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         }
 
         (TreeEntry longest, FoldTrial final) = ListDue(state).MaxBy(due => due.Entry.Count);
-        return $"final model: tree {1 + final.Training!.Iteration} of {(longest.Final is null ? longest.Count : longest.FinalCount)}";
+        int count = longest.Final is null ? longest.Count : longest.FinalCount;
+        return $"final model: tree {1 + final.Training!.Iteration} of {count}";
     }
 
     public ContestQuery Ask(WithTrees state)
@@ -212,7 +213,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         double lowest = losses.Min();
         entry = entry with
         {
-            Count = first + Array.IndexOf(losses, lowest), Loss = lowest, End = grown == TreeRecipe.CountMax ? GrowthEnd.Limit : null,
+            Count = first + Array.IndexOf(losses, lowest), Loss = lowest,
+            End = grown == TreeRecipe.CountMax ? GrowthEnd.Limit : null,
         };
         if (losses.Length <= Patience)
         {

@@ -2,7 +2,9 @@ using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Histograms;
 
-/// <summary>A feature's bins in a histogram, each of which holds <paramref name="Step"/> neighbouring bins of the setup.</summary>
+/// <summary>
+/// A feature's bins in a histogram, each of which holds <paramref name="Step"/> neighbouring bins of the setup.
+/// </summary>
 /// <param name="Phase">The number of those that the first one lacks.</param>
 internal readonly record struct MergedBins(int Count, int Step, int Phase)
 {
@@ -16,22 +18,30 @@ internal readonly record struct MergedBins(int Count, int Step, int Phase)
 /// </summary>
 internal sealed class HistogramLayout
 {
-    // A staggered tree sees only every few edges. The next tree sees the next ones, so the ensemble can split at all of them.
-    private const int MergedBinsMin = 16, StepMax = 4;
+    // Staggered trees have similar gradients, and would repeat each other's splits. So each sees only some columns of a wide
+    // table, and every second or third edge. The next tree sees the next edges, so the ensemble can split at all of them.
+    private const int NarrowFeaturesMax = 5, MergedBinsMin = 16;
+    private const double StaggeredShare = 0.7;
 
     public HistogramLayout(TreeProblem problem, BoostSetup setup, int iteration, BinPacking packing = default)
     {
         int count = problem.Features.Count;
         ulong salt = RowFingerprints.Mix(RowFingerprints.Mix(problem.Study.Seed + 3) + (ulong)iteration);
-        Features = problem.Options.ColumnShare == 1 ? [.. Enumerable.Range(0, count)]
+        (double share, int stepMax) = (setup.IsStaggered, count) switch
+        {
+            (false, _) => (problem.Options.ColumnShare, 1),
+            (true, <= NarrowFeaturesMax) => (problem.Options.ColumnShare, 3),
+            _ => (problem.Options.ColumnShare * StaggeredShare, 2),
+        };
+        Features = share == 1 ? [.. Enumerable.Range(0, count)]
             : [.. Enumerable.Range(0, count).OrderBy(feature => RowFingerprints.Mix(salt + (ulong)feature))
-                .Take(Math.Max(1, (int)Math.Round(problem.Options.ColumnShare * count))).Order()];
+                .Take(Math.Max(1, (int)Math.Round(share * count))).Order()];
         Format = packing == default ? setup.Format : new BinFormat(Width: 1, CountShift: 0, packing);
         (Offsets, Bins, Length) = ([.. Enumerable.Repeat(-1, count)], new MergedBins[count], Format.Width);
         IsStaggered = setup.IsStaggered;
         foreach (int feature in Features)
         {
-            int step = IsStaggered ? Math.Clamp(setup.Edges[feature].Length / MergedBinsMin, 1, StepMax) : 1;
+            int step = Math.Clamp(setup.Edges[feature].Length / MergedBinsMin, 1, stepMax);
             int phase = (iteration + feature) % step;
             Bins[feature] = new MergedBins((setup.BinsOf(problem, feature) + phase + step - 1) / step, step, phase);
             Offsets[feature] = Length;

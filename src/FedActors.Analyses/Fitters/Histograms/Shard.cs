@@ -34,7 +34,8 @@ internal sealed class Shard
 
         (_scratch, _pairs) = (new int[rows.Length], new ulong[lanes][][]);
         Margins = [.. setup.BaseMargins.Select(_ => new float[Labels.Length])];
-        _partitions = [.. _pairs.Select(_ => Array.ConvertAll(Margins, _ => new RowPartition(_binned, setup, problem, _scratch)))];
+        _partitions =
+            [.. _pairs.Select(_ => Array.ConvertAll(Margins, _ => new RowPartition(_binned, setup, problem, _scratch)))];
     }
 
     public int Count => _rows.Length;
@@ -68,7 +69,9 @@ internal sealed class Shard
         }
     }
 
-    /// <summary>Adds trees to the margins by the raw values, because an earlier model's thresholds need not be bin edges.</summary>
+    /// <summary>
+    /// Adds trees to the margins by the raw values, because an earlier model's thresholds need not be bin edges.
+    /// </summary>
     public void Add(IReadOnlyList<Tree> trees) => SiteMargins.Add(trees, _problem.Features, _data, _rows.Span, Margins);
 
     /// <summary>Adds the finished trees of one iteration to the margins.</summary>
@@ -117,6 +120,8 @@ internal sealed class Shard
             partitions[output].Follow(tree);
         }
 
+        // The full weight would let a few sampled rows decide the splits. A lower one does not bias the leaves.
+        int weight = (int)Math.Ceiling(Math.Sqrt(stride));
         ulong[][] own = _pairs[iteration % _pairs.Length]!, newest = _pairs[(iteration + _setup.Lead) % _pairs.Length]!;
         Span<GradientSum> totals = MemoryMarshal.Cast<long, GradientSum>(sums);
         for (int i = 0; i < query.Nodes.Length / 2; i++)
@@ -129,10 +134,10 @@ internal sealed class Shard
                     totals[i] += Sum(rows, newest[output], weight: 1, dropsSigns: false);
                     break;
                 case LaneTask.Magnitudes:
-                    totals[i] += Sum(Thin(rows, iteration, stride), own[output], stride, dropsSigns: true);
+                    totals[i] += Sum(Thin(rows, iteration, stride), own[output], weight, dropsSigns: true);
                     break;
                 default:
-                    Builder.Add(Thin(rows, iteration, stride), own[output], stride, layout, sums[(i * layout.Length)..]);
+                    Builder.Add(Thin(rows, iteration, stride), own[output], weight, layout, sums[(i * layout.Length)..]);
                     break;
             }
         }

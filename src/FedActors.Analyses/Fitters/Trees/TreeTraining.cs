@@ -93,7 +93,8 @@ internal sealed class TreeTraining(TreeProblem problem)
 
     private TreeTrainingState Enter(BoostState boost)
     {
-        bool scoresNext = boost is { Training: { } training } && problem.Options.TestShare > 0 && SeedBooster.IsFinished(training);
+        bool scoresNext =
+            boost is { Training: { } training } && problem.Options.TestShare > 0 && SeedBooster.IsFinished(training);
         return new(boost, scoresNext ? Scorer().Start() : null);
     }
 

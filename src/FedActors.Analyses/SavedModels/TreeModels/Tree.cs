@@ -33,6 +33,9 @@ internal readonly record struct TreeNode(int Feature, float Value, int Left)
 /// <summary>A decision tree in breadth-first order. The root is the first node.</summary>
 internal sealed record Tree(TreeNode[] Nodes)
 {
+    [JsonIgnore]
+    public IEnumerable<TreeNode> Leaves => Nodes.Where(node => node.IsLeaf);
+
     public Tree MapLeaves(Func<float, float> map) =>
         new(Array.ConvertAll(Nodes, node => node.IsLeaf ? node with { Value = map(node.Value) } : node));
 

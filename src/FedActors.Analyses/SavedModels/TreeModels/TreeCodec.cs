@@ -12,7 +12,9 @@ internal static class TreeCodec
     /// </summary>
     public static byte[] ForSites(IEnumerable<Tree> trees) => Encode(trees, Form.Leaf);
 
-    /// <summary>Also omits the leaves' values, which a growing tree does not have yet. Earlier releases cannot read this.</summary>
+    /// <summary>
+    /// Also omits the leaves' values, which a growing tree does not have yet. Earlier releases cannot read this.
+    /// </summary>
     public static byte[] EncodeSplits(IEnumerable<Tree> trees) => Encode(trees, Form.NoValue);
 
     public static byte[] WithStatistics(IEnumerable<Tree> trees) => Encode(trees, Form.Statistics);
