@@ -161,7 +161,7 @@ public sealed class ChangingSitesTests
     private static string Cycles(int seed)
     {
         int time = 0;
-        return Draw(seed, 90, "time,y", random => $"{++time},{20 + seed + (5 * (time % 2)) + random.Normal():0}");
+        return Draw(seed, 90, "time,y", random => $"{++time},{20 + (seed % 5) + (5 * (time % 2)) + random.Normal():0}");
     }
 
     private static double MeasureError(ContestTrial.Trained trained, string table) => Math.Sqrt(trained.Predict(table)
