@@ -74,7 +74,7 @@ public sealed class ChangingSitesTests
         ContestTrial trial = Unlike with { Settings = "", Founders = 2, EndsAt = "counting the new sites" };
 
         ContestTrial.Trained partial = Run(
-            trial, (_, query) => (hasTrees |= query.Purpose!.EndsWith("tree 3", StringComparison.Ordinal)) ? "11100" : "11000");
+            trial, (_, query) => (hasTrees |= query.Purpose!.Contains("tree 3", StringComparison.Ordinal)) ? "11100" : "11000");
 
         Assert.InRange(partial.Predict(Circle(9, 100, 0, 1)).Average(row => row.Class == row.Truth ? 1 : 0), 0.85, 1);
     }

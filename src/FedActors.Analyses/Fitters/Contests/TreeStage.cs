@@ -84,7 +84,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     {
         if (state is not RefittingTrees)
         {
-            return $"candidates: tree {1 + state.Trees.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration))}";
+            int grown = state.Trees.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration));
+            return $"candidates: tree {grown + 1} of at most {TreeRecipe.CountMax}";
         }
 
         (TreeEntry longest, FoldTrial final) = ListDue(state).MaxBy(due => due.Entry.Count);
