@@ -74,7 +74,7 @@ public sealed class ChangingSitesTests
         ContestTrial trial = Unlike with { Settings = "", Founders = 2, EndsAt = "counting the new sites" };
 
         ContestTrial.Trained partial = Run(
-            trial, (_, query) => (hasTrees |= query.Purpose!.EndsWith("tree 3", StringComparison.Ordinal)) ? "11100" : "11000");
+            trial, (_, query) => (hasTrees |= query.Purpose!.Contains("tree 3", StringComparison.Ordinal)) ? "11100" : "11000");
 
         Assert.InRange(partial.Predict(Circle(9, 100, 0, 1)).Average(row => row.Class == row.Truth ? 1 : 0), 0.85, 1);
     }
@@ -161,7 +161,7 @@ public sealed class ChangingSitesTests
     private static string Cycles(int seed)
     {
         int time = 0;
-        return Draw(seed, 90, "time,y", random => $"{++time},{20 + seed + (5 * (time % 2)) + random.Normal():0}");
+        return Draw(seed, 90, "time,y", random => $"{++time},{20 + (seed % 5) + (5 * (time % 2)) + random.Normal():0}");
     }
 
     private static double MeasureError(ContestTrial.Trained trained, string table) => Math.Sqrt(trained.Predict(table)

@@ -24,9 +24,10 @@ internal sealed class TreeGrower(ContestProblem problem)
         setup = problem.Study.StaggersTrees ? setup.Stagger(trees, state.Setup.Labels.Rows) : setup;
         var first = SeedBooster.Start(SeedBooster.StoreSetup(problem.Pages, setup), trees, state.Setup.Labels);
         var final = new FoldTrial(ContestRows.NoFold, Rows: 0, Sites: 0);
+        FoldTrial? besideFolds = setup.IsStaggered ? final : null;
         TreeEntry entry = state is RefittingTrees
             ? new(isStacked, [final], count)
-            : new(isStacked, state.Setup.Folds, count) { Final = setup.IsStaggered ? final : null };
+            : new(isStacked, state.Setup.Folds, count) { Final = besideFolds };
         return entry.MapModels(_ => first);
     }
 
@@ -95,7 +96,8 @@ internal sealed class TreeGrower(ContestProblem problem)
     public double[] ListLosses(WithTrees state, TreeEntry entry)
     {
         (long Rows, double[][] History)[] all =
-            [.. entry.Trials.Select(trial => (Math.Max(1, trial.Rows), FindBooster(state, entry, trial).History(trial.Training!)))];
+            [.. entry.Trials.Select(trial =>
+                (Math.Max(1, trial.Rows), FindBooster(state, entry, trial).History(trial.Training!)))];
         return
         [
             .. Enumerable.Range(0, all.Min(each => each.History.Length))
@@ -103,7 +105,8 @@ internal sealed class TreeGrower(ContestProblem problem)
         ];
     }
 
-    private static int FindLimit(TreeEntry entry) => entry.Trials is [{ Fold: ContestRows.NoFold }] ? entry.Count : TreeRecipe.CountMax;
+    private static int FindLimit(TreeEntry entry) =>
+        entry.Trials is [{ Fold: ContestRows.NoFold }] ? entry.Count : TreeRecipe.CountMax;
 
     private TreeProblem CreateProblem(WithTrees state, bool isStacked, int count) =>
         TreeRecipe.Create(problem.Study, problem.PlanOf(state.Setup), state.Link, state.Setup.Labels.Rows, isStacked, count);

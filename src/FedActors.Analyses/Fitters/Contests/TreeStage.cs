@@ -84,11 +84,13 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     {
         if (state is not RefittingTrees)
         {
-            return $"candidates: tree {1 + state.Trees.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration))}";
+            int grown = state.Trees.Max(entry => entry.Trials.Min(trial => trial.Training!.Iteration));
+            return $"candidates: tree {grown + 1} of at most {TreeRecipe.CountMax}";
         }
 
         (TreeEntry longest, FoldTrial final) = ListDue(state).MaxBy(due => due.Entry.Count);
-        return $"final model: tree {1 + final.Training!.Iteration} of {(longest.Final is null ? longest.Count : longest.FinalCount)}";
+        int count = longest.Final is null ? longest.Count : longest.FinalCount;
+        return $"final model: tree {1 + final.Training!.Iteration} of {count}";
     }
 
     public ContestQuery Ask(WithTrees state)
@@ -212,7 +214,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         double lowest = losses.Min();
         entry = entry with
         {
-            Count = first + Array.IndexOf(losses, lowest), Loss = lowest, End = grown == TreeRecipe.CountMax ? GrowthEnd.Limit : null,
+            Count = first + Array.IndexOf(losses, lowest), Loss = lowest,
+            End = grown == TreeRecipe.CountMax ? GrowthEnd.Limit : null,
         };
         if (losses.Length <= Patience)
         {
