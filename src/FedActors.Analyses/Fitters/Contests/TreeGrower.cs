@@ -24,9 +24,10 @@ internal sealed class TreeGrower(ContestProblem problem)
         setup = problem.Study.StaggersTrees ? setup.Stagger(trees, state.Setup.Labels.Rows) : setup;
         var first = SeedBooster.Start(SeedBooster.StoreSetup(problem.Pages, setup), trees, state.Setup.Labels);
         var final = new FoldTrial(ContestRows.NoFold, Rows: 0, Sites: 0);
+        FoldTrial? besideFolds = setup.IsStaggered ? final : null;
         TreeEntry entry = state is RefittingTrees
             ? new(isStacked, [final], count)
-            : new(isStacked, state.Setup.Folds, count) { Final = setup.IsStaggered ? final : null };
+            : new(isStacked, state.Setup.Folds, count) { Final = besideFolds };
         return entry.MapModels(_ => first);
     }
 
