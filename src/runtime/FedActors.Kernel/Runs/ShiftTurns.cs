@@ -54,7 +54,7 @@ internal sealed class ShiftTurns(RunMachine run)
         if (run.Options.SmallestShift is not null)
         {
             _served.UnionWith(committed.Cohort);
-            _hasResult = QueryBlob.IsResult(committed);
+            _hasResult = HoldsResult(committed);
         }
     }
 
@@ -65,10 +65,13 @@ internal sealed class ShiftTurns(RunMachine run)
         {
             _served.UnionWith((last.Control?.Seen ?? []).Select(site => new ClientId(site)));
             _served.UnionWith(last.Attendance?.Served ?? []);
-            _hasResult = QueryBlob.IsResult(last);
+            _hasResult = HoldsResult(last);
             _isHistoryLost = !_served.IsSupersetOf(last.Cohort);
         }
     }
+
+    /// <summary>A computation's last record has no state, so no further round can follow it.</summary>
+    private static bool HoldsResult(RoundRecord record) => record is { Attendance: not null, ServerVectors: null };
 
     /// <summary>Beyond <c>run.members-min</c>, absent sites are expected only if they could reach the quorum alone.</summary>
     private static int CountExpected(RoundOptions options, int served, int? turnsMax)
