@@ -14,7 +14,7 @@ internal sealed record ChurnGap(string Event, double Value, double? WorstMax = n
         (Environment.GetEnvironmentVariable(CellsVariable) ?? (report.IsQuick ? quick : ""))
         .Split(',', StringSplitOptions.TrimEntries).All(cell.Contains);
 
-    /// <summary>Reports the median and the worst cell of each event. A cell with a run that gave no model has no figure.</summary>
+    /// <summary>Reports the median and the worst cell of each event. A run without a model leaves no figure.</summary>
     public static void Report(BenchReport report, IEnumerable<(string Cell, ChurnGap Gap)> gaps)
     {
         static double? Show(double value) => double.IsFinite(value) ? value : null;

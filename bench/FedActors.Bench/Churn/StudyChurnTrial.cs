@@ -45,7 +45,7 @@ internal sealed class StudyChurnTrial
     public Cost WorkInShifts() => Play(_job, ListSites().Select((site, number) =>
         AddOutages(site, 2 * number < _sites ? Shift : TimeSpan.Zero, Shift, period: 2 * Shift)));
 
-    /// <summary>Each site is away for a tenth of the undisturbed run's time, from a random moment on, and so periodically.</summary>
+    /// <summary>Each site is away for a random tenth of every period, which lasts as long as the undisturbed run.</summary>
     public Cost TakeTurns()
     {
         var random = new Random(_seed);
@@ -78,7 +78,8 @@ internal sealed class StudyChurnTrial
     private Outcome Simulate(Job job, IEnumerable<Site> sites)
     {
         RunResult result = new SimulatedFederation(sites) { Logger = NullLogger.Instance }.RunAsync(job).GetAwaiter().GetResult();
-        double loss = result.HasModel ? _peer.Score(WarmCommands.Predict(result, _folder), new { }).Ours : double.PositiveInfinity;
+        double loss =
+            result.HasModel ? _peer.Score(WarmCommands.Predict(result, _folder), new { }).Ours : double.PositiveInfinity;
         return new Outcome(loss, result.Rounds[^1].ClosedAt - result.Rounds[0].ClosedAt + result.Rounds[0].Duration);
     }
 

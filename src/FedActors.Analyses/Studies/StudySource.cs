@@ -81,13 +81,24 @@ internal sealed class StudySource : IStudySource
         }
 
         JsonElement[] kept = [.. Each(i => edition.Computations[i].Regroup(before.Analyses[i], change)).OfType<JsonElement>()];
-        return Write(kept.Length == _plan.Analyses.Count
-            ? next with { Analyses = kept }
-            : ParticipantCount.Regroup(next with { Analyses = [], ScarceClasses = null, Attendance = next.Attendance!.Restart() }));
+        if (kept.Length == _plan.Analyses.Count)
+        {
+            return Write(next with { Analyses = kept });
+        }
+
+        next = next with { Analyses = [], ScarceClasses = null, Attendance = next.Attendance!.Restart() };
+        return Write(ParticipantCount.Regroup(next));
     }
 
-    public bool IsCheckpointDue(ReadOnlyMemory<byte> state) =>
-        StepOf(state).State.Rounds % BitOperations.RoundUpToPowerOf2((uint)(_pages.Bytes / CheckpointBytesPerRound) + 1) == 0;
+    public bool IsCheckpointDue(ReadOnlyMemory<byte> state)
+    {
+        // A partial result has only the last checkpoint, and staggered trees gain a whole tree with each query. Their
+        // checkpoints may therefore write as much as the sites have sent.
+        Step step = StepOf(state);
+        long answers = step.State.StaggersTrees ? (long)sizeof(long) * step.Layout.Length * _study.Sites.Count : 0;
+        long rounds = _pages.Bytes / Math.Max(CheckpointBytesPerRound, answers);
+        return step.State.Rounds % BitOperations.RoundUpToPowerOf2((uint)rounds + 1) == 0;
+    }
 
     public byte[] Checkpoint(byte[] state) => _pages.Bytes == 0 ? state : Write(Read(state) with { Pages = _pages.All() });
 
@@ -115,7 +126,7 @@ internal sealed class StudySource : IStudySource
     {
         StudyState last = Read(Restore(checkpoint).State);
         last = last with { Participants = ParticipantCount.Recall(_editions.Find(last).Study, last) };
-        AnalysisResult[] results = last.Participants is null ? []
+        AnalysisResult[] results = last.Participants is null || last.Analyses.Count == 0 ? []
             : [.. Each(i => _editions.Find(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
         return results.Length == _plan.Analyses.Count ? ResultOf(last, results) : null;
     }

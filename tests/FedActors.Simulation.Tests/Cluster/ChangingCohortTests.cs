@@ -116,7 +116,7 @@ public sealed class ChangingCohortTests
         public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation) => [1L << site.Value];
     }
 
-    /// <summary>Its state is the announced cohort as a set of bits, followed by all sums. Each sum must equal its cohort.</summary>
+    /// <summary>Its state is the announced cohort's bits, followed by all sums. Each sum must equal its cohort.</summary>
     private sealed class RollCall : IQuerySource
     {
         public byte[] Start() => BitConverter.GetBytes(All);
