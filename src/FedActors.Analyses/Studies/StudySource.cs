@@ -92,10 +92,10 @@ internal sealed class StudySource : IStudySource
 
     public bool IsCheckpointDue(ReadOnlyMemory<byte> state)
     {
-        // A partial result has only the last checkpoint, and staggered trees gain a whole tree with each query. Their
+        // A partial result has only the last checkpoint, and each query that allows sampling gains a whole tree. Its
         // checkpoints may therefore write as much as the sites have sent.
         Step step = StepOf(state);
-        long answers = step.State.StaggersTrees ? (long)sizeof(long) * step.Layout.Length * _study.Sites.Count : 0;
+        long answers = step.Layout.IsSampled ? (long)sizeof(long) * step.Layout.Length * _study.Sites.Count : 0;
         long rounds = _pages.Bytes / Math.Max(CheckpointBytesPerRound, answers);
         return step.State.Rounds % BitOperations.RoundUpToPowerOf2((uint)rounds + 1) == 0;
     }
