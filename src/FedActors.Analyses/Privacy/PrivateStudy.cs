@@ -85,12 +85,15 @@ internal sealed class PrivateStudy
     public Study For(IReadOnlyList<string> sites, bool isMasked, int colluders) => new(Columns, sites)
     {
         IsMasked = isMasked, Seed = Privacy.Seed, Label = Label, Recipe = Recipe,
-        Privacy = new(Privacy.Epsilon, Privacy.Delta,
-            Math.Min(sites.Count - 1, isMasked ? Math.Max(colluders, Privacy.Colluders ?? 0) : int.MaxValue),
-            Privacy.RowsPerPerson, Privacy.SitesPerPerson)
-        {
-            AveragesRows = Plan.HoldsOut && Privacy.Numbers is not null, IsOfImages = Pictures is not null,
-        },
+        Privacy = StateGuarantee(sites.Count, isMasked, colluders),
+    };
+
+    public StudyGuarantee StateGuarantee(int sites, bool isMasked, int colluders) => new(
+        Privacy.Epsilon, Privacy.Delta,
+        Math.Min(sites - 1, isMasked ? Math.Max(colluders, Privacy.Colluders ?? 0) : int.MaxValue),
+        Privacy.RowsPerPerson, Privacy.SitesPerPerson)
+    {
+        AveragesRows = Plan.HoldsOut && Privacy.Numbers is not null, IsOfImages = Pictures is not null,
     };
 
     /// <summary>Returns the study with the bounds that the survey has found.</summary>

@@ -112,13 +112,15 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
     private string? StateGuarantee(PrivateStudy study, SitePrivacy? terms)
     {
-        if (terms is null || run.Sites is not { Count: > 0 } sites)
+        if (terms is null)
         {
             return null;
         }
 
-        StudyGuarantee guarantee = study.For(sites, run.Protection.IsMasked, terms.Colluders).Privacy!;
-        return (guarantee with { HasGroups = terms.HasGroups }).Describe(sites.Count);
+        // Without a list of sites, the statement must hold for any number of them.
+        int sites = run.Sites is { Count: > 0 } listed ? listed.Count : PersonPrivacy.AllSites;
+        StudyGuarantee guarantee = study.StateGuarantee(sites, run.Protection.IsMasked, terms.Colluders);
+        return (guarantee with { HasGroups = terms.HasGroups }).Describe(sites);
     }
 
     /// <summary>Whether a policy or an approval has made masks a condition, so that the site's sums stay hidden.</summary>
