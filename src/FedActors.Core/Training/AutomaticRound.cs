@@ -148,8 +148,21 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         {
             ModelFamily.LinearRegression => 2 * unexplained,
             ModelFamily.LinearClassifier => shape.Tensors[0].Dimensions[0] == 2 ? 2 : 1,
-            _ => control.AnnealsAfter is null && control.Rows >= ValidationRowsMin * AutomaticTask.Folds
-                ? 7 * Math.Sqrt(unexplained) : 20,
+            _ => NeedsStrongPrior(shape) ? 20 : 7 * Math.Sqrt(unexplained),
         };
+    }
+
+    /// <summary>
+    /// Without enough validation rows, only the prior prevents overfitting. On few images it would erase a network's filters,
+    /// whose weights are shared among all positions and so have far more examples.
+    /// </summary>
+    private bool NeedsStrongPrior(ModelShape shape)
+    {
+        if (control.Rows >= ValidationRowsMin * AutomaticTask.Folds)
+        {
+            return control.AnnealsAfter is not null;
+        }
+
+        return shape.Tensors.All(tensor => tensor.Dimensions.Count <= 2);
     }
 }
