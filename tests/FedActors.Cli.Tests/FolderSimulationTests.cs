@@ -52,10 +52,12 @@ public sealed class FolderSimulationTests : IDisposable
         Assert.Contains(message, absent.Output + absent.Errors);
     }
 
-    [Fact]
-    public void A_drill_ends_with_a_scored_model_and_shows_its_four_faults()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(30)]
+    public void A_drill_ends_with_a_scored_model_and_shows_its_four_faults(int trees)
     {
-        Run($"{Init} --label died --model trees --set model.trees.count=30");
+        Run($"{Init} --label died --model trees --set model.trees.count={trees}");
 
         JsonNode result = JsonNode.Parse(Run("simulate study --drill --report report --json").Output)!;
 

@@ -59,7 +59,7 @@ internal sealed class StudyNewcomers(RunScope run, Study study) : INewcomers
         return new RunBrief(brief.Run, answer is null ? RunStage.Describe : RunStage.Wait)
         {
             Version = brief.Version, Description = brief.Description, IsMasked = brief.IsMasked,
-            Detail = answer?.Refusal!.Describe(),
+            Detail = answer is null ? null : $"at its last attempt, {answer.Refusal!.Describe()}",
         };
     }
 

@@ -129,13 +129,16 @@ internal abstract partial record RunNotice
         public override string Cause => $"waiting for {string.Join(", ", Sites)}, because " + Core switch
         {
             null => "each of the run's sites must answer every query",
-            _ when IsForQuorum => "too few other sites are present (run.uploads-min)",
+            _ when AreOnlyLate => "the open query is overdue",
             _ => $"{string.Join(", ", Core)} must be in every sum, to hide those that have not granted \"own-sums\"",
         };
 
-        public override Advice Next =>
-            !IsForQuorum && FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) is { } restart
-                ? $"{Recall}. {restart}" : Recall;
+        public override Advice Next => FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) switch
+        {
+            _ when AreOnlyLate => $"wait; the run leaves a late site out once its time is up and a quorum has answered",
+            { } restart => $"{Recall}. {restart}",
+            _ => Recall,
+        };
 
         public static SitesMissing Create(QueryOptions cohort, IEnumerable<ClientId> missing, FederationOptions run) =>
             new(cohort.NamesOf(missing), cohort.Cohort.Count, IsFixed: true, run)
@@ -143,7 +146,7 @@ internal abstract partial record RunNotice
                 Core = cohort.Core?.Count < cohort.Cohort.Count ? cohort.NamesOf(cohort.Core) : null,
             };
 
-        private bool IsForQuorum => Core?.Intersect(Sites).Any() == false;
+        private bool AreOnlyLate => Core?.Intersect(Sites).Any() == false;
 
         private Advice Recall => IsFixed switch
         {

@@ -5,8 +5,8 @@ internal static class Drill
 {
     private const int SitesMin = 3, Slowdown = 6, JoinSeconds = 1, DeathSeconds = 24, LeaderSeconds = 28;
 
-    // Every machine is slowed to this pace, whatever its rows, so that the run lasts long enough to meet the faults.
-    private const int QueriesPerSecond = 8;
+    // Every machine is slowed to this pace, whatever its rows, and further until the run lasts long enough to meet the faults.
+    private const double QueriesPerSecond = 8, RunSecondsMin = 1.4 * LeaderSeconds;
 
     private static readonly string[] Own = ["fleet", "faults", "membership", "run.members-min"];
 
@@ -23,10 +23,18 @@ internal static class Drill
             [victim] = $"outages = [\"{DeathSeconds}s..\"]",
             [straggler] = $"slowdowns = [\"0s.. x{Slowdown}\"]",
         };
-        string Describe(string site, int number) => $"{{ name = {HoconText.Quoted(site)}, "
-            + $"speed = {QueriesPerSecond * Math.Max(1L, file.CountRows(number))}, {faults.GetValueOrDefault(site)} }}";
         messages.Inform($"Drill: {straggler} is {Slowdown} times slower, {newcomer} starts at {JoinSeconds} s, {victim} dies at "
             + $"{DeathSeconds} s, and the leader is killed at {LeaderSeconds} s.");
+        ScenarioOverrides tried = Script(file, faults, QueriesPerSecond, overrides);
+        return Script(file, faults, QueriesPerSecond * MeasureLength(new LocalJob(path, tried)), overrides);
+    }
+
+    private static ScenarioOverrides Script(
+        StudyFile file, Dictionary<string, string> faults, double queriesPerSecond, ScenarioOverrides overrides)
+    {
+        List<string> sites = file.SiteNames;
+        string Describe(string site, int number) => $"{{ name = {HoconText.Quoted(site)}, "
+            + $"speed = {Math.Max(1L, (long)(queriesPerSecond * file.CountRows(number)))}, {faults.GetValueOrDefault(site)} }}";
         return overrides with
         {
             Settings =
@@ -37,6 +45,13 @@ internal static class Drill
                 .. overrides.Settings,
             ],
         };
+    }
+
+    /// <summary>Simulates the run, and returns the share of the needed time that it lasts, up to 1.</summary>
+    private static double MeasureLength(LocalJob job)
+    {
+        var trial = new SimulatedStudy(job, job.LoadForSimulator(), MessageSink.None) { ComparesSites = false };
+        return trial.Wait().Study is null ? 1 : Math.Min(1, trial.Simulated.Elapsed.TotalSeconds / RunSecondsMin);
     }
 
     private static StudyFile Load(string path, ScenarioOverrides overrides)
