@@ -42,7 +42,7 @@ public sealed class ChurnClusterTests : IDisposable
         HostProcess leader = _cluster.Leading(_cluster.Cluster.SeedProcess(_cluster.Sites));
         HostProcess dying = _cluster.Cluster.NodeProcess(0, [.. Configure(0), Consent]);
         Start(1, Consent);
-        Start(2, Consent, "node.emulate.overhead=40ms");
+        Start(2, Consent, "node.emulate.speed=700");
         Start(3, Consent);
         _cluster.Ask("start", "--label", "defect", "--model", "auto", "--set", "name=parts");
         void AwaitCohort(string key, string site) => leader.Await(
