@@ -27,6 +27,9 @@ public sealed class SettingScopeTests : IDisposable
         // These need a site that stays away or brings a class. ShiftTests and GrowthTests show them.
         "run.wait-max", "data.open-classes",
 
+        // This one needs a site that never comes. The common check absent-site shows it.
+        "run.members-expected",
+
         // A node keeps these for the code that a run brings.
         "trainer.",
 
