@@ -14,7 +14,7 @@ public sealed class StudyScenarioTests : LibraryTest
         RunResult result = await SimulateAsync(Trees, Sites[0].DropsOut(round: 10), Sites[1], Sites[2].Joins(round: 5));
 
         Assert.Equal(["north", "south"], result.Round(4).Contributors);
-        Assert.Equal(["east", "north", "south"], result.Round(6).Contributors);
+        Assert.Equal(["north", "south", "east"], result.Round(6).Contributors);
         Assert.Equal(["north"], result.Round(10).Dropouts);
         Assert.Equal(
             ["east True True", "north True False", "south True True"],

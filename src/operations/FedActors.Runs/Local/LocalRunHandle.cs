@@ -11,6 +11,9 @@ internal abstract class LocalRunHandle : RunHandle
 
     public Func<ClientId, string> NameSite { get; set; } = site => $"site {site.Value}";
 
+    /// <summary>The order in which a round lists its sites; null for that of their numbers.</summary>
+    protected Func<ClientId, int>? RankSite { get; set; }
+
     public override void Stop(CancellationToken cancellation = default) => _stop.Cancel();
 
     public override void Pause(CancellationToken cancellation = default) => throw Refuse("paused");
@@ -33,7 +36,7 @@ internal abstract class LocalRunHandle : RunHandle
             onRound?.Invoke(RoundRow.Of(record) with
             {
                 NamedMetrics = record.Metrics.Named.ByLabel(),
-                Sites = RoundSites.List(record, NameSite),
+                Sites = RoundSites.List(record, NameSite, RankSite),
             });
         }
     }

@@ -81,6 +81,8 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
                 case RunStep.FixCohort:
                     study = Agree(file, stop);
                     NameSite = site => study.Names[site.Value];
+                    List<string> listed = [.. options.Rehearsed.Select(site => site.Name)];
+                    RankSite = site => listed.IndexOf(NameSite(site));
                     source = new WatchedSource(study.Source);
                     return null;
                 case RunStep.Compute:

@@ -127,14 +127,17 @@ internal sealed record RoundSites(
     private const int SitesMax = 100;
 
     /// <summary>Returns null under client-level privacy, which hides who took part, and for a large round.</summary>
-    public static RoundSites? List(Core.Rounds.RoundRecord record, Func<ClientId, string> nameOf)
+    /// <param name="rankOf">The order of the names; null for that of the sites' numbers.</param>
+    public static RoundSites? List(
+        Core.Rounds.RoundRecord record, Func<ClientId, string> nameOf, Func<ClientId, int>? rankOf = null)
     {
         if (record.Privacy is not null || record.Cohort.Count > SitesMax)
         {
             return null;
         }
 
-        string[] Name(IEnumerable<ClientId> sites) => [.. sites.Distinct().OrderBy(site => site.Value).Select(nameOf)];
+        string[] Name(IEnumerable<ClientId> sites) =>
+            [.. sites.Distinct().OrderBy(site => (rankOf?.Invoke(site), site.Value)).Select(nameOf)];
         string[] NameSlots(IEnumerable<int> slots) => Name(slots.Select(slot => record.Cohort[slot]));
         return new(
             Name(record.Accepted.Select(update => update.Client)), NameSlots(record.Stragglers), NameSlots(record.Dropouts),
