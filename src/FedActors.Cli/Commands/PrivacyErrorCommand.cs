@@ -25,7 +25,8 @@ internal static class PrivacyErrorCommand
         PrivateStudy run = options.PrivateStudy()
             ?? throw new UsageException("specify --epsilon, or set person-privacy.epsilon.");
         int people = parsed.GetValue(People) ?? (run.Plan.CountsPeople ? 1 : throw new UsageException("specify --people N."));
-        int sites = (parsed.GetValue(Sites) ?? options.Run.Sites.Count) is > 0 and <= SitesMax and var count ? count
+        int stated = options.Run.Sites is [] ? options.Run.MembersExpected ?? 0 : options.Run.Sites.Count;
+        int sites = (parsed.GetValue(Sites) ?? stated) is > 0 and <= SitesMax and var count ? count
             : throw new UsageException($"specify --sites N, from 1 to {SitesMax}.");
         bool isMasked = sites >= SecAggSetting.CohortMin && options.ForStudyOf(sites).Run.Encryption is not null;
         Study[] cases = [.. new[] { 0, PersonPrivacy.ColludersDefault, sites }

@@ -81,7 +81,7 @@ internal static class InitPrivacy
         }
 
         yield return "The result will state: "
-            + study.StateGuarantee(plan.Run.Run.Sites, IsMasked(plan), node.Rules, node.Federation.Data);
+            + study.StateGuarantee(ListSites(plan), IsMasked(plan), node.Rules, node.Federation.Data);
         if (node.Rules.ExampleBudget?.EpsilonMax <= study.Privacy.Epsilon)
         {
             yield return "The run spends each site's whole budget. For further runs, a site must raise "
@@ -132,6 +132,9 @@ internal static class InitPrivacy
         }
     }
 
+    private static IReadOnlyList<string> ListSites(InitPlan plan) =>
+        plan.Run.Run.Sites is [_, ..] listed ? listed : [.. plan.Sites.Select(site => site.Name)];
+
     private static void JudgeSize(InitPlan plan, PrivateStudy study, long people)
     {
         if (people == 0 && study.Plan.TrainsModel)
@@ -141,7 +144,7 @@ internal static class InitPrivacy
         }
 
         int colluders = plan.NodeOf(plan.Sites[0]).Rules.ChooseColluders(study.Plan);
-        Study agreed = study.For(plan.Run.Run.Sites, IsMasked(plan), colluders);
+        Study agreed = study.For(ListSites(plan), IsMasked(plan), colluders);
         if (NoiseOutlook.CountPeopleNeeded(study, agreed) is var needed && people < needed)
         {
             ErrorLine.Warn([$"the noise is likely to drown the signal: the sites have {people:#,0} people, and epsilon "
