@@ -57,7 +57,7 @@ internal sealed class QueryAggregation(
 
     public CloseResult Close(RoundPlan plan, Func<IClosedSum> total)
     {
-        Invariant.Require(total().Count == plan.Slots.Count);
+        Invariant.Require(total().Count == (plan.Attendance is null ? options.Cohort.Count : plan.Slots.Count));
         Sha256Digest summed = _sum.Digest();
         (byte[] state, bool isCheckpointDue) = plan.IsRegrouping ? (Regroup(plan.Attendance!), true) : Reach(default);
         Position next = At(state);
