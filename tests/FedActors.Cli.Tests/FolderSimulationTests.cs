@@ -49,7 +49,7 @@ public sealed class FolderSimulationTests : IDisposable
         CliOutcome absent = Try("simulate study --set fleet.file=fleet.csv --set run.wait-max=1m");
 
         Assert.Equal(code, absent.Code);
-        Assert.Contains(message, absent.Output + absent.Errors);
+        Assert.Contains(message, code == 0 ? absent.Output + absent.Errors : absent.Errors);
     }
 
     [Theory]
