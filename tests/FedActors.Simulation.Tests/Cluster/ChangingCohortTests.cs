@@ -81,6 +81,29 @@ public sealed class ChangingCohortTests
         Assert.Equal(RunEndReason.WaitExpired, outcome.Outcome.End.Reason);
     }
 
+    [Theory]
+    [InlineData(2, -60)]
+    [InlineData(2, 0)]
+    [InlineData(3, 0)]
+    [InlineData(2, 0.05)]
+    [InlineData(3, 0.05)]
+    public void Each_shift_has_its_turn_even_if_both_seem_present_at_the_change(int firstShift, double overlapSeconds)
+    {
+        TimeSpan shift = TimeSpan.FromMinutes(10), overlap = TimeSpan.FromSeconds(overlapSeconds);
+        Cue[] Alternate(int site) => site < firstShift
+            ? [new Cue(CueKind.DropOut, site).AtTime(shift + overlap), new Cue(CueKind.Return, site).AtTime(2 * shift)]
+            : [new Cue(CueKind.Join, site).AtTime(shift), new Cue(CueKind.DropOut, site).AtTime((2 * shift) + overlap)];
+        ClusterOptions world = World();
+        world = world with
+        {
+            Run = world.Run with { MembersMin = 1, MembersExpected = Sites, ShiftMin = 1, WaitMax = 3 * shift },
+            Cues = [.. Enumerable.Range(0, Sites).SelectMany(Alternate)],
+        };
+
+        long first = (1 << firstShift) - 1;
+        Assert.Equal([All - first, first], ReadSums(Play(Among(isMasked: true), world)).Distinct());
+    }
+
     private static IEnumerable<Fault> Flap(double period) =>
         Enumerable.Range(0, 400).Select(turn => TestWorld.At(5 + (turn * period), FaultKind.CentreCrash, Last, period / 2));
 
@@ -121,8 +144,9 @@ public sealed class ChangingCohortTests
     {
         public byte[] Start() => BitConverter.GetBytes(All);
 
-        public Query? Ask(ReadOnlyMemory<byte> state) =>
-            state.Length > Sums * sizeof(long) ? null : new Query(state.ToArray(), 1) { IsSampled = true };
+        public Query? Ask(ReadOnlyMemory<byte> state) => state.Length > Sums * sizeof(long)
+            ? null
+            : new Query(state.ToArray(), 1) { IsSampled = true, IsScoring = state.Length == Sums * sizeof(long) };
 
         public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total)
         {

@@ -15,6 +15,9 @@ internal sealed record CohortState(long Rows, long[] Classes, long KnownRows)
     /// <summary>The sites that have been in a cohort of these trees; null before the first change.</summary>
     public string[]? Sites { get; init; }
 
+    /// <summary>The cohort of the last census; null before the first change.</summary>
+    public string[]? CountedSites { get; init; }
+
     /// <summary>What has happened since the last census.</summary>
     public CohortEvents Events { get; init; }
 

@@ -32,12 +32,18 @@ internal sealed class TreeRegrouping(TreeProblem problem, PageStore pages, Cohor
         setup =
             setup with { BaseMargins = BaseMargins ?? setup.BaseMargins, CountsRows = setup.CountsRows || problem.LeafRowsMin > 1 };
         string[] present = [.. change.After.Select(each => each.Site)];
-        bool hasStayers = change.Before.Any(each => present.Contains(each.Site));
+
+        // The sites of two shifts come and go one by one, so several changes can lie between two sums.
+        string[] counted = state.Cohort is { IsCounted: false, CountedSites: { } earlier }
+            ? earlier
+            : [.. change.Before.Select(each => each.Site)];
+        bool hasStayers = counted.Intersect(present).Any();
         CohortState cohort = new CohortCorrection(problem, setup).Change(state.Cohort!, state.Iteration, change.Absent.Count > 0);
         cohort = cohort with
         {
             Sites = [.. ListSites(state).Union(present)],
-            Events = hasStayers ? cohort.Events : cohort.Events | CohortEvents.Replaced,
+            CountedSites = counted,
+            Events = hasStayers ? cohort.Events & ~CohortEvents.Replaced : cohort.Events | CohortEvents.Replaced,
         };
         return TreeLanes.ForgetSums(state) with { Setup = SeedBooster.StoreSetup(pages, setup), Cohort = cohort, Resends = true };
     }

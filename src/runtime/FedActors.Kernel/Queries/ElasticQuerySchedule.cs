@@ -152,7 +152,7 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
     {
         UploadsMin = slots.Length,
         HasRoom = true,
-        Attendance = _attendance with { Served = [.. _asked.Order()] },
+        Attendance = _attendance with { Served = [.. _asked.Except(Run.Turns.Handover.CutOff).Order()] },
     };
 
     private bool IsReconnecting(ClientId site) =>

@@ -15,7 +15,7 @@ internal sealed class ShiftQuorum(RunMachine run)
     // The sites that have been present since the run last had enough of them.
     private readonly HashSet<ClientId> _visitors = [];
     private ClientId[] _present = [];
-    private Instant? _settlesAt;
+    private Instant? _settlesAt, _waitsSince;
 
     // The smallest shift that has been admitted, and the largest lowered quorum that a site has refused.
     private int _admitted = int.MaxValue, _refused;
@@ -50,17 +50,24 @@ internal sealed class ShiftQuorum(RunMachine run)
         ClientId[] present = run.Roster.ListPresent();
         if (!present.SequenceEqual(_present))
         {
+            if (now - _waitsSince >= LongSettleTime && _present.Length >= smallest)
+            {
+                run.Turns.Handover.NoteWait(_present);
+            }
+
             (_present, _settlesAt) = (present, null);
+            _waitsSince = null;
         }
 
         int needed = Math.Max(run.Options.UploadsMin, run.Options.MembersNeeded(run.Committed.Value > 0));
         if (present.Length >= needed)
         {
-            _visitors.Clear();
+            EndWait();
             return;
         }
 
-        _visitors.UnionWith(present);
+        _waitsSince ??= now;
+        _visitors.UnionWith(present.Union(run.Turns.Handover.ListRelieved(present)));
         int least = present.Select(site => run.CapabilitiesOf(site)?.UploadsMin ?? 1).Append(smallest).Append(_refused + 1).Max();
         if (present.Length < least || (present.Length < _admitted && !(AreTakingTurns(needed) && HasSettled(now))))
         {
@@ -68,8 +75,14 @@ internal sealed class ShiftQuorum(RunMachine run)
         }
 
         _admitted = Math.Min(_admitted, present.Length);
-        _visitors.Clear();
+        EndWait();
         Value = Math.Min(run.Options.UploadsMin, Math.Max(least, (present.Length / 2) + 1));
+    }
+
+    private void EndWait()
+    {
+        _visitors.Clear();
+        _waitsSince = null;
     }
 
     private bool AreTakingTurns(int needed) =>

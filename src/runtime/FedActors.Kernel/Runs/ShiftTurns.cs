@@ -15,6 +15,8 @@ internal sealed class ShiftTurns(RunMachine run)
     /// <inheritdoc cref="RunInput.Steer.TurnsMax"/>
     public int? TurnsMax { get; set; }
 
+    public ShiftHandover Handover { get; } = new();
+
     public IReadOnlyCollection<ClientId> Served => _served;
 
     /// <summary>The number of sites that should have a turn.</summary>
@@ -53,7 +55,7 @@ internal sealed class ShiftTurns(RunMachine run)
     {
         if (run.Options.SmallestShift is not null)
         {
-            _served.UnionWith(committed.Cohort);
+            _served.UnionWith(Handover.Enter(committed));
             _hasResult = HoldsResult(committed);
         }
     }
