@@ -42,8 +42,10 @@ internal sealed class StudyChurnTrial
     public Cost Straggle() => Play(_job, ChangeLast(site => site.SlowerBy(Slowdown)));
 
     /// <summary>The sites that differ most share a shift, and a whole fit takes less than one.</summary>
-    public Cost WorkInShifts() => Play(_job, ListSites().Select((site, number) =>
-        AddOutages(site, 2 * number < _sites ? Shift : TimeSpan.Zero, Shift, period: 2 * Shift)));
+    /// <remarks>A site that dropped out at time zero would have been asked, and so would have had its turn.</remarks>
+    public Cost WorkInShifts() => Play(_job, ListSites().Select((site, number) => 2 * number < _sites
+        ? AddOutages(site, Shift, Shift, period: 2 * Shift)
+        : AddOutages(site.Joins(Shift), 2 * Shift, Shift, period: 2 * Shift)));
 
     /// <summary>Each site is away for a random tenth of every period, which lasts as long as the undisturbed run.</summary>
     public Cost TakeTurns()
