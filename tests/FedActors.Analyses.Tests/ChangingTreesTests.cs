@@ -113,6 +113,18 @@ public sealed class ChangingTreesTests
     }
 
     [Fact]
+    public void Bin_edges_from_the_samples_of_stragglers_still_divide_a_narrow_column()
+    {
+        // The first round finds all these values in one interval.
+        var random = new Random(1);
+        double[] x = [.. Enumerable.Range(0, 4 * SiteRows).Select(_ => 1030 + random.NextDouble())];
+        var table = new BoostTable([new("x"), new("y")], [x, [.. x.Select(value => value - 1030)]]);
+        TreeModel model = (Divide(table, count: 60) with { Strides = (_, _) => 4 }).Train().Model;
+
+        Assert.All([0.2, 0.5, 0.8], y => Assert.Equal(y, BoostTable.Margin(model, [(float)(1030 + y)]), tolerance: 0.05));
+    }
+
+    [Fact]
     public void A_packed_bin_holds_all_rows_even_if_each_is_rounded_up_and_weighted()
     {
         var random = new Random(1);

@@ -16,6 +16,12 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
     // Nodes of earlier releases count only rows here.
     private readonly bool _countsPeople = study is { CountsPeople: true, ProtectsEdges: true };
 
+    /// <summary>
+    /// Whether a straggler counts only its share of the rows after the first round. That round has fixed the ranks, and the later
+    /// ones only divide them.
+    /// </summary>
+    public bool AllowsSampling { get; init; }
+
     /// <summary>Whether the seed node would see this site's own sums of a few rows, which the site does not permit.</summary>
     public static bool HidesSmallCells(ISiteData data) => !data.IsMasked && !data.Permits(SitePermissions.UnmaskedHistograms);
 
@@ -34,6 +40,7 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
     {
         int cells = queries.Sum(query => query.Length);
         layout = layout.Fixed(Counts, cells);
+        layout.IsSampled |= IsSampled(queries);
         return _countsPeople ? layout.Fixed(Beyond, 2 * cells) : layout;
     }
 
@@ -42,6 +49,11 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
     {
         Memory<long> counts = sum.Memory(Counts), beyond = _countsPeople ? sum.Memory(Beyond) : default;
         bool coarsens = HidesSmallCells(data) && data.CellMin > 1;
+        if (IsSampled(queries) && sum.Stride > 1 && !coarsens)
+        {
+            rows = [.. rows.Where(row => StrideSample.Contains(row, sum.Stride, turn: 0))];
+        }
+
         int end = 0;
         int[] starts = [.. queries.Select(query => (end += query.Length) - query.Length)];
         data.Threads.Run(queries.Length, at =>
@@ -97,6 +109,9 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
         double outer = outermostFirst[0].Lower, inner = outermostFirst.First(bin => (passed += bin.Rows) >= rank).Lower;
         return (float)Math.Clamp(outer + (outer - inner), float.MinValue, float.MaxValue);
     }
+
+    private bool IsSampled(EdgeQuery[] queries) =>
+        AllowsSampling && queries is not [] && queries.All(query => query.Shift < EdgeQuery.FirstShift);
 
     private bool[] FindExtremes(ReadOnlySpan<long> beyond) =>
         [.. beyond.ToArray().Chunk(2).Select(sides => sides.Min() < _threshold)];

@@ -40,11 +40,13 @@ public sealed class ChangingCohortTests
         Assert.DoesNotContain(_records, record => record.IsRegrouping);
     }
 
-    [Fact]
-    public void Straggler_stays_in_every_sum_with_less_work()
+    [Theory]
+    [InlineData(20, 8)]
+    [InlineData(40, 16)]
+    public void Straggler_stays_in_every_sum_with_less_work(int slowdown, int stride)
     {
-        Assert.Equal([All], ReadSums(Play(WithStraggler(20), World())).Distinct());
-        Assert.Equal([1, 1, 1, 1, Attendee.StrideMax], _records[^1].Attendance!.Cohort.Select(seat => seat.Stride));
+        Assert.Equal([All], ReadSums(Play(WithStraggler(slowdown), World())).Distinct());
+        Assert.Equal([1, 1, 1, 1, stride], _records[^1].Attendance!.Cohort.Select(seat => seat.Stride));
     }
 
     [Fact]

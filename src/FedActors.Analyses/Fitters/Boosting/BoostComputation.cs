@@ -27,7 +27,11 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     private readonly TestMetrics _metrics = new(problem);
     private readonly PageStore _pages = problem.Study.Pages ?? new PageStore();
-    private readonly PooledQuantiles _quantiles = new(problem.Study, keepsExtremes: !problem.Study.ProtectsEdges);
+    private readonly PooledQuantiles _quantiles = new(problem.Study, keepsExtremes: !problem.Study.ProtectsEdges)
+    {
+        AllowsSampling = !IsExact(problem),
+    };
+
     private readonly TreeCountSearch _search = new(problem);
     private readonly ConcurrentDictionary<(int? Fold, string Setup), SeedBooster> _boosters = new();
 
@@ -187,6 +191,10 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
         _metrics.Names.Zip(MemoryMarshal.Cast<byte, double>(_pages.NewestFirst(state.Training!.History).First()).ToArray())
             .ToDictionary();
 
+    /// <summary>Stated settings and existing run files keep the model that grows one tree after another, on all rows.</summary>
+    private static bool IsExact(TreeProblem problem) =>
+        problem is not { Options.IsUntuned: true, Study: { StaggersTrees: true, Core: not null } };
+
     private static bool IsSearching(BoostState state) => state.Choice is { Stop: null };
 
     private static bool WaitsForTrial(BoostState state) => IsSearching(state) && state.Training!.Iteration >= state.Choice!.Trees;
@@ -273,8 +281,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
             problem, [.. problem.StatedEdges.Select((stated, feature) => stated ?? searches.GetValueOrDefault(feature)?.Edges() ?? [])]);
         setup = setup with { BaseMargins = Earlier?.BaseMargins ?? setup.BaseMargins };
 
-        // Stated settings and existing run files keep the model that grows one tree after another.
-        if (problem is { Options.IsUntuned: true, Study: { StaggersTrees: true, Core: not null } })
+        if (!IsExact(problem))
         {
             setup = setup.Stagger(problem, labels.Rows);
         }

@@ -13,7 +13,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// </summary>
 internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingEdges>
 {
-    private readonly PooledQuantiles _quantiles = new(problem.Study);
+    private readonly PooledQuantiles _quantiles = new(problem.Study) { AllowsSampling = !problem.HasFixedSites };
 
     /// <summary>Returns the same state while a search is open.</summary>
     public static ContestState Continue(ContestProblem problem, FindingEdges state) =>

@@ -167,14 +167,12 @@ internal sealed class Shard
             return rows;
         }
 
-        // Multiples of the golden ratio spread evenly, and follow no period of the table.
-        const uint Golden = 0x9E3779B9;
         ReadOnlySpan<int> numbers = _rows.Span;
         int count = 0, turn = iteration % stride;
         foreach (int row in rows)
         {
             _scratch[count] = row;
-            count += ((long)unchecked((uint)numbers[row] * Golden) * stride) >> 32 == turn ? 1 : 0;
+            count += StrideSample.Contains(numbers[row], stride, turn) ? 1 : 0;
         }
 
         return _scratch.AsSpan(0, count);

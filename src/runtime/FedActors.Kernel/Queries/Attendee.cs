@@ -5,5 +5,5 @@ namespace FedActors.Core.Queries;
 internal sealed record Attendee(string Site, int Stride = 1)
 {
     /// <summary>A smaller sample would add more noise to the sums than it adds knowledge.</summary>
-    public const int StrideMax = 8;
+    public const int StrideMax = 16;
 }
