@@ -28,7 +28,8 @@ internal sealed class LifecycleHost : IRunKeeper
         (_term, _seed, _log, _stop, _queue) = (term, term.Seed, lanes.Default.Log, stop, new LeaderQueue(term));
         (_planner, _offered) = (new RunPlanner(term, ownTask, _log), new OfferedRuns(term, lanes, Tell));
         _scheduler = _seed.Tree.StartScheduler(
-            new RunScheduler(_seed.Options.Limits.RunsMax), _seed.Clock, effect => _queue.Post(() => Perform(effect)), Fail);
+            new RunScheduler(_seed.Options.Limits.RunsMax), _seed.Options.WaitClock ?? _seed.Clock,
+            effect => _queue.Post(() => Perform(effect)), Fail);
         _queue.Post(Load);
     }
 

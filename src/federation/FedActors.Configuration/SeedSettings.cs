@@ -23,6 +23,9 @@ internal sealed record SeedOptions
     /// </summary>
     public bool IsRehearsal { get; init; }
 
+    /// <summary>Replaces the clock that times the runs' waits, so that a test decides when one expires. Not a setting.</summary>
+    public Func<Instant>? WaitClock { get; init; }
+
     /// <summary>
     /// The run's options read with the defaults of earlier releases, or null if those defaults give the same options. They are
     /// used to resume a run that an earlier release started.

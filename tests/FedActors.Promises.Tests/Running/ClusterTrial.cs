@@ -8,8 +8,9 @@ namespace FedActors.Promises.Tests.Running;
 internal sealed class ClusterTrial
 {
     private const string RunName = "first";
-    private const int SiteCount = 3;
+    private const int SiteCount = 3, WaitSeconds = 5;
 
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly Memo<ClusterTrial> Done = new();
 
     private readonly string _folder = Scratch.CreatePath(RunName);
@@ -44,10 +45,10 @@ internal sealed class ClusterTrial
     public static ClusterTrial Run(Kind kind, Problem problem, params string[] settings) =>
         Done.Get($"{kind.Name} on {problem.Name}", () => new ClusterTrial(kind, problem, settings).Train());
 
-    /// <summary>The run would wait two weeks for its fourth site, so it is told to wait only briefly.</summary>
     public static ClusterTrial RunWithAbsentSite(Kind kind, Problem problem) => Done.Get(
         $"{kind.Name} on {problem.Name} with an absent site",
-        () => new ClusterTrial(kind, problem, ["--set", "run.wait-max=10s"], absent: 1).Train());
+        () => new ClusterTrial(kind, problem, ["--set", $"run.wait-max={WaitSeconds}s"], absent: 1)
+            .TrainWithout(problem.Sites[SiteCount].Name));
 
     /// <summary>Starts the cluster again, and returns the results of a run that only scores the saved model.</summary>
     public JsonNode ScoreAtSites()
@@ -62,12 +63,48 @@ internal sealed class ClusterTrial
     public override string ToString() =>
         $"a cluster on {Problem.Name} ({Results["rounds"]} rounds; {Results["summary"]?.ToJsonString()})";
 
-    private HostedCluster Start() => new(_folder, Problem.Sites.Select(site => site.Name));
+    private static void AwaitStatus(HostedCluster cluster, Func<JsonNode, bool> matches)
+    {
+        Command? status = null;
+        bool Poll()
+        {
+            Task.Delay(PollInterval).Wait();
+            status = cluster.Ask("status", "--run", RunName, "--json");
+            return status.Code == 0 && JsonNode.Parse(status.Output)!["run"] is { } run && matches(run);
+        }
+
+        bool isReached = SpinWait.SpinUntil(Poll, WatchedProcess.Patience);
+        Promise.Require(isReached, Reason.NoModel, $"The run does not reach the expected state: {status}");
+    }
+
+    private HostedCluster Start(HeldClock? waitClock = null) => new(_folder, Problem.Sites.Select(site => site.Name), waitClock);
 
     private ClusterTrial Train()
     {
-        Directory.CreateDirectory(Received);
         using HostedCluster cluster = Start();
+        return FetchAll(cluster);
+    }
+
+    /// <summary>
+    /// The limit also applies to nodes and trainers that are slow to start. It therefore expires only once, when the run waits
+    /// for nobody but the absent site.
+    /// </summary>
+    private ClusterTrial TrainWithout(string absent)
+    {
+        var clock = new HeldClock();
+        using HostedCluster cluster = Start(clock);
+
+        // A new run is reported as waiting only after a few seconds.
+        AwaitStatus(cluster, run => $"{run["lifecycle"]}" == "running");
+        clock.Advance(TimeSpan.FromSeconds(WaitSeconds - 1));
+        AwaitStatus(cluster, run => JsonNode.DeepEquals(run["waitsFor"]?["parties"], new JsonArray(absent)));
+        clock.Advance(TimeSpan.FromSeconds(1));
+        return FetchAll(cluster);
+    }
+
+    private ClusterTrial FetchAll(HostedCluster cluster)
+    {
+        Directory.CreateDirectory(Received);
         Command Fetch(params string[] arguments)
         {
             Command command = cluster.Ask([.. arguments, "--run", RunName, "--json"]);
@@ -76,10 +113,11 @@ internal sealed class ClusterTrial
             return command;
         }
 
-        // A partial result has a model, although its commands fail.
+        // A partial result has a model, although its commands fail. A run without a result can still export its initial model.
         Command results = Fetch("results", "--wait", "--to", Received);
-        Fetch("model", "export", "--to", ModelFile);
-        Promise.Require(File.Exists(ModelFile), Reason.NoModel, $"a cluster on {Problem.Name}: {results.Errors}");
+        Promise.Require(results.Output is not "", Reason.NoModel, $"a cluster on {Problem.Name}: {results.DescribeExit()}");
+        Command export = Fetch("model", "export", "--to", ModelFile);
+        Promise.Require(File.Exists(ModelFile), Reason.NoModel, $"a cluster on {Problem.Name}: {export.DescribeExit()}");
         Fetch("status").RequireSuccess(Reason.NoModel);
 
         // Not every kind has these.

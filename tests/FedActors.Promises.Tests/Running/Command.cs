@@ -24,7 +24,9 @@ internal sealed record Command(string Name, int Code, string Output, string Erro
 
     public Command RequireSuccess(Reason otherwise)
     {
-        Promise.Require(Code == 0, otherwise, $"{Name} exits with {Code}: {Errors}");
+        Promise.Require(Code == 0, otherwise, DescribeExit());
         return this;
     }
+
+    public string DescribeExit() => $"{Name} exits with {Code}: {Errors}";
 }

@@ -16,10 +16,12 @@ internal sealed class HostedCluster : IDisposable
     private readonly string _folder;
     private readonly Timer _watchdog;
 
-    public HostedCluster(string folder, IEnumerable<string> sites)
+    /// <param name="waitClock">Null for the real clock.</param>
+    public HostedCluster(string folder, IEnumerable<string> sites, HeldClock? waitClock = null)
     {
         _folder = folder;
         SeedOptions seed = SeedProgram.Read($"{folder}/kits/seed-1/seed.conf", ["seed-node.log.format=json"]);
+        seed = waitClock is null ? seed : seed with { WaitClock = waitClock.Read };
         Start(SeedLog, seed.Log, (log, stop) => SeedProgram.Serve(seed, log, stop));
         bool IsServing() => File.ReadAllText(SeedLog).Contains("\"event\":\"serving\"", StringComparison.Ordinal);
         Assert.True(
