@@ -98,7 +98,7 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     internal IReadOnlyList<Attendee>? Cohort { get; init; }
 
     /// <summary>The fewest sites behind a masked score. Two suffice if all have agreed to reveal their own sums.</summary>
-    internal int MaskedSitesMin => Core is [] ? 2 : SecAggSetting.CohortMin;
+    internal int MaskedSitesMin => SecAggSetting.CountSitesMin(Core?.Count);
 
     /// <summary>How often the fit has begun again. A site drops what it has cached whenever the study changes.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -33,7 +33,8 @@ internal static class SteeringCheck
         { Core: [_, ..] core } when change.UploadsMin < core.Count || change.MembersMin < core.Count =>
             $"The quorum was not changed: {string.Join(", ", core)} must be in every sum. "
             + $"`{new NextStep.ResumeWithout(["SITE"]).Render(options.Name)}` restarts the run without one of them.",
-        { IsMasked: true } when change.UploadsMin < 2 => "The quorum was not changed: a site cannot mask its sums alone.",
+        { IsMasked: true } when change.UploadsMin < SecAggSetting.ConsentingCohortMin =>
+            "The quorum was not changed: a site cannot mask its sums alone.",
         _ => null,
     };
 

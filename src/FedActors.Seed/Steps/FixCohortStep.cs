@@ -126,7 +126,7 @@ internal sealed class FixCohortStep : IRunStep
     /// <summary>Returns the number to which the wait for sites can be lowered, as far as the ready sites are concerned.</summary>
     private static int CountFewest(RunScope run, ReportedTable[] ready, bool isMasked)
     {
-        int masksMin = ChooseCore(run, ready, isMasked) is [] ? 2 : SecAggSetting.CohortMin;
+        int masksMin = SecAggSetting.CountSitesMin(ChooseCore(run, ready, isMasked)?.Count);
         return Math.Max(run.Progress.Quorum.UploadsMin, isMasked ? masksMin : 1);
     }
 
@@ -182,9 +182,7 @@ internal sealed class FixCohortStep : IRunStep
         {
             (string Site, SiteTable)[] tables = ListTables(sites);
             bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
-            Study study = (needs is null ? new Study([], [.. tables.Select(each => each.Site)])
-                : run.Options.PrivateStudy() is { } declared ? SitePrivacy.Merge(declared, isMasked, tables, MayChange(run))
-                : StudyMerge.Run(run.Options.Study!, needs, tables)) with
+            Study study = MergeTables(run, needs, tables, isMasked) with
             {
                 IsMasked = isMasked, Seed = run.Options.Seed, Core = ChooseCore(run, sites, isMasked),
             };
@@ -201,6 +199,19 @@ internal sealed class FixCohortStep : IRunStep
             return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
                 : Wait(run, new RunNotice.TablesDiffer(error.Message), need);
         }
+    }
+
+    /// <param name="needs">Null in a region, whose parent merges the columns.</param>
+    private static Study MergeTables(RunScope run, AnalysisNeeds? needs, (string Site, SiteTable)[] tables, bool isMasked)
+    {
+        if (needs is null)
+        {
+            return new Study([], [.. tables.Select(each => each.Site)]);
+        }
+
+        return run.Options.PrivateStudy() is { } declared
+            ? SitePrivacy.Merge(declared, isMasked, tables, MayChange(run))
+            : StudyMerge.Run(run.Options.Study!, needs, tables);
     }
 
     private FixedCohort? Wait(RunScope run, RunNotice notice, SiteNeed need)

@@ -36,7 +36,7 @@ internal sealed class LocalStudy
         if (late is not null)
         {
             // Two sites begin under masks only if both have consented. Otherwise the run keeps waiting.
-            bool needsMore = Study is { IsMasked: true, Sites.Count: < SecAggSetting.CohortMin, Core: not [] };
+            bool needsMore = Study.IsMasked && Study.Sites.Count < Study.MaskedSitesMin;
             Study = needsMore ? Agree(all) : ReviewNewcomers(Study, late);
         }
 

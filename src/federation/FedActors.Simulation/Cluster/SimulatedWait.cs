@@ -91,7 +91,9 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
     private bool TryShortStart(AggregatorProcess leader)
     {
         ClientId[] present = leader.Machine.Roster.ListPresent();
-        int masksMin = run.Options.Queries is { IsMasked: true } ? 2 : Steering.MaskedMin(run.Options);
+        int masksMin = run.Options.Queries is { IsMasked: true }
+            ? SecAggSetting.ConsentingCohortMin
+            : Steering.MaskedMin(run.Options);
         bool hasQuorum = present.Length >= ShortStart.CountFewest(run.Options, masksMin);
         bool awaitsOthers = run.Journal.LastRound == 0 && present.Length < leader.Machine.Options.MembersExpected;
         if (!hasQuorum || !awaitsOthers)

@@ -13,6 +13,13 @@ public sealed record SecAggSetting
     /// </summary>
     public const int CohortMin = 3;
 
+    /// <summary>The minimum if all sites have agreed to reveal their own sums. One site has nobody to share masks with.</summary>
+    internal const int ConsentingCohortMin = 2;
+
+    /// <summary>Returns the fewest sites in a study's masked sum.</summary>
+    /// <param name="coreSize">The number of sites that must be in every sum; null if the study has fixed sites.</param>
+    internal static int CountSitesMin(int? coreSize) => coreSize == 0 ? ConsentingCohortMin : CohortMin;
+
     /// <summary>The maximum cohort size, which keeps slot lists within a message of a few megabytes.</summary>
     public const int CohortEnd = 1 << 16;
 

@@ -26,8 +26,7 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
 
     private IReadOnlyList<ClientId> Core => Queries.Core!;
 
-    // A site has nobody to share masks with if it is alone.
-    private int Quorum => Math.Max(Run.UploadsMin, Queries.IsMasked ? 2 : 1);
+    private int Quorum => Math.Max(Run.UploadsMin, Queries.IsMasked ? SecAggSetting.ConsentingCohortMin : 1);
 
     public override void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {

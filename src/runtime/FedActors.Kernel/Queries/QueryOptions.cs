@@ -24,13 +24,19 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
     public IReadOnlyList<string> NamesOf(IEnumerable<ClientId> sites) => [.. sites.Where(Admits).Order().Select(NameOf)];
 
     /// <summary>Returns a sentence that explains why the options are invalid, or null if they are valid.</summary>
-    public string? Validate() =>
-        Cohort.Count == 0 || Cohort.Zip(Cohort.Skip(1)).Any(pair => pair.First.Value >= pair.Second.Value)
-            ? "The cohort of a computation must list one or more sites, each once and in ascending order."
-        : IsMasked && Cohort.Count < (Core is [] ? 2 : SecAggSetting.CohortMin)
-            ? $"Secure aggregation needs {SecAggSetting.CohortMin} or more sites, but the computation has only {Cohort.Count}: "
+    public string? Validate()
+    {
+        if (Cohort.Count == 0 || Cohort.Zip(Cohort.Skip(1)).Any(pair => pair.First.Value >= pair.Second.Value))
+        {
+            return "The cohort of a computation must list one or more sites, each once and in ascending order.";
+        }
+
+        int sitesMin = SecAggSetting.CountSitesMin(Core?.Count);
+        return IsMasked && Cohort.Count < sitesMin
+            ? $"Secure aggregation needs {sitesMin} or more sites, but the computation has only {Cohort.Count}: "
                 + "each site could derive the other's answer from the sum. Add a site, or set aggregation.encryption = none."
-        : null;
+            : null;
+    }
 
     /// <summary>Returns the metadata for the given query, as sent in tasks before the masking keys have been agreed.</summary>
     public QueryTask TaskOf(Query query) =>

@@ -22,7 +22,7 @@ internal sealed class QueryClient(
     public SignedCore? Core { get; init; }
 
     // Each of two sites can derive the other's answer, to which all sites of a run with an empty core have consented.
-    private int SitesMin => Core is { Sites: [] } ? 2 : SecAggSetting.CohortMin;
+    private int SitesMin => SecAggSetting.CountSitesMin(Core?.Sites.Count);
 
     public string? Validate(ClientMessage.TrainTask task) =>
         task is not { Query: { } query, Terms: { } terms, Masked: null, Deferred: null, IsKept: false }
