@@ -115,7 +115,10 @@ internal sealed class SiteExit(
     /// </summary>
     /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
     /// <param name="known">The version of the current step, to wait briefly for the next; -1 not to wait.</param>
-    public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation, int known = -1)
+    /// <param name="levels">See <see cref="RunBrief.Levels"/>.</param>
+    public Task<RunBrief?> DescribeAsync(
+        SiteRun part, bool withSums, CancellationToken cancellation, int known = -1,
+        IReadOnlyDictionary<string, string[]>? levels = null)
     {
         if (part is { IsAccepted: true, Description: not null, Data.IsDescribed: false })
         {
@@ -124,6 +127,11 @@ internal sealed class SiteExit(
 
         _describedRun = part.Run;
         SiteTable? table = DescriptionOf(part, withSums);
+        if (table is not null && levels is not null)
+        {
+            table = StudyWords.Withhold(table, levels);
+        }
+
         if (table is not null && part.Description is { Study: null } run)
         {
             int least = Math.Max(part.Rules.Policy?.CohortMin ?? 1, part.NeedsApproval ? run.Protection.UploadsMin : 1);

@@ -75,7 +75,8 @@ internal sealed class RunFollower(
             return Object(brief, part, objection);
         }
 
-        if (_hasDeclined)
+        // The seed node keeps a study's levels back until it knows that the site has accepted the run.
+        if (_hasDeclined || brief.Levels is { Count: 0 })
         {
             _hasDeclined = false;
             return Await(token => _exit.TellAsync(part.Decision(), part, token));
@@ -139,7 +140,7 @@ internal sealed class RunFollower(
             case RunStage.Describe:
             case RunStage.Wait when _described != part:
                 // A first queued run does not wait here, because the node warms up instead.
-                return Describe(part, _described != part && (_hasServed || !node.Lane.IsQueue) ? brief.Version : -1);
+                return Describe(brief, part, _described != part && (_hasServed || !node.Lane.IsQueue) ? brief.Version : -1);
             case RunStage.Compute when part.Data?.Private is not null && brief.Sites?.Contains(node.Kit.Identity.Name) == true:
                 (_end, _hasServed) = (PrivateStep.Run(node, brief, part, _hasServed), true);
                 return part.IsAccepted ? Next(brief) : Now();
@@ -151,7 +152,7 @@ internal sealed class RunFollower(
                 Sum(brief, part);
                 if (_withoutSums == part)
                 {
-                    return Describe(part);
+                    return Describe(brief, part);
                 }
 
                 return Now();
@@ -177,7 +178,7 @@ internal sealed class RunFollower(
         return Next(brief);
     }
 
-    private RunBrief? Describe(SiteRun part, int known = -1)
+    private RunBrief? Describe(RunBrief brief, SiteRun part, int known = -1)
     {
         if (part.Data?.Rows?.Table is { Options: { IsRegression: false } said } table)
         {
@@ -193,7 +194,7 @@ internal sealed class RunFollower(
 
         // If the seed node asks again, it may still hold an objection from this node's previous process.
         (_hasDeclined, _described) = (_described == part && part.Description is not null, part);
-        return Await(token => _exit.DescribeAsync(part, withSums: _withoutSums != part, token, known));
+        return Await(token => _exit.DescribeAsync(part, withSums: _withoutSums != part, token, known, brief.Levels));
     }
 
     private RunBrief? Finish(RunBrief brief)

@@ -58,9 +58,20 @@ internal sealed class StudyNewcomers(RunScope run, Study study) : INewcomers
         // A waiting node describes its table again when it is restarted, perhaps with a corrected file or policy.
         return new RunBrief(brief.Run, answer is null ? RunStage.Describe : RunStage.Wait)
         {
-            Version = brief.Version, Description = brief.Description, IsMasked = brief.IsMasked,
+            Version = brief.Version, Description = brief.Description, IsMasked = brief.IsMasked, Levels = ListLevels(site),
             Detail = answer is null ? null : $"at its last attempt, {answer.Refusal!.Describe()}",
         };
+    }
+
+    /// <summary>The site needs the levels to withhold its other words. A site that does not take part gets none.</summary>
+    private Dictionary<string, string[]>? ListLevels(string site)
+    {
+        if (study is not { IsMasked: true, Privacy: null })
+        {
+            return null;
+        }
+
+        return run.Lane.Tables.Decisions.Excludes(site) ? [] : StudyWords.ListLevels(study);
     }
 
     private Newcomer Review(string site, int client, SiteTable table)

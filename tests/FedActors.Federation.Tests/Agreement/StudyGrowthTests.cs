@@ -45,6 +45,20 @@ public sealed class StudyGrowthTests
         });
     }
 
+    [Theory]
+    [InlineData("dent burr", "new-categories")]
+    [InlineData("dent crak", "data.csv.spellings")]
+    public void A_site_without_the_permission_sends_only_known_words_and_gets_the_right_advice(string classes, string advice)
+    {
+        SiteTable own = Describe(classes, "annex left") with { WithholdsNewWords = true };
+        own = own with { Columns = [.. own.Columns, new("unused", ColumnKind.Category) { Words = ["night"] }] };
+
+        SiteTable sent = StudyWords.Withhold(own, StudyWords.ListLevels(Begun));
+
+        Assert.Equal(["dent", "left"], sent.Columns.SelectMany(column => column.Words ?? []));
+        Assert.Contains(advice, Assert.Throws<AgreementException>(() => Review(sent)).Message);
+    }
+
     [Fact]
     public void A_table_that_does_not_fit_is_told_why()
     {

@@ -16,6 +16,14 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     /// <summary>Whether the column also has levels that are too rare at this site to disclose.</summary>
     public bool HasOther { get; init; }
 
+    /// <summary>Whether the site withholds levels that a study lacks; see <see cref="SiteTable.WithholdsNewWords"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasNewWords { get; init; }
+
+    /// <summary>Whether those levels are probably other spellings of the study's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SeemsMisspelt { get; init; }
+
     /// <summary>
     /// For a numeric column, the base-2 logarithm of the root mean square, rounded up. It is used to scale the values so that
     /// sums stay precise.

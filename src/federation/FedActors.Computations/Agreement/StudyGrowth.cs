@@ -15,28 +15,34 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
         }
 
         RequireSameTask(table);
+
+        // A simulated site has withheld nothing, and neither has one that described its table just as the run began.
+        table = study.IsMasked ? StudyWords.Withhold(table, StudyWords.ListLevels(study)) : table;
         Dictionary<string, string[]> levels = [];
         List<Finding> findings = [.. Finding.CopiedRows.Find(table.HoldOut is { HasCopies: true } ? [site] : [])];
         foreach (StudyColumn column in study.Columns)
         {
-            IReadOnlyList<string> own = Match(column, table).Words ?? [];
-            var known = new CategoryIndex(column.Levels ?? own);
-            string[] words = [.. own.Where(word => known.Of(word) < 0)];
-            if (words is [])
+            SiteColumn own = Match(column, table);
+            string[] words = column.Levels is null ? [] : StudyWords.ListNew(own, column.Levels);
+            if (words is [] && !own.HasNewWords)
             {
                 continue;
             }
 
-            if (FindObstacle(column, own, words, table.WithholdsNewWords) is not var (reason, advice))
+            if (FindObstacle(column, own, words) is not { } obstacle)
             {
                 levels[column.Name] = words;
                 continue;
             }
 
             // An unknown category counts as a missing value, but a site cannot train without its classes.
-            findings.Add(column.Name == study.Label
-                ? throw new AgreementException($"the model cannot gain its classes, because {reason}. {advice}.")
-                : new Finding.WordsLeftOut(site, reason, advice == NewRun ? advice : $"{advice}. That applies to later runs"));
+            if (column.Name == study.Label)
+            {
+                throw new AgreementException($"the model cannot gain its classes, because {obstacle.Reason}. {obstacle.Advice}.");
+            }
+
+            string advice = obstacle.IsAtSite ? $"{obstacle.Advice}. That applies to later runs" : obstacle.Advice;
+            findings.Add(new Finding.WordsLeftOut(site, obstacle.Reason, advice));
         }
 
         (int cellMin, int rowsPerPerson) = (table.CellMin ?? DataSetRules.CellMinDefault, table.RowsPerPerson ?? 1);
@@ -73,7 +79,7 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
 
         if (own.Words is { } words)
         {
-            return !own.HasOther && words.All(word => Cells.Usual.IsMissingNumber(word));
+            return !own.HasOther && !own.HasNewWords && words.All(word => Cells.Usual.IsMissingNumber(word));
         }
 
         bool hasSameUnit = own.Unit is null || agreed.Unit is null || own.Unit == agreed.Unit;
@@ -104,35 +110,34 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
         }
     }
 
-    /// <param name="own">All of the site's words in the column.</param>
-    /// <param name="words">Those that the study lacks.</param>
-    private (string Reason, string Advice)? FindObstacle(
-        StudyColumn column, IReadOnlyList<string> own, string[] words, bool lacksPermission)
+    /// <param name="words">The words that the site has disclosed and the study lacks.</param>
+    private Obstacle? FindObstacle(StudyColumn column, SiteColumn own, string[] words)
     {
         bool isLabel = column.Name == study.Label;
-        string[] unused = [.. column.Levels!.ExceptBy(own.Select(CategoryKey.Of), CategoryKey.Of)];
-        bool replacesClasses = isLabel && words.Length == own.Count && words.Length == unused.Length;
         if (words.Length > GrowthRules.WordsMax || !words.All(GrowthRules.IsPrintable))
         {
-            return ($"a column gains at most {GrowthRules.WordsMax} of them from a site, each a short printable text", NewRun);
+            return new($"a column gains at most {GrowthRules.WordsMax} of them from a site, each a short printable text", NewRun);
         }
 
-        if (replacesClasses || words.Any(word => unused.Any(known => Wording.IsMisspelt(word, known))))
+        if (StudyWords.SeemMisspelt(own, column.Levels!, isLabel))
         {
-            return (GrowthRules.OtherSpellings, "If so, the site maps them with data.csv.spellings; if not, it lists its own "
-                + $"and the run's values of \"{column.Name}\" in data.csv.categories");
+            return new(GrowthRules.OtherSpellings, "If so, the site maps them with data.csv.spellings; if not, it lists its own "
+                + $"and the run's values of \"{column.Name}\" in data.csv.categories", IsAtSite: true);
         }
 
         if (run.Model.From is not null || StudyNeeds.For(run.Study!.Levels, column.Name) is not null)
         {
-            return ("the run's settings or model.from determine them", "Start a new run that has them");
+            return new("the run's settings or model.from determine them", "Start a new run that has them");
         }
 
         if (!isLabel && Wording.AreYesNo(column.Levels!))
         {
-            return (GrowthRules.ThirdAnswer, NewRun);
+            return new(GrowthRules.ThirdAnswer, NewRun);
         }
 
-        return study.IsMasked && lacksPermission ? (GrowthRules.MasksHideNothing, GrowthRules.PermissionAdvice) : null;
+        return own.HasNewWords ? new(GrowthRules.MasksHideNothing, GrowthRules.PermissionAdvice, IsAtSite: true) : null;
     }
+
+    /// <param name="IsAtSite">Whether the advice is for the site. A site that has been admitted is not reviewed again.</param>
+    private sealed record Obstacle(string Reason, string Advice, bool IsAtSite = false);
 }

@@ -23,6 +23,11 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool TakesWords { get; init; }
 
+    /// <summary>
+    /// For a newcomer to a masked study, the levels of each column; otherwise null. Empty until the site has accepted.
+    /// </summary>
+    public IReadOnlyDictionary<string, string[]>? Levels { get; init; }
+
     /// <summary>Why this site's last <see cref="WordOffer"/> was refused; null if it was not.</summary>
     public string? WordRefusal { get; init; }
 
