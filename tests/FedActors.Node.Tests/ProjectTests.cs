@@ -5,6 +5,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Execution;
 using FedActors.Core.Projects;
 using FedActors.Core.Protocol;
+using FedActors.Core.Queries;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
 using FedActors.Node.Exit;
@@ -52,6 +53,26 @@ public sealed class ProjectTests : IDisposable
         _authority.Revoke("anna", "left");
         File.Copy(_directory["ca/revoked.crl"], _directory["anna/revoked.crl"], overwrite: true);
         Assert.Contains("is revoked", DecisionOn(Sign(Describe(), Heart)).Flaw);
+    }
+
+    [Fact]
+    public void A_study_that_leaves_its_sites_open_is_summed_only_with_those_of_the_project()
+    {
+        Project project = Heart with { Columns = null, Methods = null };
+        Decide(_sites, project, Verdict.Approved);
+        RunDescription run = RunDescription.Of(FederationReader.ReadText(
+            "name = trees, model.kind = trees, data.label = arm, run.members-min = 3", "run.conf").ForStudyOf(3));
+        using SiteRun part = _sites.Review(Sign(run, project), "node.policy.permissions=[own-sums]");
+        var history = new SiteLedgers(NullLogger.Instance).Studies(part.Options);
+        string[] wider = ["a", "b", "d"];
+
+        var changing = new CohortGuard(part, project.Sites!, core: [], history, NullLogger.Instance);
+        var unchanging = new CohortGuard(part, wider, core: null, history, NullLogger.Instance);
+
+        Assert.Null(changing.Approve().ReviewCohort!(["a", "b"]));
+        Assert.Contains("does not include the site d", changing.Approve().ReviewCohort!(wider));
+        Assert.Contains("does not include the site d",
+            Assert.Throws<QueryRefusedException>(() => unchanging.Admit(new([], wider), new(default, [], null, null))).Message);
     }
 
     [Fact]

@@ -103,6 +103,12 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     public bool IsAccepted => IsReady && Refusal is null && (Approval is null || Approval() == Verdict.Approved)
         && Project?.Objection() is null;
 
+    /// <summary>Returns why the run's project forbids a sum with these sites, as a clause, or null.</summary>
+    public string? ValidatePeers(IEnumerable<string> sites) =>
+        NeedsApproval && Project?.Terms is { } project && sites.FirstOrDefault(site => !project.HasSite(site)) is { } outsider
+            ? $"the project {project.Name} does not include the site {SafeText.Line(outsider)}"
+            : null;
+
     /// <summary>Returns the site's decision in the form that is sent to the seed node.</summary>
     public SiteDecision Decision() => (Refusal, Approval is null ? Verdict.Approved : Approval()) switch
     {

@@ -56,6 +56,7 @@ internal sealed class CohortGuard(
             ? study.Core is null && study.Sites.SequenceEqual(Region?.Sites ?? sites) && part.Description!.Admits(sites)
             : study.Core?.SequenceEqual(core) == true;
         Require(isAnnounced ? ValidateCore() : "the query's sites differ from the sites in the run's description");
+        Require(part.ValidatePeers(study.Sites));
         if (core is not null && !IsMasked)
         {
             Require(ReviewChange([.. query.Cohort!.Select(each => each.Site)]));
@@ -128,7 +129,7 @@ internal sealed class CohortGuard(
             return null;
         }
 
-        if (ReviewHistory(cohort.Except(core!)) is { } refusal)
+        if ((part.ValidatePeers(cohort) ?? ReviewHistory(cohort.Except(core!))) is { } refusal)
         {
             return refusal;
         }

@@ -14,7 +14,7 @@ internal static class PrivateStep
     public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, bool hasServed)
     {
         (RunDescription description, PrivatePart own) = (part.Description!, part.Data!.Private!);
-        if (ValidateSites(brief, description, own) is { } problem)
+        if ((ValidateSites(brief, description, own) ?? part.ValidatePeers(brief.Sites!)) is { } problem)
         {
             part.Setback = new(DeclineCause.Policy, problem, problem);
             return null;
@@ -37,6 +37,7 @@ internal static class PrivateStep
         void NoteAnswer(IReadOnlyList<NoisyLayout> parts, long[] answer) =>
             release.Values = parts is [{ Length: 1 } one] ? new JsonObject { ["sum"] = answer[0] * one.Norm / one.Steps } : null;
         (QuerySite terms, IQueryAnswerer answerer) = own.Join(brief.Sites!, SystemRandomness.Instance, NoteAnswer, brief.Core);
+        terms = terms with { ReviewCohort = part.ValidatePeers };
         part.HasCore = terms.Core is not null;
         var run = new HostedRun(brief.Run)
         {
