@@ -53,6 +53,28 @@ public sealed class FolderSimulationTests : IDisposable
     }
 
     [Theory]
+    [InlineData("trees --set model.trees.count=2", 2, "", "0s..1m", "east north south west")]
+    [InlineData("trees --set model.trees.count=2", 4, "0s..1m|2m..", "30s..3m", "south west")]
+    [InlineData("auto --set model.candidates=[linear]", 4, "0s..1m|2m..", "30s..3m", "south west")]
+    public void Sites_with_one_class_wait_for_others(string model, int expected, string away, string othersAway, string trained)
+    {
+        File.Copy(_directory["south.csv"], _directory["west.csv"]);
+        foreach (string file in new[] { _directory["north.csv"], _directory["east.csv"] })
+        {
+            File.WriteAllText(file, File.ReadAllText(file).Replace("yes", "no"));
+        }
+
+        Run($"{Init} west=west.csv --label died --model {model} --set run.uploads-min=2");
+        File.WriteAllLines(_directory["fleet.csv"],
+            ["name,outages", $"north,{away}", $"east,{away}", $"south,{othersAway}", $"west,{othersAway}"]);
+
+        CliOutcome run = Run($"simulate study --set fleet.file=fleet.csv --set run.members-expected={expected} --json");
+
+        JsonArray sites = JsonNode.Parse(run.Output)!["attendance"]!["sites"]!.AsArray();
+        Assert.Equal(trained.Split(' '), sites.Where(site => (int)site!["sums"]! > 0).Select(site => $"{site!["site"]}").Order());
+    }
+
+    [Theory]
     [InlineData(2)]
     [InlineData(30)]
     public void A_drill_ends_with_a_scored_model_and_shows_its_four_faults(int trees)

@@ -11,6 +11,9 @@ public sealed class AnalysisException(string message) : Exception(message)
 
     /// <summary>Whether a newcomer is the cause, and the fit can begin again with it.</summary>
     internal bool RestartsFit { get; init; }
+
+    /// <summary>Whether the fit can begin again when other sites have come.</summary>
+    internal bool NeedsOtherSites { get; init; }
 }
 
 /// <summary>

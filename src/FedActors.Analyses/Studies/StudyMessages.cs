@@ -27,6 +27,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StudyAttendance? Attendance { get; init; }
 
+    /// <summary>Why the present sites cannot begin the fit. The run fails with that, unless another shift is expected.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Obstacle { get; init; }
+
     /// <summary>The key of the page that holds the study with its newcomers; null if it has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Grown { get; init; }

@@ -66,7 +66,7 @@ internal sealed class StudySource : IStudySource
         IReadOnlyList<StudyColumn> columns = _editions.Find(before).Study.Columns;
         CohortChange change = before.Attendance!.Compare(cohort);
         StudyState next = _editions.Admit(before, cohort.Select(each => each.Site))
-            with { Attendance = before.Attendance.Regroup(cohort) };
+            with { Attendance = before.Attendance.Regroup(cohort), Obstacle = null };
         next = ParticipantCount.Regroup(next);
         StudyEdition edition = _editions.Renew(next);
         if (!edition.Study.Columns.Select(each => each.Levels?.Count).SequenceEqual(columns.Select(each => each.Levels?.Count)))
@@ -187,9 +187,9 @@ internal sealed class StudySource : IStudySource
 
         StudyState now = decoded ?? Read(state);
         Computation[] computations = _editions.Find(now).Computations;
-        bool isScreening = now.Screening is { IsOpen: true };
+        bool isHeld = now is { Screening.IsOpen: true } or { Obstacle: not null };
         JsonElement?[] queries = now.Participants is null ? []
-            : Each(i => isScreening || now.Participants.Analysed is null ? null : computations[i].Ask(now.Analyses[i]));
+            : Each(i => isHeld || now.Participants.Analysed is null ? null : computations[i].Ask(now.Analyses[i]));
         SumLayout layout = LayoutOf(queries, now.Screening);
         return _lastStep = new Step(state.ToArray(), now, queries, layout, ChooseQuery(now, queries, layout));
     }
@@ -204,6 +204,11 @@ internal sealed class StudySource : IStudySource
         if (now.Screening is { IsOpen: true })
         {
             return QueryOf(now, queries, layout, "checking the expressions");
+        }
+
+        if (now.Obstacle is not null)
+        {
+            return QueryOf(now, queries, layout, "waiting for other sites") with { IsScoring = true };
         }
 
         int[] asking = [.. Enumerable.Range(0, queries.Length).Where(i => queries[i] is not null)];
@@ -225,6 +230,11 @@ internal sealed class StudySource : IStudySource
     private StudyState Advance(Step step, SumReader sums)
     {
         StudyState now = step.State;
+        if (now.Obstacle is { } obstacle)
+        {
+            throw new AnalysisFailedException(_plan.Analyses[0].Name, new AnalysisException(obstacle));
+        }
+
         if (now.Participants is null)
         {
             return ParticipantCount.Advance(
@@ -242,6 +252,10 @@ internal sealed class StudySource : IStudySource
             {
                 Rounds = now.Rounds + 1, Analyses = AdvanceAnalyses(step, sums), Attendance = now.Attendance?.Count(step.Query!),
             };
+        }
+        catch (AnalysisFailedException error) when (error.Cause.NeedsOtherSites && now.Attendance is { } attendance)
+        {
+            return now with { Obstacle = error.Cause.Message, Attendance = attendance.Restart() };
         }
         catch (AnalysisFailedException error) when (error.Cause.RestartsFit)
         {

@@ -80,18 +80,22 @@ internal sealed class FixCohortStep : IRunStep
         }
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
-        int fewest = CountFewest(run, ready, isMasked), wanted = Math.Max(needed ?? 1, fewest);
+        int quorum = CountFewest(run, ready, isMasked);
+        bool lacksClass =
+            MayChange(run) && here.Length >= quorum && StudyDescription.HaveOneClass(ready.Select(site => site.Table!));
+        int fewest = lacksClass ? here.Length + 1 : quorum, wanted = Math.Max(needed ?? 1, fewest);
         string[] missing = [.. named.Except(here)];
         RunNotice? notice = needed switch
         {
             null => new RunNotice.SitesNotCounted(here),
             _ when missing is not [] => new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options),
+            _ when lacksClass => new RunNotice.OneClass(here),
             _ when here.Length < wanted => new RunNotice.TooFewSites(here, wanted, fewest),
             _ when named.Count == 0 && OthersMayCome(run, here) => new RunNotice.SitesPrepare(here.Length),
             _ => null,
         };
 
-        // The end of the wait may lower the expectation, but neither the masks' minimum nor what earlier runs demand.
+        // The end of the wait may lower the expectation, but not what the masks, the classes or earlier runs demand.
         SiteNeed need = run.Options.Run.SelectsAll
             ? new(here) { SitesMin = fewest, Core = StudyCore.ListAwaited(ListTables(ready), isMasked) }
             : new(here) { SitesMin = promised };

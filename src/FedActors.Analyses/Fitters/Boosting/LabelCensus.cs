@@ -152,7 +152,10 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         if (Classes.Count(rows => rows > 0) == 1 && problem.Study.ScarceClasses is null)
         {
             throw new AnalysisException(
-                $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class.");
+                $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class.")
+            {
+                NeedsOtherSites = true,
+            };
         }
 
         RareClasses.RequireNoneScarce(problem.Study, problem.Label, people);

@@ -44,6 +44,16 @@ internal static class StudyDescription
     public static SiteTable OfRegion(IEnumerable<(string Site, SiteTable Table)> sites) =>
         new("", []) { GivesSums = false, Parts = sites.ToDictionary(each => each.Site, each => each.Table) };
 
+    /// <summary>Whether all of these sites have one and the same class, so that a model needs another site.</summary>
+    public static bool HaveOneClass(IEnumerable<SiteTable> tables) =>
+        tables.Select(FindOnlyClass).Distinct().ToArray() is [not null];
+
+    private static string? FindOnlyClass(SiteTable table)
+    {
+        SiteColumn? label = table.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], table.Label));
+        return table.Classes is not null && label is { Words: [var only], HasOther: false } ? CategoryKey.Of(only) : null;
+    }
+
     /// <summary>A profile knows only rows, so one person with several could set a column's order of magnitude.</summary>
     private static ColumnProfile CapPeople(ColumnProfile profile, double[] values, People people, int cellMin)
     {

@@ -176,6 +176,15 @@ internal abstract partial record RunNotice
         }
     }
 
+    /// <summary>A model's study has enough sites, but they all have the same class.</summary>
+    public sealed record OneClass(IReadOnlyList<string> Here) : SiteWait
+    {
+        public override string Cause =>
+            $"waiting for a site with another class, because all rows so far have the same; {DescribeReady(Here)}";
+
+        public override Advice Next => $"{StartMoreNodes}, or check data.label and data.where; {StopTheRun}";
+    }
+
     /// <summary>A run of analyses specifies neither which sites it needs nor how many.</summary>
     public sealed record SitesNotCounted(IReadOnlyList<string> Here) : SiteWait
     {
