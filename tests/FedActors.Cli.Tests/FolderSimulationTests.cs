@@ -74,6 +74,16 @@ public sealed class FolderSimulationTests : IDisposable
         Assert.Equal(trained.Split(' '), sites.Where(site => (int)site!["sums"]! > 0).Select(site => $"{site!["site"]}").Order());
     }
 
+    [Fact]
+    public void A_result_has_one_figure_for_a_stragglers_work()
+    {
+        Run($"{Init} --label died --model trees");
+
+        string text = Run("simulate study --drill").Output;
+
+        Assert.Matches(@"(?s)south +\d+ of \d+ +([\d.]+ %).*south did .* shortened to \1", text);
+    }
+
     [Theory]
     [InlineData(2)]
     [InlineData(30)]

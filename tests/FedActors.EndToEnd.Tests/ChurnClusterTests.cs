@@ -64,6 +64,9 @@ public sealed class ChurnClusterTests : IDisposable
         _cluster.Await("parts", "finished");
         Assert.All(Enumerable.Range(0, Defects.Length), defect => Assert.InRange(MeasureRecall(defect), 0.7, 1));
         Assert.Contains("omits the test rows of node-0", ReadSummary());
+        Assert.Contains("while the site was present", ReadSummary());
+        Assert.Contains("omits the test rows of node-0", Show("status"));
+        Assert.Matches(@"accuracy .* on \d+ test rows", Show("sites"));
         OperatorCommand.Run("verify", "--store", _cluster.Cluster.Store);
         using FederationStore store = _cluster.Cluster.OpenStore();
         RunTimeline timeline = TimelineCodec.Read(store.Timelines.Find("parts"))!;
@@ -72,6 +75,33 @@ public sealed class ChurnClusterTests : IDisposable
         Assert.NotEmpty(timeline.Rows.Single(row => row.Site == 4).Tasks);
         Assert.Contains(store.ReadEntries("parts", 1, 1000).SelectMany(entry => entry.Open(store.Name).Attendance!.Cohort),
             seat => seat is { Client.Value: 2, Stride: > 1 });
+    }
+
+    [Fact]
+    public void The_status_of_trees_names_a_missing_class_an_absent_site_and_a_newcomer_that_keeps_its_words()
+    {
+        const string Consent = "node.policy.permissions=[own-sums]";
+        Site seed = _cluster.Seed();
+        Site[] first = [.. Enumerable.Range(0, 3).Select(
+            site => Start(site, Consent, $"data.csv.file=\"{WriteTable($"cracks-{site}", site, [0])}\""))];
+        _cluster.Start("parts", """
+            data.label = defect, model { kind = trees, trees.count = 2000 }
+            run { cohort = all, members-expected = 3, uploads-min = 2 }
+            """);
+        void AwaitStatus(string text) => Until(text, () => Show("status").Contains(text, StringComparison.Ordinal));
+
+        AwaitStatus("waiting for a site with another class");
+        Start(3, Consent, "node.emulate.speed=700");
+        seed.UntilRound(1);
+        Stop(Start(4, Consent, "node.policy.approval=manual"));
+        Start(4, Consent);
+        Stop(first[0]);
+
+        AwaitStatus("absent: node-0");
+        AwaitStatus("node-4 could not join the run: the model cannot gain its classes, because masks");
+        string sent = OperatorCommand.Run("site", "log", "--kit", _cluster.Cluster.KitOf("node-4"), "--json");
+        Assert.Contains("crack", sent);
+        Assert.DoesNotContain("warp", sent);
     }
 
     [Fact]
@@ -129,6 +159,8 @@ public sealed class ChurnClusterTests : IDisposable
         Assert.Contains("warning: node-2 had not granted",
             _cluster.Try("resume", "--run", "trees", "--without", "node-3").Errors);
     }
+
+    private string Show(string command) => OperatorCommand.Run(command, "--run", "parts", "--kit", _cluster.Cluster.Operator());
 
     private string ReadSummary()
     {

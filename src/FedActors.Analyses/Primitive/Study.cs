@@ -97,6 +97,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>At the seed node, the sites that answer the next query; null if the study has fixed sites.</summary>
     internal IReadOnlyList<Attendee>? Cohort { get; init; }
 
+    /// <summary>At the seed node, whether one of the study's sites is absent or has missed a part of the fit.</summary>
+    internal bool HasAbsences { get; init; }
+
     /// <summary>The fewest sites behind a masked score. Two suffice if all have agreed to reveal their own sums.</summary>
     internal int MaskedSitesMin => SecAggSetting.CountSitesMin(Core?.Count);
 

@@ -32,6 +32,16 @@ internal static class StudyEvidence
         return result with { Findings = all, Warnings = [.. result.Warnings ?? [], .. sentences] };
     }
 
+    /// <summary>Adds a model's summary, and the test scores of each site that discloses its own.</summary>
+    public static CentresSummary AddScores(CentresSummary sites, AnalysisResult model)
+    {
+        IReadOnlyList<HeldOutScores> scores = model.Validation is [{ Sites: { } tested }] ? tested : [];
+        CentreRow Complete(CentreRow row) => scores.FirstOrDefault(each => each.Site == row.Name) is { } own
+            ? AddScores(row, own) with { Loss = own.LogLoss?.Estimate ?? (own.Rmse?.Estimate * own.Rmse?.Estimate) }
+            : row;
+        return sites.With([.. sites.Rows.Select(Complete)], "test") with { Summary = model.TestSummary };
+    }
+
     public static TableFit DescribeFit(string label, IEnumerable<FeatureImportance> importance) =>
         new(label) { RankColumns = () => [.. importance.Select(each => new ColumnShare(each.Feature, each.Share))] };
 
@@ -102,16 +112,16 @@ internal static class StudyEvidence
     private static ModelEvidence AddSites(ModelEvidence evidence, ValidationResult scheme)
     {
         IReadOnlyList<HeldOutScores> sites = scheme.Sites ?? [];
-        IEnumerable<CentreRow> rows = sites.Select((site, at) => CentreRow.Of(at, examples: 0, part: default) with
-        {
-            Name = site.Site, TestRows = site.Rows, Accuracy = site.Accuracy?.Estimate, Metrics = ToMetrics(site),
-        });
+        IEnumerable<CentreRow> rows = sites.Select((site, at) => AddScores(CentreRow.Of(at, examples: 0, part: default), site));
         return evidence with
         {
             Sites = evidence.Sites.With([.. rows], "test") with { Centres = sites.Count, Metrics = ToMetrics(scheme.All) },
             NameSite = site => sites[site].Site!,
         };
     }
+
+    private static CentreRow AddScores(CentreRow row, HeldOutScores site) =>
+        row with { Name = site.Site, TestRows = site.Rows, Accuracy = site.Accuracy?.Estimate, Metrics = ToMetrics(site) };
 
     private static ModelMetrics ToMetrics(HeldOutScores scores) => new()
     {

@@ -40,6 +40,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
             ScarceClasses = state.ScarceClasses,
             Restarts = state.Attendance?.Restarts ?? 0,
             Cohort = state.Attendance?.Cohort,
+            HasAbsences = state.Attendance?.HasAbsences() == true,
         };
         StudyEdition edition = Build(study, create);
         _last = (state.Grown, edition);

@@ -14,6 +14,13 @@ internal sealed record StudyAttendance(IReadOnlyList<Attendee> Cohort, int Sums,
         ? null
         : new StudyAttendance([], 0, []).Regroup([.. study.Sites.Select(site => new Attendee(site))]);
 
+    /// <inheritdoc cref="Study.HasAbsences"/>
+    public bool HasAbsences() => Cohort.Count < Sites.Count || Sites.Any(site => site.Sums < Sums);
+
+    /// <summary>Returns the mean share of a step's work that a site has done, or null if it has not trained.</summary>
+    public double? MeasureWork(string site) =>
+        Sites.FirstOrDefault(each => each.Site == site) is { Sums: > 0 } own ? own.Work / own.Sums : null;
+
     public CohortChange Compare(IReadOnlyList<Attendee> cohort)
     {
         string[] trained = [.. Sites.Where(site => site.Sums > 0).Select(site => site.Site)];

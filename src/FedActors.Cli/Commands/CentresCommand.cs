@@ -44,12 +44,20 @@ internal static class CentresCommand
         }
 
         Console.Out.WriteLine(Screen.Printable($"run {run}: {SiteScoreText.Line(centres)}"));
-        ParticipationReport.Lines(centres.Participation).ToList().ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
+        foreach (string line in ParticipationReport.Lines(centres.Participation).Concat(centres.Missing?.Describe() ?? []))
+        {
+            Console.Out.WriteLine(Screen.Printable(line));
+        }
+
         if (centres.Metrics is { } all)
         {
             string accuracy = all.Accuracy is { } share ? $"accuracy {Figures.Percent(share)} " : "";
             string worst = MetricText.Worst(centres.WorstFrom, all.MeanAbsoluteError is null);
             Console.Out.WriteLine(Screen.Printable($"{accuracy}on {SiteScoreText.JudgedOn(centres, all)}; {MetricText.Line(all)}{worst}"));
+        }
+        else if (centres.Summary is { Unavailable: null } summary)
+        {
+            Console.Out.WriteLine(Screen.Printable($"{SummaryText.Headline(summary)} on {SummaryText.Basis(summary)}"));
         }
 
         if (MetricText.Named(centres) is { } pooled)
@@ -62,7 +70,7 @@ internal static class CentresCommand
             Console.Out.WriteLine(Screen.Printable($"warning: {warning}"));
         }
 
-        if (centres is { MeasuredOn: null, Metrics: null, NamedMetrics: null })
+        if (centres is { MeasuredOn: null, Metrics: null, NamedMetrics: null, Summary: not { Unavailable: null } })
         {
             Console.Out.WriteLine("No site has reported test scores. A site reports them only if it has at least "
                 + "node.policy.cell-min test rows and its policy allows the metric \"test-accuracy\".");

@@ -38,7 +38,7 @@ internal static class StatusCommand
         Participation = centres?.Participation, CodeWarning = centres?.CodeWarning, Summary = centres?.Summary,
         NamedMetrics = (centres?.NamedMetrics?.ToArray() ?? []).Concat((run.Measured?.Named).Trained().ByLabel()?.ToArray() ?? [])
             .DistinctBy(metric => metric.Key).ToDictionary() is { Count: > 0 } named ? named : null,
-        NamedMetricsRound = centres?.NamedMetricsRound, Time = centres?.Time,
+        NamedMetricsRound = centres?.NamedMetricsRound, Time = centres?.Time, Missing = centres?.Missing,
     };
 
     /// <summary>
@@ -48,7 +48,15 @@ internal static class StatusCommand
     {
         try
         {
-            return status is { Run: { MeasuresSites: true } and ({ Committed: > 0 } or { IsFailing: true }) and var run, Store.IsReachable: true } ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
+            if (status is not { Run: ({ Committed: > 0 } or { IsFailing: true }) and var run, Store.IsReachable: true })
+            {
+                return null;
+            }
+
+            // Of a study with fixed sites, only the scores of its final model are of use.
+            bool mayHelp = run.MeasuresSites || run.Phase == RunPhase.Ended;
+            CentresSummary? sites = mayHelp ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
+            return run.MeasuresSites || sites?.Summary is not null ? sites : null;
         }
         catch (ProblemException)
         {

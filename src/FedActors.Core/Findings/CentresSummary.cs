@@ -137,6 +137,10 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SiteShare>? Participation { get; init; }
 
+    /// <summary>Null once the run has ended, and if no site is missing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MissingSites? Missing { get; init; }
+
     /// <summary>Where the time went; null until the run has ended, and if participation is secret.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeSpent? Time { get; init; }

@@ -5,7 +5,8 @@ namespace FedActors.Seed.Operations;
 /// </summary>
 internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirectory directory)
 {
-    public IReadOnlyList<SiteShare>? Shares(string run)
+    /// <param name="attendance">Null unless the run is a study with a result.</param>
+    public IReadOnlyList<SiteShare>? Shares(string run, StudyAttendance? attendance = null)
     {
         if (FleetOf(run) is not { } fleet || (state.Find(run)?.Run ?? OptionsOf(run)?.Run) is not { } options)
         {
@@ -24,9 +25,28 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
         {
             SteerCommand = command, Excluded = excluded, IsStudy = OptionsOf(run)?.Study is not null,
+            FindWork = site => attendance?.MeasureWork(site),
         };
-        return report.Shares(sites.Where(site => site.FirstSeen <= until && !directory.Revoked.Contains(site.Site.Name))
+
+        // A newcomer that the run has refused is not absent, and has a finding of its own.
+        HashSet<string> barred = [.. directory.Revoked, .. Newcomer.ListRefusals(runs.Store, run).Select(each => each.Site)];
+        return report.Shares(sites.Where(site => site.FirstSeen <= until && !barred.Contains(site.Site.Name))
             .Select(site => (site.Site.Client.Value, 0L)).Concat(unnumbered.Select((_, index) => (~index, 0L))));
+    }
+
+    /// <summary>Returns null once the run has ended, and if no site is missing.</summary>
+    public MissingSites? FindMissing(string run)
+    {
+        if (runs.RecordOf(run)?.End is not null)
+        {
+            return null;
+        }
+
+        IEnumerable<int> gone = (FleetOf(run)?.Sites ?? [])
+            .Where(site => site.Value.Presence is [_, ..] changes && changes.Count % 2 == 0).Select(site => site.Key);
+        var missing = new MissingSites(
+            [.. gone.Select(NamesOf(runs.Store.Sites.All()))], [.. runs.ListRefusals(run).Select(each => each.Describe())]);
+        return missing is { Absent: [], Refusals: [] } ? null : missing;
     }
 
     /// <summary>Returns where the time of an ended run went; null for any other run.</summary>
@@ -42,8 +62,8 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
     }
 
     /// <summary>Returns null for a study with fixed sites, which is not measured.</summary>
-    public StudyCourse? FindCourse(string run) =>
-        Shares(run) is { } shares ? StudyCourse.Create(shares, FindTimeline(run)) : null;
+    public StudyCourse? FindCourse(string run, StudyAttendance? attendance) =>
+        Shares(run, attendance) is { } shares ? StudyCourse.Create(shares, FindTimeline(run)) : null;
 
     /// <inheritdoc cref="ISeedView.Scenario"/>
     public RunOrder? Scenario(string run, out Problem? problem)

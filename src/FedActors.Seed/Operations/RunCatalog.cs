@@ -118,10 +118,14 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         return status is { Phase: not RunPhase.Ended } ? status.Phase : RunPhase.Waiting;
     }
 
-    /// <summary>Returns the findings on sites that never came, or that a study could not admit.</summary>
+    /// <summary>Returns the findings on sites that never came, or that the run could not take in.</summary>
     public IEnumerable<Finding> ListAbsences(string run)
     {
-        IEnumerable<Finding> refused = Newcomer.Load(Store, run).Select(each => each.Refusal).OfType<Finding>();
+        IEnumerable<Finding> refused = ListRefusals(run);
         return RecordOf(run)?.ShortStart is { } start ? refused.Prepend(new Finding.BeganWithout(start.Missing)) : refused;
     }
+
+    /// <summary>Returns the findings on newcomers whose tables or words the run has refused.</summary>
+    public IEnumerable<Finding> ListRefusals(string run) =>
+        [.. Newcomer.ListRefusals(Store, run), .. RefusedWords.Load(Store, run).Select(site => site.Refusal!)];
 }

@@ -184,9 +184,21 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => Results.Rounds(run, from, countMax);
 
-    public CentresSummary? Centres(string run) =>
-        Results.Centres(run) is { } summary
-            ? summary with { Participation = Measured.Shares(run), Time = Measured.AddUpTime(run) } : null;
+    public CentresSummary? Centres(string run)
+    {
+        if (Results.Centres(run) is not { } sites)
+        {
+            return null;
+        }
+
+        StudyResult? study = Studies.FindModel(run);
+        sites = sites with
+        {
+            Participation = Measured.Shares(run, study?.Attendance), Missing = Measured.FindMissing(run),
+            Time = Measured.AddUpTime(run),
+        };
+        return study is { Analyses: [var model] } ? StudyEvidence.AddScores(sites, model) : sites;
+    }
 
     public JsonDocument? Schema(string run) => Results.Schema(run);
 

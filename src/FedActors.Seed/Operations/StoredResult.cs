@@ -108,8 +108,7 @@ internal sealed class StoredResult
             Classes = Classes,
             OnData =
             [
-                .. _runs.ListAbsences(_run),
-                .. RefusedWords.Load(Store, _run).Select(site => site.Refusal!), .. checks.FindOtherUnits(_card.Schema),
+                .. _runs.ListAbsences(_run), .. checks.FindOtherUnits(_card.Schema),
                 .. checks.OnTables ?? [], .. RunSplit.ForRounds(_options, checks.HasGroups).FindSeenRows(),
             ],
             NameSite = site => sites.Rows.FirstOrDefault(row => row.Centre == site)?.Name ?? $"site {site}",

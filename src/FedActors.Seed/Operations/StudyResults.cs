@@ -30,11 +30,12 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
             return null;
         }
 
+        StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
         StudyFacts facts = FactsOf(known, last, json) with
         {
-            Run = run, Partial = runs.RowOf(run).Partial, Course = scores is null ? measured.FindCourse(run) : null,
+            Run = run, Partial = runs.RowOf(run).Partial,
+            Course = scores is null ? measured.FindCourse(run, result.Attendance) : null,
         };
-        StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
         if (result.Analyses is [var fit])
         {
             result = result with { Analyses = [StudyEvidence.AddFindings(fit, [.. runs.ListAbsences(run)])] };
@@ -42,6 +43,10 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
 
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
     }
+
+    /// <summary>Returns the result of a study that has trained or scored a model; null for any other run.</summary>
+    public StudyResult? FindModel(string run) =>
+        runs.OptionsOf(run)?.Study is { TrainsModel: true } or { ScoresModel: true } ? Find(run)?.Result : null;
 
     /// <inheritdoc cref="ISeedView.Result"/>
     /// <param name="run">Null if there is no analysis run.</param>

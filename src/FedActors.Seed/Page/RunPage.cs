@@ -188,7 +188,9 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         }
 
         _measuredAt = time.GetTimestamp();
-        return view.Centres(run.RunId);
+
+        // The page shows a study's scores with its result.
+        return run.IsStudy ? view.Results.Centres(run.RunId) : view.Centres(run.RunId);
     }
 
     /// <summary>

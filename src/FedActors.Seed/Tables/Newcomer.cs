@@ -10,6 +10,9 @@ internal sealed record Newcomer(string Site, int Client, StudyAddition? Addition
     public static Newcomer[] Load(FederationStore store, string run) =>
         store.HasDocuments ? Read(store.Documents.Find(Kind, run)) : [];
 
+    public static IEnumerable<Finding.NewcomerRefused> ListRefusals(FederationStore store, string run) =>
+        Load(store, run).Select(each => each.Refusal).OfType<Finding.NewcomerRefused>();
+
     public static void Delete(FederationStore store, string run) => store.Documents.Delete(Kind, run);
 
     /// <summary>Stores this answer unless the site has been admitted before, and returns all answers.</summary>

@@ -34,7 +34,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
             Contest = contest, Summary = AddBaselines(Summary), TestRows = Appraisal?.Rows ?? state.Labels!.TestRows,
             Partial = Summary is null ? PartialTrees.OfContest : null,
         };
-        string choice = IsDecided ? ContestText.DescribeWinner(contest) : ContestText.DescribeLeader(contest);
+        string choice = IsDecided ? ContestText.DescribeWinner(contest, problem.Study) : ContestText.DescribeLeader(contest);
         string[] warnings = [.. ListWarnings()];
         return new AnalysisResult($"Automatic model for {_plan.Label.Column.Name}{(Summary is null ? " (partial)" : "")}")
         {

@@ -3,8 +3,9 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>The wording of a contest's outcome.</summary>
 internal static class ContestText
 {
-    public static string DescribeWinner(ContestResult contest) =>
-        $"The run chose {NameWinner(contest)}, and trained that on all training rows.";
+    public static string DescribeWinner(ContestResult contest, Study study) =>
+        $"The run chose {NameWinner(contest)}, and trained that on "
+        + (study.HasAbsences ? "each site's training rows while the site was present." : "all training rows.");
 
     public static string DescribeLeader(ContestResult contest) =>
         $"The run ended early. Its best candidate so far was {NameWinner(contest)}.";

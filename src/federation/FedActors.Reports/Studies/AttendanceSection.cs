@@ -13,7 +13,7 @@ internal static class AttendanceSection
 
         string[] Describe(SiteAttendance site) =>
         [
-            site.Site, $"{site.Sums} of {attendance.Sums}", Figures.Percent(site.Sums > 0 ? site.Work / site.Sums : null),
+            site.Site, $"{site.Sums} of {attendance.Sums}", Figures.Percent(attendance.MeasureWork(site.Site)),
             site.Scored ? "yes" : "no",
         ];
         return new ResultTable(

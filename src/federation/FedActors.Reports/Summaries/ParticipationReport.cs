@@ -18,6 +18,9 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     /// <summary>Whether the run is a study, in which each round waits for all of its sites.</summary>
     public bool IsStudy { get; init; } = run.Queries is not null;
 
+    /// <summary>A site's work per step in a study's result, which leaves out counts, scores and abandoned fits.</summary>
+    public Func<string, double?> FindWork { get; init; } = _ => null;
+
     /// <summary>The names of the sites that have declined the run or have not approved it.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
@@ -115,9 +118,10 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     private SiteShare ShareOf(int number, SiteEstimate site, double rows, int medianCounted)
     {
         int missed = site.Late + site.Refused + (int)Math.Round(site.Absent);
+        double? measured = site.Counted > 0 ? site.Work / site.Counted : null;
         var share = new SiteShare(
             number, nameOf(number), site.Examples > 0 ? site.Examples / rows : null, site.Share / Math.Max(1, fleet.Rounds),
-            site.Counted, missed, site.Counted > 0 ? site.Work / site.Counted : null)
+            site.Counted, missed, FindWork(nameOf(number)) ?? measured)
         {
             // In an asynchronous run, every site misses most versions.
             IsLeftOut = missed > site.Counted && (run.Versions is null || 4 * site.Counted < medianCounted),

@@ -59,14 +59,17 @@ internal static class SimulatedQueries
             levels.Sum(level => level.UploadedBytes), levels.Sum(level => level.DownloadedBytes))
         {
             HasStartedShort = run.Wait?.NeverCame is not null,
-            Course = Measure(run, log, elapsed),
+            MeasureCourse = findWork => Measure(run, log, elapsed, findWork),
             Checkpoint = end.IsPartial && checkpoint is { } last ? QueryBlob.Unpack(run.Models.Find(last)!) : null,
         };
     }
 
-    private static StudyCourse? Measure(SimulatedRun run, RunLog log, TimeSpan elapsed)
+    private static StudyCourse? Measure(SimulatedRun run, RunLog log, TimeSpan elapsed, Func<string, double?> findWork)
     {
-        var report = new ParticipationReport(log.Sites.Fleet, run.Options, site => run.NameSite(new ClientId(site)));
+        var report = new ParticipationReport(log.Sites.Fleet, run.Options, site => run.NameSite(new ClientId(site)))
+        {
+            FindWork = findWork,
+        };
         SiteShare[]? shares = report.Shares(Enumerable.Range(0, run.Task.Centres).Select(site => (site, 0L)));
         return StudyCourse.Create(shares, log.Timeline.Snapshot(default(Instant) + elapsed));
     }
@@ -112,5 +115,6 @@ internal sealed record SimulatedOutcome(
     /// <summary>Whether the first wait has expired, and the run has begun with its quorum.</summary>
     public bool HasStartedShort { get; init; }
 
-    public StudyCourse? Course { get; init; }
+    /// <summary>Takes <see cref="ParticipationReport.FindWork"/>.</summary>
+    public required Func<Func<string, double?>, StudyCourse?> MeasureCourse { get; init; }
 }

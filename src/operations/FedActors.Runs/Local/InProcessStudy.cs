@@ -42,7 +42,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
         return outcome;
     }
 
-    protected override StudyFacts CompleteFacts(StudyFacts facts) =>
+    protected override StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) =>
         facts with { RecordDigest = $"{_lastRecord!.Hash}", Finished = DateTimeOffset.UtcNow };
 
     /// <summary>By default each run gets a new directory, because users typically try several formulas in a row.</summary>

@@ -63,7 +63,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     }
 
     /// <summary>Adds to the facts of a result what only this place knows.</summary>
-    protected virtual StudyFacts CompleteFacts(StudyFacts facts) => facts;
+    protected virtual StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) => facts;
 
     private LocalStudyResult Execute(Action<Instant, RunEvent> observe, CancellationToken stop)
     {
@@ -108,12 +108,12 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         StudyResult estimates = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
         return result with
         {
-            Study = new StoredStudy(estimates, CollectFacts(file, outcome.End, bytes)),
+            Study = new StoredStudy(estimates, CompleteFacts(CollectFacts(file, outcome.End, bytes), estimates)),
             Comparisons = [.. study!.Kept.Select(each => new SiteComparison(each.Site, each.Result)), .. Compare(study, stop)],
         };
     }
 
-    private StudyFacts CollectFacts(StudyFile file, RunEnd end, byte[] result) => CompleteFacts(new(file.Options.Name, Host)
+    private StudyFacts CollectFacts(StudyFile file, RunEnd end, byte[] result) => new(file.Options.Name, Host)
     {
         Purpose = file.Options.Description is { Length: > 0 } purpose ? purpose : null,
         Plan = file.Options.Study,
@@ -121,7 +121,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         Permissions = file.Needs.Permissions,
         Rounds = end.CommittedRounds,
         ResultDigest = $"{Sha256Digest.Of(result)}",
-    });
+    };
 
     private SiteComparison[] Compare(LocalStudy study, CancellationToken stop)
     {

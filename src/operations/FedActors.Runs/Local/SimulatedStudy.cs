@@ -80,5 +80,6 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
             : _simulated.Outcome;
     }
 
-    protected override StudyFacts CompleteFacts(StudyFacts facts) => facts with { Course = Simulated.Course };
+    protected override StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) =>
+        facts with { Course = Simulated.MeasureCourse(site => result.Attendance?.MeasureWork(site)) };
 }

@@ -210,6 +210,10 @@ internal sealed record RunStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SiteShare>? Participation { get; init; }
 
+    /// <inheritdoc cref="CentresSummary.Missing"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MissingSites? Missing { get; init; }
+
     /// <inheritdoc cref="CentresSummary.Time"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeSpent? Time { get; init; }

@@ -1,0 +1,16 @@
+namespace FedActors.Core.Findings;
+
+/// <summary>Who is missing from a run that is under way. Once it has ended, its findings say that.</summary>
+/// <param name="Absent">The sites that have left and have not returned.</param>
+/// <param name="Refusals">For each newcomer whose table or words the run has refused, the reason and the fix.</param>
+internal sealed record MissingSites(IReadOnlyList<string> Absent, IReadOnlyList<string> Refusals)
+{
+    private const int NamedMax = 10;
+
+    public IEnumerable<string> Describe()
+    {
+        string others = Absent.Count > NamedMax ? $" and {Absent.Count - NamedMax} more" : "";
+        string[] absent = Absent is [] ? [] : [$"absent: {string.Join(", ", Absent.Take(NamedMax))}{others}"];
+        return absent.Concat(Refusals.Select(refusal => $"warning: {refusal}"));
+    }
+}
