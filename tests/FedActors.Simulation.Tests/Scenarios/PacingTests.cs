@@ -78,7 +78,7 @@ public sealed class PacingTests
     [Theory]
     [InlineData("speed = 100", "computing", "run.deadline = auto")]
     [InlineData("speed = 1000, upload = 300", "link", "run.deadline = auto")]
-    [InlineData("speed = 1000, outages = [\"3s..\"]", "absence", "Start its node")]
+    [InlineData("speed = 1000, outages = [\"3s..\"]", "absence", "repeat the run")]
     public void A_site_that_is_left_out_is_named_with_the_cause_and_the_fix(string machine, string cause, string fix)
     {
         Played run = With(machine, "run.deadline=3s");
