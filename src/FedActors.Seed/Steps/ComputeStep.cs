@@ -35,7 +35,7 @@ internal sealed class ComputeStep : IRunStep
                 });
             AggregatorHost host = run.Aggregator.Start(options with
             {
-                FollowedUp = lines.Observe, Asking = own => own with { BeginsInShifts = run.FirstShift is not null },
+                FollowedUp = lines.Observe, Asking = own => PlanStart(run, own),
             });
             run.Brief(new RunBrief(run.Name, RunStage.Compute)
             {
@@ -47,6 +47,16 @@ internal sealed class ComputeStep : IRunStep
             return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;
         }, cancellation);
         return measurement?.FollowAsync(rounds, cancellation) ?? rounds;
+    }
+
+    private static RunOptions PlanStart(RunScope run, RunOptions own)
+    {
+        int alike = run.Cohort!.SitesWithOneClass;
+        return own with
+        {
+            BeginsInShifts = run.FirstShift is not null,
+            MembersExpected = own.FirstMembers > alike ? own.MembersExpected : alike + 1,
+        };
     }
 
     private static void Admit(RunScope run, Study study, StudyNewcomers? newcomers)

@@ -81,8 +81,7 @@ internal sealed class FixCohortStep : IRunStep
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
         int quorum = CountFewest(run, ready, isMasked);
-        bool lacksClass =
-            MayChange(run) && here.Length >= quorum && StudyDescription.HaveOneClass(ready.Select(site => site.Table!));
+        bool lacksClass = here.Length >= quorum && CountWithOneClass(run, ready) == here.Length;
         int fewest = lacksClass ? here.Length + 1 : quorum, wanted = Math.Max(needed ?? 1, fewest);
         string[] missing = [.. named.Except(here)];
         RunNotice? notice = needed switch
@@ -146,6 +145,9 @@ internal sealed class FixCohortStep : IRunStep
             : StudyCore.Choose(ListTables(sites), isMasked);
     }
 
+    private static int CountWithOneClass(RunScope run, ReportedTable[] sites) =>
+        MayChange(run) ? StudyDescription.CountWithOneClass(sites.Select(site => site.Table!)) : 0;
+
     private static bool MayChange(RunScope run) => run.Options.Run is { SelectsAll: true, IsRegion: false };
 
     private static (string Site, SiteTable Table)[] ListTables(ReportedTable[] sites) =>
@@ -193,6 +195,7 @@ internal sealed class FixCohortStep : IRunStep
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
+                SitesWithOneClass = CountWithOneClass(run, sites),
                 Description = $"{run.Lane.Tables.DescriptionDigest}",
                 Permissions = needs is null ? default : StudyPolicy.Required(needs, study.IsMasked),
                 Table = needs is null ? StudyDescription.OfRegion(tables) : null,

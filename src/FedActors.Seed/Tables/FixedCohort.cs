@@ -10,6 +10,10 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
     /// <summary>The digest of the description that the sites accepted.</summary>
     public string? Description { get; init; }
 
+    /// <summary>The most sites that have only one and the same class. The first round waits for more.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int SitesWithOneClass { get; init; }
+
     /// <summary>The permissions required from each site.</summary>
     public SitePermissions Permissions { get; init; }
 

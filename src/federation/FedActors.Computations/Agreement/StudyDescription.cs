@@ -44,9 +44,9 @@ internal static class StudyDescription
     public static SiteTable OfRegion(IEnumerable<(string Site, SiteTable Table)> sites) =>
         new("", []) { GivesSums = false, Parts = sites.ToDictionary(each => each.Site, each => each.Table) };
 
-    /// <summary>Whether all of these sites have one and the same class, so that a model needs another site.</summary>
-    public static bool HaveOneClass(IEnumerable<SiteTable> tables) =>
-        tables.Select(FindOnlyClass).Distinct().ToArray() is [not null];
+    /// <summary>Returns the most sites that have only one and the same class. A model needs more sites than that.</summary>
+    public static int CountWithOneClass(IEnumerable<SiteTable> tables) =>
+        tables.Select(FindOnlyClass).OfType<string>().CountBy(name => name).Max(same => (int?)same.Value) ?? 0;
 
     private static string? FindOnlyClass(SiteTable table)
     {

@@ -40,7 +40,7 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
         List<string> names = file.SiteNames;
         bool isMasked = names.Count >= SecAggSetting.CohortMin && file.Options.ForStudyOf(names.Count).Run.Encryption is not null;
         _gathering = Gathering.Play(_cluster!, names, isMasked, stop);
-        while (_gathering is { Sites: var first } && first.Count < names.Count && file.HaveOneClass(first))
+        while (_gathering is { Sites: var first } && first.Count < names.Count && file.CountWithOneClass(first) == first.Count)
         {
             _cluster = _cluster! with { Run = _cluster.Run with { MembersMin = first.Count + 1 } };
             _gathering = Gathering.Play(_cluster, names, isMasked, stop);

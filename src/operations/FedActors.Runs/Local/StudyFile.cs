@@ -53,9 +53,12 @@ internal sealed class StudyFile
 
     public int CountRows(int site) => _sites.Sites[site].Table.Rows;
 
-    /// <inheritdoc cref="StudyDescription.HaveOneClass"/>
-    public bool HaveOneClass(IEnumerable<ClientId> sites) => Options.Study!.Privacy is null
-        && StudyDescription.HaveOneClass(sites.Select(site => StudyDescription.Of(_sites.Sites[site.Value].Table, cellMin: 1)));
+    /// <inheritdoc cref="StudyDescription.CountWithOneClass"/>
+    public int CountWithOneClass(IEnumerable<ClientId> sites)
+    {
+        IEnumerable<SiteTable> tables = sites.Select(site => StudyDescription.Of(_sites.Sites[site.Value].Table, cellMin: 1));
+        return Options.Study!.Privacy is null ? StudyDescription.CountWithOneClass(tables) : 0;
+    }
 
     /// <summary>Decides whether to use secure aggregation, and negotiates a common set of columns among the sites.</summary>
     /// <param name="regions">The number of regions that the sites are grouped into, or 0 for none.</param>
