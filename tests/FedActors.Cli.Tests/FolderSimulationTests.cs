@@ -72,6 +72,7 @@ public sealed class FolderSimulationTests : IDisposable
 
         JsonArray sites = JsonNode.Parse(run.Output)!["attendance"]!["sites"]!.AsArray();
         Assert.Equal(trained.Split(' '), sites.Where(site => (int)site!["sums"]! > 0).Select(site => $"{site!["site"]}").Order());
+        Assert.DoesNotContain("on all training rows", run.Output);
     }
 
     [Fact]

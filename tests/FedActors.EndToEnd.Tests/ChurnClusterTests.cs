@@ -1,4 +1,6 @@
+using FedActors.Reports.Summaries;
 using FedActors.Reports.Timeline;
+using FedActors.Sites.Records;
 using FedActors.Storage;
 using static FedActors.EndToEnd.Tests.StandingCluster;
 
@@ -66,7 +68,6 @@ public sealed class ChurnClusterTests : IDisposable
         Assert.Contains("omits the test rows of node-0", ReadSummary());
         Assert.Contains("while the site was present", ReadSummary());
         Assert.Contains("omits the test rows of node-0", Show("status"));
-        Assert.Matches(@"accuracy .* on \d+ test rows", Show("sites"));
         OperatorCommand.Run("verify", "--store", _cluster.Cluster.Store);
         using FederationStore store = _cluster.Cluster.OpenStore();
         RunTimeline timeline = TimelineCodec.Read(store.Timelines.Find("parts"))!;
@@ -91,7 +92,7 @@ public sealed class ChurnClusterTests : IDisposable
         void AwaitStatus(string text) => Until(text, () => Show("status").Contains(text, StringComparison.Ordinal));
 
         AwaitStatus("waiting for a site with another class");
-        Start(3, Consent, "node.emulate.speed=700");
+        Start(3, Consent, Cluster.Paced);
         seed.UntilRound(1);
         Stop(Start(4, Consent, "node.policy.approval=manual"));
         Start(4, Consent);
@@ -99,9 +100,16 @@ public sealed class ChurnClusterTests : IDisposable
 
         AwaitStatus("absent: node-0");
         AwaitStatus("node-4 could not join the run: the model cannot gain its classes, because masks");
-        string sent = OperatorCommand.Run("site", "log", "--kit", _cluster.Cluster.KitOf("node-4"), "--json");
+        string sent = string.Concat(
+            SiteLog.Read(Path.Combine(_cluster.Cluster.KitOf("node-4"), "state")).Select(each => each.Values));
         Assert.Contains("crack", sent);
         Assert.DoesNotContain("warp", sent);
+
+        _cluster.Ask("stop", "--yes");
+        _cluster.Run(
+            "stump", "data.label = defect, model { kind = trees, trees.count = 1 }, run.sites = [node-1, node-2, node-3]");
+        Assert.Matches(@"accuracy .* on \d+ test rows", Show("sites", "stump"));
+        Assert.Contains(SummaryText.Title, Show("status", "stump"));
     }
 
     [Fact]
@@ -160,7 +168,8 @@ public sealed class ChurnClusterTests : IDisposable
             _cluster.Try("resume", "--run", "trees", "--without", "node-3").Errors);
     }
 
-    private string Show(string command) => OperatorCommand.Run(command, "--run", "parts", "--kit", _cluster.Cluster.Operator());
+    private string Show(string command, string run = "parts") =>
+        OperatorCommand.Run(command, "--run", run, "--kit", _cluster.Cluster.Operator());
 
     private string ReadSummary()
     {
