@@ -75,6 +75,20 @@ public sealed class FolderSimulationTests : IDisposable
         Assert.DoesNotContain("on all training rows", run.Output);
     }
 
+    [Theory]
+    [InlineData("--model trees --set model.trees.count=2", 2, false)]
+    [InlineData("--set run.rounds=3", 2, false)]
+    [InlineData("--set run.rounds=3", 15, true)]
+    public void The_first_round_waits_two_weeks_for_a_site(string model, int days, bool beginsWithout)
+    {
+        Run($"{Init} --label died {model}");
+        File.WriteAllText(_directory["fleet.csv"], $"name,joins\nsouth,{days}d\n");
+
+        CliOutcome run = Run("simulate study --set fleet.file=fleet.csv --set clients.heartbeat=10m --set run.silence-max=1h");
+
+        Assert.Equal(beginsWithout, (run.Output + run.Errors).Contains("began without south", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_result_has_one_figure_for_a_stragglers_work()
     {

@@ -27,7 +27,9 @@ internal sealed class SimulatedRun
         AttackOptions attack = cluster.Options.Attack;
         Malicious = attack.Kind == AttackKind.None ? null : new MaliciousCentres(attack, Task, Options.Seed);
         IsSubmitted = HasBegun = index == 0;
-        Wait = cluster.Place is null && setup.Run.WaitMax is { } limit ? new SimulatedWait(this, limit) : null;
+        Wait = cluster.Place is null && setup.Run.WaitMax is { } limit
+            ? new SimulatedWait(this, limit, setup.Run.SetupWaitMax)
+            : null;
         _lifecycle = HasBegun ? Schedule(beside: null) : null;
     }
 

@@ -4,12 +4,16 @@ namespace FedActors.Simulation.Cluster;
 /// Applies <c>run.wait-max</c> to a simulated run, in virtual time. Like a cluster's life cycle, it adds up the waits between
 /// two commits, and it outlasts a failover.
 /// </summary>
-internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
+/// <param name="firstLimit">The longer limit before the first round; null if there is none.</param>
+internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit, TimeSpan? firstLimit)
 {
     private const int NamedMax = 20;
 
     // An expired run may have no leader, or lose it before the end is recorded.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    // A site that has started connects within this time.
+    private static readonly TimeSpan ConnectMax = TimeSpan.FromMinutes(1);
 
     private readonly HashSet<ClientId> _visitors = [];
     private IReadOnlyList<ClientId>? _missing;
@@ -19,6 +23,14 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
 
     /// <summary>The sites without which the run has begun, when its first wait expired; otherwise null.</summary>
     public IReadOnlyList<ClientId>? NeverCame { get; private set; }
+
+    /// <summary>
+    /// The time of the last site to arrive within the first wait's limit. The wait is extended only that far, because each idle
+    /// day takes seconds to simulate.
+    /// </summary>
+    public TimeSpan? LastArrival { get; } = run.Cluster.Options.Devices.Sites.Values.Where(site => !site.IsUpAt(TimeSpan.Zero))
+        .SelectMany(site => site.Changes().Where(change => change.IsUp && change.At <= firstLimit).Take(1))
+        .Max(change => (TimeSpan?)change.At);
 
     private EventLoop Loop => run.Cluster.Loop;
 
@@ -79,7 +91,9 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit)
             return;
         }
 
-        if (run.Leader is { IsAlive: true } leader && !TryShortStart(leader))
+        bool awaitsArrival =
+            run.Journal.LastRound == 0 && TimeSpan.FromMicroseconds(Loop.Microseconds) < LastArrival + ConnectMax;
+        if (!awaitsArrival && run.Leader is { IsAlive: true } leader && !TryShortStart(leader))
         {
             leader.Inbox.Tell(
                 new RunInput.WaitExpired($"it waited longer than run.wait-max for {NameAbsent(leader)}{AdviseOnShifts()}"));

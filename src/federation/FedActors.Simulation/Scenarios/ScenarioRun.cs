@@ -63,8 +63,9 @@ internal static class ScenarioRun
             recorders.ElementAtOrDefault(run.Index)?.Watch(run);
         }
 
+        TimeSpan arrival = cluster.FirstRun.Wait?.LastArrival ?? TimeSpan.Zero;
         long stall =
-            scenario.Runs.Select(run => (run.Run.TaskTimeMax * 50) + (run.Run.WaitMax ?? TimeSpan.Zero))
+            scenario.Runs.Select(run => (run.Run.TaskTimeMax * 50) + (run.Run.WaitMax ?? TimeSpan.Zero) + arrival)
                 .Append(StallMin).Max().Ticks / TimeSpan.TicksPerMicrosecond;
         cluster.Start();
         cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > stall

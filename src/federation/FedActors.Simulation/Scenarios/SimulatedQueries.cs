@@ -22,7 +22,7 @@ internal static class SimulatedQueries
         SimulatedRun run = cluster.FirstRun;
         long progressAt = 0;
         Sha256Digest? checkpoint = null;
-        TimeSpan stallMax = StallMax + (run.Options.WaitMax ?? TimeSpan.Zero);
+        TimeSpan stallMax = StallMax + (run.Options.WaitMax ?? TimeSpan.Zero) + (run.Wait?.LastArrival ?? TimeSpan.Zero);
         IReadOnlyList<ClientId> missing = [];
         run.Observed = (_, now, happened) =>
         {
