@@ -53,6 +53,53 @@ public sealed class FolderSimulationTests : IDisposable
     }
 
     [Theory]
+    [InlineData("trees --set model.trees.count=2", 2, "", "0s..1m", "east north south west")]
+    [InlineData("trees --set model.trees.count=2", 4, "0s..1m|2m..", "30s..3m", "south west")]
+    [InlineData("auto --set model.candidates=[linear]", 4, "0s..1m|2m..", "30s..3m", "south west")]
+    public void Sites_with_one_class_wait_for_others(string model, int expected, string away, string othersAway, string trained)
+    {
+        File.Copy(_directory["south.csv"], _directory["west.csv"]);
+        foreach (string file in new[] { _directory["north.csv"], _directory["east.csv"] })
+        {
+            File.WriteAllText(file, File.ReadAllText(file).Replace("yes", "no"));
+        }
+
+        Run($"{Init} west=west.csv --label died --model {model} --set run.uploads-min=2");
+        File.WriteAllLines(_directory["fleet.csv"],
+            ["name,outages", $"north,{away}", $"east,{away}", $"south,{othersAway}", $"west,{othersAway}"]);
+
+        CliOutcome run = Run($"simulate study --set fleet.file=fleet.csv --set run.members-expected={expected} --json");
+
+        JsonArray sites = JsonNode.Parse(run.Output)!["attendance"]!["sites"]!.AsArray();
+        Assert.Equal(trained.Split(' '), sites.Where(site => (int)site!["sums"]! > 0).Select(site => $"{site!["site"]}").Order());
+        Assert.DoesNotContain("on all training rows", run.Output);
+    }
+
+    [Theory]
+    [InlineData("--model trees --set model.trees.count=2", 2, false)]
+    [InlineData("--set run.rounds=3", 2, false)]
+    [InlineData("--set run.rounds=3", 15, true)]
+    public void The_first_round_waits_two_weeks_for_a_site(string model, int days, bool beginsWithout)
+    {
+        Run($"{Init} --label died {model}");
+        File.WriteAllText(_directory["fleet.csv"], $"name,joins\nsouth,{days}d\n");
+
+        CliOutcome run = Run("simulate study --set fleet.file=fleet.csv --set clients.heartbeat=10m --set run.silence-max=1h");
+
+        Assert.Equal(beginsWithout, (run.Output + run.Errors).Contains("began without south", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_result_has_one_figure_for_a_stragglers_work()
+    {
+        Run($"{Init} --label died --model trees");
+
+        string text = Run("simulate study --drill").Output;
+
+        Assert.Matches(@"(?s)south +\d+ of \d+ +([\d.]+ %).*south did .* shortened to \1", text);
+    }
+
+    [Theory]
     [InlineData(2)]
     [InlineData(30)]
     public void A_drill_ends_with_a_scored_model_and_shows_its_four_faults(int trees)

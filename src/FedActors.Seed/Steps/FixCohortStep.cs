@@ -80,18 +80,21 @@ internal sealed class FixCohortStep : IRunStep
         }
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
-        int fewest = CountFewest(run, ready, isMasked), wanted = Math.Max(needed ?? 1, fewest);
+        int quorum = CountFewest(run, ready, isMasked);
+        bool lacksClass = here.Length >= quorum && CountWithOneClass(run, ready) == here.Length;
+        int fewest = lacksClass ? here.Length + 1 : quorum, wanted = Math.Max(needed ?? 1, fewest);
         string[] missing = [.. named.Except(here)];
         RunNotice? notice = needed switch
         {
             null => new RunNotice.SitesNotCounted(here),
             _ when missing is not [] => new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options),
+            _ when lacksClass => new RunNotice.OneClass(here),
             _ when here.Length < wanted => new RunNotice.TooFewSites(here, wanted, fewest),
             _ when named.Count == 0 && OthersMayCome(run, here) => new RunNotice.SitesPrepare(here.Length),
             _ => null,
         };
 
-        // The end of the wait may lower the expectation, but neither the masks' minimum nor what earlier runs demand.
+        // The end of the wait may lower the expectation, but not what the masks, the classes or earlier runs demand.
         SiteNeed need = run.Options.Run.SelectsAll
             ? new(here) { SitesMin = fewest, Core = StudyCore.ListAwaited(ListTables(ready), isMasked) }
             : new(here) { SitesMin = promised };
@@ -126,7 +129,7 @@ internal sealed class FixCohortStep : IRunStep
     /// <summary>Returns the number to which the wait for sites can be lowered, as far as the ready sites are concerned.</summary>
     private static int CountFewest(RunScope run, ReportedTable[] ready, bool isMasked)
     {
-        int masksMin = ChooseCore(run, ready, isMasked) is [] ? 2 : SecAggSetting.CohortMin;
+        int masksMin = SecAggSetting.CountSitesMin(ChooseCore(run, ready, isMasked)?.Count);
         return Math.Max(run.Progress.Quorum.UploadsMin, isMasked ? masksMin : 1);
     }
 
@@ -141,6 +144,9 @@ internal sealed class FixCohortStep : IRunStep
             ? SitePrivacy.Agree(declared, isMasked, ListTables(sites), mayChange: true).Core
             : StudyCore.Choose(ListTables(sites), isMasked);
     }
+
+    private static int CountWithOneClass(RunScope run, ReportedTable[] sites) =>
+        MayChange(run) ? StudyDescription.CountWithOneClass(sites.Select(site => site.Table!)) : 0;
 
     private static bool MayChange(RunScope run) => run.Options.Run is { SelectsAll: true, IsRegion: false };
 
@@ -182,15 +188,14 @@ internal sealed class FixCohortStep : IRunStep
         {
             (string Site, SiteTable)[] tables = ListTables(sites);
             bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
-            Study study = (needs is null ? new Study([], [.. tables.Select(each => each.Site)])
-                : run.Options.PrivateStudy() is { } declared ? SitePrivacy.Merge(declared, isMasked, tables, MayChange(run))
-                : StudyMerge.Run(run.Options.Study!, needs, tables)) with
+            Study study = MergeTables(run, needs, tables, isMasked) with
             {
                 IsMasked = isMasked, Seed = run.Options.Seed, Core = ChooseCore(run, sites, isMasked),
             };
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
+                SitesWithOneClass = CountWithOneClass(run, sites),
                 Description = $"{run.Lane.Tables.DescriptionDigest}",
                 Permissions = needs is null ? default : StudyPolicy.Required(needs, study.IsMasked),
                 Table = needs is null ? StudyDescription.OfRegion(tables) : null,
@@ -201,6 +206,19 @@ internal sealed class FixCohortStep : IRunStep
             return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
                 : Wait(run, new RunNotice.TablesDiffer(error.Message), need);
         }
+    }
+
+    /// <param name="needs">Null in a region, whose parent merges the columns.</param>
+    private static Study MergeTables(RunScope run, AnalysisNeeds? needs, (string Site, SiteTable)[] tables, bool isMasked)
+    {
+        if (needs is null)
+        {
+            return new Study([], [.. tables.Select(each => each.Site)]);
+        }
+
+        return run.Options.PrivateStudy() is { } declared
+            ? SitePrivacy.Merge(declared, isMasked, tables, MayChange(run))
+            : StudyMerge.Run(run.Options.Study!, needs, tables);
     }
 
     private FixedCohort? Wait(RunScope run, RunNotice notice, SiteNeed need)
