@@ -60,13 +60,13 @@ public sealed class FedActorsOptions
         where TService : notnull
     {
         ArgumentNullException.ThrowIfNull(query);
-        var writer = new ObjectWriter<TRow>();
-        return AddTable(dataSet, services => new ProgramRows(ObjectColumn.NameType(typeof(TRow)), table =>
+        string name = Rows.ValidateType<TRow>();
+        return AddTable(dataSet, services => new ProgramRows(name, (table, cancellation) =>
         {
             AsyncServiceScope scope = services.CreateAsyncScope();
             try
             {
-                writer.Write(table, query(scope.ServiceProvider.GetRequiredService<TService>()));
+                TableWriter.Write(table, query(scope.ServiceProvider.GetRequiredService<TService>()), cancellation);
             }
             finally
             {

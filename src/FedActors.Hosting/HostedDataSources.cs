@@ -3,6 +3,7 @@ using FedActors.Configuration;
 using FedActors.Data.Sources;
 using FedActors.Data.Sql;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace FedActors.Hosting;
@@ -42,6 +43,10 @@ internal static class HostedDataSources
 
         // The exception may quote data, so it stays in the site's own log.
         ILogger log = program.GetRequiredService<ILoggerFactory>().CreateLogger("FedActors");
-        return create(program) with { Failed = error => log.LogError(error, "The rows from AddRows cannot be read.") };
+        return create(program) with
+        {
+            Failed = error => log.LogError(error, "The rows from AddRows cannot be read."),
+            Cancellation = program.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default,
+        };
     }
 }

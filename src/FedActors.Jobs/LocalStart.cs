@@ -22,6 +22,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
 
     public Run Begin(CancellationToken cancellation) => _failure.Translate(() =>
     {
+        using CancellationTokenRegistration start = cancellation.Register(_failure.Reading.Cancel);
         NamedCue[] cues =
         [
             .. sites.SelectMany((site, number) => site.Cues.Select(cue => new NamedCue(site.Name, cue with { Site = number }))),
@@ -97,7 +98,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         }
     }
 
-    /// <summary>Sites match the elements of a vector by position, so these must mean the same everywhere.</summary>
+    /// <summary>Compares all names of slots at once. The sites themselves disclose no rare ones, and none if private.</summary>
     private IEnumerable<string> CompareSlots() =>
         from site in sites
         from vector in (site.Content as SiteContent.Table)?.Rows.Slots ?? []

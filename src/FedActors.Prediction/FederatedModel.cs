@@ -5,8 +5,9 @@ namespace FedActors;
 /// immutable and thread-safe.
 /// </summary>
 /// <remarks>
-/// A row's public properties and fields are matched to the model's columns by name, ignoring case, spaces and underscores.
-/// Use <c>[Column("name")]</c> if a name differs. Other members are not read.
+/// A row is an object, a dictionary, a JSON object, a <c>DataRow</c> or an <c>IDataRecord</c>. Its members are matched to the
+/// model's columns by name, ignoring case, spaces and underscores. Use <c>[Column("name")]</c> if a name differs. Other members
+/// are not read.
 /// </remarks>
 /// <example>
 /// <code>
@@ -83,23 +84,12 @@ public sealed class FederatedModel
 
     /// <summary>Scores one row. A row that cannot be scored gets a <see cref="Prediction.Problem"/>.</summary>
     /// <exception cref="InvalidModelException">The type lacks a column, or the model needs a network.</exception>
-    public Prediction Predict<TRow>(TRow row)
-    {
-        Prediction answer = null!;
-        FindScorer<TRow>().Score(new ReadOnlySpan<TRow>(in row), new Span<Prediction>(ref answer));
-        return answer;
-    }
+    public Prediction Predict<TRow>(TRow row) => FindScorer<TRow>().Score(row);
 
     /// <summary>Scores many rows on the calling thread, which is faster than scoring them one by one.</summary>
     /// <returns>One prediction for each row, in order.</returns>
     /// <inheritdoc cref="Predict{TRow}"/>
-    public IReadOnlyList<Prediction> PredictAll<TRow>(IEnumerable<TRow> rows)
-    {
-        TRow[] all = rows as TRow[] ?? [.. rows];
-        var answers = new Prediction[all.Length];
-        FindScorer<TRow>().Score(all, answers);
-        return answers;
-    }
+    public IReadOnlyList<Prediction> PredictAll<TRow>(IEnumerable<TRow> rows) => FindScorer<TRow>().ScoreAll(rows);
 
     /// <summary>Scores the content of a PNG or JPEG file.</summary>
     /// <exception cref="InvalidModelException">The model was not trained on images, or needs a network.</exception>

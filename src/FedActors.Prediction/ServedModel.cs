@@ -105,6 +105,14 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
 
     private static void RequireSameTask(FederatedModel next, FederatedModel served)
     {
+        // Rows without a type show their columns only when they are scored.
+        if (RowDescriber<TRow>.Declared is null
+            && next.Columns.ExceptBy(served.Columns.Select(Wording.Key), Wording.Key).ToArray() is [_, ..] added)
+        {
+            throw new InvalidModelException($"it also needs {Cells.List(added)}, which the application's rows may lack. "
+                + "Restart the application if they have them.");
+        }
+
         // A class may be added, as when a site has joined.
         bool hasSameKind = next.Classes.Count > 0 == served.Classes.Count > 0;
         if (next.Label != served.Label || !hasSameKind || served.Classes.Except(next.Classes).Any())

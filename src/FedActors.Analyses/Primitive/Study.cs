@@ -200,6 +200,14 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool IsText { get; init; }
 
+    /// <inheritdoc cref="SchemaColumn.IsLocalTime"/>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool IsLocalTime { get; init; }
+
+    /// <inheritdoc cref="SchemaColumn.Slot"/>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal VectorSlot? Slot { get; init; }
+
     /// <summary>
     /// Whether the column is used only to organise rows, such as a fold or group column. A "." in a formula does not include
     /// such a column.

@@ -114,8 +114,14 @@ internal sealed class CodedRows
 
     private static double[] Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
     {
+        if (agreed.Slot?.FindMisfit(own.Slot) is { } misfit)
+        {
+            throw new DisclosureException(misfit.TrimEnd('.'));
+        }
+
         if (agreed.Levels is null && own.Words is null)
         {
+            own = agreed.IsLocalTime ? own with { Values = own.LocalTimes ?? own.Values } : own;
             isUnlisted = agreed.IsDate != (own.Profile.Kind == ColumnKind.Date)
                 && complete.Any(row => !double.IsNaN(own.Values[row]));
             return agreed.Unit == SchemaColumn.Percent && own.Profile.IsPercent

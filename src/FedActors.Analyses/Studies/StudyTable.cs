@@ -113,7 +113,12 @@ internal sealed class StudyTable
         bool IsCategory(string name) =>
             StudyNeeds.IsSite(name) || DataRequest.Names(needs.Categorical, name)
                 || StudyNeeds.For(plan.References, name) is not null;
+
+        // Only a feature plan has hours and weekdays. The column that orders the rows must not jump with summer time.
+        bool MayBeLocal(ValueColumn column) => needs.PlansFeatures && column.Profile.Kind == ColumnKind.Date
+            && !DataRequest.Names([rows.TimeColumn ?? ""], column.Name);
         ValueColumn[] columns = [.. reader.Run()
+            .Select(each => MayBeLocal(each) ? each with { HasOffsets = table.FindSupplied(each.Name)?.HasOffsets } : each)
             .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
         (ValueColumn[] texts, IReadOnlyList<(string Name, string Reason)> skipped) =
             needs.PlansFeatures ? PlannedColumns.ReadTexts(table, choice.Skipped, permissions) : ([], choice.Skipped);

@@ -46,7 +46,9 @@ internal static class SiteNodes
         }
 
         DataOptions data = node.Federation.Data;
-        rows = rows with { Name = site.Name, StaysInMemory = true, Failed = failure.Report };
+        void Report(Exception error) =>
+            failure.Report(error is UnusableRowException ? new InvalidJobException([$"{site.Name}: {error.Message}"]) : error);
+        rows = rows with { Name = site.Name, StaysInMemory = true, Failed = Report, Cancellation = failure.Reading.Token };
         return node with { Federation = node.Federation with { Data = data with { Sql = data.Sql with { Rows = rows } } } };
     }
 }

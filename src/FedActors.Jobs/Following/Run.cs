@@ -13,6 +13,7 @@ public sealed class Run : IAsyncDisposable
     {
         (Name, _handle) = (name, handle);
         failure.Stop = () => handle.Stop();
+        _disposal.Token.Register(failure.Reading.Cancel);
         _result = OwnThread.Run(() => Follow(failure, cues));
     }
 

@@ -12,6 +12,9 @@ internal sealed class UserFailure
     /// <summary>Stops the run; null until it has started.</summary>
     public Action? Stop { get; set; }
 
+    /// <summary>Ends the reading of the user's rows, when nobody waits for the run any more.</summary>
+    public CancellationTokenSource Reading { get; } = new();
+
     public void Report(Exception error)
     {
         if (Interlocked.CompareExchange(ref _first, ExceptionDispatchInfo.Capture(error), null) is null)

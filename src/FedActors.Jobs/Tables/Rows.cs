@@ -1,4 +1,6 @@
+using System.Data;
 using System.Data.Common;
+using System.Text.Json.Nodes;
 using Microsoft.ML;
 
 namespace FedActors;
@@ -14,42 +16,74 @@ public sealed class Rows
     internal ProgramRows Source { get; }
 
     /// <summary>
-    /// Uses each public property and field as a column, unless it has <c>[NotMapped]</c>. <c>[Column]</c> renames it. Null and
-    /// NaN are missing values.
+    /// Uses objects, dictionaries, JSON objects or data rows. Each public property and field of an object is a column, unless it
+    /// has <c>[NotMapped]</c> or <c>[NoColumn]</c>. <c>[Column]</c> and <c>[ColumnName]</c> rename it. Null and NaN are missing
+    /// values.
     /// </summary>
-    /// <param name="rows">A collection or a query. Its members must be numbers, text, Booleans, enums, dates or times.</param>
+    /// <param name="rows">
+    /// A collection or a query. Its values must be numbers, text, Booleans, enums, dates, times or vectors of numbers.
+    /// </param>
     /// <exception cref="InvalidJobException">The type has members that cannot be columns.</exception>
     public static Rows From<TRow>(IEnumerable<TRow> rows)
     {
         ArgumentNullException.ThrowIfNull(rows);
-        var writer = new ObjectWriter<TRow>();
-        return new Rows(new ProgramRows(ObjectColumn.NameType(typeof(TRow)), table => writer.Write(table, rows))
-        {
-            HasLastingOrder = rows is IReadOnlyList<TRow>,
-        });
+        bool isList = rows is IReadOnlyList<TRow> or JsonArray;
+        return new Rows(Supply(ValidateType<TRow>(), () => rows) with { HasLastingOrder = isList });
     }
 
-    /// <summary>Uses the result of a database command. An array of numbers becomes one column for each element.</summary>
+    /// <summary>Uses a JSON array of objects.</summary>
+    public static Rows From(JsonElement rows) => From(JsonRows.Split(rows.Clone()));
+
+    /// <summary>Uses the rows of a table, except deleted ones.</summary>
+    public static Rows From(DataTable table)
+    {
+        ArgumentNullException.ThrowIfNull(table);
+        return new Rows(Supply(nameof(DataTable), () => DatabaseRows.Read(table)) with { HasLastingOrder = true });
+    }
+
+    /// <summary>Uses the result of a database command.</summary>
     /// <param name="open">Is called for each run. FedActors disposes the reader.</param>
     public static Rows From(Func<DbDataReader> open)
     {
         ArgumentNullException.ThrowIfNull(open);
-        return new Rows(new ProgramRows(nameof(DbDataReader), table =>
+        return new Rows(new ProgramRows(nameof(DbDataReader), (table, cancellation) =>
         {
             using DbDataReader reader = open();
-            DataReaderWriter.Write(table, reader);
+            TableWriter.Write(table, DatabaseRows.Read(reader), cancellation);
         }));
     }
 
-    /// <summary>
-    /// Uses an ML.NET table. A one-hot vector becomes its category again, and any other vector of floats with a fixed size
-    /// becomes one column for each element.
-    /// </summary>
-    /// <exception cref="InvalidJobException">The table has columns of other types than scalars and such vectors.</exception>
+    /// <summary>Uses an ML.NET table. A one-hot vector or a key becomes its category again.</summary>
+    /// <exception cref="InvalidJobException">The table has columns of unsupported types.</exception>
     public static Rows From(IDataView view)
     {
         ArgumentNullException.ThrowIfNull(view);
-        var writer = new DataViewWriter(view);
-        return new Rows(new ProgramRows(nameof(IDataView), writer.Write) { HasLastingOrder = true, Slots = writer.ListSlots() });
+        var rows = new DataViewRows(view);
+        Refuse(rows.Validate());
+        return new Rows(Supply(nameof(IDataView), rows.Read) with
+        {
+            HasLastingOrder = true,
+            Slots = [.. rows.Layout.Members.Where(each => each is { IsOneHot: false, Slots: not [] })
+                .Select(each => (each.Name, Array.ConvertAll(each.Slots, name => name ?? "")))],
+        });
+    }
+
+    /// <summary>Returns the type's name in messages.</summary>
+    /// <exception cref="InvalidJobException">The type has members that cannot be columns.</exception>
+    internal static string ValidateType<TRow>()
+    {
+        Refuse(RowDescriber<TRow>.Declared is { } layout ? layout.Validate(layout.Members) : []);
+        return RowValues.NameType(typeof(TRow));
+    }
+
+    private static ProgramRows Supply<TRow>(string name, Func<IEnumerable<TRow>> read) =>
+        new(name, (table, cancellation) => TableWriter.Write(table, read(), cancellation));
+
+    private static void Refuse(IEnumerable<string> causes)
+    {
+        if (causes.ToArray() is [_, ..] found)
+        {
+            throw new InvalidJobException(found);
+        }
     }
 }

@@ -45,6 +45,10 @@ public sealed class Prediction
     /// <summary>Why the row could not be scored, such as a missing value without a replacement; null if it was scored.</summary>
     public string? Problem { get; }
 
+    /// <summary>Names the values that were not used, such as an unknown category; null if all were.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Warning { get; init; }
+
     /// <summary>Returns the class with its probability, the number, or the problem.</summary>
     public override string ToString() => Problem ?? (Class is null ? $"{Value:G6}" : $"{Class} ({Probability:0.000})");
 }

@@ -5,7 +5,10 @@ namespace FedActors.Serving;
 /// <summary>Scores objects of one type. Thread-safe.</summary>
 internal interface IRowScorer<TRow>
 {
-    void Score(ReadOnlySpan<TRow> rows, Span<Prediction> answers);
+    Prediction Score(TRow row);
+
+    /// <summary>Reads each row before it asks for the next, because a reader or cursor reuses its row.</summary>
+    IReadOnlyList<Prediction> ScoreAll(IEnumerable<TRow> rows);
 }
 
 /// <summary>Computes the scores of encoded rows with a network that needs libtorch. Thread-safe.</summary>
@@ -48,14 +51,19 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
         // A missing network is reported now, and not with the first row.
         _ = Network?.Value;
 
+        RowBinding? declared =
+            RowDescriber<TRow>.Declared is { } layout ? new RowBinding(Name, model.Schema, ListInputs(layout), layout) : null;
+        BoundCells<TRow> CreateBound() => new(Name, model.Schema, ListInputs) { Source = "the rows" };
+
         // In a table, a float has the digits that a file would have, which matters to a model that computes in float64.
         if (model.Schema.Derived is { Count: > 0 } || Forecasts(model) || model.IsFloat64)
         {
-            return new TableScorer<TRow>(model, new ObjectTable<TRow>(Name, model.Schema, ListFurtherColumns(model)), Classes);
+            return new ScorerPool<TRow>(() => new TableScorer<TRow>(model, CreateBound(), Classes));
         }
 
-        var binding = RowBinding<TRow>.ForColumns(Name, [.. Columns]);
-        return new ScorerPool<TRow>(() => new ObjectScorer<TRow>(model, binding, Classes));
+        Func<RowCells<TRow>>? createTyped = declared is null ? null : TypedCells<TRow>.Compile(model.Schema, declared);
+        return new ScorerPool<TRow>(
+            () => new ObjectScorer<TRow>(model, createTyped?.Invoke() ?? CreateBound(), [.. Columns], Classes));
     }
 
     public Prediction ScoreImage(ReadOnlySpan<byte> file)
@@ -89,6 +97,17 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
 
     private static string[] ListFurtherColumns(TableModel model) =>
         Forecasts(model) ? [.. model.Features.WrittenColumns, model.Schema.Label.Name] : model.Features.WrittenColumns;
+
+    /// <summary>Returns the columns to read. Rows that lack the inputs of a derived column may bring its result.</summary>
+    private string[] ListInputs(RowLayout layout)
+    {
+        ILookup<string, string> inputs = DerivedColumn.Parse(Schema!.Derived)
+            .SelectMany(each => each.Expression.Columns, (derived, input) => (derived.Name, input.Text))
+            .ToLookup(each => each.Name, each => each.Text);
+        bool Has(string column) => RowBinding.Supplies(layout, column);
+        bool IsComputed(string column) => inputs.Contains(column) && (!Has(column) || inputs[column].All(Has));
+        return [.. Columns.SelectMany(column => IsComputed(column) ? inputs[column] : [column]).DistinctBy(Wording.Key)];
+    }
 
     private TableModel RequireTable() => Model switch
     {

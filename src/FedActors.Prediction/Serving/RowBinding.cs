@@ -1,106 +1,110 @@
 using System.Collections;
+using System.ComponentModel;
 
 namespace FedActors.Serving;
 
-/// <summary>The members of a type that supply a model's columns.</summary>
-internal sealed class RowBinding<TRow>
+/// <summary>The members of a layout that supply a model's columns.</summary>
+internal sealed class RowBinding
 {
-    // For each vector, the last element that the model reads.
-    private readonly (VectorElement Last, Func<TRow, IList?> Read)[] _vectors;
+    private readonly VectorBinding[] _vectors;
 
-    private RowBinding(string[] names, ObjectColumn[][] members, VectorElement?[] elements)
+    /// <param name="model">The model's name in messages.</param>
+    /// <param name="names">The columns, as the model names them.</param>
+    /// <exception cref="InvalidModelException">All such rows lack a column, or have it with an unsupported type.</exception>
+    /// <exception cref="UnusableRowException">The keys of one row do not fit.</exception>
+    public RowBinding(string model, Schema schema, string[] names, RowLayout layout)
     {
-        (Names, Values, Numbers) = (names, new Func<TRow, object?>[names.Length], new Func<TRow, double?>?[names.Length]);
-        _vectors = [.. elements.OfType<VectorElement>().OrderByDescending(each => each.Index).DistinctBy(each => each.Vector)
-            .Select(last => (last, last.Vector.CompileGetter<TRow, IList?>()))];
-        for (int at = 0; at < names.Length; at++)
+        ILookup<string, VectorSlot?> slots = schema.Columns.ToLookup(column => column.Name, column => column.Slot);
+        RowMember[][] matches = Array.ConvertAll(names, layout.Find);
+        List<VectorElement> elements = [];
+        List<string> missing = [];
+        foreach ((int cell, string name) in names.Index().Where(each => matches[each.Index] is []))
         {
-            if (elements[at] is { } element)
+            if (FindElement(layout, name, cell, slots[name].FirstOrDefault()) is { } element)
             {
-                Func<TRow, IList?> read = _vectors.First(vector => vector.Last.Vector == element.Vector).Read;
-                Values[at] = row => element.Read(read(row));
+                elements.Add(element);
                 continue;
             }
 
-            ObjectColumn member = members[at][0];
-            Values[at] = member.CompileGetter<TRow, object?>();
-            Numbers[at] = member.IsNumber ? member.CompileGetter<TRow, double?>() : null;
+            missing.Add(name);
+        }
+
+        (Layout, Scalars) = (layout, Array.ConvertAll(matches, match => match.FirstOrDefault()));
+        _vectors = [.. elements.GroupBy(each => each.Vector.Name).Select(same => new VectorBinding([.. same]))];
+        string causes = string.Join(' ', Validate(missing, [.. matches.SelectMany(match => match).Distinct()]));
+        if (causes != "")
+        {
+            throw layout.HasKeys
+                ? new UnusableRowException(causes)
+                : new InvalidModelException($"{model} cannot score such rows. {causes}");
         }
     }
 
-    /// <summary>The columns, as the model names them.</summary>
-    public string[] Names { get; }
+    public RowLayout Layout { get; }
 
-    public Func<TRow, object?>[] Values { get; }
+    /// <summary>The member of each column; null for an element of a vector.</summary>
+    public RowMember?[] Scalars { get; }
 
-    /// <summary>Null for a member that is no number.</summary>
-    public Func<TRow, double?>?[] Numbers { get; }
+    public static bool Supplies(RowLayout layout, string column) =>
+        layout.Find(column) is not [] || FindElement(layout, column, cell: 0, slot: null) is not null;
 
-    /// <param name="model">The model's name in messages.</param>
-    /// <exception cref="InvalidModelException">The type lacks a column, or has it with an unsupported type.</exception>
-    public static RowBinding<TRow> ForColumns(string model, string[] names)
+    /// <exception cref="UnusableRowException">A value does not fit its column.</exception>
+    public void Read(object row, object?[] cells)
     {
-        ObjectColumn[] all = ObjectColumn.ListAll(typeof(TRow));
-        ObjectColumn[][] matches = [.. names.Select(name => Match(all, name))];
-        VectorElement?[] elements = [.. names.Zip(matches, (name, match) => match is [] ? FindElement(all, name) : null)];
-        string[] missing = [.. names.Where((_, index) => matches[index] is [] && elements[index] is null)];
-        List<string> causes = [];
-        if (missing is not [])
+        for (int cell = 0; cell < Scalars.Length; cell++)
         {
-            causes.Add($"{ObjectColumn.NameType(typeof(TRow))} has no property for {Cells.List(missing)}. "
-                + "Add one, or name it with [Column].");
+            cells[cell] = Scalars[cell]?.ReadScalar(row);
         }
 
-        if (typeof(TRow).IsAssignableTo(typeof(IEnumerable)))
+        foreach (VectorBinding vector in _vectors)
         {
-            causes.Add("To score a collection of rows, call PredictAll.");
+            vector.Read(row, cells);
         }
-
-        if (matches.Any(match => match is not []))
-        {
-            causes.AddRange(ObjectColumn.Validate(typeof(TRow), [.. matches.SelectMany(match => match)]));
-        }
-
-        return causes is []
-            ? new RowBinding<TRow>(names, matches, elements)
-            : throw new InvalidModelException($"{model} cannot score such rows. {string.Join(' ', causes)}");
     }
 
-    public static bool Has(string column)
+    private static VectorElement? FindElement(RowLayout layout, string column, int cell, VectorSlot? slot)
     {
-        ObjectColumn[] all = ObjectColumn.ListAll(typeof(TRow));
-        return Match(all, column) is not [] || FindElement(all, column) is not null;
-    }
-
-    /// <summary>Returns why a row's vectors do not fit the model, or null.</summary>
-    public string? FindProblem(TRow row)
-    {
-        foreach ((VectorElement last, Func<TRow, IList?> read) in _vectors)
+        foreach ((string vector, int index) in slot is null ? SplitName(column) : [(slot.Vector, slot.Index)])
         {
-            if (last.FindProblem(read(row)) is { } problem)
+            if (layout.Find(vector) is [({ Type: null } or { MayBeVector: true }) and var member])
             {
-                return problem;
+                return new VectorElement(member, index, cell, slot);
             }
         }
 
         return null;
     }
 
-    private static VectorElement? FindElement(ObjectColumn[] members, string column) =>
-        VectorElement.Find(column, name => Match(members, name));
-
-    /// <summary>Returns the name under which ML.NET supplies a member. This package does not reference ML.NET.</summary>
-    private static string? FindViewName(ObjectColumn member) => member.Member.CustomAttributes
-        .FirstOrDefault(each => each.AttributeType.FullName == "Microsoft.ML.Data.ColumnNameAttribute")
-        ?.ConstructorArguments[0].Value as string;
-
-    /// <summary>A property's name cannot have spaces, so BloodPressure also supplies "blood pressure".</summary>
-    private static ObjectColumn[] Match(ObjectColumn[] members, string column)
+    /// <summary>The vector's own name can end in digits, too.</summary>
+    private static IEnumerable<(string Vector, int Index)> SplitName(string column)
     {
-        static string Join(string name) => Wording.Key(name).Replace(" ", "", StringComparison.Ordinal);
-
-        ObjectColumn[] exact = Array.FindAll(members, member => Wording.Key(member.Name) == Wording.Key(column));
-        ObjectColumn[] named = exact is [] ? Array.FindAll(members, member => Join(member.Name) == Join(column)) : exact;
-        return named is [] ? Array.FindAll(members, member => FindViewName(member) == column) : named;
+        for (int end = column.Length - 1; end > 0 && char.IsAsciiDigit(column[end]); end--)
+        {
+            if (int.TryParse(column.AsSpan(end), CultureInfo.InvariantCulture, out int index))
+            {
+                yield return (column[..end], index);
+            }
+        }
     }
+
+    private IEnumerable<string> Validate(List<string> missing, RowMember[] used)
+    {
+        List<string> causes = missing is [] ? [] : [DescribeMissing(Cells.List(missing))];
+        causes.AddRange(used is [] ? [] : Layout.Validate(used));
+        causes.AddRange(used.Where(each => each is { Type: not null, MayBeVector: true }).Select(each =>
+            $"{Layout.Name}.{each.Name} has the type {RowValues.NameType(each.Type!)}; the model needs a single value."));
+        return causes.Concat(_vectors.Select(vector => vector.Validate()).OfType<string>());
+    }
+
+    private string DescribeMissing(string columns) => Layout switch
+    {
+        { HasKeys: true } => $"the row has no key for {columns}. Give null for a missing value.",
+        { Type: null } => $"{Layout.Name} has no column for {columns}.",
+        { Type: var type } when IsTable(type) =>
+            $"{Layout.Name} is no single row. To score a collection of rows, call PredictAll.",
+        _ => $"{Layout.Name} has no property for {columns}. Add one, or name it with [Column].",
+    };
+
+    private static bool IsTable(Type type) => type.GetInterfaces().Append(type).Any(each =>
+        each == typeof(IEnumerable) || each == typeof(IListSource) || each.FullName == "Microsoft.ML.IDataView");
 }

@@ -5,10 +5,21 @@ internal sealed class ScorerPool<TRow>(Func<IRowScorer<TRow>> create) : IRowScor
 {
     private readonly ConcurrentQueue<IRowScorer<TRow>> _idle = new();
 
-    public void Score(ReadOnlySpan<TRow> rows, Span<Prediction> answers)
+    public Prediction Score(TRow row)
     {
-        IRowScorer<TRow> scorer = _idle.TryDequeue(out IRowScorer<TRow>? idle) ? idle : create();
-        scorer.Score(rows, answers);
+        IRowScorer<TRow> scorer = Take();
+        Prediction answer = scorer.Score(row);
         _idle.Enqueue(scorer);
+        return answer;
     }
+
+    public IReadOnlyList<Prediction> ScoreAll(IEnumerable<TRow> rows)
+    {
+        IRowScorer<TRow> scorer = Take();
+        IReadOnlyList<Prediction> answers = scorer.ScoreAll(rows);
+        _idle.Enqueue(scorer);
+        return answers;
+    }
+
+    private IRowScorer<TRow> Take() => _idle.TryDequeue(out IRowScorer<TRow>? idle) ? idle : create();
 }

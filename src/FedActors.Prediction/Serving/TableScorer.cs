@@ -1,24 +1,64 @@
 namespace FedActors.Serving;
 
-/// <summary>Scores objects as the rows of a table. A forecast finds its history among the rows of the same call.</summary>
-internal sealed class TableScorer<TRow>(TableModel model, ObjectTable<TRow> tables, IReadOnlyList<string> classes)
+/// <summary>
+/// Scores rows as a table in memory, for models that compute expressions over columns. A forecast finds its history among the
+/// rows of the same call. Not thread-safe.
+/// </summary>
+internal sealed class TableScorer<TRow>(TableModel model, BoundCells<TRow> cells, IReadOnlyList<string> classes)
     : IRowScorer<TRow>
 {
-    public void Score(ReadOnlySpan<TRow> rows, Span<Prediction> answers)
+    // A row's index is its first cell, so that a row without values is neither skipped nor mistaken for another.
+    private const string IndexColumn = "(row)";
+
+    public Prediction Score(TRow row) => ScoreAll([row])[0];
+
+    public IReadOnlyList<Prediction> ScoreAll(IEnumerable<TRow> rows)
     {
-        if (rows.IsEmpty)
+        List<Prediction?> answers = [];
+        foreach (Learning.Predictions.Prediction row in Open(rows, answers)?.Run() ?? [])
         {
-            return;
+            answers[int.Parse(row.Kept[^1], CultureInfo.InvariantCulture)] = row.Problem is { } problem
+                ? new Prediction(problem)
+                : new Prediction(row.Scores.ToArray(), classes) { Warning = row.Warning };
         }
 
-        Table table = tables.Open(rows);
-        TablePredictor predictor =
-            ModelErrors.Translate(() => Scoring.CreatePredictor(model, table, ObjectTable<TRow>.KeptColumns));
-        foreach (Learning.Predictions.Prediction row in predictor.Run())
+        return answers!;
+    }
+
+    /// <summary>Returns null if no row is usable.</summary>
+    /// <param name="answers">Receives the problem of each unusable row, and null for the others.</param>
+    private TablePredictor? Open(IEnumerable<TRow> rows, List<Prediction?> answers)
+    {
+        var text = new MemoryStream();
+        var writer = new RowWriter(text) { KeepsOffsets = cells.KeepsOffsets };
+        foreach (TRow row in rows)
         {
-            int index = ObjectTable<TRow>.ReadIndex(row.Kept);
-            string? problem = tables.FindProblem(rows[index]) ?? row.Problem;
-            answers[index] = problem is null ? new Prediction(row.Scores.ToArray(), classes) : new Prediction(problem);
+            if (cells.MoveTo(row) is { } problem)
+            {
+                answers.Add(new Prediction(problem));
+                continue;
+            }
+
+            if (writer.Columns is [])
+            {
+                writer.WriteHeader([IndexColumn, .. cells.Names]);
+            }
+
+            writer.WriteRow([answers.Count, .. cells.Values]);
+            answers.Add(null);
         }
+
+        cells.Clear();
+        if (writer.Finish() is not { } types)
+        {
+            return null;
+        }
+
+        TableOptions options = SqlSource.AsWritten(new TableOptions(), types) with
+        {
+            OpenFile = _ => new MemoryStream(text.GetBuffer(), 0, (int)text.Length, writable: false),
+        };
+        return ModelErrors.Translate(
+            () => Scoring.CreatePredictor(model, TablePredictor.OpenTable(cells.Source, model.Schema, options), [IndexColumn]));
     }
 }

@@ -93,6 +93,36 @@ public sealed class ClusterTests : LibraryTest
     }
 
     [Fact]
+    public async Task Nodes_agree_on_the_slots_of_a_vector_and_on_local_time_or_are_named()
+    {
+        await using var federation = new Federation(seedRun: "", nodeRun: "");
+        await federation.SeedAsync(_ => { });
+        foreach ((int number, string name) in Patient.Hospitals.Index())
+        {
+            var midnight = new DateTimeOffset(2025, 1, 1, 0, 0, 0, TimeSpan.FromHours(8 * (number - 1)));
+            var shifts = Patient.Draw(number).Select(row => new
+            {
+                At = midnight.AddHours(row.Age), Scan = new[] { row.BloodPressure }, Cost = (row.Age % 24) + (row.Cost % 1),
+            });
+            var view = new RowsTests.PatientView(Patient.Draw(number), ["one", name == "south" ? "weight" : "age"]);
+            await federation.NodeWithAsync(
+                name, number, _ => { }, node => node.AddRows(Rows.From(view)).AddRows(Rows.From(shifts), dataSet: "shifts"));
+        }
+
+        await using ClusterFederation cluster =
+            await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
+        Job job = Job.Regress("Cost", ModelType.Auto);
+
+        FederatedModel model = (await cluster.RunAsync(job.With("data.set", "shifts"), Cancellation)).Model;
+        var error = await Assert.ThrowsAnyAsync<FedActorsException>(
+            () => cluster.RunAsync(Job.Regress("Cost") with { Name = "slots" }, Cancellation));
+
+        Assert.InRange(model.Predict("""{"at": "2025-01-03T15:00:00+08:00", "scan": [120]}""").Value!.Value, 14, 17);
+        Assert.Contains("the model needs 1", model.Predict("""{"at": null, "scan": [120, 80]}""").Problem);
+        Assert.Contains("\"weight\" in slot 1 at south", error.Message);
+    }
+
+    [Fact]
     public async Task A_missing_kit_is_a_cluster_exception() =>
         await Assert.ThrowsAsync<ClusterException>(() => ClusterFederation.ConnectAsync(PathOf("none"), Log, Cancellation));
 

@@ -35,6 +35,20 @@ public sealed class OwnLoopTests : LibraryTest
         Assert.DoesNotContain(result.Findings, finding => finding.Kind != "training-problem");
     }
 
+    [Fact]
+    public async Task A_network_that_was_trained_on_vectors_scores_a_JSON_request()
+    {
+        var rows = Patient.Draw(0).ConvertAll(row => new { Scan = new[] { row.Age, row.Cost }, row.Ward, row.Outcome });
+
+        RunResult result = await RunAsync(Mortality.WithNetwork<SmallNetwork>() with { Rounds = 1 }, Site.From("north", rows));
+
+        FederatedModel model = result.Model.WithModule<SmallNetwork>();
+        IReadOnlyList<Prediction> answers = model.PredictAll(["{}", """{"scan": [70, 900.5], "ward": "surgery"}"""]);
+        Assert.Contains("no key", answers[0].Problem);
+        Assert.Equal(
+            model.Predict(rows[0] with { Scan = [70, 900.5], Ward = Ward.Surgery }).Scores[0], answers[1].Scores[0], 1e-6);
+    }
+
     [Theory]
     [InlineData("fedavg")]
     [InlineData("fedprox")]

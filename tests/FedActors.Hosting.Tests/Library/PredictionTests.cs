@@ -151,6 +151,22 @@ public sealed class PredictionTests : LibraryTest
         Assert.Equal(second.Predict(new Admission(70, true)).Scores, served.Predict(new Admission(70, true)).Scores);
     }
 
+    [Fact]
+    public async Task A_model_that_serves_JSON_is_not_replaced_by_one_that_needs_more_columns()
+    {
+        string file = PathOf("model.safetensors");
+        var clock = new ManualTimer();
+        (await RunAsync(Mortality.With("data.columns", new[] { "Age" }))).Model.Save(file);
+        using ServiceProvider services = new ServiceCollection().AddSingleton<TimeProvider>(clock)
+            .AddFederatedModel<string>(file, reload: true).BuildServiceProvider();
+        var served = services.GetRequiredService<IFederatedModel<string>>();
+
+        (await RunAsync(Mortality)).Model.Save(file);
+        clock.Fire();
+
+        Assert.Equal("lived", served.Predict("""{"age": 30}""").Class);
+    }
+
     private sealed record Sale(DateOnly Day, int? Sold);
 
     private sealed record Admission(int Age, bool Smoker);

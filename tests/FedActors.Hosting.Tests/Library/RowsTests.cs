@@ -123,7 +123,7 @@ public sealed class RowsTests : LibraryTest
         public List<string> Notes { get; } = [];
     }
 
-    private sealed class PatientView : IDataView
+    internal sealed class PatientView : IDataView
     {
         private readonly List<Patient> _rows;
 

@@ -85,6 +85,11 @@ internal static class EarlierModel
             throw Mismatch($"\"{old.Name}\" has a different type or unit in this run's tables.");
         }
 
+        if (old.Slot is { } slot && !slot.Fits(now.Slot))
+        {
+            throw Mismatch($"its vector {slot.Vector} has {slot.Describe()}, but this run's has {now.Slot!.Describe()}.");
+        }
+
         if (old.Levels is null)
         {
             return (feature, []);

@@ -75,7 +75,10 @@ internal sealed class FittedModel
 
     /// <summary>Returns the schema column that describes how to parse a study column's cells.</summary>
     public static SchemaColumn ReadingOf(StudyColumn column, IReadOnlyList<string>? levels) => levels is null
-        ? new(column.Name, column.IsDate ? ColumnKind.Date : ColumnKind.Number) { Unit = column.Unit }
+        ? new(column.Name, column.IsDate ? ColumnKind.Date : ColumnKind.Number)
+        {
+            Unit = column.Unit, Slot = column.Slot, IsLocalTime = column.IsLocalTime,
+        }
         : new(column.Name, Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category) { Categories = levels };
 
     private SchemaColumn InputOf(StudyColumn column) => ReadingOf(column, Frame.Variables.Zip(Design.Coding.Levels)

@@ -342,7 +342,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             }
 
             (string Site, SiteColumn Column)[] told = [.. filled.Where(found => found.Column.Unit is not null)];
-            return told.DistinctBy(found => found.Column.Unit).Count() < 2 ? new SchemaColumn(group.Name, kinds[0]) { Unit = told.FirstOrDefault().Column?.Unit }
+            return told.DistinctBy(found => found.Column.Unit).Count() < 2
+                ? new SchemaColumn(group.Name, kinds[0]) { Unit = told.FirstOrDefault().Column?.Unit, Slot = MergeSlots(filled) }
                 : throw new AgreementException(
                     $"column \"{group.Name}\" has different units at the sites: "
                     + $"{string.Join(", ", told.Take(5).Select(found => $"{found.Column.Unit} at {found.Site}"))}. Convert the "
@@ -383,6 +384,21 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             Categories = categories, OtherCategory = other, FillCategory = isYesNo && words.Any(found => found.Column.IsTicked) ? categories[0] : null,
         };
+    }
+
+    /// <summary>Returns null unless all sites state a slot, because a node of an earlier release knows none.</summary>
+    private static VectorSlot? MergeSlots((string Site, SiteColumn Column)[] found)
+    {
+        (string Site, SiteColumn Column)[] stated = [.. found.Where(each => each.Column.Slot is not null)];
+        VectorSlot? merged = stated.Select(each => each.Column.Slot!).MaxBy(slot => slot.Name is not null);
+        if (stated.All(each => merged!.Fits(each.Column.Slot)))
+        {
+            return stated.Length == found.Length ? merged : null;
+        }
+
+        IEnumerable<string> forms = stated.GroupBy(each => each.Column.Slot!.Describe(), each => each.Site)
+            .Take(5).Select(same => $"{same.Key} at {Names(same)}");
+        throw new AgreementException($"the vector {merged!.Vector} has {string.Join(", but ", forms)}. {VectorSlot.Advice}");
     }
 
     /// <summary>

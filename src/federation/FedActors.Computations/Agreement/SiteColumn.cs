@@ -46,6 +46,14 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsText { get; init; }
 
+    /// <inheritdoc cref="ValueColumn.HasOffsets"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? HasOffsets { get; init; }
+
+    /// <inheritdoc cref="SuppliedColumn.Slot"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public VectorSlot? Slot { get; init; }
+
     /// <summary>Whether the description omits the column's contents, because too few rows have a value.</summary>
     [JsonIgnore]
     public bool IsEmpty => Words is { Count: 0 } && PassedOver is null;
@@ -78,6 +86,20 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
             Words = words, HasOther = reason is null && column.Categories.Any(category => named.Of(category.Value) < 0), IsTicked = column.IsTicked,
             PassedOver = reason,
         };
+    }
+
+    /// <summary>Adds the column's slot. Its name can be a word of the rows, so it needs enough rows that stand out.</summary>
+    /// <param name="rowsMin">The disclosure threshold in rows.</param>
+    public SiteColumn WithSlot(VectorSlot? slot, ColumnProfile column, int rowsMin)
+    {
+        if (slot is null || Kind != ColumnKind.Number)
+        {
+            return this;
+        }
+
+        ColumnProfile disclosed = NumberDisclosure.Limit(column, column.Present, rowsMin, isMasked: false);
+        bool varies = disclosed.Quantiles is [var least, .., var greatest] && least < greatest;
+        return this with { Slot = varies ? slot : slot with { Name = null } };
     }
 
     /// <summary>Returns the levels or classes that a site may disclose.</summary>

@@ -146,7 +146,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
 
     /// <summary>Describes the rows that a training run selects, counting people for the threshold.</summary>
     public static SiteTable Of(SiteRows rows, int cellMin) => Of(PeopleProfile.Of(rows, cellMin), rows.Table.Options, cellMin)
-        with
+        .AddSlots(rows.Table, rows.People.RowsMin(cellMin)) with
     {
         RowsPerPerson = cellMin > 1 && rows.People.Repeat ? rows.RowsPerPerson : null,
         GroupSize = rows.People.Repeat && rows.People.All >= cellMin ? rows.People.RowsTypical : null,
@@ -195,4 +195,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         HashSet<string> excluded = [.. options.Ignored.Concat(options.Owners()).Append(options.Label!).Select(Wording.Key)];
         return profile.Columns.Where(column => !excluded.Contains(Wording.Key(column.Name)));
     }
+
+    private SiteTable AddSlots(Table table, int rowsMin) => this with
+    {
+        Columns = [.. Columns.Select(each =>
+            table.FindSupplied(each.Name)?.Slot is { } slot ? each.WithSlot(slot, table.Profile.Find(each.Name)!, rowsMin) : each)],
+    };
 }

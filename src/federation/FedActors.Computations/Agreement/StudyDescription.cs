@@ -77,7 +77,8 @@ internal static class StudyDescription
         ColumnProfile profile = PeopleProfile.OfColumn(complete, table.People, cellMin) with { PassedOver = null };
         if (column.Words is null)
         {
-            return SiteColumn.Of(CapPeople(profile, complete.Values, table.People, cellMin), cellMin);
+            return SiteColumn.Of(CapPeople(profile, complete.Values, table.People, cellMin), cellMin)
+                .WithSlot(column.Slot, profile, table.AllPeople.RowsMin(cellMin)) with { HasOffsets = column.HasOffsets };
         }
 
         SiteColumn described =

@@ -54,6 +54,17 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
         SiteColumn own = table.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], agreed.Name))
             ?? throw new AgreementException($"its table has no column \"{agreed.Name}\". Map the site's name for it with "
                 + "data.csv.spellings, or add an empty column, and restart the node.");
+        if (agreed.Slot?.FindMisfit(own.Slot) is { } misfit)
+        {
+            throw new AgreementException(misfit);
+        }
+
+        if (agreed.IsLocalTime && own is { Kind: ColumnKind.Date, HasOffsets: null })
+        {
+            throw new AgreementException($"the run reads \"{agreed.Name}\" in local time, but this site has a file, an SQL "
+                + $"source or an earlier release. {NewRun}.");
+        }
+
         return Fits(own, agreed) ? own : throw new AgreementException(
             $"the run has {DescribeValues(agreed)} in the column \"{agreed.Name}\", but this site does not. `fedactors data show "
             + "FILE` shows how the column is read. Correct it, and restart the node.");

@@ -192,11 +192,29 @@ internal sealed class StudyMerge
         bool isBlank = found.All(each => each.Column is { IsEmpty: true, HasOther: false }) && !isStated && !DataRequest.Names(_needs.Categorical, name);
         var column = new StudyColumn(name) { IsAuxiliary = _plan.Validation?.FoldColumn is { } fold && DataRequest.Names([fold], name) };
         return !merged.HasCategories || isBlank ? column with { Unit = merged.Unit, IsDate = merged.Kind == ColumnKind.Date,
+            Slot = merged.Slot, IsLocalTime = ChooseLocalTime(name, found),
             IsText = found.Any(each => each.Column.IsText) } : column with
         {
             Levels = StudyLevels.Of(_plan, name, merged, found, _notes),
             HoldsNumbers = !isStated && found.All(each => each.Column.IsEmpty || each.Column is { Kind: ColumnKind.Number, Words: not null }),
         };
+    }
+
+    private bool ChooseLocalTime(string name, (string Site, SiteColumn Column)[] found)
+    {
+        if (!found.Any(each => each.Column.HasOffsets == true))
+        {
+            return false;
+        }
+
+        string[] others = [.. found.Where(each => each.Column is { HasOffsets: null, IsEmpty: false }).Select(each => each.Site)];
+        if (others is not [])
+        {
+            _notes.Add($"column \"{name}\": times with an offset are read as UTC, because {SchemaMerge.Have(others)} a file, an "
+                + "SQL source or an earlier release. If the local hour matters, supply local times without offsets at all sites");
+        }
+
+        return others is [];
     }
 
     private void NoteMissingWords()

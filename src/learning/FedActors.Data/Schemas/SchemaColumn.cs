@@ -16,6 +16,12 @@ internal sealed record SchemaColumn(string Name, ColumnKind Kind)
     /// <summary>The unit that follows each number in the files; null if there is none.</summary>
     public string? Unit { get; init; }
 
+    /// <summary>Null unless the column was an element of a vector at all sites.</summary>
+    public VectorSlot? Slot { get; init; }
+
+    /// <summary>Whether a time with an offset is read as its local clock shows it. Otherwise it becomes UTC.</summary>
+    public bool IsLocalTime { get; init; }
+
     /// <summary>The finite value that is subtracted from each number.</summary>
     public double Mean { get; init; }
 

@@ -74,6 +74,10 @@ internal sealed record SchemaColumnText(string Name, string Kind)
     /// <summary>The catch-all level for values that the schema does not list; null for none.</summary>
     public string? Other { get; init; }
 
+    public VectorSlot? Slot { get; init; }
+
+    public bool LocalTime { get; init; }
+
     public static SchemaColumnText Of(SchemaColumn column) => new(column.Name, NameOf(column.Kind))
     {
         Values = column.HasCategories ? column.Categories : null,
@@ -81,6 +85,8 @@ internal sealed record SchemaColumnText(string Name, string Kind)
         Deviation = column is { Deviation: 1, IsRaw: false } ? null : column.Deviation,
         Limit = column.Limit,
         Unit = column.Unit,
+        Slot = column.Slot,
+        LocalTime = column.IsLocalTime,
         Other = column.OtherCategory,
         Missing = column.FillCategory is { } word ? JsonSerializer.SerializeToElement(word, SchemaJsonContext.Default.String)
             : column.FillNumber is { } number ? JsonSerializer.SerializeToElement(number, SchemaJsonContext.Default.Double) : null,
@@ -93,6 +99,8 @@ internal sealed record SchemaColumnText(string Name, string Kind)
         Deviation = Deviation ?? 1,
         IsRaw = Mean == 0 && Deviation == 1,
         Unit = Unit,
+        Slot = Slot,
+        IsLocalTime = LocalTime,
         OtherCategory = Other,
         Limit = Limit is null or > 0 ? Limit : throw new JsonException(
             $"column \"{Name}\" sets \"limit\" to {Limit}; expected a number above 0."),

@@ -21,15 +21,17 @@ internal static class RowFingerprints
     /// <summary>Returns the hashes of rows with the given columns.</summary>
     public static ulong[] HashContents(IEnumerable<(int Index, string Item)> names, TableOptions options, IEnumerable<CellRows> rows)
     {
-        (int Place, ulong Name)[] columns = [.. names
+        (int Place, ulong Name, bool HasOffsets)[] columns = [.. names
             .Where(name => !RowIndex.IsIndexName(name.Item) && !DataRequest.Names(options.Ignored, name.Item))
-            .Select(name => (name.Index, Hash(Wording.Key(name.Item))))];
+            .Select(name => (name.Index, Hash(Wording.Key(name.Item)),
+                options.Supplied?.ElementAtOrDefault(name.Index) is { HasOffsets: true }))];
         return [.. rows.Select(row =>
         {
             ulong content = 0;
-            foreach ((int place, ulong name) in columns)
+            foreach ((int place, ulong name, bool hasOffsets) in columns)
             {
-                ReadOnlySpan<char> cell = row[place];
+                // Sites have stored the hashes of such times in UTC.
+                ReadOnlySpan<char> cell = hasOffsets ? TypedText.ConvertToUtc(row[place]) : row[place];
 
                 // Ignore a trailing ".0", which pandas adds to whole numbers as soon as the column has a missing value.
                 content += cell.IsEmpty ? 0 : Hash(cell is [.. var whole, '.', '0'] ? whole : cell, name);

@@ -18,13 +18,14 @@ internal sealed class SourceRows : IDisposable
 
         // Only a single file has a stable row order. In a folder, a new file may sort anywhere among the existing ones.
         HasLastingOrder = supplied?.HasLastingOrder ?? (!isSql && !Directory.Exists(path));
-        (SnapshotFile Rows, StoredType[] Types) result = isSql ? supplied?.Read() ?? SqlSource.Read(source.Sql) : default;
+        (SnapshotFile Rows, TableOptions Options) result =
+            isSql ? supplied?.Read(options) ?? SqlSource.Read(source.Sql, options) : default;
         _snapshot = isSql ? new(_ => result.Rows) : isCopied ? new(SnapshotFile.CopyOf) : null;
         try
         {
             // SQL query results always need row fingerprints, and their format is known in advance, so compute the fingerprints
             // on another thread during the scan.
-            options = (isSql ? SqlSource.AsWritten(options, result.Types) : options)
+            options = (isSql ? result.Options : options)
                 with { OpenFile = _snapshot is null ? null : _snapshot.Open };
 #pragma warning disable RS0030 // The fingerprints depend only on the rows, so computing them on another thread does not affect the result.
             Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0

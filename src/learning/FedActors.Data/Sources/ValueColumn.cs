@@ -10,9 +10,19 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
     /// <summary>The cells of free text, whose hashes are the values; null for any other column.</summary>
     public string[]? Texts { get; init; }
 
+    /// <summary>The times as their local clocks show them; null if no cell has an offset.</summary>
+    public double[]? LocalTimes { get; init; }
+
+    /// <summary>Whether a program's times have offsets; null if the run cannot choose their local time.</summary>
+    public bool? HasOffsets { get; init; }
+
+    /// <inheritdoc cref="SuppliedColumn.Slot"/>
+    public VectorSlot? Slot { get; init; }
+
     public ValueColumn Subset(int[] rows) => this with
     {
         Values = Array.ConvertAll(rows, row => Values[row]),
+        LocalTimes = LocalTimes is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
         Texts = Texts is { } cells ? Array.ConvertAll(rows, row => cells[row]) : null,
     };
 

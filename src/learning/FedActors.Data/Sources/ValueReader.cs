@@ -33,7 +33,8 @@ internal sealed class ValueReader
         ColumnEncoder[] absent = Array.FindAll(_encoders, each => cache.Find<ValueColumn>(KeyOf(each)) is null);
         ValueColumn[] parsed = absent is [] ? [] : Parse(absent);
         return Array.ConvertAll(_encoders, each =>
-            cache.Get(KeyOf(each), () => parsed[Array.IndexOf(absent, each)], column => 8L * column.Values.Length));
+            cache.Get(KeyOf(each), () => parsed[Array.IndexOf(absent, each)],
+                column => 8L * (column.Values.Length + (column.LocalTimes?.Length ?? 0))));
     }
 
     private ValueColumn[] Parse(ColumnEncoder[] encoders)
@@ -46,6 +47,8 @@ internal sealed class ValueReader
         (double[] plain, NumberSigns[] signs) = (new double[numeric.Length], new NumberSigns[numeric.Length]);
         NumberSigns[] thousands = [.. places.Select(place =>
             _table.Readings[place].OpenDecimal == '.' ? NumberSigns.CommaIsOpen : NumberSigns.PointIsOpen)];
+        int[] dates = [.. others.Where(i => encoders[i].Column.Kind == ColumnKind.Date)];
+        var localTimes = new double[]?[encoders.Length];
         foreach (CellRows cells in _table.EachRow())
         {
             RequireUnchanged(row < count);
@@ -66,12 +69,32 @@ internal sealed class ValueReader
                 values[column][row] = Read(encoders[column], cells);
             }
 
+            foreach (int column in dates)
+            {
+                ReadLocalTime(encoders[column], cells, values[column], row, ref localTimes[column]);
+            }
+
             row++;
         }
 
         RequireUnchanged(row == count);
         return [.. encoders.Select((encoder, i) =>
-            new ValueColumn(encoder.Profile!, values[i], encoder.Column.HasCategories ? encoder.Column.Categories : null))];
+            new ValueColumn(encoder.Profile!, values[i], encoder.Column.HasCategories ? encoder.Column.Categories : null)
+            {
+                LocalTimes = localTimes[i], Slot = _table.FindSupplied(encoder.Column.Name)?.Slot,
+            })];
+    }
+
+    /// <param name="local">Is created at the first cell that has an offset.</param>
+    private static void ReadLocalTime(ColumnEncoder encoder, CellRows cells, double[] utc, int row, ref double[]? local)
+    {
+        ReadOnlySpan<char> cell = cells[encoder.Place], clock = DateText.RemoveOffset(cell);
+        local?[row] = utc[row];
+        if (clock.Length < cell.Length && !double.IsNaN(utc[row]) && encoder.Read(clock, out double days) == 0)
+        {
+            local ??= [.. utc];
+            local[row] = days;
+        }
     }
 
     private void RequireUnchanged(bool holds)

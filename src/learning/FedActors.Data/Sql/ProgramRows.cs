@@ -3,7 +3,7 @@ namespace FedActors.Data.Sql;
 /// <summary>A table that a .NET program supplies. It takes the place of a query's result.</summary>
 /// <param name="Name">The name of the table in messages.</param>
 /// <param name="Write">Writes the header and the present rows.</param>
-internal sealed record ProgramRows(string Name, Action<RowWriter> Write)
+internal sealed record ProgramRows(string Name, Action<RowWriter, CancellationToken> Write)
 {
     /// <summary>Whether the rows keep their order, as those of a file do. Otherwise their content decides the split.</summary>
     public bool HasLastingOrder { get; init; }
@@ -17,29 +17,37 @@ internal sealed record ProgramRows(string Name, Action<RowWriter> Write)
     /// <summary>Receives an exception of the program's code, which a run sees only as a table that cannot be read.</summary>
     public Action<Exception>? Failed { get; init; }
 
-    /// <exception cref="MalformedInputException">The program's code fails, or supplies no row.</exception>
-    public (SnapshotFile Rows, StoredType[] Types) Read()
-    {
-        StoredType[]? types = null;
-        SnapshotFile rows = StaysInMemory ? SnapshotFile.WriteInMemory(WriteTo) : SnapshotFile.Write(WriteTo);
-        return (rows, types!);
+    /// <summary>Ends the reading between two rows.</summary>
+    public CancellationToken Cancellation { get; init; }
 
-        void WriteTo(Stream file) =>
-            types = WriteRows(file) ?? throw new MalformedInputException(Name, "there are no rows; expected at least one.");
+    /// <summary>Copies the rows, and returns the options adjusted to that copy.</summary>
+    /// <exception cref="MalformedInputException">The program's code fails, or supplies no usable rows.</exception>
+    public (SnapshotFile Rows, TableOptions Options) Read(TableOptions options)
+    {
+        SnapshotFile rows = StaysInMemory ? SnapshotFile.WriteInMemory(WriteTo) : SnapshotFile.Write(WriteTo);
+        return (rows, options);
+
+        void WriteTo(Stream file)
+        {
+            var writer = new RowWriter(file) { KeepsOffsets = true };
+            StoredType[] types =
+                WriteRows(writer) ?? throw new MalformedInputException(Name, "there are no rows; expected at least one.");
+            options = SqlSource.AsWritten(options, types) with { Supplied = writer.Columns };
+        }
     }
 
-    private StoredType[]? WriteRows(Stream file)
+    private StoredType[]? WriteRows(RowWriter writer)
     {
         try
         {
-            var writer = new RowWriter(file);
-            Write(writer);
+            Write(writer, Cancellation);
             return writer.Finish();
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             Failed?.Invoke(error);
-            throw new MalformedInputException(Name, $"the program's code failed with {error.GetType().Name}.");
+            throw new MalformedInputException(
+                Name, error is UnusableRowException ? error.Message : $"the program's code failed with {error.GetType().Name}.");
         }
     }
 }

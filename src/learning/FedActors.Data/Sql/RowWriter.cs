@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 
 namespace FedActors.Data.Sql;
@@ -11,25 +12,33 @@ internal sealed class RowWriter(Stream file)
 
     // In SQLite each value has its own type, so the values decide, not the declaration.
     private StoredType?[] _types = [];
+    private SuppliedColumn[] _columns = [];
     private bool _hasRow;
 
+    /// <summary>Whether times are written with their offsets. Otherwise they become UTC.</summary>
+    public bool KeepsOffsets { get; init; }
+
+    public IReadOnlyList<SuppliedColumn> Columns => _columns;
+
     /// <summary>Returns a value as a cell that parses unambiguously.</summary>
-    public static string FormatCell(object? value) => value switch
+    public static string FormatCell(object? value, bool keepsOffset = false) => value switch
     {
         DBNull => "",
         DateOnly day => TypedText.Of(day.ToDateTime(default)),
         TimeOnly time => TypedText.Of(time.ToTimeSpan()),
+        DateTimeOffset { Offset.Ticks: not 0 } time when keepsOffset => TypedText.FormatWithOffset(time),
         DateTimeOffset instant => TypedText.Of(instant.UtcDateTime),
         byte[] bytes => $"\\x{Convert.ToHexStringLower(bytes)}",
-        Array items => $"{{{string.Join(',', items.Cast<object?>().Select(FormatCell))}}}",
+        Array items => $"{{{string.Join(',', items.Cast<object?>().Select(item => FormatCell(item)))}}}",
         _ => TypedText.Of(value),
     };
 
     /// <summary>
     /// Names are always quoted, so that the first bytes cannot be mistaken for the signature of another format.
     /// </summary>
-    public void WriteHeader(IReadOnlyList<string> names)
+    public void WriteHeader(IReadOnlyList<string> names, IReadOnlyList<VectorSlot?>? slots = null)
     {
+        _columns = [.. names.Select((_, column) => new SuppliedColumn(slots?[column], HasOffsets: false))];
         _types = new StoredType?[names.Count];
         _text.Write($"{string.Join(',', names.Select(Quote))}\n");
         _text.Flush();
@@ -44,7 +53,7 @@ internal sealed class RowWriter(Stream file)
         for (int column = 0; column < values.Length; column++)
         {
             NoteType(column, values[column]);
-            string cell = FormatCell(values[column]);
+            string cell = FormatCell(values[column], KeepsOffsets);
             _text.Write(cell.AsSpan().ContainsAny(NeedQuotes) ? Quote(cell) : cell);
             _text.Write(column + 1 < values.Length ? ',' : '\n');
         }
@@ -54,31 +63,24 @@ internal sealed class RowWriter(Stream file)
     public void WriteAll(DbDataReader result, CancellationToken cancellation)
     {
         WriteHeader(result);
-        foreach (object?[] values in ReadRows(result))
+        Func<IDataRecord, object?>[] readers = [.. Enumerable.Range(0, result.FieldCount).Select(at => CreateReader(result, at))];
+        while (readers.Length > 0 && result.Read())
         {
             cancellation.ThrowIfCancellationRequested();
-            WriteRow(values);
+            WriteRow(Array.ConvertAll(readers, read => read(result)));
         }
     }
 
-    /// <summary>Yields the values of each row of a result, always in the same array.</summary>
-    public static IEnumerable<object?[]> ReadRows(DbDataReader result)
+    /// <summary>Returns a function that reads one column of a result's rows.</summary>
+    public static Func<IDataRecord, object?> CreateReader(IDataRecord result, int column)
     {
-        var values = new object?[result.FieldCount];
-
         // SQLite returns 0 and 1 for a column that is declared as Boolean.
-        bool[] isFlag = [.. Enumerable.Range(0, values.Length)
-            .Select(column => result.GetDataTypeName(column).StartsWith("bool", StringComparison.OrdinalIgnoreCase))];
-        while (values.Length > 0 && result.Read())
+        bool isFlag = result.GetDataTypeName(column).StartsWith("bool", StringComparison.OrdinalIgnoreCase);
+        return row => row.GetValue(column) switch
         {
-            for (int column = 0; column < values.Length; column++)
-            {
-                object value = result.GetValue(column);
-                values[column] = isFlag[column] && value is long flag and (0 or 1) ? flag == 1 : value;
-            }
-
-            yield return values;
-        }
+            long flag and (0 or 1) when isFlag => flag == 1,
+            var value => value,
+        };
     }
 
     /// <summary>Flushes the text, and returns the types of the columns, or null if there is no row.</summary>
@@ -97,10 +99,15 @@ internal sealed class RowWriter(Stream file)
             return;
         }
 
+        if (value is DateTimeOffset { Offset.Ticks: not 0 } && !_columns[column].HasOffsets)
+        {
+            _columns[column] = _columns[column] with { HasOffsets = true };
+        }
+
         StoredType type = value switch
         {
             string => StoredType.Text,
-            Enum => StoredType.Levels,
+            Enum or NamedLevel => StoredType.Levels,
             _ when Convert.GetTypeCode(value) is >= TypeCode.SByte and <= TypeCode.Decimal => StoredType.Number,
             _ => StoredType.Other,
         };

@@ -17,7 +17,7 @@ internal static class SqlSource
     };
 
     /// <exception cref="MalformedInputException">The database cannot be reached, or the query fails or returns no row.</exception>
-    public static (SnapshotFile Rows, StoredType[] Types) Read(SqlOptions sql)
+    public static (SnapshotFile Rows, TableOptions Options) Read(SqlOptions sql, TableOptions options)
     {
         using DbConnection connection = SqlConnections.Create(sql);
         string secrets = connection.ConnectionString, query = sql.Query!.TrimEnd(';', ' ', '\t', '\r', '\n');
@@ -31,7 +31,7 @@ internal static class SqlSource
                     ? PostgresCopy.Write(postgres, query, sql.Timeout, file) : Write(connection, query, sql.Timeout, file))
                 ?? throw new MalformedInputException(Name,
                     "the query returned no rows. Expected a SELECT statement that returns at least one row."));
-            return (rows, types!);
+            return (rows, AsWritten(options, types!));
         }
         catch (Exception error) when (error is not (MalformedInputException or OutOfMemoryException))
         {

@@ -79,6 +79,7 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
     {
         NumberSigns signs = NumberSigns.None;
         DateSigns dates = DateSigns.None;
+        cell = column.IsLocalTime ? DateText.RemoveOffset(cell) : cell;
         bool isRead = column.Kind == ColumnKind.Date
             ? DateText.TryRead(cell, reading.OpenDates, out number, ref dates)
             : NumberText.TryRead(UnitText.Without(cell, _unit), _openDecimal, out number, ref signs);

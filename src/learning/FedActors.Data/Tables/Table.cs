@@ -190,6 +190,9 @@ internal sealed class Table
         return _places.TryGetValue(Wording.Key(name), out int place) ? place : null;
     }
 
+    /// <summary>Returns null unless a program has supplied the column.</summary>
+    internal SuppliedColumn? FindSupplied(string name) => Options.Supplied?.ElementAtOrDefault(PlaceOf(name) ?? -1);
+
     internal CachedRows? TakeKept()
     {
         CachedRows? kept = Kept;

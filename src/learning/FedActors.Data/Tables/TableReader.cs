@@ -28,6 +28,13 @@ internal sealed class TableReader
         _groups = _options.Group is { } group && needsLabel ? new GroupColumn(PlaceOf(group), new Cells(_options.MissingWords)) : null;
         _filled = new long[_columns.Length];
         _encoder.RequireClear(_label is null ? _columns : [.. _columns, _label], encoder => encoder.Profile?.Doubt);
+        foreach (SchemaColumn column in schema.Columns)
+        {
+            if (column.Slot?.FindMisfit(table.FindSupplied(column.Name)?.Slot) is { } misfit)
+            {
+                throw new DataRequestException(table.Profile.Source, misfit, misfit);
+            }
+        }
     }
 
     public TableRows Run()

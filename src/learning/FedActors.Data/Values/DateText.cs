@@ -51,6 +51,11 @@ internal static class DateText
             return WithColons(text) is { } plain ? TryRead(plain, openOrder, out days, ref signs) : TryReadDay(text, openOrder, out days, ref signs);
         }
 
+        if (TryReadTimeSpan(text, time, out days))
+        {
+            return true;
+        }
+
         // The time begins with the digits before the first colon.
         int start = time;
         while (start > 0 && char.IsAsciiDigit(text[start - 1]))
@@ -112,6 +117,28 @@ internal static class DateText
         text = text.TrimEnd("+, ");
         return text.IndexOf(' ') is > 0 and var gap && text[gap..] is " day" or " days"
             && int.TryParse(text[..gap], NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo, out days);
+    }
+
+    /// <summary>Removes the offset from a time such as 2024-02-01T13:45+02:00. Other text stays as it is.</summary>
+    public static ReadOnlySpan<char> RemoveOffset(ReadOnlySpan<char> text)
+    {
+        (int colon, int sign) = (text.IndexOf(':'), text.LastIndexOfAny('+', '-'));
+        return colon >= 0 && sign > colon ? text[..sign].TrimEnd() : text;
+    }
+
+    /// <summary>Parses a duration with days as .NET prints it, such as 1.02:30:00.</summary>
+    private static bool TryReadTimeSpan(ReadOnlySpan<char> text, int colon, out double days)
+    {
+        days = 0;
+        if (text[..colon].Count('.') != 1 || text.Count(':') != 2
+            || !TimeSpan.TryParseExact(text, "c", DateTimeFormatInfo.InvariantInfo, out TimeSpan time))
+        {
+            return false;
+        }
+
+        // The number must equal that of the typed value to the last digit.
+        DateSigns signs = DateSigns.None;
+        return Math.Abs(time.TotalHours) < HoursMax && TryRead(TypedText.Of(time), default, out days, ref signs);
     }
 
     /// <summary>Removes a leading weekday and a trailing word for "o'clock", as in "Thu, 1.2.2024 13:45 Uhr".</summary>

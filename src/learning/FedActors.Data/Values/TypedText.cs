@@ -3,6 +3,8 @@ namespace FedActors.Data.Values;
 /// <summary>Formats typed values as text that parses unambiguously.</summary>
 internal static class TypedText
 {
+    private const string WithOffset = "yyyy-MM-ddTHH:mm:ss.fffzzz";
+
     public static string Of(object? value) => value switch
     {
         null => "",
@@ -15,6 +17,14 @@ internal static class TypedText
         IFormattable other => other.ToString(null, NumberFormatInfo.InvariantInfo),
         _ => value.ToString()?.Trim() ?? "",
     };
+
+    public static string FormatWithOffset(DateTimeOffset time) => time.ToString(WithOffset, DateTimeFormatInfo.InvariantInfo);
+
+    /// <summary>Returns a cell from <see cref="FormatWithOffset"/> in UTC, and any other cell as it is.</summary>
+    public static ReadOnlySpan<char> ConvertToUtc(ReadOnlySpan<char> cell) =>
+        DateTimeOffset.TryParseExact(cell, WithOffset, DateTimeFormatInfo.InvariantInfo, default, out DateTimeOffset time)
+            ? Of(time.UtcDateTime)
+            : cell;
 
     /// <summary>Appends a zero to a number with three decimals: 1.234 could be read as 1234, but 1.2340 cannot.</summary>
     public static string Unambiguous(string number) =>

@@ -21,5 +21,8 @@ internal sealed record Prediction(long Line, IReadOnlyList<string> Kept)
     /// <summary>Why the row cannot be scored; null if it was scored.</summary>
     public string? Problem { get; init; }
 
+    /// <inheritdoc cref="RowGaps.DescribeUnknown"/>
+    public string? Warning { get; init; }
+
     public Explanation? Explanation { get; init; }
 }

@@ -103,7 +103,7 @@ internal sealed class RowEncoder
         }
 
         block.Truths[row] = _label is null ? double.NaN : ReadTruth(_label, rows[_label.Place]);
-        return new EncodedRow(rows.Line, CopyCells(rows, _kept));
+        return new EncodedRow(rows.Line, CopyCells(rows, _kept), _gaps.DescribeUnknown());
     }
 
     private static string[] CopyCells(CellRows rows, int[] places)

@@ -15,6 +15,18 @@ internal sealed class RowGaps(ColumnEncoder[] columns, ModelFeatures features, b
     /// <summary>The row's cells that count as missing, with the text of those that the model does not know.</summary>
     public IReadOnlyList<(string Column, string? Unknown)> Filled => _filled;
 
+    /// <summary>Names the row's values that count as missing because the model does not know them; null if none do.</summary>
+    public string? DescribeUnknown()
+    {
+        if (!_filled.Exists(gap => gap.Unknown is not null))
+        {
+            return null;
+        }
+
+        return string.Join("; ", _filled.Where(gap => gap.Unknown is not null)
+            .Select(gap => $"{gap.Column}: \"{gap.Unknown}\" is unknown to the model, and counts as missing"));
+    }
+
     public void BeginRow()
     {
         Problem = null;
@@ -46,7 +58,9 @@ internal sealed class RowGaps(ColumnEncoder[] columns, ModelFeatures features, b
         Problem = problem;
         if (Problem is null)
         {
-            _filled.Add((name, gap == CellGap.Unknown ? text : null));
+            string? infinite =
+                row.TryGetNumber(encoder.Place, out double number) && double.IsInfinity(number) ? "infinity" : null;
+            _filled.Add((name, gap == CellGap.Unknown ? text : infinite));
         }
 
         return Problem is null;

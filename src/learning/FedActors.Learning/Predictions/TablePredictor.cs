@@ -119,6 +119,7 @@ internal class TablePredictor : IPredictor
         return new Prediction(read.Line, read.Kept)
         {
             Scores = scores,
+            Warning = read.Warning,
             Class = isClass ? Array.IndexOf(scores, scores.Max()) : -1,
             Truth = isKnown && isClass ? (int)truth : -1,
             Explanation = _explainer?.Explain(block, row),

@@ -44,6 +44,9 @@ internal sealed record TableOptions
     /// <summary>The type of each column of a query's result; null for a file.</summary>
     public IReadOnlyList<StoredType>? StoredTypes { get; init; }
 
+    /// <summary>The columns of a program's rows; null for any other source.</summary>
+    public IReadOnlyList<SuppliedColumn>? Supplied { get; init; }
+
     /// <summary>The number of non-empty rows at the end that are not data; null to detect them.</summary>
     public int? FooterRows { get; init; }
 
