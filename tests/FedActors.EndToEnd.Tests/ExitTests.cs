@@ -49,7 +49,9 @@ public sealed partial class ExitTests
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
-        [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver Unit Words",
+        [typeof(SiteColumn)] =
+            "HasOffsets HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver Slot Unit Words",
+        [typeof(SiteColumn).GetProperty("Slot")!.PropertyType] = "Index Length Name Vector",
         [typeof(JudgedModel)] =
             "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasGroups HasMetrics IsReversed Magnitudes Outputs",
         [typeof(FedActors.Federation.Tasks.ColumnMagnitude)] = "Column IsLabel Magnitude",
