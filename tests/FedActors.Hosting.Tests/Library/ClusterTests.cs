@@ -114,12 +114,11 @@ public sealed class ClusterTests : LibraryTest
         Job job = Job.Regress("Cost", ModelType.Auto);
 
         FederatedModel model = (await cluster.RunAsync(job.With("data.set", "shifts"), Cancellation)).Model;
-        var error = await Assert.ThrowsAnyAsync<FedActorsException>(
-            () => cluster.RunAsync(Job.Regress("Cost") with { Name = "slots" }, Cancellation));
+        await using Run waiting = await cluster.StartAsync(Job.Regress("Cost") with { Name = "slots" }, Cancellation);
 
         Assert.InRange(model.Predict("""{"at": "2025-01-03T15:00:00+08:00", "scan": [120]}""").Value!.Value, 14, 17);
         Assert.Contains("the model needs 1", model.Predict("""{"at": null, "scan": [120, 80]}""").Problem);
-        Assert.Contains("\"weight\" in slot 1 at south", error.Message);
+        await Log.WaitForAsync("\"weight\" in slot 1 at south");
     }
 
     [Fact]
