@@ -3,17 +3,31 @@ namespace FedActors;
 /// <summary>A started job. It is thread-safe.</summary>
 public sealed class Run : IAsyncDisposable
 {
-    private readonly RunHandle _handle;
+    // Null if the run had ended when it was created.
+    private readonly RunHandle? _handle;
     private readonly RoundFeed _rounds = new();
     private readonly CancellationTokenSource _disposal = new();
     private readonly Task<RunResult> _result;
+
+    /// <summary>Creates a run that has ended with this result, for a fake <see cref="IFederation"/>.</summary>
+    public Run(RunResult result)
+    {
+        ArgumentNullException.ThrowIfNull(result);
+        (Name, _result) = (result.Name, Task.FromResult(result));
+        foreach (Round round in result.Rounds)
+        {
+            _rounds.Add(round);
+        }
+
+        _rounds.Close();
+    }
 
     /// <param name="cues">What the scenario scripts, by the name of its subject.</param>
     internal Run(string name, RunHandle handle, UserFailure failure, IReadOnlyList<NamedCue> cues)
     {
         (Name, _handle) = (name, handle);
         failure.Stop = () => handle.Stop();
-        _result = OwnThread.Run(() => Follow(failure, cues));
+        _result = OwnThread.Run(() => Follow(handle, failure, cues));
     }
 
     /// <summary>The run's name.</summary>
@@ -44,7 +58,7 @@ public sealed class Run : IAsyncDisposable
     {
         if (!HasEnded)
         {
-            _handle.Stop(cancellationToken);
+            _handle!.Stop(cancellationToken);
         }
 
         return true;
@@ -57,21 +71,21 @@ public sealed class Run : IAsyncDisposable
         await ((Task)_result).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private RunResult Follow(UserFailure failure, IReadOnlyList<NamedCue> cues)
+    private RunResult Follow(RunHandle handle, UserFailure failure, IReadOnlyList<NamedCue> cues)
     {
         try
         {
             return failure.Translate(() =>
             {
-                Runs.Runners.RunResult ended = _handle.Wait(row => _rounds.Add(new Round(row)), _disposal.Token);
+                Runs.Runners.RunResult ended = handle.Wait(row => _rounds.Add(new Round(row)), _disposal.Token);
                 _disposal.Token.ThrowIfCancellationRequested();
-                return new ResultReader(_handle, _rounds.ToArray(), cues, _disposal.Token).Read(ended);
+                return new ResultReader(handle, _rounds.ToArray(), cues, _disposal.Token).Read(ended);
             });
         }
         finally
         {
             _rounds.Close();
-            _handle.Dispose();
+            handle.Dispose();
         }
     }
 }

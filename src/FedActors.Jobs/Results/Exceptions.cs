@@ -3,7 +3,8 @@ namespace FedActors;
 /// <summary>A job, its sites or its rows are invalid. Nothing has been trained.</summary>
 public sealed class InvalidJobException : FedActorsException
 {
-    internal InvalidJobException(IReadOnlyList<string> causes, Exception? cause = null)
+    /// <summary>Creates the exception, whose message has a line for each cause.</summary>
+    public InvalidJobException(IReadOnlyList<string> causes, Exception? cause = null)
         : base(string.Join('\n', causes), cause) => Causes = causes;
 
     /// <summary>Each cause, with its fix.</summary>
@@ -11,19 +12,9 @@ public sealed class InvalidJobException : FedActorsException
 }
 
 /// <summary>A run cannot use its data or its code, or has ended without a result.</summary>
-public sealed class RunFailedException : FedActorsException
-{
-    internal RunFailedException(string message, Exception? cause = null)
-        : base(message, cause)
-    {
-    }
-}
+/// <inheritdoc cref="InvalidModelException" path="/param"/>
+public sealed class RunFailedException(string message, Exception? cause = null) : FedActorsException(message, cause);
 
 /// <summary>A kit is unusable, no seed node answers, or a seed node refuses a request.</summary>
-public sealed class ClusterException : FedActorsException
-{
-    internal ClusterException(string message, Exception cause)
-        : base(message, cause)
-    {
-    }
-}
+/// <inheritdoc cref="InvalidModelException" path="/param"/>
+public sealed class ClusterException(string message, Exception? cause = null) : FedActorsException(message, cause);

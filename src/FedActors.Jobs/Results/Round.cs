@@ -4,47 +4,58 @@ namespace FedActors;
 /// <remarks>Its lists of names are empty under client-level privacy, and if it asked more than 100 sites.</remarks>
 public sealed class Round
 {
-    private readonly RoundRow _row;
+    // Null in a round that a test has created.
+    private readonly RoundRow? _row;
 
-    internal Round(RoundRow row) => _row = row;
+    /// <summary>Creates a round for a fake <see cref="IFederation"/>.</summary>
+    public Round(int number) => Number = number;
+
+    internal Round(RoundRow row)
+    {
+        (_row, Number, Duration, LeaderEpoch) = (row, row.Round, row.ClosedAt - row.StartedAt, row.Epoch);
+        (TrainingLoss, ValidationLoss, Metrics) = (row.TrainLoss, row.ValidationLoss, row.NamedMetrics ?? Metrics);
+        (Contributors, Stragglers) = (row.Sites?.Counted ?? [], row.Sites?.Stragglers ?? []);
+        (Dropouts, Refused) = (row.Sites?.Dropouts ?? [], row.Sites?.Refused ?? []);
+    }
 
     /// <summary>The round's number, from 1.</summary>
-    public int Number => _row.Round;
+    public int Number { get; }
 
     /// <summary>How long the round took. In simulation, this is virtual time.</summary>
-    public TimeSpan Duration => _row.ClosedAt - _row.StartedAt;
+    public TimeSpan Duration { get; init; }
 
     /// <summary>Which leader committed the round. The number grows with each failover.</summary>
-    public long LeaderEpoch => _row.Epoch;
+    public long LeaderEpoch { get; init; }
 
     /// <summary>The sites' mean loss while they trained; null if the run's protections withhold it.</summary>
-    public double? TrainingLoss => _row.TrainLoss;
+    public double? TrainingLoss { get; init; }
 
     /// <summary>The loss on the rows that the sites hold out to decide when to stop; null if the run has none.</summary>
-    public double? ValidationLoss => _row.ValidationLoss;
+    public double? ValidationLoss { get; init; }
 
     /// <summary>What your own code has reported, by name. The names from training begin with <c>train_</c>.</summary>
-    public IReadOnlyDictionary<string, double> Metrics =>
-        _row.NamedMetrics ?? System.Collections.ObjectModel.ReadOnlyDictionary<string, double>.Empty;
+    public IReadOnlyDictionary<string, double> Metrics { get; init; } =
+        System.Collections.ObjectModel.ReadOnlyDictionary<string, double>.Empty;
 
     /// <summary>The sites whose updates are in the round's model.</summary>
-    public IReadOnlyList<string> Contributors => _row.Sites?.Counted ?? [];
+    public IReadOnlyList<string> Contributors { get; init; } = [];
 
     /// <summary>The sites that were still working when the round closed.</summary>
-    public IReadOnlyList<string> Stragglers => _row.Sites?.Stragglers ?? [];
+    public IReadOnlyList<string> Stragglers { get; init; } = [];
 
     /// <summary>The sites that were lost during the round, or declined their task.</summary>
-    public IReadOnlyList<string> Dropouts => _row.Sites?.Dropouts ?? [];
+    public IReadOnlyList<string> Dropouts { get; init; } = [];
 
     /// <summary>The sites whose updates were invalid.</summary>
-    public IReadOnlyList<string> Refused => _row.Sites?.Refused ?? [];
+    public IReadOnlyList<string> Refused { get; init; } = [];
 
-    internal DateTimeOffset ClosedAt => _row.ClosedAt;
+    internal DateTimeOffset ClosedAt => _row!.ClosedAt;
 
     /// <summary>Returns one line for a log.</summary>
     public override string ToString()
     {
         string loss = TrainingLoss is null ? "" : $", training loss {TrainingLoss:G4}";
-        return $"round {Number}: {Figures.Count(_row.Accepted, "update")} of {_row.Asked}{loss}";
+        int asked = _row?.Asked ?? Contributors.Count + Stragglers.Count + Dropouts.Count + Refused.Count;
+        return $"round {Number}: {Figures.Count(_row?.Accepted ?? Contributors.Count, "update")} of {asked}{loss}";
     }
 }

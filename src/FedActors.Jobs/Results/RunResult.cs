@@ -8,6 +8,12 @@ public sealed class RunResult
     private readonly FederatedModel? _model;
     private readonly string _whyNoModel;
 
+    /// <summary>Creates the result of a finished run for a fake <see cref="IFederation"/>.</summary>
+    public RunResult(string name, FederatedModel? model = null)
+        : this(name, RunEnding.Finished, rounds: [], model, $"The result of {name} was created without a model.")
+    {
+    }
+
     internal RunResult(string name, RunEnding ending, IReadOnlyList<Round> rounds, FederatedModel? model, string whyNoModel) =>
         (Name, Ending, Rounds, _model, _whyNoModel) = (name, ending, rounds, model, whyNoModel);
 
@@ -15,10 +21,10 @@ public sealed class RunResult
     public string Name { get; }
 
     /// <summary>Whether the run has reached its end.</summary>
-    public RunEnding Ending { get; }
+    public RunEnding Ending { get; init; }
 
     /// <summary>All committed rounds, in order.</summary>
-    public IReadOnlyList<Round> Rounds { get; }
+    public IReadOnlyList<Round> Rounds { get; init; }
 
     /// <summary>Whether the run has exactly one model. A description of columns has none.</summary>
     public bool HasModel => _model is not null;
@@ -41,16 +47,16 @@ public sealed class RunResult
     /// Sites withhold figures that rest on few rows, so any score can be missing or omit sites. The finding
     /// <c>scores-incomplete</c> then says why, and so does the <see cref="KeyNotFoundException"/> of a missing score.
     /// </remarks>
-    public IReadOnlyDictionary<string, Score> Scores { get; internal init; } = new Dictionary<string, Score>();
+    public IReadOnlyDictionary<string, Score> Scores { get; init; } = new Dictionary<string, Score>();
 
     /// <summary>The warnings about the model and the data. Read them before you use the model.</summary>
-    public IReadOnlyList<RunFinding> Findings { get; internal init; } = [];
+    public IReadOnlyList<RunFinding> Findings { get; init; } = [];
 
     /// <summary>How each site took part; empty if that is secret, and for an analysis in a local federation.</summary>
-    public IReadOnlyList<SiteParticipation> Sites { get; internal init; } = [];
+    public IReadOnlyList<SiteParticipation> Sites { get; init; } = [];
 
     /// <summary>The estimates and tables of each analysis; empty if the run trained a network.</summary>
-    public IReadOnlyList<AnalysisResult> Analyses { get; internal init; } = [];
+    public IReadOnlyList<AnalysisResult> Analyses { get; init; } = [];
 
     /// <summary>Returns the round with this number, from 1.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The run has not committed that round.</exception>
@@ -97,8 +103,8 @@ public sealed record RunFinding(string Kind, string Message);
 public sealed record SiteParticipation(string Name, int RoundsCounted, int RoundsMissed, double? TaskShare)
 {
     /// <summary>Whether the model has learnt from the site. A fit that begins again loses the sites that have left.</summary>
-    public bool HasTrained { get; internal init; }
+    public bool HasTrained { get; init; }
 
     /// <summary>Whether the site took part in the final scores; null if the run does not record that.</summary>
-    public bool? HasScored { get; internal init; }
+    public bool? HasScored { get; init; }
 }

@@ -1,13 +1,18 @@
 namespace FedActors;
 
 /// <summary>A model's answer for one row or image.</summary>
+/// <remarks>A client can deserialise it, and a test can write <c>new Prediction { Class = "yes" }</c>.</remarks>
 public sealed class Prediction
 {
     // The rows of a batch share one array.
-    private readonly ArraySegment<double> _scores;
-    private readonly int _class = -1;
+    private readonly ArraySegment<double> _scores = ArraySegment<double>.Empty;
 
-    internal Prediction(string problem) => (_scores, Problem) = (ArraySegment<double>.Empty, problem);
+    /// <summary>Creates an empty answer.</summary>
+    public Prediction()
+    {
+    }
+
+    internal Prediction(string problem) => Problem = problem;
 
     /// <param name="scores">The probability of each class, or the model's values if it has no classes.</param>
     internal Prediction(ArraySegment<double> scores, IReadOnlyList<string> classes)
@@ -15,35 +20,36 @@ public sealed class Prediction
         _scores = scores;
         if (classes.Count == 0)
         {
+            Value = scores.Count == 0 ? null : scores[0];
             return;
         }
 
-        _class = 0;
+        int best = 0;
         for (int index = 1; index < scores.Count; index++)
         {
-            _class = scores[index] > scores[_class] ? index : _class;
+            best = scores[index] > scores[best] ? index : best;
         }
 
-        Class = classes[_class];
+        (Class, Probability) = (classes[best], scores[best]);
     }
 
     /// <summary>The most probable class. It is null if the model predicts a number, or if there is a problem.</summary>
-    public string? Class { get; }
+    public string? Class { get; init; }
 
     /// <summary>The probability of <see cref="Class"/>.</summary>
-    public double? Probability => _class < 0 ? null : _scores[_class];
+    public double? Probability { get; init; }
 
     /// <summary>The predicted number, in the label's units. It is null for a class, or if there is a problem.</summary>
-    public double? Value => _class >= 0 || _scores.Count == 0 ? null : _scores[0];
+    public double? Value { get; init; }
 
     /// <summary>
     /// The probability of each of <see cref="FederatedModel.Classes"/>, or all numbers that the model returns. A Cox model
     /// returns the log hazard ratio and the hazard ratio.
     /// </summary>
-    public IReadOnlyList<double> Scores => _scores;
+    public IReadOnlyList<double> Scores { get => _scores; init => _scores = value?.ToArray() ?? []; }
 
     /// <summary>Why the row could not be scored, such as a missing value without a replacement; null if it was scored.</summary>
-    public string? Problem { get; }
+    public string? Problem { get; init; }
 
     /// <summary>Returns the class with its probability, the number, or the problem.</summary>
     public override string ToString() => Problem ?? (Class is null ? $"{Value:G6}" : $"{Class} ({Probability:0.000})");
