@@ -35,7 +35,7 @@ public sealed class FederatedModel
     public string? Label => Schema?.Label.Name is { } name and not DataRequest.NoLabel ? name : null;
 
     /// <summary>The classes, in the order of <see cref="Prediction.Scores"/>; empty if the model predicts a number.</summary>
-    public IReadOnlyList<string> Classes => Schema?.Label.Classes ?? [];
+    public IReadOnlyList<string> Classes => _engine.Classes is [_, ..] scored ? scored : Schema?.Label.Classes ?? [];
 
     /// <summary>The columns that the model reads, in the order of <see cref="Encode{TRow}"/>.</summary>
     public IReadOnlyList<string> Columns => field ??= _engine.Columns;
@@ -128,6 +128,19 @@ public sealed class FederatedModel
 
         return model;
     });
+
+    /// <summary>Returns a model whose scores begin with these classes, in this order.</summary>
+    internal FederatedModel OrderClasses(IReadOnlyList<string> first)
+    {
+        string[] own = [.. _engine.Classes], ordered = [.. first.Intersect(own).Union(own)];
+        if (ordered.SequenceEqual(own))
+        {
+            return this;
+        }
+
+        TableModel model = _engine.Model! with { ScoreOrder = [.. ordered.Select(name => Array.IndexOf(own, name))] };
+        return WithEngine(_engine with { Model = model, Classes = ordered });
+    }
 
     internal FederatedModel WithEngine(ModelEngine engine) => new(_content, Saved, engine);
 

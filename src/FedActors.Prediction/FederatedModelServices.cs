@@ -8,13 +8,15 @@ namespace FedActors;
 public static class FederatedModelServices
 {
     /// <summary>
-    /// Registers a singleton <see cref="IFederatedModel{TRow}"/>, which reads its file when it is first resolved.
+    /// Registers a singleton <see cref="IFederatedModel{TRow}"/>. It reads its file when the host starts or, without a host,
+    /// when it is first resolved.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="path">The model file.</param>
     /// <param name="reload">
     /// Whether to look at the file every second, and to serve each new model. The file need not exist yet. A model that is
-    /// damaged, needs other columns or predicts something else is logged as an error, and the old one keeps serving.
+    /// damaged, needs other columns or predicts something else is logged as an error, and the old one keeps serving. Each class
+    /// keeps its place in the scores.
     /// </param>
     /// <param name="prepare">Is applied to each model, for example to give it its network.</param>
     /// <param name="key">A service key, if several models score the same type.</param>
@@ -30,6 +32,7 @@ public static class FederatedModelServices
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         string file = Path.GetFullPath(path);
+        HostStart.Add(services, provider => provider.GetKeyedService<IFederatedModel<TRow>>(key));
         return services.AddKeyedSingleton<IFederatedModel<TRow>>(key, (provider, _) =>
         {
             ILogger log = provider.GetService<ILoggerFactory>()?.CreateLogger("FedActors.Prediction") ?? NullLogger.Instance;

@@ -17,6 +17,11 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
     private volatile FederatedModel? _current;
     private string _problem;
     private FileStamp? _seen;
+    private (FileStamp? Stamp, string Problem) _reported;
+
+    // The number of looks at the file since it was refused.
+    private int _looks;
+    private FileState _state;
 
     /// <param name="watch">The clock for reloading; null to read the file only once.</param>
     public ServedModel(string path, Func<FederatedModel, FederatedModel> prepare, TimeProvider? watch, ILogger log)
@@ -36,6 +41,8 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
 
         _timer = watch.CreateTimer(_ => Reload(), null, Interval, Interval);
     }
+
+    private enum FileState { Unread, Refused, Served }
 
     public FederatedModel? Current => _current;
 
@@ -61,9 +68,7 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
         catch (Exception error)
         {
             // The user's own network may throw anything, and an exception on a timer's thread would end the application.
-            _problem = error.Message;
-            _log.LogError(
-                error is InvalidModelException ? null : error, "The new {Path} is not served: {Problem}", _path, error.Message);
+            Report(error);
         }
         finally
         {
@@ -74,20 +79,49 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
     private void ReplaceIfChanged()
     {
         FileStamp? stamp = FileStamp.Read(_path);
-        if (stamp is null || stamp == _seen)
+        if (stamp is null)
         {
             return;
         }
 
-        _seen = stamp;
+        if (stamp != _seen)
+        {
+            (_seen, _state, _looks) = (stamp, FileState.Unread, 0);
+        }
+
+        // A refused file may have been incomplete, or its network missing. Loading can be costly, so the pauses double.
+        if (_state == FileState.Served || (_state == FileState.Refused && !int.IsPow2(++_looks)))
+        {
+            return;
+        }
+
         FederatedModel next = Read();
 
         // Otherwise the file is still being written, and the next look reads it again.
         if (FileStamp.Read(_path) == stamp)
         {
-            _current = next;
+            (_current, _state) = (next, FileState.Served);
             _log.LogInformation("Serving model {Digest} from {Path}.", next.Digest[..12], _path);
         }
+    }
+
+    private void Report(Exception error)
+    {
+        bool isUnreadable = error.GetBaseException() is IOException or UnauthorizedAccessException;
+        (_problem, _state) = (error.Message, isUnreadable ? FileState.Unread : FileState.Refused);
+        if (_reported == (_seen, _problem))
+        {
+            return;
+        }
+
+        _reported = (_seen, _problem);
+        if (isUnreadable)
+        {
+            _log.LogWarning("The new {Path} cannot be read yet, and is tried again: {Problem}", _path, _problem);
+            return;
+        }
+
+        _log.LogError(error is InvalidModelException ? null : error, "The new {Path} is not served: {Problem}", _path, _problem);
     }
 
     private FederatedModel Read()
@@ -98,7 +132,7 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
             RequireSameTask(loaded, served);
         }
 
-        FederatedModel next = _prepare(loaded);
+        FederatedModel next = _prepare(loaded).OrderClasses(_current?.Classes ?? []);
         next.FindScorer<TRow>();
         return next;
     }

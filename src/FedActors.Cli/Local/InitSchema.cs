@@ -25,7 +25,7 @@ internal static class InitSchema
 
         try
         {
-            Schema schema = Merge(plan).InOrder(run.Data.ColumnOrder);
+            Schema schema = SchemaOrder.Arrange(Merge(plan), run);
             ModelFit.Require(run, schema);
             if (run.Model.IsBuiltInNetwork)
             {

@@ -134,7 +134,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             (string, SiteTable)[] described =
                 [.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))];
             draft = described.Length == 0 ? null : new SchemaMerge(described, run.Options.Data.Schema).Run();
-            draft = draft is null ? null : draft with { Schema = draft.Schema.InOrder(run.Options.Data.ColumnOrder) };
+            draft = draft is null ? null : draft with { Schema = SchemaOrder.Arrange(draft.Schema, run.Options) };
             ModelFit.Require(run.Options, draft?.Schema);
             return true;
         }

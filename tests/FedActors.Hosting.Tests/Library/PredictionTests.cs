@@ -154,15 +154,4 @@ public sealed class PredictionTests : LibraryTest
     private sealed record Sale(DateOnly Day, int? Sold);
 
     private sealed record Admission(int Age, bool Smoker);
-
-    private sealed class ManualTimer : TimeProvider
-    {
-        public Action Fire { get; private set; } = () => { };
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Fire = () => callback(state);
-            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
-        }
-    }
 }

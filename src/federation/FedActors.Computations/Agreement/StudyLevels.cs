@@ -47,8 +47,12 @@ internal static class StudyLevels
         }
 
         return Arrange(plan, name, StudyNeeds.For(plan.Levels, name)
-            ?? (isYesNo ? merged.Categories : AreNumbers(distinct) ? [.. distinct.OrderBy(NumberOf)] : distinct));
+            ?? (isYesNo ? merged.Categories : OrderNumbers(distinct)));
     }
+
+    /// <summary>Orders the levels by value if all are numbers.</summary>
+    public static IReadOnlyList<string> OrderNumbers(IReadOnlyList<string> levels) =>
+        AreNumbers(levels) ? [.. levels.OrderBy(NumberOf)] : levels;
 
     /// <summary>Moves the configured reference level to the front.</summary>
     /// <exception cref="AgreementException">The reference is not one of the levels.</exception>

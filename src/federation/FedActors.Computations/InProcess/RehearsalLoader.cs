@@ -35,7 +35,7 @@ internal static class RehearsalLoader
     private static SchemaDraft Merge(FederationOptions run, List<OpenSite> sites)
     {
         SchemaDraft draft = new SchemaMerge([.. sites.Select(site => (site.Name, site.Describe()))], run.Data.Schema).Run();
-        draft = draft with { Schema = draft.Schema.InOrder(run.Data.ColumnOrder) };
+        draft = draft with { Schema = SchemaOrder.Arrange(draft.Schema, run) };
         ModelFit.Require(run, draft.Schema);
         return draft;
     }

@@ -28,6 +28,9 @@ internal sealed record TableModel(ModelCard Card, ModelFeatures Features, IModel
     /// <summary>The metadata that an export has beside the card.</summary>
     public IEnumerable<KeyValuePair<string, string>> Metadata { get; init; } = [];
 
+    /// <summary>The index of the class that each result of <see cref="Score"/> is for; null for the schema's order.</summary>
+    public int[]? ScoreOrder { get; init; }
+
     /// <summary>Returns the same number of scores for each row, and records the problem of a row that has none.</summary>
     /// <param name="rows">At least one row.</param>
     public double[] Score(InputBlock rows)
@@ -49,7 +52,9 @@ internal sealed record TableModel(ModelCard Card, ModelFeatures Features, IModel
             }
         }
 
-        return scores;
+        return ScoreOrder is { } order
+            ? [.. scores.Chunk(order.Length).SelectMany(row => order.Select(index => row[index]))]
+            : scores;
     }
 }
 
