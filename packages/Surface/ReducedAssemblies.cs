@@ -1,10 +1,11 @@
+using System.ComponentModel;
 using Mono.Cecil;
 
 namespace Surface;
 
 /// <summary>
 /// Copies of assemblies in which only the public API stays public: the listed types, and every type that their public members
-/// refer to.
+/// refer to. An editor's completion offers only the listed types.
 /// </summary>
 public sealed class ReducedAssemblies : IDisposable
 {
@@ -18,7 +19,9 @@ public sealed class ReducedAssemblies : IDisposable
         "FedActors.Hosting.", "FedActors.Core.Strategies.Strategy", "FedActors.Core.Strategies.AveragingStrategy", "FedActors.Core.Strategies.StrategyNameAttribute",
         "FedActors.Core.Strategies.IStrategySettings", "FedActors.Core.Edges.ITrainer", "FedActors.Core.Edges.IPrivateTrainer",
         "FedActors.Cluster.Membership.AggregatorProxy", "FedActors.Cluster.Membership.ClientSupervisor", "FedActors.Cluster.Messages.",
-        "FedActors.Analyses.",
+        "FedActors.Analyses.", "FedActors.Core.Clients.TrainingTask", "FedActors.Core.Clients.TrainingOutcome",
+        "FedActors.Core.Clients.LocalObjective", "FedActors.Core.Metrics.Evaluation", "FedActors.Core.Strategies.CentreWork",
+        "FedActors.Core.Strategies.ServerRound", "FedActors.Core.Strategies.ServerSlice",
     ];
 
     private readonly List<AssemblyDefinition> _assemblies;
@@ -58,6 +61,11 @@ public sealed class ReducedAssemblies : IDisposable
                 type.IsNotPublic = true;
             }
 
+            foreach (TypeDefinition type in assembly.MainModule.Types.Where(type => type.IsPublic && !IsNamed(type)))
+            {
+                HideFromCompletion(type);
+            }
+
             assembly.Write(Path.Combine(folder, $"{assembly.Name.Name}.dll"));
         }
 
@@ -72,6 +80,21 @@ public sealed class ReducedAssemblies : IDisposable
         bool Matches(string name) =>
             type.FullName == name || (name[^1] == '.' && type.FullName.StartsWith(name, StringComparison.Ordinal));
         return type.IsPublic && (type.Namespace == "FedActors" || Named.Any(Matches));
+    }
+
+    private static void HideFromCompletion(TypeDefinition type)
+    {
+        // Importing the attribute by reflection would refer to System.Private.CoreLib, which compilers do not have.
+        ModuleDefinition module = type.Module;
+        TypeReference Refer(Type known) =>
+            new(known.Namespace, known.Name, module, module.TypeSystem.CoreLibrary, known.IsValueType);
+        var constructor = new MethodReference(".ctor", module.TypeSystem.Void, Refer(typeof(EditorBrowsableAttribute)))
+        {
+            HasThis = true, Parameters = { new ParameterDefinition(Refer(typeof(EditorBrowsableState))) },
+        };
+
+        // ECMA-335, II.23.3: the prolog, a 32-bit argument and the number of named arguments.
+        type.CustomAttributes.Add(new CustomAttribute(constructor, [1, 0, (byte)EditorBrowsableState.Never, 0, 0, 0, 0, 0]));
     }
 
     private void Show(TypeReference? type)

@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Mono.Cecil;
 using Surface;
 
 namespace FedActors.Hosting.Tests;
@@ -32,6 +34,29 @@ public sealed class PublicApiTests
             New: {string.Join(", ", present.Split('\n').Except(File.ReadAllLines(file)).Take(10))}
             Gone: {string.Join(", ", File.ReadAllLines(file).Except(present.Split('\n')).Take(10))}
             """);
+    }
+
+    [Fact]
+    public void Completion_offers_the_types_that_the_manual_uses_and_hides_those_that_are_only_reachable()
+    {
+        string folder = Directory.CreateTempSubdirectory("fedactors-test-").FullName, projects = $"{Checkout.Root}/artifacts/obj";
+        string configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
+        using var reduced = ReducedAssemblies.Read(
+            [.. Compiled.Select(name => $"{projects}/FedActors.{name}/{configuration}/ref/FedActors.{name}.dll")]);
+        reduced.Write(folder);
+        ILookup<bool, TypeDefinition> isHidden = Directory.GetFiles(folder, "*.dll")
+            .SelectMany(file => ModuleDefinition.ReadModule(new MemoryStream(File.ReadAllBytes(file))).Types)
+            .Where(type => type.IsPublic)
+            .ToLookup(type => type.CustomAttributes.Any(each => each.AttributeType.Name == "EditorBrowsableAttribute"));
+        Directory.Delete(folder, recursive: true);
+        IEnumerable<string> used = Directory.GetFiles(Path.Combine(Checkout.Root, "docs"), "*.md", SearchOption.AllDirectories)
+            .SelectMany(page => File.ReadAllText(page).Split("```csharp").Skip(1))
+            .SelectMany(block => Regex.Split(block.Split("```")[0], @"[^\w.]+")).Select(path => path.Split('.')[0]);
+
+        Assert.Contains(isHidden[true], type => type.Name == "RunSupervisor");
+        Assert.DoesNotContain(isHidden[true], type => type.Namespace == "FedActors");
+        Assert.Empty(isHidden[true].Select(type => type.Name).Intersect(used));
+        Assert.DoesNotContain(isHidden[false], type => type.Namespace is "FedActors.Core.Rounds" or "FedActors.Core.Payloads");
     }
 
     [Fact]
