@@ -15,12 +15,22 @@ internal static class AssemblyReferences
         "Security", "Seed", "Simulation", "Sites", "Storage", "Torch", "Torch.Jobs", "Torch.Weaver",
     ];
 
-    public static IEnumerable<string> Of(string assembly)
+    // The trainer comes with the command line, which lacks the library's own assemblies.
+    private static readonly string[] Library =
+        ["FedActors.Hosting", "FedActors.Jobs", "FedActors.Prediction", "FedActors.Torch.Jobs"];
+
+    public static IEnumerable<string> Of(string assembly) => Follow(assembly, name => !IsSupplied(name));
+
+    /// <summary>Returns the library's assemblies that the code references. A class of its network may mention a job.</summary>
+    public static IEnumerable<string> FindLibrary(string assembly) =>
+        Of(assembly).Prepend(assembly).SelectMany(own => Follow(own, Library.Contains)).Distinct();
+
+    private static IEnumerable<string> Follow(string assembly, Func<string, bool> isWanted)
     {
         List<string> found = [assembly];
         for (int next = 0; next < found.Count; next++)
         {
-            found.AddRange([.. NamesIn(found[next]).Where(name => !IsSupplied(name) && name == Path.GetFileName(name))
+            found.AddRange([.. NamesIn(found[next]).Where(name => isWanted(name) && name == Path.GetFileName(name))
                 .Select(name => Path.Combine(Path.GetDirectoryName(assembly)!, $"{name}.dll")).Where(File.Exists).Except(found)]);
         }
 
@@ -67,7 +77,7 @@ internal static class AssemblyReferences
 
     private static JsonObject Section(JsonNode? parent, string name) => parent?[name] as JsonObject ?? new JsonObject();
 
-    /// <summary>The trainer uses its own copies of these, whatever lies beside the assembly.</summary>
+    /// <summary>These are not the user's code. The trainer prefers its own copies, whatever lies beside the assembly.</summary>
     private static bool IsSupplied(string name) =>
         name.Split('-')[0] is "TorchSharp" or "libtorch" || Product.Any(part => name == $"FedActors.{part}");
 

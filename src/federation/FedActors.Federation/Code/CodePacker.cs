@@ -100,16 +100,21 @@ internal static partial class CodePacker
         return stated.Union(model.Kind == ModelKind.Module ? used : extra.DropIgnored(used.Except(stated)));
     }
 
-    /// <summary>Returns what code needs without importing it: requirements, its model's class, or native libraries.</summary>
+    /// <summary>Returns what code needs without importing it: requirements, its model's class, or libraries.</summary>
     private static IEnumerable<string> Companions(ModelOptions model)
     {
         string folder = FolderOf(model);
         bool hasProject = model.Kind is ModelKind.Python or ModelKind.Nvflare
             && File.Exists(Path.Combine(folder, RunCode.FlowerProject))
             && CodeRequirements.InlineMetadata(PythonImports.SourceOf(model.Script!)) is null;
-        IEnumerable<string> modules = model is { Kind: ModelKind.Nvflare, Class: { } made }
-            ? PythonImports.OfModule(folder, made.Split('(')[0].Trim().Replace(':', '.'))
-            : model.Kind == ModelKind.Module ? AssemblyReferences.PlatformFiles(model.Assembly!) : [];
+        IEnumerable<string> modules = model switch
+        {
+            { Kind: ModelKind.Nvflare, Class: { } made } =>
+                PythonImports.OfModule(folder, made.Split('(')[0].Trim().Replace(':', '.')),
+            { Kind: ModelKind.Module, Assembly: { } assembly } =>
+                AssemblyReferences.PlatformFiles(assembly).Concat(AssemblyReferences.FindLibrary(assembly)),
+            _ => [],
+        };
         return modules.Select(file => NameOf(model, file)).Concat(hasProject ? [RunCode.FlowerProject] : []);
     }
 

@@ -88,7 +88,9 @@ internal sealed class UserAssembly : AssemblyLoadContext
         }
         catch (FileNotFoundException)
         {
-            return null;
+            // The trainer's manifest lists only the parts of FedActors that it uses, but the others lie beside it.
+            string beside = Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll");
+            return File.Exists(beside) ? Default.LoadFromAssemblyPath(beside) : null;
         }
     }
 }
