@@ -8,7 +8,7 @@ namespace FedActors.Core.Findings;
 internal partial record Finding
 {
     /// <summary>A model is nearly perfect because of one or two columns, or is perfect on many test rows.</summary>
-    /// <param name="Columns">The suspects; empty if only the user's code can apply the model.</param>
+    /// <param name="Columns">The suspects; empty if only a cluster's sites can apply the model.</param>
     /// <param name="Share">Their share of the effect of all columns.</param>
     /// <param name="Score">See <see cref="FitScore.Describe"/>.</param>
     public sealed record LabelLeak(

@@ -21,10 +21,11 @@ internal sealed class NetworkFit(ModelFacts model)
             measurements.Add(ReadRound(last, schema.Label));
         }
 
+        var reliance = new Lazy<ColumnReliance?>(() => model.MeasureReliance() ?? model.ProbeTrainer());
         return new TableFit(schema.Label.Name)
         {
             Scores = [.. measurements.SelectMany(ListScores)],
-            RankColumns = () => model.MeasureReliance()?.ListShares() ?? [],
+            RankColumns = () => reliance.Value?.ListShares() ?? [],
         };
     }
 

@@ -47,6 +47,9 @@ internal sealed record ModelFacts(ModelEvidence Evidence, ModelCard Card, bool I
 
     /// <summary>Measures the columns on which the model relies. That is slow, and only a nearly perfect score needs it.</summary>
     public Func<ColumnReliance?> MeasureReliance { get; init; } = () => null;
+
+    /// <summary>Measures the same by running the user's code, so it is called only if a leak is suspected.</summary>
+    public Func<ColumnReliance?> ProbeTrainer { get; init; } = () => null;
 }
 
 /// <param name="Metrics">The scores. Their <see cref="ModelMetrics.Examples"/> is 0 if the number of rows is unknown.</param>

@@ -25,8 +25,34 @@ internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)>
     /// </summary>
     public static ColumnReliance? Of(TrainedModel model)
     {
-        IReadOnlyList<SchemaColumn> columns = model.Card.Schema?.Columns ?? [];
-        int width = model.Spec.Features, rows = (int)Math.Min(RowsMax, WorkMax / model.Spec.Shape.Dimension / Math.Max(1, columns.Count));
+        if (model.Card.Schema is not { Columns.Count: > 0 } schema)
+        {
+            return null;
+        }
+
+        using var scorer = new Scorer(model);
+        return Resample(schema, model.Spec.Shape.Dimension, model.AnswerCount, (rows, scores) => scorer.Score(rows, scores));
+    }
+
+    /// <summary>Measures a model that only a trainer can apply. Also returns null if the trainer gives no predictions.</summary>
+    public static ColumnReliance? Probe(Schema schema, TrainerProcesses trainer, ModelVector model)
+    {
+        var network = new NetworkScores(
+            schema, rows => trainer.Answer(rows, model.Values[..trainer.Shape.Dimension]), trainer.Ready.MixesRows);
+        try
+        {
+            return Resample(schema, model.Dimension, schema.OutputCount, network.Score);
+        }
+        catch (MalformedInputException)
+        {
+            return null;
+        }
+    }
+
+    private static ColumnReliance? Resample(Schema schema, int parameters, int outputs, Action<float[], double[]> score)
+    {
+        IReadOnlyList<SchemaColumn> columns = schema.Columns;
+        int width = schema.FeatureCount, rows = (int)Math.Min(RowsMax, WorkMax / parameters / Math.Max(1, columns.Count));
         if (columns.Count == 0 || rows < RowsMin)
         {
             return null;
@@ -34,22 +60,21 @@ internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)>
 
         var random = new SeededRandom(0, 0, 0, RandomPurpose.DataGeneration);
         float[] drawn = Draw(columns, rows, width, random), other = Draw(columns, rows, width, random), mixed = [.. drawn];
-        double[] answers = new double[rows * model.AnswerCount], changed = new double[answers.Length], effects = new double[columns.Count];
-        using var scorer = new Scorer(model);
-        scorer.Score(drawn, answers);
+        double[] answers = new double[rows * outputs], changed = new double[answers.Length], effects = new double[columns.Count];
+        score(drawn, answers);
         for (int column = 0, first = 0; column < columns.Count; first += columns[column++].Width)
         {
             CopyFeatures(other, first, columns[column].Width, width, mixed);
-            scorer.Score(mixed, changed);
+            score(mixed, changed);
             effects[column] = answers.Zip(changed, (before, after) => (after - before) * (after - before)).Sum();
             CopyFeatures(drawn, first, columns[column].Width, width, mixed);
         }
 
         double whole = effects.Sum(), mean = answers.Average();
-        int commonest = answers.Chunk(model.AnswerCount).CountBy(row => Array.IndexOf(row, row.Max())).Max(answer => answer.Value);
+        int commonest = answers.Chunk(outputs).CountBy(row => Array.IndexOf(row, row.Max())).Max(answer => answer.Value);
         return !(whole > 0 && double.IsFinite(whole)) ? null : new ColumnReliance(
             [.. columns.Select((column, at) => (column.Name, Share: effects[at] / whole)).OrderByDescending(column => column.Share)],
-            model.IsClassifier ? 1 - ((double)commonest / rows) : 1,
+            schema.Label.IsClass ? 1 - ((double)commonest / rows) : 1,
             answers.Average(answer => (answer - mean) * (answer - mean)));
     }
 
