@@ -16,12 +16,13 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
 
     private bool IsSimulated => place == SettingPlace.Simulate;
 
-    private bool HasOwnData => sites is [{ Content: SiteContent.Tensors }, ..];
+    private bool HasOwnData => sites is [{ Content: SiteContent.Tensors or SiteContent.Loaded }, ..];
 
     private bool HasImages => sites is [{ Content: SiteContent.Files { AreImages: true } }, ..];
 
     public Run Begin(CancellationToken cancellation) => _failure.Translate(() =>
     {
+        sites = Array.ConvertAll(sites, ChooseContent);
         NamedCue[] cues =
         [
             .. sites.SelectMany((site, number) => site.Cues.Select(cue => new NamedCue(site.Name, cue with { Site = number }))),
@@ -31,6 +32,26 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         Runner runner = IsSimulated ? new SimulationRunner(_messages) : new MemoryRunner(_messages);
         return new Run(name, runner.Start(complete, cancellation), _failure, cues);
     });
+
+    /// <summary>Decides between a site's table or images and the network's LoadData, as a node does.</summary>
+    private Site ChooseContent(Site site)
+    {
+        if (job.Network is not { LoadsData: true } network || site.Content is SiteContent.Tensors or SiteContent.Loaded)
+        {
+            return site;
+        }
+
+        if (!RunJobs.LoadsOwnData(job))
+        {
+            _messages.Warn($"{site.Name}: {network.Type.Name}.LoadData is not called, because the job reads {site.Content.Kind}. "
+                + "Only Job.Train calls it.");
+            return site;
+        }
+
+        _messages.Warn($"{site.Name}: the site has {site.Content.Kind}, but trains on what {network.Type.Name}.LoadData returns. "
+            + "Use Site.FromLoadData, or remove that method.");
+        return site with { Content = new SiteContent.Loaded() };
+    }
 
     /// <exception cref="InvalidJobException">The job or its sites are invalid. It has the causes of both.</exception>
     private (string Name, RunJob Job) Compose(Cue[] cues)
@@ -62,7 +83,8 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
     {
         if (sites is [] && job.Definition.File is null)
         {
-            yield return "The federation has no site. Give it some, such as Site.From(\"north\", rows).";
+            string example = RunJobs.LoadsOwnData(job) ? "FromLoadData(\"north\")" : "From(\"north\", rows)";
+            yield return $"The federation has no site. Give it some, such as Site.{example}.";
         }
 
         foreach ((string name, int count) in sites.CountBy(site => site.Name, StringComparer.OrdinalIgnoreCase)
@@ -120,6 +142,11 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             return "tables. For images, use Job.ClassifyImages";
         }
 
+        if (sites[0].Content is SiteContent.Loaded && job.Network is not { LoadsData: true })
+        {
+            return "tables, because it has no network with that method";
+        }
+
         return HasOwnData && job.Network is null
             ? "tables. For a TorchSharp data set, use Job.Train with your own network"
             : null;
@@ -136,6 +163,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules)
         {
             Noise = site.Noise,
+            StudyCellMin = job.Definition.Label is null ? 1 : node.Rules.RaisedCellMin,
         };
     }
 

@@ -19,7 +19,7 @@ public sealed record Site
     /// <summary>The site's name in rounds, findings and results.</summary>
     public string Name { get; }
 
-    internal SiteContent Content { get; }
+    internal SiteContent Content { get; init; }
 
     /// <summary>The settings of the site's node, as <c>path=value</c>.</summary>
     internal ImmutableList<string> Settings { get; private init; } = [];
@@ -38,6 +38,10 @@ public sealed record Site
 
     /// <summary>Creates a site that reads a table's file, or a folder of images with one subfolder for each class.</summary>
     public static Site FromFile(string name, string path) => new(name, new SiteContent.Files(Path.GetFullPath(path)));
+
+    /// <summary>Creates a site whose examples your network's <c>LoadData</c> returns, as on a cluster.</summary>
+    /// <example><c>Site.FromLoadData("north").With("trainer.settings.folder", "scans/north")</c></example>
+    public static Site FromLoadData(string name) => new(name, new SiteContent.Loaded());
 
     /// <summary>Returns the site with a setting of its node's data or policy, such as <c>data.csv.group</c>.</summary>
     /// <inheritdoc cref="Job.With"/>

@@ -15,6 +15,12 @@ internal abstract record SiteContent
         public override string Kind => AreImages ? "images" : base.Kind;
     }
 
+    /// <summary>Nothing, because the job's <see cref="CallerNetwork"/> loads the examples.</summary>
+    public sealed record Loaded : SiteContent
+    {
+        public override string Kind => "no data but those of LoadData";
+    }
+
     /// <summary>Examples that only the job's <see cref="CallerNetwork"/> can read.</summary>
     public sealed record Tensors(object Examples) : SiteContent
     {

@@ -21,8 +21,9 @@ internal static class SiteNodes
     public static IEnumerable<string> Validate(Site site) =>
         from name in site.Settings.Select(SettingText.ReadName)
         where !AppliedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        where !(site.Content is SiteContent.Loaded && name.StartsWith("trainer.settings", StringComparison.Ordinal))
         select $"{site.Name}: {name} has no effect outside a cluster. A site here takes data.*, and cell-min, "
-            + "cell-min-scope, cohort-min and permissions of node.policy.";
+            + "cell-min-scope, cohort-min and permissions of node.policy. For LoadData, it also takes trainer.settings.";
 
     /// <exception cref="HoconException">A setting of the site is invalid.</exception>
     public static NodeOptions Read(Site site, Job job, UserFailure failure)

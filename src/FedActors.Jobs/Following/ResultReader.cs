@@ -44,10 +44,11 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
     {
         CentresSummary sites = run.Centres ?? CentresSummary.Of(centres: 0, new());
         sites = sites with { Summary = run.Quality, Leak = run.Leak, NamedMetrics = run.NamedMetrics };
+        bool coversFewSites = 2 * run.Quality?.Sites <= run.Quality?.SitesInRun;
         return new Evidence(run.EndDetail, sites, Study: null)
         {
             IsPartial = run.Partial is not null,
-            Loss = run.MeasuredOn == "test" ? run.Loss : null,
+            Loss = run.MeasuredOn == "test" && !coversFewSites ? run.Loss : null,
             Elapsed = TimeSpan.FromSeconds(run.VirtualSeconds),
         };
     }

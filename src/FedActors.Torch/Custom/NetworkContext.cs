@@ -5,7 +5,13 @@ public sealed class NetworkContext
 {
     private readonly TrainerMessage.Start _start;
 
-    internal NetworkContext(TrainerMessage.Start start) => _start = start;
+    // The context that this one was derived from for a site, or else this one.
+    private readonly NetworkContext _root;
+
+    internal NetworkContext(TrainerMessage.Start start, NetworkContext? root = null) => (_start, _root) = (start, root ?? this);
+
+    /// <summary>The name of the site whose data are being loaded; null if the sites are only numbered.</summary>
+    public string? Site => _start.Site;
 
     /// <summary>
     /// The shape of one example: [features] or [channels, height, width]. It is empty if the network loads its own data.
@@ -26,9 +32,11 @@ public sealed class NetworkContext
     /// <exception cref="ArgumentException">The setting has another type.</exception>
     public T Setting<T>(string name, T fallback) => Find(name) is { } value ? Convert<T>(name, value) : fallback;
 
+    internal NetworkContext ForSite(LoadingSite site) => new(_start with { Site = site.Name, Settings = site.Settings }, this);
+
     private JsonElement? Find(string name)
     {
-        HasReadSettings = true;
+        _root.HasReadSettings = true;
         return _start.Settings is { ValueKind: JsonValueKind.Object } all && all.TryGetProperty(name, out JsonElement value)
             ? value : null;
     }

@@ -18,8 +18,8 @@ public abstract class TorchTrainer
     /// <summary>
     /// Loads a site's own data. Override it only if the sites have neither tables nor image folders for FedActors to read.
     /// </summary>
-    /// <param name="site">The site's index, from 0.</param>
-    /// <param name="context">Has the run's <c>model.settings</c> and the site's <c>trainer.settings</c>.</param>
+    /// <param name="site">The site's number, from 0: its place in a local federation, or a node's number.</param>
+    /// <param name="context">Has the run's <c>model.settings</c>, and the site's name and <c>trainer.settings</c>.</param>
     /// <returns>The training examples, and the test examples or null.</returns>
     public virtual (utils.data.Dataset Train, utils.data.Dataset? Test) LoadData(int site, NetworkContext context) =>
         throw new NotSupportedException($"{GetType().Name} must override {nameof(LoadData)} for a run with data.source = none");

@@ -208,8 +208,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
     {
         foreach (int site in start.IsAlone ? [start.Centre] : Enumerable.Range(0, start.Centres))
         {
-            random.manual_seed(start.Seed + site + 1);
-            _sites[site] = LoadSite(site, context) is { Train.Count: > 0 } loaded ? loaded
+            _sites[site] = LoadSite(site, start, context) is { Train.Count: > 0 } loaded ? loaded
                 : throw new ArgumentException($"LoadData returns no training examples for site {site}");
         }
 
@@ -218,20 +217,29 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             : throw new ArgumentException("LoadData must return test examples for all sites or for none");
     }
 
-    private OwnExamples LoadSite(int site, NetworkContext context)
+    private OwnExamples LoadSite(int site, TrainerMessage.Start start, NetworkContext context)
     {
+        random.manual_seed(start.Seed + site + 1);
         if (GivenSites is not null)
         {
             return GivenSites[site];
         }
 
+        LoadingSite? known = start.LoadingSites?.ElementAtOrDefault(site);
+        context = known is null ? context : context.ForSite(known);
         if (Network.Loop is { LoadsData: true } loop)
         {
-            (utils.data.Dataset train, utils.data.Dataset? test) = loop.LoadData(site, context);
+            int number = known?.Number ?? site;
+            random.manual_seed(start.Seed + number + 1);
+            (utils.data.Dataset train, utils.data.Dataset? test) = loop.LoadData(number, context);
             return OwnExamples.From(train, test);
         }
 
-        return Network.Module is ICustomData data
+        // A module gets its settings in its constructor, so each rehearsed site needs an instance, which its data may refer to.
+        bool needsOwnModule = known is not null && !start.IsAlone;
+        nn.Module? own = needsOwnModule ? source.Create(start, context, Network.Device).Module : null;
+        random.manual_seed(start.Seed + site + 1);
+        return (own ?? Network.Module) is ICustomData data
             ? OwnExamples.From(data.LoadData(site))
             : throw new ArgumentException(NetworkSource.NoData);
     }

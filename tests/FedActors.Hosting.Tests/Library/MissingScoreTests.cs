@@ -38,6 +38,33 @@ public sealed class MissingScoreTests : LibraryTest
     public async Task A_run_without_test_rows_says_so(ModelType model) => RequireReason(
         await RunAsync(Job.Classify("Outcome", model).With("data.test-share", 0) with { Rounds = 3 }), "data.test-share");
 
+    [Theory]
+    [InlineData(ModelType.Linear, false)]
+    [InlineData(ModelType.Dense, true)]
+    [InlineData(ModelType.Trees, false)]
+    public async Task A_local_site_with_fewer_test_rows_than_its_threshold_is_not_scored(ModelType model, bool isSimulated)
+    {
+        Job job = Job.Classify("Outcome", model) with { Rounds = 3 };
+        Site[] usual = Patient.DrawSites(400), strict = [.. usual.Select(site => site.With("node.policy.cell-min", 60))];
+
+        RunResult most = await Create(isSimulated, strict[0], usual[1], usual[2]).RunAsync(job, Cancellation);
+        RunResult few = await Create(isSimulated, strict[0], strict[1], usual[2]).RunAsync(job, Cancellation);
+
+        Assert.Contains("1 of 3 sites", Assert.Single(most.Findings, IsOnScores).Message);
+        RequireReason(few, "node.policy.cell-min");
+        Assert.Empty(few.Scores);
+    }
+
+    [Fact]
+    public async Task Three_small_local_sites_are_scored_together_if_their_policies_allow_it()
+    {
+        Site[] sites = [.. Patient.DrawSites(400).Select(site => site.With("node.policy.cell-min", 60))];
+        Site[] alone = [.. sites.Select(site => site.With("node.policy.cell-min-scope", "site"))];
+
+        Assert.Contains("accuracy", (await RunAsync(Mortality, sites)).Scores.Keys);
+        RequireReason(await RunAsync(Mortality, alone), "none of 3 sites gave scores");
+    }
+
     [Fact]
     public async Task A_score_that_does_not_apply_has_a_reason_but_no_finding()
     {

@@ -221,6 +221,10 @@ internal sealed record TrainerOptions
 /// <summary>The site that a node trains for.</summary>
 /// <param name="Centre">The zero-based index of the site's data partition.</param>
 /// <param name="IsTrial">Whether the script is only being started as a check, before any run is known.</param>
-internal sealed record LocalSite(int Centre, string? Name, bool IsTrial);
+internal sealed record LocalSite(int Centre, string? Name, bool IsTrial)
+{
+    /// <summary>The number in the node's certificate; null if its data are one part of a partition.</summary>
+    public int? Number { get; init; }
+}
 
 internal enum TrainingDevice { Auto, Cpu, Cuda, Mps }

@@ -32,6 +32,11 @@ internal static class CentreSurvey
         {
             new PoolRangeRunner(threads).Run(measured.Length, centre =>
             {
+                if (task.SmallSites.Unlisted.Contains(centre))
+                {
+                    return;
+                }
+
                 var client = new ClientId(centre);
                 IEvaluator? evaluator = isKept ? task.EvaluatorOf(client) : task.FitOf(client);
                 float[]? own =

@@ -55,6 +55,7 @@ internal sealed record UnscoredRun(
         {
             Measured = ChooseMeasurement(summary),
             MeasureReliance = () => ColumnReliance.Measure(Task.Card, () => Model),
+            ProbeTrainer = () => test?.Counts is null ? null : ProbeTrainer(Model!),
         };
         ModelResult result = RunView.Build(new RunFacts(new RunActivity().Finish(End)) { Model = model }).Result!;
         return summary with { Quality = result.RenderSummary(), Leak = result.Leak, Approximate = result.Approximate };
@@ -72,6 +73,10 @@ internal sealed record UnscoredRun(
         return summary.Centres is { Metrics: { } atSites } sites ? new Measurement(atSites, sites.MeasuredOn, round) : null;
     }
 
+    private ColumnReliance? ProbeTrainer(ModelVector model) => Task is { Processes: { } trainer, Card.Schema: { } schema }
+        ? ColumnReliance.Probe(schema, trainer, model)
+        : null;
+
     private CentresSummary DescribeSites(CentresSummary sites) => sites with
     {
         Summary = null,
@@ -85,7 +90,7 @@ internal sealed record UnscoredRun(
     /// <summary>Adds what a cluster's sites would disclose about the model and their tables.</summary>
     private ModelEvidence AddScores(ModelEvidence evidence, ModelScores test, CentresSummary sites)
     {
-        if (SummariseScores(test, sites) is { } scores)
+        if (Task.SmallSites.Annotate(SummariseScores(test, sites), Task.Centres) is { } scores)
         {
             bool isOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null);
             evidence = evidence with

@@ -15,6 +15,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>Evaluates models on the pooled test examples; null if there are none.</summary>
     public IEvaluator? Evaluator { get; init; }
 
+    /// <summary>The rehearsed sites that withhold their scores.</summary>
+    public SmallSites SmallSites { get; init; } = SmallSites.None;
+
     /// <summary>The class names in the data; null if the classes are only numbered or there are none.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 

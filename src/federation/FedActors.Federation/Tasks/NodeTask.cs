@@ -71,7 +71,8 @@ internal sealed record NodeTask(
                 + "exist. Raise data.centres to the same value on all nodes, or set node.centre to an existing part.");
         }
 
-        federation = federation with { Site = new LocalSite(part, options.SiteName, isTrial) };
+        var site = new LocalSite(part, options.SiteName, isTrial) { Number = isWhole ? client.Value : null };
+        federation = federation with { Site = site };
         LocalCode? code = LocalCode.Of(federation.Model);
         federation = ServerRecord.With(federation, options.Kit, code);
         FederatedTask task = FederatedTaskFactory.Create(federation, null, new TrainingSecrets(_ => SystemRandomness.Instance, options.Rules.TellsLosses));

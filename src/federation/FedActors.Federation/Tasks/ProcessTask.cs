@@ -40,6 +40,7 @@ internal static class ProcessTask
             Arguments = [.. options.Model.Arguments, .. options.Trainer.Arguments],
             Centre = options.Site?.Centre ?? 0,
             Site = options.Site?.Name,
+            LoadingSites = examples is null && options.Model.Kind == ModelKind.Module ? ListLoadingSites(options) : null,
             IsAlone = options.Site is not null,
             IsTrial = options.Site?.IsTrial == true,
         };
@@ -203,6 +204,11 @@ internal static class ProcessTask
         options is { Site: not null, Model.IsOfScript: true } or { Trainer.Caller: not null }
             ? 1
             : Math.Clamp(options.ThreadCount / options.Trainer.Threads, 1, options.Data.Centres);
+
+    private static LoadingSite[] ListLoadingSites(FederationOptions options) => options.Site is { Number: { } number } node
+        ? [new(number, node.Name, SettingsOf(options))]
+        : [.. options.Rehearsed.Select(
+            (site, index) => new LoadingSite(index, site.Name, SettingsOf(options with { Trainer = site.Own.Trainer })))];
 
     /// <summary>Returns the run's script settings, with the site's own settings taking precedence.</summary>
     private static JsonElement SettingsOf(FederationOptions options) => JsonElement.Parse(new ConfigSection(

@@ -97,10 +97,13 @@ internal sealed class Scenario
     public Scenario With(FederatedTask task) => new(Options, Cluster, task);
 
     /// <summary>Loads the data of a run, or of its sites.</summary>
-    public static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides, TrainingSecrets secrets) =>
-        options is { ReadsSiteData: true, DrawsUpdates: false }
+    public static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides, TrainingSecrets secrets)
+    {
+        FederatedTask task = options is { ReadsSiteData: true, DrawsUpdates: false }
             ? FederatedTaskFactory.FromSites(options, overrides.ReadSites!(options), secrets)
             : FederatedTaskFactory.Create(options, overrides.DataDirectory, secrets);
+        return SmallSites.Withhold(task, options);
+    }
 
     /// <summary>Returns all settings that determine the examples, the model and the evaluator, as text.</summary>
     private static string DataOf(FederationOptions options)

@@ -53,6 +53,10 @@ public static class TrainerMessage
         /// <summary>The name of the site that the process is started for.</summary>
         public string? Site { get; init; }
 
+        /// <summary>The sites that a TorchSharp network loads data for, by index, as far as they are known.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        internal IReadOnlyList<LoadingSite>? LoadingSites { get; init; }
+
         /// <summary>Whether the process belongs to a node and serves only that node's site.</summary>
         public bool IsAlone { get; init; }
 

@@ -1,0 +1,33 @@
+namespace FedActors.Federation.Tasks;
+
+/// <summary>Evaluates a model at several sites, and weights their results by their examples.</summary>
+internal sealed class PooledEvaluator(IEvaluator[] sites) : IEvaluator
+{
+    public Evaluation Evaluate(ReadOnlyMemory<float> model)
+    {
+        Evaluation[] found = [.. sites.Select(site => site.Evaluate(model))];
+        long rows = found.Sum(site => site.Examples);
+        double? right = found.Any(site => site.Accuracy is null) ? null : found.Sum(site => site.Accuracy * site.Examples);
+        return new Evaluation(rows, found.Sum(site => site.Loss * site.Examples) / rows, right / rows)
+        {
+            Metrics = NamedMetrics.Pool(found.Select(site => site.Metrics), out string? problem),
+            Problem = NamedMetrics.Join([.. found.Select(site => site.Problem), problem]),
+        };
+    }
+
+    public ScoreCounts? Score(ReadOnlyMemory<float> model)
+    {
+        var pool = new ReportPool();
+        foreach (IEvaluator site in sites)
+        {
+            if (site.Score(model) is not { } counts)
+            {
+                return null;
+            }
+
+            pool.Add(counts);
+        }
+
+        return pool.Counts;
+    }
+}
