@@ -54,7 +54,7 @@ public sealed class ServingTests : LibraryTest
     public async Task Numbered_classes_are_ordered_by_value_and_keep_their_places_in_a_reload(ModelType kind)
     {
         FederatedModel next = await TrainAsync(Job.Classify(nameof(Part.Grade), kind) with { Rounds = 2 }, 1, 2, 3, 10);
-        (await TrainAsync(Grading.With("training.mode", "manual"), 1, 3, 10)).Save(ModelFile);
+        (await TrainAsync(Grading.With("training.automatic", false), 1, 3, 10)).Save(ModelFile);
         using ServiceProvider services = Watch(out IFederatedModel<Part> served);
 
         next.Save(ModelFile);
