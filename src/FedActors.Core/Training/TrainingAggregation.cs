@@ -155,7 +155,7 @@ internal sealed class TrainingAggregation : IAggregation
         TrainingControl control = plan.Control!;
         float[] before = model.Values.ToArray();
         var round = new AutomaticRound(options, control, plan.Round.Value);
-        var step = new ConvexStep(control, round.ServerTerms(model.Shape, gain: 0));
+        var step = new QuasiNewtonStep(control, round.ServerTerms(model.Shape, gain: 0));
         CurvatureMemory memory = AveragedAdam.OpenMemory(own, before.Length);
 
         // A sum that may lack a class, or that holds a huge update, would mislead the step.

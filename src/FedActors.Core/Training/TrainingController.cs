@@ -10,11 +10,6 @@ internal sealed class TrainingController
         + "all rows for a fixed number of rounds and cannot notice overfitting. A site reports that loss if it has at least four "
         + "times node.policy.cell-min rows and allows test-loss without noise. Masks need three such sites, and no region";
 
-    // Ratios of two validation losses.
-    private const double Progress = 0.995, Overfit = 1.05, Diverged = 2, NearlySeparated = 0.1;
-
-    private const int PatienceMin = 15;
-
     // An earlier model is too weak to be preferred to further training, even if that training forgets a class.
     private const int WorthKeepingFrom = 8;
 
@@ -22,12 +17,12 @@ internal sealed class TrainingController
     private readonly AutomaticTraining _may;
     private readonly Attendance _attendance;
     private readonly ProtectionPlanner _protection;
-    private readonly TaskLength _length;
+    private readonly StepKinds _steps;
 
     public TrainingController(
-        RunOptions options, Func<ClientId, bool> isMember, Func<ClientId, Capabilities?> capabilitiesOf, TaskLength length)
+        RunOptions options, Func<ClientId, bool> isMember, Func<ClientId, Capabilities?> capabilitiesOf, StepKinds steps)
     {
-        (_options, _may, _length) = (options, options.Automatic!, length);
+        (_options, _may, _steps) = (options, options.Automatic!, steps);
         _attendance = new Attendance(options, isMember);
         _protection = new ProtectionPlanner(_may, _attendance, site => capabilitiesOf(new ClientId(site))?.Classes);
     }
@@ -37,11 +32,10 @@ internal sealed class TrainingController
     {
         before ??= new TrainingControl(0, 0, [])
         {
-            AnnealsAfter = _may.WhyNotValidated is null ? null : 0, Convex = ConvexCourse.Begin(_options, isShift),
+            AnnealsAfter = _may.WhyNotValidated is null ? null : 0, Convex = ConvexSteps.Begin(_options, isShift),
         };
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
-        control = ConvexCourse.Plan(control, plan.Round.Value, _attendance.AsksAll(control));
-        control = _length.Plan(control, plan.Round.Value);
+        control = _steps.For(control).Plan(control, plan.Round.Value, _attendance.AsksAll(control));
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {
@@ -61,7 +55,7 @@ internal sealed class TrainingController
     {
         int round = plan.Round.Value;
         TrainingControl control = _attendance.Record(plan.Control! with { Gain = result.Gain ?? 1 }, record);
-        control = ConvexCourse.Record(control, result.Convex, record, plan);
+        control = _steps.For(control).RecordStep(control, record, plan, result);
 
         // A model that was widened since its validation knows none of the new words. It only stands in until the next loss.
         BestModel? standIn = best?.Round.Value == record.Added?[^1].Round ? best : null;
@@ -71,7 +65,7 @@ internal sealed class TrainingController
             : Validate(state, plan, parts, result.Dimension);
 
         BestModel? validated = state.Control.AnnealsAfter is null ? state.Best ?? standIn : state.Best;
-        control = _length.Record(AwaitSlowSites(state.Control, round), record, plan, result, _attendance.AsksAll(control));
+        control = _steps.SizeTasks(AwaitSlowSites(state.Control, round), record, plan, result, _attendance.AsksAll(control));
 
         // A narrow ring is sized from earlier sums, which say nothing about another kind of task.
         bool changesTasks = control.TakesLongTasks != plan.Control.TakesLongTasks;
@@ -91,41 +85,7 @@ internal sealed class TrainingController
         }
 
         string kept = record.Best is { } best ? $"; the model of round {best.Round} is the best" : "";
-        kept += ConvexCourse.DescribeFallback(control) + TaskLength.Describe(control);
-        return control.PhaseIn(record.Round.Value) switch
-        {
-            AutomaticPhase.Done when control.TakesConvexSteps =>
-                (RunEndReason.NoImprovement, $"the fit has converged{kept}"),
-            AutomaticPhase.Annealing when control.TakesConvexSteps => EndConvexFit(control, kept),
-            AutomaticPhase.Done when control.TakesLongTasks =>
-                (RunEndReason.NoImprovement, $"the validation loss has stopped falling{kept}"),
-            AutomaticPhase.Done =>
-                (RunEndReason.NoImprovement, $"the validation loss has stopped falling, also at lower learning rates{kept}"),
-            AutomaticPhase.Annealing => EndAnnealing(control, record.Round.Value, kept),
-            _ => null,
-        };
-    }
-
-    private static (RunEndReason, string)? EndConvexFit(TrainingControl control, string kept) =>
-        control.Convex is { Source.Validates: false } fit && fit.HasConverged
-            ? (RunEndReason.NoImprovement, $"the fit has converged on all training rows{kept}")
-            : null;
-
-    private (RunEndReason, string)? EndAnnealing(TrainingControl control, int round, string kept)
-    {
-        if (round < new AutomaticRound(_options, control, round).LastRound)
-        {
-            return null;
-        }
-
-        if (control.LacksValidation || control.History is null)
-        {
-            return (RunEndReason.RoundsDone, $"the {round} rounds of a run without validation rows are committed");
-        }
-
-        bool wasOutOfRounds = 2 * control.AnnealsAfter >= _options.RoundsMax;
-        return wasOutOfRounds ? null : (RunEndReason.NoImprovement,
-            $"the validation loss had stopped falling, and the model was then fitted to the validation rows too{kept}");
+        return _steps.For(control).EndAfter(control, record.Round.Value, kept + StepKinds.Describe(control));
     }
 
     private State Validate(State state, RoundPlan plan, ValidationSum[] parts, int dimension)
@@ -165,7 +125,7 @@ internal sealed class TrainingController
     private static State ContinueWithoutLoss(State state, int round)
     {
         // A validated model is worth more than further blind training.
-        if (state.Control.Plateaus > 0 || state.Best?.Round.Value > PatienceMin)
+        if (state.Control.Plateaus > 0 || state.Best?.Round.Value > StepKind.PatienceMin)
         {
             return state with { Control = state.Control.CountStall() };
         }
@@ -188,7 +148,8 @@ internal sealed class TrainingController
         }
         else if (hasLostSite && state.Best is { } best && _may.Protects)
         {
-            BestGuard guard = past.GuardBest(sum, isSettled: plan.Round.Value - sum.Rounds - best.Round.Value > PatienceMin);
+            BestGuard guard =
+                past.GuardBest(sum, isSettled: plan.Round.Value - sum.Rounds - best.Round.Value > StepKind.PatienceMin);
             bool isFinal = best.Round.Value >= WorthKeepingFrom && _protection.WillForget(control, plan);
             next = next with { Guard = isFinal ? guard with { Bar = 0 } : guard };
         }
@@ -226,7 +187,8 @@ internal sealed class TrainingController
         }
 
         // In the first rounds and after a join, the loss swings although the network does not overfit.
-        bool hasOverfitted = loss > Overfit * history.Best && round > PatienceMin && !control.HasRecentJoin(round);
+        bool hasOverfitted =
+            loss > StepKind.Overfit * history.Best && round > StepKind.PatienceMin && !control.HasRecentJoin(round);
         return hasOverfitted && !_may.IsLinear
             ? history with { Margin = ValidationEvidence.EstimateChance(control.Rows) } : history;
     }
@@ -239,93 +201,12 @@ internal sealed class TrainingController
         return judgedIn - control.NewClassAt <= AutomaticPhases.CatchUpRounds;
     }
 
-    /// <summary>Moves to Improving, Settling or Annealing, according to the course of the loss.</summary>
+    /// <summary>A model that is fitted to the validation rows too replaces the best one.</summary>
     private State FollowLoss(State state, ValidationSum sum, int round, int dimension)
     {
-        (TrainingControl control, double loss) = (state.Control, sum.Loss);
-        ValidationHistory past = control.History!;
-        bool hasFallen = HasFallen(control, loss, round), overfits = Overfits(control, loss, dimension);
-        control = control with { History = past with { Last = loss, Weight = sum.Weight, Mark = hasFallen ? loss : past.Mark } };
-        if (control.TakesConvexSteps)
-        {
-            return FollowConvexFit(state with { Control = hasFallen ? control.Improve(round) : control }, round, overfits);
-        }
-
-        if (control.TakesLongTasks)
-        {
-            return state with { Control = hasFallen ? control.Improve(round) : TaskLength.FollowStall(control, round) };
-        }
-
-        // A lower rate shows its effect at once, whereas noise can hide slow progress at the full rate for long.
-        int patience = Math.Max(Math.Max(PatienceMin, 3 * sum.Rounds), control.WaitsSince / (control.Rate < 1 ? 8 : 2));
-        bool hasStalled = !hasFallen && round - control.WaitsSince >= patience;
-        if (MayFitAllRows(control) && !overfits && (hasStalled || 2 * round >= _options.RoundsMax))
-        {
-            return state with { Control = control.Anneal(round), Best = null };
-        }
-
-        if (hasFallen)
-        {
-            return state with { Control = control.Improve(round) };
-        }
-
-        if (hasStalled)
-        {
-            return state with { Control = control.Settle(round, overfits) };
-        }
-
-        bool diverges = loss > Diverged * Math.Max(past.First, past.Best) && loss > Overfit * past.Last;
-        return state with { Control = diverges ? control.HalveRate() : control };
+        TrainingControl control = _steps.For(state.Control).FollowLoss(state.Control, sum, round, dimension);
+        return state with { Control = control, Best = control.AnnealsAfter is null ? state.Best : null };
     }
-
-    /// <summary>Near the optimum, the validation rows join the training, unless an earlier model may be better.</summary>
-    private State FollowConvexFit(State state, int round, bool overfits)
-    {
-        TrainingControl control = state.Control;
-        if (MayFitAllRows(control) && !overfits && control.Convex!.IsNearOptimum)
-        {
-            return state with { Control = control.Anneal(round), Best = null };
-        }
-
-        bool isDone = control.Convex!.HasConverged || (overfits && round - control.WaitsSince >= PatienceMin);
-        return isDone ? state with { Control = control with { Plateaus = AutomaticPhases.PlateausMax } } : state;
-    }
-
-    private bool HasFallen(TrainingControl control, double loss, int round)
-    {
-        ValidationHistory past = control.History!;
-
-        // If the classes can be separated, the loss falls for ever. A user's network has costly rounds and no weight decay, and
-        // a class that only a teacher preserves slowly drifts away while the others grow more confident.
-        bool erodesClass = control.Protection?.Classes is not null && past.Best < NearlySeparated * past.First;
-        double least = past.First * (_may.Family == ModelFamily.Own || erodesClass ? 5e-3 : 1e-4);
-        double progress = control.TakesLongTasks ? TaskLength.Progress : Progress;
-        return control.PhaseIn(round) switch
-        {
-            AutomaticPhase.CatchingUp => true,
-            AutomaticPhase.Protecting when past.Guard!.Bar == 0 || control.Returns >= Attendance.ReturnsMax => false,
-            _ => round <= 2 || loss < Math.Min(progress * past.Mark, past.Mark - least),
-        };
-    }
-
-    private bool Overfits(TrainingControl control, double loss, int dimension)
-    {
-        ValidationHistory past = control.History!;
-        if (Math.Min(loss, past.Last) <= Overfit * past.Best)
-        {
-            return false;
-        }
-
-        // With ten rows for each coefficient, a rising loss is the noise of the validation rows. With fewer, it must have
-        // risen by more than a few badly predicted rows can explain.
-        return !_may.IsLinear
-            || (10L * dimension > control.Rows && ((loss / past.Best) - 1) * control.Rows / AutomaticTask.Folds > 15);
-    }
-
-    /// <summary>A linear model ends at the optimum of the present sites' rows, unless that would forget the others.</summary>
-    private bool MayFitAllRows(TrainingControl control) =>
-        _may is { IsLinear: true, ChoosesOptimizer: true }
-        && control.History!.Guard is null && control.Protection?.Classes is null;
 
     /// <summary>
     /// If a site leaves while a converged model is fitted to all rows, no loss can show the harm. The last model with that site

@@ -10,10 +10,10 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 
     private EncodingPolicy Encoding => field ??= new(options, CapabilitiesOf);
 
-    private TaskLength Length => field ??= new(options, site => LinkSeconds(CapabilitiesOf(site)));
+    private StepKinds Steps => field ??= new(options, site => LinkSeconds(CapabilitiesOf(site)));
 
     private TrainingController? Controller =>
-        options.Automatic is null ? null : field ??= new(options, IsMember, CapabilitiesOf, Length);
+        options.Automatic is null ? null : field ??= new(options, IsMember, CapabilitiesOf, Steps);
 
     public override bool LearnsTimes => _sizer.IsOn || options.Automatic is { LengthensTasks: true };
 
@@ -48,7 +48,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
     public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)
     {
         _sizer.Learn(plan, times);
-        Length.Learn(plan, times);
+        Steps.Learn(plan, times);
     }
 
     public override void Recall(RoundRecord last) => _sizer.Recall(last);

@@ -61,9 +61,9 @@ public sealed class LongTaskTests : IDisposable
             History = new([0, 1, 2, 3], [], First: 2.3, last, best, Mark: best),
         };
 
-        TrainingControl next = TaskLength.FollowStall(control, round: 12);
+        TrainingControl next = LongSteps.FollowStall(control, round: 12);
 
-        Assert.Equal(control, TaskLength.FollowStall(control, round: 11));
+        Assert.Equal(control, LongSteps.FollowStall(control, round: 11));
         Assert.Equal((ends, ends), (next.PhaseIn(12) == AutomaticPhase.Done, next.TakesLongTasks));
     }
 

@@ -6,7 +6,7 @@ namespace FedActors.Core.Training;
 /// The server's L-BFGS step for a linear model. It reads only the sum of the sites' gradients, because a masked round discloses
 /// no training loss. Decision record 41 gives the reasons for the constants.
 /// </summary>
-internal sealed class ConvexStep(TrainingControl control, AveragedAdam.Terms terms)
+internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Terms terms)
 {
     // A step is taken back if the loss rises at its end almost as steeply as it fell at its start.
     private const double SlopeRatioMax = 0.8;
@@ -44,7 +44,7 @@ internal sealed class ConvexStep(TrainingControl control, AveragedAdam.Terms ter
         }
 
         double promise = Propose(memory, fit.Pairs, next) / Loss;
-        bool isIdle = fit.Rejections == 0 && promise < ConvexCourse.ConvergedPromise;
+        bool isIdle = fit.Rejections == 0 && promise < ConvexSteps.ConvergedPromise;
         return fit with { Steps = fit.Steps + 1, Promise = promise, IdleSteps = isIdle ? fit.IdleSteps + 1 : 0 };
     }
 
@@ -58,7 +58,7 @@ internal sealed class ConvexStep(TrainingControl control, AveragedAdam.Terms ter
             next[i] = model[i] + (CoastingShare * (model[i] - memory.Model[i]));
         }
 
-        return control.Convex!.Interrupt();
+        return ConvexSteps.Interrupt(control.Convex!);
     }
 
     /// <summary>Other rows have another gradient, but nearly the same curvature.</summary>

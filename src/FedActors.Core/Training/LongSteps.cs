@@ -1,10 +1,11 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Decides whether the sites of a network train long tasks, and how long. Decision record 41 gives the reasons for the constants.
+/// Long tasks for a network whose sites agree. They fall back to <see cref="ShortSteps"/>. Decision record 41 gives the reasons
+/// for the constants.
 /// </summary>
 /// <param name="linkSecondsOf">Returns the time that a site needs for the transfers of a task; 0 if it is unknown.</param>
-internal sealed class TaskLength(RunOptions options, Func<ClientId, double> linkSecondsOf)
+internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkSecondsOf) : StepKind(options)
 {
     private const int PassStepsMin = 12, UsualSteps = 128, TasksPerPassMax = 8;
 
@@ -19,39 +20,36 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
 
     private const double AlikeCosine = 0.45, LinkShareMax = 0.1;
 
-    // Ratios of two validation losses. A long task must gain more than a short one, and the last ratio is to the first loss.
-    public const double Progress = 0.98;
-    private const double Overfit = 1.02, Learnt = 1.0 / 3;
+    // Ratios of two validation losses. The last ratio is to the first loss.
+    private const double Risen = 1.02, Learnt = 1.0 / 3;
 
-    private const int PatienceMin = 4;
+    private const int StallRoundsMin = 4;
 
     private bool _hasMissedDeadline;
+
+    /// <summary>A long task must gain more than a short one.</summary>
+    protected override double Progress => 0.98;
 
     /// <summary>Notes whether the last attempt's tasks were too long for a fixed deadline.</summary>
     public void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times) =>
         _hasMissedDeadline = plan is { Pace: null, Control.TakesLongTasks: true } && times.Any(time => time.IsOverdue);
 
     /// <summary>Checks before a round that it may have long tasks. Only short ones suit a changing set of sites.</summary>
-    public TrainingControl Plan(TrainingControl control, int round)
+    public override TrainingControl Plan(TrainingControl control, int round, bool asksAll)
     {
-        if (!control.TakesLongTasks)
-        {
-            return control;
-        }
-
         if (control is not { JoinedAt: null, Protection: null, Handovers: null, Excluded: null, AnnealsAfter: null })
         {
-            return End(control, round - 1, ShortTaskCause.ChangedSites);
+            return FallBack(control, round - 1, ShortTaskCause.ChangedSites);
         }
 
-        return _hasMissedDeadline ? End(control, round - 1, ShortTaskCause.MissedDeadline) : control;
+        return _hasMissedDeadline ? FallBack(control, round - 1, ShortTaskCause.MissedDeadline) : control;
     }
 
     /// <summary>Adds what a closed round has shown of the sites' agreement, and of its own cost.</summary>
     /// <param name="asksAll">Whether every round asks all sites instead of a sample.</param>
     public TrainingControl Record(TrainingControl control, RoundRecord record, RoundPlan plan, CloseResult result, bool asksAll)
     {
-        if (plan.Round.Value == 1 && options.Automatic!.LengthensTasks && asksAll)
+        if (plan.Round.Value == 1 && May.LengthensTasks && asksAll)
         {
             return Begin(control, Measure(record, plan, result));
         }
@@ -69,13 +67,13 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
 
         control = control with { LongTasks = tasks };
         bool cancels = tasks is { Agreement: < AgreementMin, AreAlike: false };
-        return cancels && !control.HasStalled ? End(control, plan.Round.Value, ShortTaskCause.Disagreement) : control;
+        return cancels && !control.HasStalled ? FallBack(control, plan.Round.Value, ShortTaskCause.Disagreement) : control;
     }
 
     /// <summary>Ends the run if the loss has stalled because nothing is left to learn. Otherwise short tasks take over.</summary>
     public static TrainingControl FollowStall(TrainingControl control, int round)
     {
-        if (round - control.WaitsSince < Math.Max(PatienceMin, control.WaitsSince / 4))
+        if (round - control.WaitsSince < Math.Max(StallRoundsMin, control.WaitsSince / 4))
         {
             return control;
         }
@@ -84,10 +82,10 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
         bool hasConverged = tasks is { AreAlike: true, Agreement: < 1 };
 
         // The loss also rises if unlike sites drift apart, but then it has not fallen far.
-        bool overfits = losses.Last > Overfit * losses.Best && (tasks.AreAlike || losses.Best < Learnt * losses.First);
+        bool overfits = losses.Last > Risen * losses.Best && (tasks.AreAlike || losses.Best < Learnt * losses.First);
         return hasConverged || overfits
             ? control with { Plateaus = AutomaticPhases.PlateausMax }
-            : End(control, round, ShortTaskCause.Stall);
+            : FallBack(control, round, ShortTaskCause.Stall);
     }
 
     /// <summary>Returns a clause for the run's closing line; empty if the run has had no long tasks.</summary>
@@ -99,6 +97,14 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
             + Explain(end.Cause),
         { Steps: var steps } => $"; the sites' updates agreed, so they trained long tasks of {steps} steps",
     };
+
+    public override (RunEndReason Reason, string Detail)? EndAfter(TrainingControl control, int round, string kept) =>
+        control.PhaseIn(round) == AutomaticPhase.Done
+            ? (RunEndReason.NoImprovement, $"the validation loss has stopped falling{kept}")
+            : null;
+
+    protected override TrainingControl FollowTrend(TrainingControl control, LossTrend trend, int round) =>
+        trend.HasFallen ? control.Improve(round) : FollowStall(control, round);
 
     private static string Explain(ShortTaskCause cause) => cause switch
     {
@@ -129,17 +135,17 @@ internal sealed class TaskLength(RunOptions options, Func<ClientId, double> link
     };
 
     /// <summary>The short tasks get as long as in a new run.</summary>
-    private static TrainingControl End(TrainingControl control, int round, ShortTaskCause cause) =>
+    private static TrainingControl FallBack(TrainingControl control, int round, ShortTaskCause cause) =>
         ForgetSizes(control).Improve(round) with { LongTasks = control.LongTasks! with { End = new(round, cause) }, Gain = 1 };
 
     /// <summary>The updates of one kind of task say nothing about the usual size of the other.</summary>
     private static TrainingControl ForgetSizes(TrainingControl control) =>
         control with { Updates = control.Updates is { } updates ? updates with { Usual = null } : null };
 
-    private int CountPassSteps(TrainingControl control) => options.Local.StepsPerPass(control.SiteRows);
+    private int CountPassSteps(TrainingControl control) => Options.Local.StepsPerPass(control.SiteRows);
 
     /// <summary>Only a run that is paced by the clock may also choose its tasks by it.</summary>
-    private bool IsCostly(RoundRecord record) => options.IsAutoPaced
+    private bool IsCostly(RoundRecord record) => Options.IsAutoPaced
         && record.Cohort.Max(linkSecondsOf) > LinkShareMax * (record.ClosedAt - record.StartedAt).TotalSeconds;
 
     /// <summary>Compares the mean update with the sites' norms. Returns null unless both belong to the same tasks.</summary>

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Decides when a linear model's quasi-Newton steps have converged, and when they give way to <see cref="AveragedAdam"/>, whose
-/// small steps tolerate gradients of other rows in every round. Decision record 41 gives the reasons for the constants.
+/// The quasi-Newton steps of a linear model. They fall back to <see cref="ShortSteps"/>, which tolerate gradients of other rows
+/// in every round. Decision record 41 gives the reasons for the constants.
 /// </summary>
-internal static class ConvexCourse
+internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
 {
     /// <summary>Below these values of <see cref="ConvexFit.Promise"/>, a model is near its optimum, or at it.</summary>
     public const double NearPromise = 1e-3, ConvergedPromise = 1e-4;
@@ -14,15 +14,8 @@ internal static class ConvexCourse
     // The least share of its reported rows that a whole task covers, with and without validation rows.
     private const double TrainedShareMin = 0.7, CountedShareMin = 0.95;
 
-    extension(ConvexFit fit)
-    {
-        public bool HasConverged => fit.IdleSteps >= IdleStepsToConverge;
-
-        public bool IsNearOptimum => fit is { Rejections: 0, Promise: < NearPromise };
-
-        /// <summary>Counts a round whose gradient is not that of all its sites' rows.</summary>
-        public ConvexFit Interrupt() => fit with { Interruptions = fit.Interruptions + 1, IdleSteps = 0 };
-    }
+    /// <summary>Counts a round whose gradient is not that of all its sites' rows.</summary>
+    public static ConvexFit Interrupt(ConvexFit fit) => fit with { Interruptions = fit.Interruptions + 1, IdleSteps = 0 };
 
     /// <summary>Returns the fit of a new run; null if the run cannot take quasi-Newton steps.</summary>
     /// <param name="isShift">Whether a shift has the first round. A simulated run learns of its shifts only then.</param>
@@ -32,15 +25,8 @@ internal static class ConvexCourse
         return options.Automatic!.FitsConvex && isExact && !options.BeginsInShifts && !isShift ? new ConvexFit() : null;
     }
 
-    /// <summary>Checks before a round that its gradient can be used.</summary>
-    /// <param name="asksAll">Whether the round asks all sites instead of a sample.</param>
-    public static TrainingControl Plan(TrainingControl control, int round, bool asksAll)
+    public override TrainingControl Plan(TrainingControl control, int round, bool asksAll)
     {
-        if (!control.TakesConvexSteps)
-        {
-            return control;
-        }
-
         if (!asksAll)
         {
             return round == 1 ? control with { Convex = null } : FallBack(control, round - 1, FallbackCause.ChangingRows);
@@ -51,17 +37,16 @@ internal static class ConvexCourse
             : FallBack(control, round - 1, FallbackCause.AbsentSites);
     }
 
-    /// <summary>Adds the outcome of a round's step to the decisions.</summary>
-    public static TrainingControl Record(TrainingControl control, ConvexFit? stepped, RoundRecord record, RoundPlan plan)
+    public override TrainingControl RecordStep(TrainingControl control, RoundRecord record, RoundPlan plan, CloseResult result)
     {
-        if (stepped is null)
+        if (result.Convex is not { } stepped)
         {
             return control;
         }
 
         bool isPartial = plan.Notes.Any(note => IsCutShort(note, plan.Local))
             || record.Accepted.Any(update => update.Key.Round != record.Round);
-        control = control with { Convex = isPartial ? stepped.Interrupt() : stepped };
+        control = control with { Convex = isPartial ? Interrupt(stepped) : stepped };
         return FindObstacle(control) is { } cause ? FallBack(control, record.Round.Value, cause) : control;
     }
 
@@ -81,6 +66,31 @@ internal static class ConvexCourse
             _ => "its line search had failed",
         };
         return $"; from round {fallback.After + 1} on, the run took small steps instead of quasi-Newton steps, because {cause}";
+    }
+
+    public override bool Accepts(CloseResult result) => result.Convex is not { Rejections: > 0 };
+
+    public override (RunEndReason Reason, string Detail)? EndAfter(TrainingControl control, int round, string kept) =>
+        control.PhaseIn(round) switch
+        {
+            AutomaticPhase.Done => (RunEndReason.NoImprovement, $"the fit has converged{kept}"),
+            AutomaticPhase.Annealing when control.Convex is { Source.Validates: false, IdleSteps: >= IdleStepsToConverge } =>
+                (RunEndReason.NoImprovement, $"the fit has converged on all training rows{kept}"),
+            _ => null,
+        };
+
+    /// <summary>Near the optimum, the validation rows join the training, unless an earlier model may be better.</summary>
+    protected override TrainingControl FollowTrend(TrainingControl control, LossTrend trend, int round)
+    {
+        control = trend.HasFallen ? control.Improve(round) : control;
+        if (MayFitAllRows(control) && !trend.Overfits && control.Convex is { Rejections: 0, Promise: < NearPromise })
+        {
+            return control.Anneal(round);
+        }
+
+        bool hasConverged = control.Convex!.IdleSteps >= IdleStepsToConverge;
+        bool isDone = hasConverged || (trend.Overfits && round - control.WaitsSince >= PatienceMin);
+        return isDone ? control with { Plateaus = AutomaticPhases.PlateausMax } : control;
     }
 
     /// <summary>A site that runs out of time sends the gradient of some batches. It does not say how many it holds out.</summary>
