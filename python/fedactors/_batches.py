@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 import sys
-from typing import Any, Callable, Iterator, Mapping, NamedTuple
+from typing import Any, Callable, Iterator, Mapping, NamedTuple, Sequence
 
 from . import _session as session
 from ._errors import ShareableError
@@ -48,6 +48,36 @@ class SiteData:
         self.has_rows = self._is_dataset or isinstance(self.data, (tuple, Mapping))
         #: The number of examples in one pass; None if it is known only after a pass.
         self.size = self._size()
+        self._kept: Sequence[int] = range(self.size or 0)
+
+    def count_indices(self) -> int:
+        """Returns the number of examples that can be selected by index; 0 for a stream, and for a loader with its own sampler."""
+        if self.has_rows:
+            return self.size or 0
+        module = sys.modules.get("torch.utils.data")
+        if module is None or type(self.data) is not module.DataLoader or self.data.batch_size is None:
+            return 0
+        sampler = self.data.sampler
+        is_plain = type(sampler) in (module.SequentialSampler, module.RandomSampler) and len(sampler) == len(self.data.dataset)
+        return len(sampler) if is_plain and not getattr(sampler, "replacement", False) else 0
+
+    def select(self, rows: Sequence[int]) -> Any:
+        """Returns some of the examples, in this order, for an evaluation."""
+        if self._is_dataset:
+            return __import__("torch").utils.data.Subset(self.data, rows)
+        if self.has_rows:
+            return _map(self.data, lambda column: _pick(column, list(rows)))
+        return _copy_loader(self.data, rows)
+
+    def hold_out(self, rows: Sequence[int]) -> None:
+        """Leaves these examples out of all later passes."""
+        self._kept = sorted(set(range(self.count_indices())) - set(rows))
+        if self.has_rows:
+            self.size = len(self._kept)
+            return
+        drops_last = self.data.drop_last and len(self._kept) >= self.data.batch_size
+        self.data = _copy_loader(self.data, self._kept, _is_torch(self.data.sampler, "RandomSampler"), drops_last)
+        self.size = self._size()
 
     def batches_per_pass(self, batch_size: int) -> int:
         if self.has_rows and self.size is not None:
@@ -66,7 +96,7 @@ class SiteData:
         if self.data is None:
             raise ValueError("task.batches() needs data: pass it to fedactors.tasks(model, data=...), or set data.source")
         if self.has_rows:
-            order = list(range(self.size or 0))
+            order = list(self._kept)
             random.Random(seed).shuffle(order)
             size = batch_size or len(order) or 1
             return (self._divide(model, order[at : at + size]) for at in range(0, len(order), size))
@@ -158,7 +188,14 @@ def rows_of(batch: Any) -> int | None:
     else:
         return None
     sizes = {size for size in map(_part_rows, parts) if size is not None}
-    return sizes.pop() if len(sizes) == 1 else _part_rows(label)
+    return sizes.pop() if len(sizes) == 1 else _part_rows(label) or _shared_rows(parts)
+
+
+def _shared_rows(parts: list[Any]) -> int | None:
+    """Returns the only size that all arrays have in their first two dimensions. Padded sequences have the time first."""
+    sizes = [set(part.shape[:2]) for part in parts if len(getattr(part, "shape", ()))]
+    shared = set.intersection(*sizes) if sizes else set()
+    return int(shared.pop()) if len(shared) == 1 else None
 
 
 def _part_rows(part: Any) -> int | None:
@@ -198,11 +235,20 @@ def _map(data: Any, change: Callable[[Any], Any], *sequences: type) -> Any:
     return change(data)
 
 
+def _copy_loader(loader: Any, rows: Sequence[int], shuffle: bool = False, drop_last: bool = False) -> Any:
+    module = sys.modules["torch.utils.data"]
+    names = ("batch_size", "collate_fn", "num_workers", "pin_memory", "worker_init_fn", "multiprocessing_context", "generator")
+    same = {name: getattr(loader, name) for name in names}
+    return module.DataLoader(module.Subset(loader.dataset, rows), shuffle=shuffle, drop_last=drop_last, **same)
+
+
+def _pick(rows: Any, chosen: list[int]) -> Any:
+    return [rows[row] for row in chosen] if isinstance(rows, (list, tuple)) else getattr(rows, "iloc", rows)[chosen]
+
+
 def _select(model: Any, rows: Any, chosen: list[int]) -> Any:
-    if isinstance(rows, (list, tuple)):
-        return [rows[row] for row in chosen]
-    if hasattr(rows, "iloc"):
-        return rows.iloc[chosen]
+    if isinstance(rows, (list, tuple)) or hasattr(rows, "iloc"):
+        return _pick(rows, chosen)
     if hasattr(model, "torch") and not isinstance(rows, model.torch.Tensor):
         return model.take(model.torch.as_tensor(rows[chosen]), list(range(len(chosen))))
     return model.take(rows, chosen)

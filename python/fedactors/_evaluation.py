@@ -46,8 +46,19 @@ class Evaluator:
         """Returns the JSON fields and the payload of the `evaluated` frame. `data` is None if the site has no test data."""
         if data is None and self._evaluate is None:
             return {"examples": 0, "metrics": []}, b""
+        return self._measure(self.make_batches(data, centre), wants_answers)
+
+    def try_on(self, data: Any, centre: int) -> dict[str, Any]:
+        """Returns the JSON fields; none if the script's function evaluates other data than it is given, such as its test set."""
+        batches = self.make_batches(data, centre)
+        fields, _ = self._measure(batches, wants_answers=True)
+        return fields if batches.examples else {}
+
+    def make_batches(self, data: Any, centre: int) -> TestBatches:
         first = None if self._module is None else next(self._module.parameters(), None)
-        batches = TestBatches(data, centre, None if first is None else first.device, self._progress)
+        return TestBatches(data, centre, None if first is None else first.device, self._progress)
+
+    def _measure(self, batches: TestBatches, wants_answers: bool) -> tuple[dict[str, Any], bytes]:
         # Random test transforms must not depend on what this process did before.
         seed_all(session.start.get("seed", 0))
         with self._evaluating():

@@ -15,6 +15,7 @@ from ._frameworks import seed_task
 from ._pipe import EVALUATED, EXAMPLES, FAILED, FINISH, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED, Incoming
 from ._sites import Sites, announce_examples
 from ._task import Task
+from ._validation import describe_rows
 from .models import ArrayModel, LinearModel, TorchModel
 
 #: The single task of a script that is run outside FedActors.
@@ -65,6 +66,7 @@ def tasks(
         "software": trained.software,
         **trained.describe(),
         "has_tests": test is not None or evaluate is not None,
+        "selects_rows": True,
         "finishes": session.finishes,
         **announce_examples(data),
     }
@@ -97,6 +99,10 @@ def tasks(
                 task = Task(trained, text, SiteData(sets.get(text["set"], data), text["centre"]), turn, pipe)
                 task._begin(numbers)
                 session.state = task.state = {} if before is None else _state.load(before, model)
+            elif text.get("wants_labels"):
+                numbers.read()
+                session.enter(text)
+                pipe.write(EVALUATED, *describe_rows(SiteData(data, text["centre"]), evaluator, text["centre"]))
             else:
                 trained.load(numbers)
                 centre = max(0, text["centre"])
@@ -106,6 +112,8 @@ def tasks(
                     warn_once("test= is ignored, because data.source supplies the examples. Remove it, or set data.source = "
                               "none")
                 wanted = sets[text["set"]] if text["set"] else of_site(data if text["is_training"] else test, centre)
+                if text.get("rows"):
+                    wanted = SiteData(wanted, centre).select(text["rows"])
                 pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
         except Exception as error:
             _fail(error)

@@ -42,7 +42,8 @@ class Task:
         self._read: set[str] = set()
         self._training = Training(model, options, lambda: self.progress(self._steps_taken()))
         self._reports = Reports()
-        self._batches = self._passes = self._rows_skipped = 0
+        self._batches = self._passes = self._rows_skipped = self._late_batches = 0
+        self._is_over = False
         # The number of examples in all batches and in the first pass; None after a batch of unknown size.
         self._rows_seen: int | None = 0
         self._rows_of_pass: int | None = 0
@@ -71,10 +72,12 @@ class Task:
         return self._model.torch.tensor(value) if is_tensor else value
 
     def batches(self) -> Batches:
-        """Returns the batches of all epochs; use it instead of a data loader.
+        """Returns the batches of all epochs, in a new order for each call; use it instead of a data loader.
 
         Iteration ends early if the run limits the number of steps or cancels the task.
         """
+        if self._options.get("held_out") and "batches" not in self._read:
+            self._data.hold_out(self._options["held_out"])
         self._read.add("batches")
         return Batches(self._all_batches(), self._count_batches, self._data.size)
 
@@ -130,15 +133,19 @@ class Task:
 
     def _count_batches(self) -> int:
         count = self._epochs() * self._data.batches_per_pass(self._options["batch_size"])
-        return min(count, int(self._options["steps_max"]) or sys.maxsize)
+        return min(count, int(self._options["steps_max"]) or sys.maxsize, int(self._options.get("batches_max", sys.maxsize)))
 
     def _all_batches(self) -> Iterator[Any]:
         options, single = self._options, SingleRows(self._model)
         if self._start is None and isinstance(self._model, TorchModel):
             self._start = checksums(tensor for _, tensor in self._model.tensors)
-        for epoch in range(self._epochs()):
+        # A straggler's later loops get one batch each, because the script may divide by their number.
+        if 0 < options["steps_max"] <= self._batches and not options.get("is_cut_short"):
+            return
+        last = self._batches + options.get("batches_max", sys.maxsize)
+        for _ in range(self._epochs()):
             self._passes += 1
-            for batch, rows, share in self._data.one_pass(self._model, options["batch_size"], options["seed"] + epoch):
+            for batch, rows, share in self._data.one_pass(self._model, options["batch_size"], options["seed"] + self._passes - 1):
                 self._training.rows, self._share = rows, share
                 if rows and rows < 2 * session.rank_count and single.would_fail():
                     self._rows_skipped += rows if self._passes == 1 else 0
@@ -153,7 +160,9 @@ class Task:
                     self._warmed_up = time.monotonic()
                 if "keep" in self._turn:
                     self._stopped = {"stopped": True, "seconds_left": self._seconds_left()}
-                if self._must_stop():
+                self._late_batches += self._is_over
+                self._is_over = self._must_stop()
+                if self._is_over or self._batches >= last:
                     return
 
     def _must_stop(self) -> bool:
@@ -206,6 +215,8 @@ class Task:
                 "optimizer. Report it with task.count(examples, steps=n)"
             )
         check_settings(options, self._read, training.used, steps, self._passes, self._data)
+        if training.record is not None:
+            training.record.reweight()
         numbers = training.mean_gradient(self._batches, self._rows_seen) if options["gradient_only"] else self._model.save()
         if self._batches and self._start is not None and not options["gradient_only"]:
             if self._start == checksums(tensor for _, tensor in self._model.tensors):
@@ -215,4 +226,5 @@ class Task:
                 )
         weight, loss = self._weight(), self._loss / self._losses if self._losses else None
         reports = self._reports.answer(weight / session.rank_count)
-        return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **reports}, numbers
+        loops = {"late_batches": self._late_batches, "ignores_held_out": not self._batches}
+        return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **loops, **reports}, numbers

@@ -11,6 +11,7 @@ from typing import Any, Callable, Iterator
 from . import _steps
 from ._errors import ShareableError
 from ._pipe import Incoming
+from ._reweighting import GradientRecord
 from .models import TorchModel
 
 #: Strategies whose formulas divide by the number of SGD steps.
@@ -33,6 +34,8 @@ class Training:
         self.backwards = self.gradients = 0
         #: The size of the current batch of task.batches(); None if the script uses its own loop.
         self.rows: int | None = None
+        #: None unless the task's changes are reweighted.
+        self.record = GradientRecord(model) if options.get("reweights") and isinstance(model, TorchModel) else None
         self._steps: collections.Counter[int] = collections.Counter()
         self._rates: dict[int, float] = {}
         self._terms: dict[str, tuple[Any, Any]] = {}
@@ -95,6 +98,8 @@ class Training:
     def before_step(self, optimizer: Any) -> None:
         self._has_stepped = True
         self._progress()
+        if self.record is not None:
+            self.record.add_gradients(optimizer)
         for group in optimizer.param_groups:
             if group["params"]:
                 key = id(group["params"][0])

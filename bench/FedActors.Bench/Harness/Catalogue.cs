@@ -49,6 +49,8 @@ internal static class Catalogue
         {
             QuickParts = 3,
         },
+        new("own-loop", "the manual's loop on unlike sites, with Adam and SGD, beside the same loop on pooled rows",
+            UnlikeLoopBench.Run),
         new("sandbox", "training speed in the sandbox, over without", SandboxBench.Python, SandboxBench.TorchSharp),
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",

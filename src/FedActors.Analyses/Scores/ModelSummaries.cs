@@ -89,7 +89,8 @@ internal static class ModelSummaries
 
         summary = !hasFew ? WithRanking(summary, totals.Bins, cellMin, names, isMerged) : summary.WithNote(
             "Some scores are withheld, because a class has fewer test rows than node.policy.cell-min. Raise data.test-share.");
-        return (summary with { AgainstConstant = Compare(rows * (entropy - totals.Loss), summary.Scores) }).WithNote(
+        summary = summary with { AgainstConstant = Compare(rows * (entropy - totals.Loss), summary.Scores) };
+        return (summary with { MissedClasses = ListMissed(totals, summary, cellMin, names) }).WithNote(
             isMerged ? "The figures are approximate, because sites merge small counts that are not summed under masks." : null);
     }
 
@@ -120,6 +121,22 @@ internal static class ModelSummaries
     /// <summary>Whether the interval of the accuracy or the AUC lies above the constant's score.</summary>
     public static bool SeparatesClasses(IEnumerable<SummaryScore> scores) =>
         scores.Any(score => score.Metric is SummaryMetric.Accuracy or SummaryMetric.Auc && score.Lower > score.Constant);
+
+    /// <summary>Returns the classes of which the model finds under a quarter, and too few for a true share of a half.</summary>
+    private static string[]? ListMissed(ClassTotals totals, ModelSummary summary, int cellMin, IReadOnlyList<string>? names)
+    {
+        // With two classes, the summary itself offers cut-offs for a rare event, and says if the model is like a constant.
+        if (totals.Sizes.Length == 2 && summary is not { RareEvent: null, AgainstConstant: ConstantComparison.Better })
+        {
+            return null;
+        }
+
+        bool IsMissed(long found, long rows) =>
+            rows >= cellMin && 4 * found < rows && rows - (2 * found) > Distributions.Normal95 * Math.Sqrt(rows);
+        string[] missed = [.. totals.FoundMax.Index().Where(each => IsMissed(each.Item, totals.Sizes[each.Index]))
+            .Select(each => names?.ElementAtOrDefault(each.Index) ?? $"{each.Index}")];
+        return missed is [] ? null : missed;
+    }
 
     private static ModelSummary WithRanking(
         ModelSummary summary, ProbabilityBin[] bins, int cellMin, IReadOnlyList<string>? names, bool isMerged)

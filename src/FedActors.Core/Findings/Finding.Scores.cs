@@ -3,13 +3,44 @@ namespace FedActors.Core.Findings;
 // Findings on what the test scores are worth.
 [JsonDerivedType(typeof(FewGroups), "few-groups")]
 [JsonDerivedType(typeof(BaselineUnbeaten), "baseline-unbeaten")]
+[JsonDerivedType(typeof(ClassMissed), "class-missed")]
 internal partial record Finding
 {
     private static IEnumerable<Finding> CheckScores(ModelEvidence evidence) =>
     [
         .. BaselineUnbeaten.Find(evidence),
         .. FewGroups.Find(evidence),
+        .. ClassMissed.Find(evidence),
     ];
+
+    /// <summary>Classes that the sites have, and that the model hardly finds. It does not say which site holds them.</summary>
+    /// <param name="IsRestricted">Whether the run's settings keep automatic training from adapting to the sites.</param>
+    /// <param name="HasLackedSites">Whether a site was absent for a part of the training.</param>
+    public sealed record ClassMissed(IReadOnlyList<string> Classes, bool IsRestricted, bool HasLackedSites) : Finding
+    {
+        public static IEnumerable<Finding> Find(ModelEvidence evidence)
+        {
+            if (evidence is not { IsExperiment: false, Summary.MissedClasses: { } classes })
+            {
+                return [];
+            }
+
+            bool isFree = evidence.Run?.Automatic is { ChoosesEnd: true } and ({ ChoosesSteps: true } or { ShortensTasks: true });
+            bool canBeFree = evidence.Run is { IsEvaluation: false, Versions: null, Privacy: null, Local.ExamplePrivacy: null };
+            bool hasLacked = evidence.LostSites is not [] || evidence.ListDeparted().Any() || evidence.Control?.JoinedAt > 0;
+            return [new ClassMissed(classes, IsRestricted: canBeFree && !isFree, hasLacked)];
+        }
+
+        public override string Describe()
+        {
+            const string Free = "Train with training.automatic = true, and state neither run.rounds, training.epochs, "
+                + "training.steps-max nor a strategy. ";
+            const string Repeat = "Repeat the run while all sites are connected. ";
+            return $"the model misses the {(Classes.Count == 1 ? "class" : "classes")} {string.Join(", ", Classes)}: it finds "
+                + $"fewer than a quarter of those test rows. {(IsRestricted ? Free : "")}{(HasLackedSites ? Repeat : "")}"
+                + "If a class is rare, divide each class's probability by its share of the rows, and take the highest.";
+        }
+    }
 
     /// <summary>The test rows belong to so few groups that even their interval is uncertain.</summary>
     public sealed record FewGroups(long Groups) : Finding

@@ -31,6 +31,9 @@ internal sealed record ModelEvidence(RunOptions? Run = null)
     /// <summary>False if the sites are parts of an artificial partition, which cannot disagree on a column's meaning.</summary>
     public bool HasRealSites { get; init; } = true;
 
+    /// <summary>Whether a built-in model has manual settings on an artificial partition, as in a paper's experiment.</summary>
+    public bool IsExperiment { get; init; }
+
     /// <summary>The sites that have checked their own label, and found it reversed.</summary>
     public IReadOnlyList<string> ReversedSites { get; init; } = [];
 

@@ -19,6 +19,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
     /// <summary>Null unless one of two classes is rare.</summary>
     public RareEvent? RareEvent { get; init; }
 
+    /// <summary>The classes that the model hardly finds; null for none. Only a finding publishes them.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string>? MissedClasses { get; init; }
+
     /// <summary>The number of groups to which the test rows belong; null if each row stands alone.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Groups { get; init; }

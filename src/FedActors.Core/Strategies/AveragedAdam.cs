@@ -15,6 +15,9 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
 {
     private const double Epsilon = 1e-6, NormalisedMax = 4, GainMin = 0.5, GainMax = 3;
 
+    // Unlike sites' updates largely cancel, and a user's learning rate may be far too low for short tasks.
+    private const double UnlikeGainMax = 24;
+
     // No update corrects the momentum of a coasting step, and the sites take the next model as their teacher.
     private const double CoastingRate = 1.0 / 16;
 
@@ -26,8 +29,8 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
     public static CurvatureMemory OpenMemory(Span<float> own, int dimension) => new(own[(2 * dimension)..], dimension);
 
     /// <summary>Raises the gain while the updates continue the server's course, and lowers it when they turn back.</summary>
-    public static double NextGain(double gain, double cosine) =>
-        Math.Clamp(cosine < 0 ? gain / (1 - cosine) : gain * (1 + cosine), GainMin, GainMax);
+    public static double NextGain(double gain, double cosine, bool areSitesUnlike = false) =>
+        Math.Clamp(cosine < 0 ? gain / (1 - cosine) : gain * (1 + cosine), GainMin, areSitesUnlike ? UnlikeGainMax : GainMax);
 
     /// <summary>Returns the norm of the mean update, and its cosine with the server's course.</summary>
     /// <param name="own">The server's vectors.</param>

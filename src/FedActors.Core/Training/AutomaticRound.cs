@@ -45,7 +45,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
                 return PlanLongTask(steps);
             }
 
-            return SumsGradients ? PlanGradient() : PlanShortTask();
+            return SumsGradients ? PlanGradient() : OwnTasks.Adapt(options, control, PlanShortTask());
         }
     }
 

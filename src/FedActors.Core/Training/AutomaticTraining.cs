@@ -37,6 +37,12 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
     /// <summary>Whether sites whose updates agree may train long tasks with Adam.</summary>
     public bool LengthensTasks { get; init; }
 
+    /// <summary>Whether a user's network may train fewer steps than its epochs have, if the sites are unlike.</summary>
+    public bool ShortensTasks { get; init; }
+
+    /// <summary>Whether the user's code has its own examples, instead of tables or images that FedActors reads.</summary>
+    public bool LoadsOwnData { get; init; }
+
     /// <summary>Whether the run starts from a given model, which may have been trained on the validation rows.</summary>
     public bool IsPretrained { get; init; }
 
@@ -62,7 +68,8 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
         [
             (ChoosesOptimizer, !ChoosesLocalRate ? "the server's momentum" : "the server's optimiser"),
             (ChoosesServerRate, "the server's rate"), (ChoosesLocalRate, "the local rate"), (ChoosesSteps, "the local steps"),
-            (ChoosesDecay, "the weight decay"), (ChoosesEnd, "the number of rounds"),
+            (ShortensTasks, "the local steps of unlike sites"), (ChoosesDecay, "the weight decay"),
+            (ChoosesEnd, "the number of rounds"),
         ];
         string chosen = choices.Where(choice => choice.Is).Select(choice => choice.Name).ToArray() switch
         {
@@ -71,7 +78,7 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
             [.. var others, var last] => $"{string.Join(", ", others)} and {last}",
         };
         return $"automatic training chooses {chosen}"
-            + (Family == ModelFamily.Own ? ", and leaves your model's local training as it is" : "")
+            + (Family == ModelFamily.Own ? ", and keeps your model's optimiser and learning rate" : "")
             + (WhyNotValidated is null ? "; the sites hold out validation rows"
                     + (IsPretrained ? ", which cannot show overfitting if the model in model.from was trained on them" : "")
                 : $"; it cannot stop early or choose the best model, because {WhyNotValidated}");

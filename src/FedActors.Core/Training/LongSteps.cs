@@ -54,6 +54,12 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
             return Begin(control, Measure(record, plan, result));
         }
 
+        if (plan.Round.Value == 1 && OwnTasks.AreAdapted(Options)
+            && Measure(record, plan, result) is { Agreement: < FirstAgreementMin })
+        {
+            return control with { AreSitesUnlike = true };
+        }
+
         if (!control.TakesLongTasks)
         {
             return control;

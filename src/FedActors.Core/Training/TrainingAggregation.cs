@@ -119,7 +119,7 @@ internal sealed class TrainingAggregation : IAggregation
             if (strategy is AveragedAdam adam)
             {
                 (meanNorm, double cosine) = AveragedAdam.MeasureMean(sum, own, model.Shape);
-                gain = AveragedAdam.NextGain(control.Gain, cosine);
+                gain = AveragedAdam.NextGain(control.Gain, cosine, control.AreSitesUnlike);
                 bool coasts = sum.Count < control.CoastsBelow;
                 strategy = adam.With(chosen.ServerTerms(model.Shape, gain.Value) with { Coasts = coasts });
             }

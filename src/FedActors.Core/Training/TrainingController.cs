@@ -16,6 +16,7 @@ internal sealed class TrainingController
     private readonly RunOptions _options;
     private readonly AutomaticTraining _may;
     private readonly Attendance _attendance;
+    private readonly Func<ClientId, Capabilities?> _capabilitiesOf;
     private readonly ProtectionPlanner _protection;
     private readonly StepKinds _steps;
 
@@ -23,6 +24,7 @@ internal sealed class TrainingController
         RunOptions options, Func<ClientId, bool> isMember, Func<ClientId, Capabilities?> capabilitiesOf, StepKinds steps)
     {
         (_options, _may, _steps) = (options, options.Automatic!, steps);
+        _capabilitiesOf = capabilitiesOf;
         _attendance = new Attendance(options, isMember);
         _protection = new ProtectionPlanner(_may, _attendance, site => capabilitiesOf(new ClientId(site))?.Classes);
     }
@@ -36,6 +38,7 @@ internal sealed class TrainingController
         };
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = _steps.For(control).Plan(control, plan.Round.Value, _attendance.AsksAll(control));
+        control = OwnTasks.Plan(_options, control, plan.Slots.Select(slot => _capabilitiesOf(slot.Client)?.Classes));
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {

@@ -63,7 +63,7 @@ internal static class NodeClient
 
     /// <summary>An automatic run needs the site's classes to protect them if the site drops out.</summary>
     private static int[]? ListClasses(NodeTask task, SiteRun? part) => part is { Description.Method.Automatic.Validates: true }
-        ? Capabilities.ListClasses(task.ExamplesPerClass, part.Rules.RowsMin) : null;
+        ? Capabilities.ListClasses(task.ExamplesPerClass ?? task.Dataset?.CountClasses(), part.Rules.RowsMin) : null;
 
     private static Capabilities CapabilitiesOf(NodeOptions options, NodeTask task)
     {

@@ -125,6 +125,7 @@ internal sealed class DisclosedScores
         {
             Scores = [.. accuracies.Summary.Scores, .. counts.Summary.Scores.Where(one => one.Metric != SummaryMetric.Accuracy)],
             AgainstConstant = counts.Summary.AgainstConstant,
+            MissedClasses = counts.Summary.MissedClasses,
             Notes = [$"{given}, so all scores but the accuracy omit the others. {CausesOfNoCounts}", .. counts.Summary.Notes],
         };
         return accuracies with { Summary = both };

@@ -74,7 +74,7 @@ public abstract class TorchTrainer<TModule> : TorchTrainer
 
     /// <summary>
     /// Reports the module's <c>loss</c>, and any other metrics, on held-out examples. The module is in evaluation mode, and no
-    /// gradients are recorded. Without an override, FedActors scores the module's output against the labels.
+    /// gradients are recorded. FedActors adds its own scores of the module's output against the labels, if there are any.
     /// </summary>
     public virtual void Evaluate(TModule module, SiteTask task)
     {

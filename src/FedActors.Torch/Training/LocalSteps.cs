@@ -17,6 +17,9 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     /// <summary>Null if the task distils no classes.</summary>
     public TeacherTargets? Teacher { get; init; }
 
+    /// <summary>Null unless the task's changes are reweighted.</summary>
+    public GradientRecord? Gradients { get; init; }
+
     /// <summary>Smaller batches are skipped.</summary>
     public int RowsMin { get; init; } = 1;
 
@@ -36,7 +39,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
     {
         double loss = 0;
         long seen = 0;
-        foreach (ReadOnlyMemory<int> rows in DrawBatches(task, examples.Count, RowsMin))
+        foreach (ReadOnlyMemory<int> rows in DrawBatches(task, examples.Count, RowsMin).Take(task.BatchesMax ?? int.MaxValue))
         {
             (loss, seen) = (loss + AddGradients(rows.Span), seen + rows.Length);
             if (!double.IsFinite(loss))
@@ -51,6 +54,7 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
                 return new TrainerMessage.Trained(examples.Count, 0, loss / seen);
             }
 
+            Gradients?.AddGradients();
             Step();
             NativeHeap.TrimIfGrown();
             if (!turn.GoesOn())
@@ -63,9 +67,10 @@ internal sealed class LocalSteps(Network network, NetworkTensors tensors, IExamp
         return new TrainerMessage.Trained(examples.Count, turn.Steps, loss / seen);
     }
 
-    public static IEnumerable<ReadOnlyMemory<int>> DrawBatches(TrainerMessage.Train task, int rows, int rowsMin)
+    /// <param name="loop">The number of earlier loops over batches in this task. Each has another order.</param>
+    public static IEnumerable<ReadOnlyMemory<int>> DrawBatches(TrainerMessage.Train task, int rows, int rowsMin, int loop = 0)
     {
-        var random = new SeededRandom(task.Seed, 0, 0, RandomPurpose.BatchOrder);
+        var random = new SeededRandom(task.Seed, loop, 0, RandomPurpose.BatchOrder);
         int[] order = [.. Enumerable.Range(0, rows)];
         int batch = BatchOf(task, order.Length);
         for (int epoch = 0; epoch < task.Epochs; epoch++)

@@ -7,46 +7,60 @@ namespace FedActors.Torch.Training;
 /// </summary>
 internal abstract class LoopTask(Network network, IExamples examples) : SiteTask
 {
-    private readonly Dictionary<string, NamedMetric> _metrics = [];
+    private readonly Dictionary<string, NamedMetric> _likely = [], _ifTimeMajor = [];
 
     // Outside a batch, a metric describes all examples.
-    private long _rows = examples.Count;
+    private BatchRows _rows = new(examples.Count);
+    private BatchRows _provided;
+    private int _read;
 
     public override Device Device => network.Device;
 
-    public override utils.data.Dataset Data => new ExamplesAsDataset(examples);
+    public override utils.data.Dataset Data => new ExamplesAsDataset(this);
 
     protected IExamples Examples => examples;
 
     protected nn.Module Module => network.Module;
 
-    protected NamedMetric[] ValidMetrics => [.. _metrics.Values.Where(metric => metric.IsValid)];
+    protected NamedMetric[] ValidMetrics => [.. Metrics.Values.Where(metric => metric.IsValid)];
 
     /// <summary>Names the metrics that <see cref="ValidMetrics"/> omits; null if there are none.</summary>
-    protected string? MetricProblem => _metrics.Values.Where(metric => !metric.IsValid).ToArray() is [_, ..] invalid
+    protected string? MetricProblem => Metrics.Values.Where(metric => !metric.IsValid).ToArray() is [_, ..] invalid
         ? $"metrics with an invalid name or value are dropped: {string.Join(", ", invalid.Select(metric => metric.Name))}"
         : null;
 
+    /// <summary>If the batches' shapes leave it open, the rows are in the dimension that adds up to the examples.</summary>
+    private Dictionary<string, NamedMetric> Metrics =>
+        _provided.IfTimeMajor == examples.Count && _provided.Likely != examples.Count ? _ifTimeMajor : _likely;
+
     public override void Report(string name, double mean)
     {
-        NamedMetric sum = _metrics.GetValueOrDefault(name) ?? new NamedMetric(name, MetricKind.Mean, 0, 0);
-        _metrics[name] = sum with { Total = sum.Total + (mean * _rows), Count = sum.Count + _rows };
+        Add(_likely, _rows.Likely);
+        Add(_ifTimeMajor, _rows.IfTimeMajor);
+
+        void Add(Dictionary<string, NamedMetric> sums, long rows)
+        {
+            NamedMetric sum = sums.GetValueOrDefault(name) ?? new NamedMetric(name, MetricKind.Mean, 0, 0);
+            sums[name] = sum with { Total = sum.Total + (mean * rows), Count = sum.Count + rows };
+        }
     }
 
-    protected double? FindMean(string name) => _metrics.GetValueOrDefault(name)?.Value;
+    protected double? FindMean(string name) => Metrics.GetValueOrDefault(name)?.Value;
 
     /// <param name="goesOn">Is called after each batch, and returns whether to provide another.</param>
     protected IEnumerable<TBatch> Provide<TBatch>(IEnumerable<TBatch> batches, Func<bool> goesOn)
     {
+        (_read, _provided) = (0, default);
         foreach (TBatch batch in batches)
         {
             using (NewDisposeScope())
             {
-                _rows = CountRows(batch);
+                _rows = BatchRows.Count(batch, _read, BatchSize);
+                _provided = new(_provided.Likely + _rows.Likely, _provided.IfTimeMajor + _rows.IfTimeMajor);
                 yield return batch;
             }
 
-            _rows = examples.Count;
+            (_read, _rows) = (0, new(examples.Count));
             if (!goesOn())
             {
                 yield break;
@@ -59,28 +73,19 @@ internal abstract class LoopTask(Network network, IExamples examples) : SiteTask
         foreach (ReadOnlyMemory<int> rows in batches)
         {
             using var scope = NewDisposeScope();
+            _read = rows.Length;
             yield return examples.LoadNamed(rows.Span).ToDictionary(each => each.Key, each => each.Value.to(Device));
         }
     }
 
-    /// <summary>Batches of an unknown type all get the same weight.</summary>
-    private long CountRows<TBatch>(TBatch batch)
+    private sealed class ExamplesAsDataset(LoopTask task) : utils.data.Dataset
     {
-        Tensor? first = batch switch
+        public override long Count => task.Examples.Count;
+
+        public override Dictionary<string, Tensor> GetTensor(long index)
         {
-            Tensor tensor => tensor,
-            IEnumerable<KeyValuePair<string, Tensor>> named => named.FirstOrDefault().Value,
-            IEnumerable<Tensor> listed => listed.FirstOrDefault(),
-            ITuple { Length: > 0 } tuple => tuple[0] as Tensor,
-            _ => null,
-        };
-        return first?.shape is [var rows, ..] ? rows : BatchSize;
-    }
-
-    private sealed class ExamplesAsDataset(IExamples examples) : utils.data.Dataset
-    {
-        public override long Count => examples.Count;
-
-        public override Dictionary<string, Tensor> GetTensor(long index) => examples.LoadOne((int)index);
+            Interlocked.Increment(ref task._read);
+            return task.Examples.LoadOne((int)index);
+        }
     }
 }

@@ -10,10 +10,14 @@ internal sealed class LoopTraining(
 {
     private const string Loss = "loss";
 
-    private bool _hasReadRate;
+    private bool _hasReadRate, _hasCalledBackward, _isOver;
+    private int _loops, _lateBatches;
 
     /// <summary>Null if the strategy adds nothing to the gradients.</summary>
     public GradientTerms? Terms { get; init; }
+
+    /// <summary>Null unless the task's changes are reweighted.</summary>
+    public GradientRecord? Gradients { get; init; }
 
     /// <summary>Receives a warning that need not stop the task.</summary>
     public required Action<string> Warn { get; init; }
@@ -39,11 +43,11 @@ internal sealed class LoopTraining(
     public override IEnumerable<Dictionary<string, Tensor>> Batches()
     {
         int rowsMin = tensors.Buffers.Any() ? Math.Min(2, BatchSize) : 1;
-        return Provide(LoadBatches(LocalSteps.DrawBatches(task, Examples.Count, rowsMin)), FinishStep);
+        return Loop(number => LoadBatches(LocalSteps.DrawBatches(task, Examples.Count, rowsMin, number)));
     }
 
     public override IEnumerable<TBatch> Batches<TBatch>(IEnumerable<TBatch> loader) =>
-        Provide(Enumerable.Range(0, task.Epochs).SelectMany(_ => loader), FinishStep);
+        Loop(_ => Enumerable.Range(0, task.Epochs).SelectMany(_ => loader));
 
     public override void Backward(Tensor loss)
     {
@@ -61,6 +65,8 @@ internal sealed class LoopTraining(
             Terms!.AddToAll(tensors);
         }
 
+        _hasCalledBackward = true;
+        Gradients?.AddGradients();
         Report(Loss, loss);
     }
 
@@ -83,10 +89,12 @@ internal sealed class LoopTraining(
             Warn($"{trainer.GetType().Name}.Train has changed no weight. Check that it calls its optimiser's step()");
         }
 
+        Gradients?.Reweight(received, result);
         return new TrainerMessage.Trained(Examples.Count, turn.Steps, FindMean(Loss))
         {
             Metrics = ValidMetrics.Where(metric => metric.Name != Loss).OrNull(),
             Problem = MetricProblem,
+            LateBatches = _lateBatches,
         };
     }
 
@@ -106,10 +114,32 @@ internal sealed class LoopTraining(
         return false;
     }
 
+    /// <summary>A straggler's later loops get one batch each, because the user's code may divide by their number.</summary>
+    /// <param name="draw">Returns the batches, given the number of earlier loops in this task.</param>
+    private IEnumerable<TBatch> Loop<TBatch>(Func<int, IEnumerable<TBatch>> draw)
+    {
+        if (task is { StepsMax: > 0, IsCutShort: false } && turn.Steps >= task.StepsMax)
+        {
+            yield break;
+        }
+
+        foreach (TBatch batch in Provide(draw(_loops++).Take(task.BatchesMax ?? int.MaxValue), FinishStep))
+        {
+            yield return batch;
+        }
+    }
+
     private bool FinishStep()
     {
+        if (!_hasCalledBackward)
+        {
+            Gradients?.AddGradients();
+        }
+
         NativeHeap.TrimIfGrown();
-        return turn.GoesOn();
+        _lateBatches += _isOver ? 1 : 0;
+        _isOver = !turn.GoesOn();
+        return !_isOver;
     }
 
     private void RequireUsed(string trainer)

@@ -1,3 +1,4 @@
+using TorchSharp;
 using static TorchSharp.torch;
 
 namespace FedActors.Torch.Training;
@@ -40,4 +41,26 @@ internal sealed record OwnExamples(IExamples Train, IExamples? Test)
 
     public static OwnExamples From(utils.data.Dataset train, utils.data.Dataset? test) =>
         new(new NamedExamples(train), test is null ? null : new NamedExamples(test));
+
+    /// <summary>Returns the class of each training example; none unless every label is an integer, 0 or 1.</summary>
+    public float[] ReadClasses()
+    {
+        var classes = new float[Train.Count];
+        for (int row = 0; row < classes.Length; row++)
+        {
+            using var scope = NewDisposeScope();
+            if (Train.LoadOne(row).GetValueOrDefault(NamedExamples.Targets) is not { NumberOfElements: 1 } label)
+            {
+                return [];
+            }
+
+            classes[row] = label.ToSingle();
+            if (label.is_floating_point() && classes[row] is not (0 or 1))
+            {
+                return [];
+            }
+        }
+
+        return classes;
+    }
 }

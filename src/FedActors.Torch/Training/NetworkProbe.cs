@@ -49,6 +49,20 @@ internal sealed class NetworkProbe(NetworkTensors tensors, IExamples sample)
         return network with { MixesRows = mixes };
     }
 
+    /// <summary>Returns null if the network does not accept the plain examples, because a user's loop prepares them.</summary>
+    public Network? TryFit(Network network, TrainerMessage.Start start)
+    {
+        try
+        {
+            return Fit(network, start, warn: _ => { }) is { MixesRows: false } fitted ? fitted : null;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The user's forward function can throw anything at an input that it was not written for.
+            return null;
+        }
+    }
+
     /// <summary>Whether the network can train on two examples but not on one, as with batch normalisation.</summary>
     public bool NeedsTwoRows(Network network)
     {

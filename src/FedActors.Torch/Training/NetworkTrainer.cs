@@ -15,6 +15,9 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
     private IExamples? _sample;
     private bool? _needsTwoRows;
 
+    // Null if only the user's code can run the network on its examples.
+    private Network? _scored;
+
     /// <summary>The data sets that the calling program has given its sites; null if it has given none.</summary>
     public IReadOnlyList<OwnExamples>? GivenSites { get; init; }
 
@@ -48,7 +51,11 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             Tensors.Save(first);
             if (Network.Loop is not { Evaluates: true })
             {
-                Network = Probe.Fit(Network, start, Warn);
+                Network = _scored = Probe.Fit(Network, start, Warn);
+            }
+            else if (!_hasNoLabel)
+            {
+                _scored = Probe.TryFit(Network, start);
             }
 
             return (Describe(start), first);
@@ -85,6 +92,11 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         TrainerMessage.Train task, float[] model, float[] anchor, float[]? correction, Span<float> result, TrainerTurn turn)
     {
         IExamples examples = task.Set > 0 ? _sets[task.Set] : _sites[task.Centre].Train;
+        if (task.HeldOut is { } heldOut)
+        {
+            examples = new SelectedExamples(examples, [.. Enumerable.Range(0, examples.Count).Except(heldOut)]);
+        }
+
         if (Network.Loop is { } loop)
         {
             CustomTraining.Require(loop, task);
@@ -92,7 +104,8 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             BeginTask(task, model);
             GradientTerms? terms = CreateTerms(task, anchor, correction);
             task = task with { Site = NameSite(task.Centre, task.Site) };
-            return new LoopTraining(Network, Tensors, examples, task, turn) { Terms = terms, Warn = Warn }
+            GradientRecord? record = task.Reweights ? new(Tensors) : null;
+            return new LoopTraining(Network, Tensors, examples, task, turn) { Terms = terms, Gradients = record, Warn = Warn }
                 .Run(loop, model, result);
         }
 
@@ -110,13 +123,17 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
                 return hidden.Run(result, turn);
             }
 
+            bool mayBeAdaptive = Network.Module is ICustomOptimizer || task.Optimizer != LocalOptimizer.Sgd;
             using var training = new LocalSteps(Network, Tensors, examples, task)
             {
                 Terms = CreateTerms(task, anchor, correction),
                 RowsMin = rowsMin,
                 Teacher = teacher,
+                Gradients = task.Reweights && mayBeAdaptive ? new(Tensors) : null,
             };
-            return training.Run(result, turn);
+            TrainerMessage.Trained trained = training.Run(result, turn);
+            training.Gradients?.Reweight(model, result);
+            return trained;
         }
         catch (Exception error) when (error is not (ShareableException or OperationCanceledException))
         {
@@ -133,9 +150,16 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             Tensors.Load(model);
             random.manual_seed(0);
             IExamples examples = FindExamples(asked);
+            if (asked.WantsLabels)
+            {
+                int outputs = _scored is null ? 0 : Probe.OutputOf(_scored, 0, 1).Length;
+                return (new() { Examples = examples.Count, Classes = outputs }, SiteOf(asked.Centre).ReadClasses());
+            }
+
             if (Network.Loop is { Evaluates: true } loop)
             {
-                return (new LoopEvaluation(Network, examples, NameSite(asked.Centre, asked.Site)).Run(loop), []);
+                return new LoopEvaluation(Network, examples, NameSite(asked.Centre, asked.Site))
+                    .Run(loop, _scored, asked.WantsAnswers);
             }
 
             return Measurement.Of(Network, examples, asked.WantsAnswers);
@@ -156,6 +180,11 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         if (asked.Set > 0)
         {
             return _sets[asked.Set];
+        }
+
+        if (asked.Rows is { } rows)
+        {
+            return new SelectedExamples(SiteOf(asked.Centre).Train, rows);
         }
 
         return asked.IsTraining ? SiteOf(asked.Centre).Train : SiteOf(asked.Centre).Test!;
@@ -248,6 +277,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         Examples = _sites.Count == 0 ? [] : [.. Enumerable.Range(0, start.Centres).Select(site => SiteOf(site).Train.Count)],
         HasTests = _sites.Values.Any(site => site.Test is { Count: > 0 }),
         TestsPerSite = _sites.Count > 1,
+        SelectsRows = true,
     };
 
     private int RowsMinOf(int rows, int batch, float[] model)

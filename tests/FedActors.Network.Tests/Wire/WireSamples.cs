@@ -169,6 +169,9 @@ internal static class WireSamples
         ["train-task.protection"] = FromSeed(new ClientMessage.TrainTask(
             Key, Model, 7, new LocalTraining { Automatic = new(true, true) { Protection = new(3) { Classes = [2], Share = 0.5 } } },
             TimeSpan.FromSeconds(30))),
+        ["train-task.own-code"] = FromSeed(new ClientMessage.TrainTask(
+            Key, Model, 7, new() { Automatic = new(true, false) { MayReweight = true, MustReweight = true, BatchesMax = 32 } },
+            TimeSpan.FromSeconds(30))),
         ["hello.classes"] = FromNode(
             new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { Classes = [0, 2] })),
         ["hello.metrics"] = FromNode(new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { MasksMetrics = true })),

@@ -132,8 +132,9 @@ internal static class TrainingSettings
         .Set("chosen", Texts, o => o.Chosen,
             "Recorded automatically in the store: the names of the settings that training.automatic chooses.")
         .OmittedIfUsual().CountsNever().In(Stored)
-        // A run can be extended, so whether it chooses its end is no part of its identity. Older runs never chose the optimiser.
-        .OnlyIdentity("chosen", o => string.Join(' ', o.Chosen.Except(["run.rounds", "training.optimizer"])))
+        // A run can be extended, so whether it chooses its end is no part of its identity. Older runs lack the other choices.
+        .OnlyIdentity("chosen", o => string.Join(
+            ' ', o.Chosen.Except(["run.rounds", "training.optimizer", "training.steps-max", "validation-rows"])))
         .CountsWhen(o => o.Run.Automatic is not null)
         .With(Local, o => o.Run.Local, (o, v) => o with { Run = o.Run with { Local = v } })
         .Set("parameters", Texts, o => o.Model.Trained, (o, v) => o with { Model = o.Model with { Trained = v } },

@@ -6,7 +6,10 @@ internal static class AutomaticRun
     private const string Rounds = "run.rounds", Late = "run.late", Schedule = "strategy.schedule";
     private const string Optimizer = "strategy.name", ServerRate = "strategy.server-learning-rate", Epochs = "training.epochs";
     private const string Batch = "training.batch-size", Rate = "training.learning-rate", Decay = "training.weight-decay";
-    private const string SiteOptimizer = "training.optimizer";
+    private const string SiteOptimizer = "training.optimizer", Steps = "training.steps-max";
+
+    // This is no setting. A stored run without it was approved without a validation loss from code that loads its own data.
+    private const string OwnValidation = "validation-rows";
 
     // These are bounds, which the sites approve. A run usually needs far less.
     private const int RoundsMax = 1000, EpochsMax = 20;
@@ -30,6 +33,8 @@ internal static class AutomaticRun
             ChoosesWaiting = options.Chooses(Late),
             IsPretrained = options.Model is { From: not null, IsKnownToSites: false },
             ChoosesEnd = options.Chooses(Rounds),
+            ShortensTasks = options.Chooses(Steps),
+            LoadsOwnData = options.Data.Source == DataSource.None,
         };
         may = may with
         {
@@ -59,8 +64,10 @@ internal static class AutomaticRun
             (Rounds, Unset(Rounds, "run.patience") && WhyNotValidated(options) is null),
             (Optimizer, server),
             (Schedule, Unset(Schedule, ServerRate)),
-            (Epochs, local && Unset(Epochs, "training.steps-max")),
-            (Late, local && Unset(Late, Epochs, "training.steps-max")),
+            (Epochs, local && Unset(Epochs, Steps)),
+            (Steps, server && options.Model.IsKnownToSites && Unset(Epochs, Steps)),
+            (OwnValidation, options.Data.Source == DataSource.None && WhyNotValidated(options) is null),
+            (Late, local && Unset(Late, Epochs, Steps)),
             (Batch, local && Unset(Batch)),
             (Rate, local && Unset(Rate)),
             (SiteOptimizer, local && Unset(SiteOptimizer, "training.momentum", "training.clip-norm")),
@@ -101,9 +108,20 @@ internal static class AutomaticRun
 
     private static bool IsPrivate(FederationOptions options) => options.Run is not { Privacy: null, Local.ExamplePrivacy: null };
 
-    private static string? WhyNotValidated(FederationOptions options) =>
-        IsPrivate(options) ? "the privacy budget does not pay for validation losses"
-        : options.Data.Source == DataSource.None || options.Model.IsAdapted ? "your code loads its own data"
-        : options.Strategy.Create(options.Run.Local) is { HasGlobalModel: false } or { HasPersonalModels: true }
-        ? $"with {options.Strategy.Name} each site has its own model" : null;
+    private static string? WhyNotValidated(FederationOptions options)
+    {
+        if (IsPrivate(options))
+        {
+            return "the privacy budget does not pay for validation losses";
+        }
+
+        bool isStoredWithout = options is { Data.Source: DataSource.None, Chosen.Count: > 0 } && !options.Chooses(OwnValidation);
+        if (isStoredWithout || options.Model.IsAdapted)
+        {
+            return "your code loads its own data";
+        }
+
+        return options.Strategy.Create(options.Run.Local) is { HasGlobalModel: false } or { HasPersonalModels: true }
+            ? $"with {options.Strategy.Name} each site has its own model" : null;
+    }
 }

@@ -25,7 +25,19 @@ internal static class InProcessFederation
                 ? centre with { Memory = journal.MemoryOf(client) } : centre;
         }
 
-        var sites = new InProcessSites(task.Centres, task.ExamplesOf, CentreOf, options.ThreadCount) { Clients = options.Clients };
+        Capabilities Describe(int site) => new(Cores: 1, MemoryBytes: 0, Trainers: [])
+        {
+            MasksMetrics = true, AdaptsEncoding = true,
+            Classes = Capabilities.ListClasses(task.CountClasses(new ClientId(site)), DataSetRules.CellMinDefault),
+        };
+
+        // No site is ever absent here, so only a user's network needs the sites' classes.
+        bool listsClasses = options.Run.Automatic is { Family: ModelFamily.Own, WhyNotValidated: null };
+        Capabilities[] described = listsClasses ? [.. Enumerable.Range(0, task.Centres).Select(Describe)] : [];
+        var sites = new InProcessSites(task.Centres, task.ExamplesOf, CentreOf, options.ThreadCount)
+        {
+            Clients = options.Clients, CapabilitiesOf = site => described.ElementAtOrDefault(site.Value),
+        };
         using var host = new InProcessHost(options.Run.ForModel(task.Shape), sites, journal);
         host.RequireConfiguration(options.Configuration);
         log.SetOrigin(host.Clock.Now());

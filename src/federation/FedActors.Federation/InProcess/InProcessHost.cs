@@ -142,7 +142,7 @@ internal sealed class InProcessHost : IDisposable
 
         // Connect all sites, then register them all, and only then start them. The first round can then select from every site,
         // regardless of start-up timing.
-        aggregator.Tell(new RunInput.Population(_sites.Count, _sites.ExamplesOf));
+        aggregator.Tell(new RunInput.Population(_sites.Count, _sites.ExamplesOf) { CapabilitiesOf = _sites.CapabilitiesOf });
         foreach (IInbox<ClientInput> client in clients)
         {
             client.Tell(new ClientInput.Start());
@@ -177,4 +177,6 @@ internal sealed class InProcessHost : IDisposable
 internal sealed record InProcessSites(int Count, Func<ClientId, long> ExamplesOf, Func<ClientId, ISiteWork> WorkOf, int Threads)
 {
     public ClientOptions Clients { get; init; } = new();
+
+    public Func<ClientId, Capabilities?>? CapabilitiesOf { get; init; }
 }

@@ -116,6 +116,7 @@ internal sealed record UnscoredRun(
             sites = sites with { WorstFrom = (double)ScoreDigits.FindStep(accuracy.Worst) / ScoreDigits.Steps };
         }
 
+        evidence = evidence with { IsExperiment = !hasRealSites && Task.Processes is null && Run.Automatic is null };
         return evidence with { Sites = sites, HasRealSites = hasRealSites, OnData = [.. Differences, .. Task.DataFindings] };
     }
 

@@ -12,11 +12,15 @@ internal sealed class AutomaticTrainer(
 {
     private const int RetriesMax = 6;
 
+    // A class is rare below this fraction of an equal share.
+    private const double RareShare = 0.1;
+
     // No healthy task moves a weight this far, and no usable model has this loss.
     private const double ChangeMax = 100, LossMax = 1e12;
 
     private readonly ITrainer _whole = trainerOn(examples);
     private Divided? _divided;
+    private bool? _hasRareClass;
 
     public long Examples => _whole.Examples;
 
@@ -27,6 +31,11 @@ internal sealed class AutomaticTrainer(
         if (task.Local is not { Automatic: { } asked, ExamplePrivacy: null })
         {
             return _whole.Train(task, model, update, cancellation);
+        }
+
+        if (asked.MayReweight && (_hasRareClass ??= HasRareClass()))
+        {
+            task = task with { Local = task.Local with { Automatic = asked with { MustReweight = true } } };
         }
 
         Divided? divided = asked.Validates ? DividedFor(task) : null;
@@ -62,6 +71,8 @@ internal sealed class AutomaticTrainer(
     private static bool HasDiverged(TrainingOutcome outcome, ReadOnlySpan<float> update) =>
         outcome is TrainingOutcome.Failed failed
         ? failed.HasDiverged : Math.Abs(TensorPrimitives.MaxMagnitude(update)) > ChangeMax;
+
+    private bool HasRareClass() => ProcessSites.CountClasses(examples) is { } rows && rows.Min() < RareShare * rows.Average();
 
     private Divided DividedFor(TrainingTask task)
     {

@@ -92,6 +92,10 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     public long ExpectedExamplesOf(ClientId client) => Sites is ProcessSites own ? own.ExpectedExamplesOf(client) : ExamplesOf(client);
 
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => Sites.ExamplesPerClassOf(client);
+
+    /// <summary>Unlike <see cref="ExamplesPerClassOf"/>, this also has the user's code read its own examples.</summary>
+    public IReadOnlyList<long>? CountClasses(ClientId client) =>
+        Sites is ProcessSites && TrainerOf(client) is DatasetTrainer own ? own.CountClasses() : ExamplesPerClassOf(client);
 }
 
 /// <param name="InitialModel">

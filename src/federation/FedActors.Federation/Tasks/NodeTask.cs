@@ -8,6 +8,9 @@ internal sealed record NodeTask(
     /// <summary>Evaluates models on the site's held-out examples; null if the site has no held-out examples.</summary>
     public IEvaluator? Evaluator { get; init; }
 
+    /// <summary>The site's own trainer, if the user's code loads the examples; otherwise null.</summary>
+    public DatasetTrainer? Dataset { get; } = Trainer as DatasetTrainer;
+
     public ModelCard Card { get; init; } = new();
 
     /// <summary>

@@ -293,12 +293,15 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
 
     public long ExpectedExamplesOf(ClientId client) => examples?.Train[client.Value].Count ?? processes.Ready.Examples[client.Value];
 
-    public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => examples?.Train[client.Value] is { IsClassification: true } own
-        ? [.. Enumerable.Range(0, own.ClassCount).Select(label => (long)own.Labels.Count(label))]
+    public static IReadOnlyList<long>? CountClasses(ExampleSet? set) => set is { IsClassification: true }
+        ? [.. Enumerable.Range(0, set.ClassCount).Select(label => (long)set.Labels.Count(label))]
         : null;
 
-    public ITrainer TrainerOf(ClientId client) => examples is null ? new ProcessTrainer(processes, client.Value, null, secrets)
-        : _trainers.GetOrAdd(client.Value, site => new AutomaticTrainer(
+    public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => CountClasses(examples?.Train[client.Value]);
+
+    public ITrainer TrainerOf(ClientId client) => _trainers.GetOrAdd(client.Value, site => examples is null
+        ? new DatasetTrainer(processes, site, secrets)
+        : new AutomaticTrainer(
             examples.Train[site], examples.Groups?[site], IsInTimeOrder, set => new ProcessTrainer(processes, site, set, secrets),
             set => new ProcessEvaluator(processes, site, set)));
 

@@ -17,7 +17,7 @@ internal sealed class Scenario
             Centres = task.Centres,
             ExamplesOf = task.ExamplesOf,
             ExpectedExamplesOf = task.ExpectedExamplesOf,
-            ExamplesPerClassOf = task.ExamplesPerClassOf,
+            ExamplesPerClassOf = task.CountClasses,
             TrainerOf = task.TrainerOf,
             MisledTrainerOf = options.DrawsUpdates ? null : task.MisledTrainerOf,
             InitialModel = task.InitialModel,

@@ -5,6 +5,9 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     /// <summary>An empty placeholder with unscaled targets, used when the trainer loads its own examples.</summary>
     internal static readonly ExampleSet Plain = ExampleSet.Regression([], 1, [], 1);
 
+    /// <inheritdoc cref="TrainerMessage.Evaluate.Rows"/>
+    public IReadOnlyList<int>? Rows { get; init; }
+
     /// <remarks>If the process fails, the result has an error message and no loss, so that the run can continue.</remarks>
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: false).Measured;
 
@@ -91,7 +94,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
             using TrainerLease lease = processes.Take(examples, CancellationToken.None, site);
             TrainerMessage.Evaluate question = Question(lease, site, isTraining) with
             {
-                WantsAnswers = wantsAnswers, Site = processes.NameOf(Math.Max(0, site)),
+                WantsAnswers = wantsAnswers, Site = processes.NameOf(Math.Max(0, site)), Rows = Rows,
             };
             (TrainerMessage.Evaluated found, float[] answers) = lease.Process.Evaluate(question, model.Span);
             measured = EvaluationOf(found, examples);

@@ -3,7 +3,15 @@ namespace FedActors.Learning.Processes;
 /// <summary>Trains on one site's examples in a trainer process.</summary>
 internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, ExampleSet? examples, TrainingSecrets secrets) : ITrainer
 {
-    public long Examples => processes.ExamplesMax ?? examples?.Count ?? processes.Ready.Examples[centre];
+    public long Examples => processes.ExamplesMax ?? Declared - (HeldOut?.Count ?? 0);
+
+    /// <inheritdoc cref="TrainerMessage.Train.HeldOut"/>
+    public IReadOnlyList<int>? HeldOut { get; init; }
+
+    /// <inheritdoc cref="TrainerMessage.Trained.IgnoresHeldOut"/>
+    public bool IgnoresHeldOut { get; private set; }
+
+    private long Declared => processes.ExamplesMax ?? examples?.Count ?? processes.Ready.Examples[centre];
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
@@ -24,6 +32,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             lease.IsStateless = trained.IsStateless;
             processes.Succeeded();
             processes.LastTrained = trained;
+            IgnoresHeldOut |= trained.IgnoresHeldOut;
             cancellation.ThrowIfCancellationRequested();
             TrainingOutcome outcome = Checked(what, task, trained, received, model, update);
             if (outcome is TrainingOutcome.Trained)
@@ -49,10 +58,10 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             : processes.Tensors.MakeUpdate(task, trained, model, update) is { } tensor ? Diverged(
                 $"{(processes.IsCarried ? "the update" : tensor)} contains non-finite values")
             : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} used no examples. Check the script's batches.")
-            : trained.Examples > Examples && (processes.Ready.HasState || processes.IsCarried) ? new TrainingOutcome.Failed(
+            : trained.Examples > Declared && (processes.Ready.HasState || processes.IsCarried) ? new TrainingOutcome.Failed(
                 $"{what} used more examples than the site declared, so its update cannot be weighted correctly in the round's "
                 + "sum. Set trainer.examples-max to the largest number of examples that a task can use.")
-            : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, local.GradientOnly ? 0 : trained.Steps, trained.Loss, received)
+            : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, CountSteps(task, trained), trained.Loss, received)
             {
                 Metrics = metrics?.Select(metric => metric with { IsOfTraining = true }).OrNull(), HasMetricProblem = problem is not null,
             });
@@ -78,6 +87,14 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         : weights.IsBalanced ? "training.class-weights = balanced needs the class counts, but the script loads its own "
             + "examples. Specify a weight for each class" : null;
 
+    /// <summary>A simulated clock charges for only one of a user's loops, and takes more steps for a refusal to stop.</summary>
+    private static int CountSteps(TrainingTask task, TrainerMessage.Trained trained) => task switch
+    {
+        { Local.GradientOnly: true } => 0,
+        { IsCutShort: true } when trained.LateBatches > 0 => Math.Min(trained.Steps, task.Local.StepsMax),
+        _ => trained.Steps,
+    };
+
     private byte[] SecretFor(TrainingTask task)
     {
         var secret = new byte[Privacy.SecretBits.KeyBytes];
@@ -88,6 +105,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
     private TrainerMessage.Train MessageOf(TrainingTask task, int set)
     {
         LocalTraining local = task.Local;
+        bool isLimitChosen = local.StepsMax == local.Automatic?.BatchesMax && !task.IsCutShort;
         return new TrainerMessage.Train
         {
             Set = set,
@@ -107,7 +125,10 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             Beta1 = local.AdamBeta1,
             Beta2 = local.AdamBeta2,
             Epsilon = local.AdamEpsilon,
-            StepsMax = local.StepsMax,
+            StepsMax = isLimitChosen ? 0 : local.StepsMax,
+            BatchesMax = local.Automatic?.BatchesMax,
+            HeldOut = HeldOut,
+            Reweights = local is { GradientOnly: false, Automatic.MustReweight: true },
             IsCutShort = task.IsCutShort,
             GradientOnly = local.GradientOnly,
             ClassWeights = local.ClassWeights is not { } weights ? null : examples is null ? [.. weights.Numbers.Select(weight => (float)weight)] : ClassWeighting.Of(weights, examples, local),

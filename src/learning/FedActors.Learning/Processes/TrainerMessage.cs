@@ -98,6 +98,12 @@ public static class TrainerMessage
         /// </summary>
         public string? ExamplePrivacyFlaw { get; init; } = WholeBatches;
 
+        /// <summary>
+        /// Whether the trainer supports <see cref="Evaluate.WantsLabels"/>, <see cref="Evaluate.Rows"/> and
+        /// <see cref="Train.HeldOut"/> on the examples that it loads.
+        /// </summary>
+        public bool SelectsRows { get; init; }
+
         /// <summary>Whether the trainer has its own test examples.</summary>
         public bool HasTests { get; init; }
 
@@ -283,6 +289,18 @@ public static class TrainerMessage
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsCutShort { get; init; }
 
+        /// <summary>The maximum number of batches in each loop over the task's batches; null for no limit.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public int? BatchesMax { get; init; }
+
+        /// <summary>The indices of the trainer's own examples that it must not train on; null for none.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public IReadOnlyList<int>? HeldOut { get; init; }
+
+        /// <summary>Whether the changes of an adaptive optimiser are to be weighted by the size of their gradients.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool Reweights { get; init; }
+
         /// <summary>Whether the trainer should return the mean gradient instead of taking steps and returning a model.</summary>
         public bool GradientOnly { get; init; }
 
@@ -341,6 +359,12 @@ public static class TrainerMessage
         /// </summary>
         public bool IsStateless { get; init; }
 
+        /// <summary>Whether the user's loop has chosen its own batches, which may include <see cref="Train.HeldOut"/>.</summary>
+        public bool IgnoresHeldOut { get; init; }
+
+        /// <summary>The number of batches that later loops got after the task had been cut short: one for each loop.</summary>
+        public int LateBatches { get; init; }
+
         /// <summary>Whether a stop frame cut training short; null if the trainer does not report this.</summary>
         public bool? Stopped { get; init; }
 
@@ -374,6 +398,17 @@ public static class TrainerMessage
 
         /// <summary>Whether to also return the predictions for all examples.</summary>
         public bool WantsAnswers { get; init; }
+
+        /// <summary>The indices of the trainer's own training examples to evaluate on; null for all examples.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public IReadOnlyList<int>? Rows { get; init; }
+
+        /// <summary>
+        /// Whether to describe the trainer's own training examples instead of evaluating. The answer has their number, which is
+        /// 0 if they cannot be validated on, the number of classes if it is known, and each example's label if it is a number.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool WantsLabels { get; init; }
     }
 
     /// <summary>

@@ -116,7 +116,7 @@ internal sealed record FleetEstimate
 
     public double DownloadBitsSum { get; set; }
 
-    /// <summary>The steps of the long tasks that the estimates describe; null for any other tasks.</summary>
+    /// <summary>The steps of the long tasks, or of a user's loop, that the estimates describe; null for other tasks.</summary>
     public int? LongSteps { get; set; }
 
     public FleetEstimate Copy() => this with { Sites = new(Sites.ToDictionary(site => site.Key, site => site.Value with { })) };

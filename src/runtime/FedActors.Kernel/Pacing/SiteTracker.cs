@@ -207,12 +207,13 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
 
     private void FollowTaskLength(TrainingControl? control)
     {
-        if (Fleet.LongSteps == control?.LongSteps)
+        int? steps = control?.LongSteps ?? control?.OwnSteps;
+        if (Fleet.LongSteps == steps)
         {
             return;
         }
 
-        Fleet.LongSteps = control?.LongSteps;
+        Fleet.LongSteps = steps;
         foreach (Activity site in _sites.Values)
         {
             site.Estimate.ForgetTimes();

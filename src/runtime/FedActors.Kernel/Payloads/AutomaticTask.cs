@@ -21,6 +21,21 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     [Range(double.Epsilon, double.MaxValue)]
     public double? GradientStep { get; init; }
 
+    /// <summary>
+    /// Whether a site that has hardly any rows of some class weights the changes of an adaptive optimiser by their gradients.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayReweight { get; init; }
+
+    /// <summary>Whether the site weights those changes whatever its classes are.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MustReweight { get; init; }
+
+    /// <summary>If set, the run has chosen this limit on the steps. It applies to each of a user's loops over batches.</summary>
+    [Range(1, int.MaxValue)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? BatchesMax { get; init; }
+
     /// <summary>Null unless the site is to preserve what absent sites have taught.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Protection? Protection { get; init; }

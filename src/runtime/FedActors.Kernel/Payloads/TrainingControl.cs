@@ -37,6 +37,14 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UpdateHistory? Updates { get; init; }
 
+    /// <summary>Whether the sites of a user's network have shown different classes or updates.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AreSitesUnlike { get; init; }
+
+    /// <summary>The steps of a user's network at unlike sites; null if it trains all its epochs.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? OwnSteps { get; init; }
+
     /// <summary>Null unless the run has begun with quasi-Newton steps.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ConvexFit? Convex { get; init; }

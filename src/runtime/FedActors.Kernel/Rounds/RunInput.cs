@@ -59,7 +59,11 @@ public abstract record RunInput
     /// Registers all members with numbers 0 to count - 1 in one step. Simulations use this input instead of sending up to a
     /// million heartbeats.
     /// </summary>
-    public sealed record Population(int Count, Func<ClientId, long> ExamplesOf) : RunInput;
+    public sealed record Population(int Count, Func<ClientId, long> ExamplesOf) : RunInput
+    {
+        /// <summary>Returns what a member's first heartbeat would report, or null.</summary>
+        internal Func<ClientId, Capabilities?>? CapabilitiesOf { get; init; }
+    }
 
     /// <summary>A timer has fired.</summary>
     public sealed record TimerDue(RunTimer Timer) : RunInput;

@@ -559,6 +559,7 @@ public sealed class RunMachine
         for (int id = 0; id < population.Count; id++)
         {
             Roster.Greet(new ClientId(id), new Incarnation(1), population.ExamplesOf(new ClientId(id)), now);
+            Members.KeepCapabilities(new(id), new Incarnation(1), population.CapabilitiesOf?.Invoke(new(id)), Effects);
         }
     }
 

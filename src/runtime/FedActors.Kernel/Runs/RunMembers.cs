@@ -99,7 +99,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
         return Roster.Hear(client, incarnation, now);
     }
 
-    private void KeepCapabilities(ClientId client, Incarnation incarnation, Capabilities? capabilities, List<RoundEffect> effects)
+    public void KeepCapabilities(ClientId client, Incarnation incarnation, Capabilities? capabilities, List<RoundEffect> effects)
     {
         if (capabilities is null)
         {

@@ -1,0 +1,65 @@
+using static TorchSharp.torch;
+using TensorPrimitives = System.Numerics.Tensors.TensorPrimitives;
+
+namespace FedActors.Torch.Training;
+
+/// <summary>
+/// The sums of a task's gradients and of their squares. Adam moves a weight equally far for a tiny gradient and a large one, so
+/// the sites that lack a class would outvote the one that has it. Decision record 72 has the method, and _reweighting.py its twin.
+/// </summary>
+internal sealed class GradientRecord(NetworkTensors tensors)
+{
+    private const float FactorMax = 4, Epsilon = 1e-8f;
+
+    private readonly (Tensor Sum, Tensor Squares)[] _sums =
+        [.. tensors.Trained.Select(each => (zeros_like(each.Tensor), zeros_like(each.Tensor)))];
+
+    public void AddGradients()
+    {
+        using IDisposable untracked = no_grad();
+        using var scope = NewDisposeScope();
+        foreach (((Tensor weights, _), (Tensor sum, Tensor squares)) in tensors.Trained.Zip(_sums))
+        {
+            if (NetworkTensors.GradientOf(weights) is { } gradient)
+            {
+                sum.add_(gradient);
+                squares.add_(gradient.square());
+            }
+        }
+    }
+
+    /// <summary>Weights each change of an adaptive optimiser by the size of its gradients. Those of SGD already are.</summary>
+    public void Reweight(ReadOnlySpan<float> received, Span<float> trained)
+    {
+        foreach (((Tensor weights, int start), (Tensor sum, Tensor squares)) in tensors.Trained.Zip(_sums))
+        {
+            using var scope = NewDisposeScope();
+            Range place = start..(start + (int)weights.numel());
+            Reweight(received[place], [.. HostMemory.Read(sum)], [.. HostMemory.Read(squares.sqrt())], trained[place]);
+        }
+    }
+
+    private static void Reweight(ReadOnlySpan<float> received, float[] sums, float[] sizes, Span<float> trained)
+    {
+        int moved = sizes.Count(size => size > 0);
+        var descent = new float[trained.Length];
+        TensorPrimitives.Subtract(received, trained, descent);
+        if (moved == 0 || !IsAdaptive(descent, sums, sizes))
+        {
+            return;
+        }
+
+        var usual = (float)Math.Sqrt(sizes.Sum(size => (double)size * size) / moved);
+        for (int i = 0; i < trained.Length; i++)
+        {
+            trained[i] = received[i] - (descent[i] * Math.Min(FactorMax, sizes[i] / usual));
+        }
+    }
+
+    /// <summary>Whether the weights have followed the normalised gradients more closely than the plain ones.</summary>
+    private static bool IsAdaptive(float[] descent, float[] sums, float[] sizes)
+    {
+        float[] normalised = [.. sums.Zip(sizes, (sum, size) => sum / (size + Epsilon))];
+        return TensorPrimitives.CosineSimilarity(descent, normalised) > TensorPrimitives.CosineSimilarity(descent, sums);
+    }
+}
