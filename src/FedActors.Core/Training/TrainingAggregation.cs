@@ -119,7 +119,7 @@ internal sealed class TrainingAggregation : IAggregation
             if (strategy is AveragedAdam adam)
             {
                 (meanNorm, double cosine) = AveragedAdam.MeasureMean(sum, own, model.Shape);
-                gain = AveragedAdam.NextGain(control.Gain, cosine);
+                gain = AveragedAdam.NextGain(control.Gain, cosine, control.AreSitesUnlike);
                 bool coasts = sum.Count < control.CoastsBelow;
                 strategy = adam.With(chosen.ServerTerms(model.Shape, gain.Value) with { Coasts = coasts });
             }
@@ -155,7 +155,7 @@ internal sealed class TrainingAggregation : IAggregation
         TrainingControl control = plan.Control!;
         float[] before = model.Values.ToArray();
         var round = new AutomaticRound(options, control, plan.Round.Value);
-        var step = new ConvexStep(control, round.ServerTerms(model.Shape, gain: 0));
+        var step = new QuasiNewtonStep(control, round.ServerTerms(model.Shape, gain: 0));
         CurvatureMemory memory = AveragedAdam.OpenMemory(own, before.Length);
 
         // A sum that may lack a class, or that holds a huge update, would mislead the step.

@@ -15,6 +15,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>Evaluates models on the pooled test examples; null if there are none.</summary>
     public IEvaluator? Evaluator { get; init; }
 
+    /// <summary>The rehearsed sites that withhold their scores.</summary>
+    public SmallSites SmallSites { get; init; } = SmallSites.None;
+
     /// <summary>The class names in the data; null if the classes are only numbered or there are none.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
 
@@ -92,6 +95,10 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     public long ExpectedExamplesOf(ClientId client) => Sites is ProcessSites own ? own.ExpectedExamplesOf(client) : ExamplesOf(client);
 
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => Sites.ExamplesPerClassOf(client);
+
+    /// <summary>Unlike <see cref="ExamplesPerClassOf"/>, this also has the user's code read its own examples.</summary>
+    public IReadOnlyList<long>? CountClasses(ClientId client) =>
+        Sites is ProcessSites && TrainerOf(client) is DatasetTrainer own ? own.CountClasses() : ExamplesPerClassOf(client);
 }
 
 /// <param name="InitialModel">

@@ -8,6 +8,9 @@ internal sealed record NodeTask(
     /// <summary>Evaluates models on the site's held-out examples; null if the site has no held-out examples.</summary>
     public IEvaluator? Evaluator { get; init; }
 
+    /// <summary>The site's own trainer, if the user's code loads the examples; otherwise null.</summary>
+    public DatasetTrainer? Dataset { get; } = Trainer as DatasetTrainer;
+
     public ModelCard Card { get; init; } = new();
 
     /// <summary>
@@ -71,7 +74,8 @@ internal sealed record NodeTask(
                 + "exist. Raise data.centres to the same value on all nodes, or set node.centre to an existing part.");
         }
 
-        federation = federation with { Site = new LocalSite(part, options.SiteName, isTrial) };
+        var site = new LocalSite(part, options.SiteName, isTrial) { Number = isWhole ? client.Value : null };
+        federation = federation with { Site = site };
         LocalCode? code = LocalCode.Of(federation.Model);
         federation = ServerRecord.With(federation, options.Kit, code);
         FederatedTask task = FederatedTaskFactory.Create(federation, null, new TrainingSecrets(_ => SystemRandomness.Instance, options.Rules.TellsLosses));
