@@ -4,9 +4,6 @@ namespace FedActors;
 /// <remarks>A client can deserialise it, and a test can write <c>new Prediction { Class = "yes" }</c>.</remarks>
 public sealed class Prediction
 {
-    // The rows of a batch share one array.
-    private readonly ArraySegment<double> _scores = ArraySegment<double>.Empty;
-
     /// <summary>Creates an empty answer.</summary>
     public Prediction()
     {
@@ -17,7 +14,7 @@ public sealed class Prediction
     /// <param name="scores">The probability of each class, or the model's values if it has no classes.</param>
     internal Prediction(ArraySegment<double> scores, IReadOnlyList<string> classes)
     {
-        _scores = scores;
+        Scores = scores;
         if (classes.Count == 0)
         {
             Value = scores.Count == 0 ? null : scores[0];
@@ -46,7 +43,7 @@ public sealed class Prediction
     /// The probability of each of <see cref="FederatedModel.Classes"/>, or all numbers that the model returns. A Cox model
     /// returns the log hazard ratio and the hazard ratio.
     /// </summary>
-    public IReadOnlyList<double> Scores { get => _scores; init => _scores = value?.ToArray() ?? []; }
+    public IReadOnlyList<double> Scores { get => field ?? []; init; }
 
     /// <summary>Why the row could not be scored, such as a missing value without a replacement; null if it was scored.</summary>
     public string? Problem { get; init; }
