@@ -91,7 +91,7 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
     {
         Installation.RequireLibtorch();
 
-        await RunScriptAsync("own-loop", $"{FreePorts.Take()}");
+        await RunScriptAsync("own-loop", $"{FreePorts.Take()} {FreePorts.Take()}");
     }
 
     [Fact]
