@@ -15,7 +15,7 @@ internal static class UnlikeLoopBench
     private static readonly Fleet[] Fleets =
     [
         new("one of four sites has a class", [(200, [0, 1, 2, 3]), (200, [0, 1, 2, 3]), (200, [0, 1, 2, 3]), (200, [0, 1, 4])]),
-        new("unequal sites share no class", [(500, [0, 1]), (200, [2, 3]), (100, [4])]),
+        new("sites of 400, 200 and 100 rows", [(400, [0, 1]), (200, [1, 2, 3]), (100, [0, 4])]),
     ];
 
     /// <summary>The method was chosen on other data, with the random seeds 101 and 102.</summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Training;
 
-/// <summary>Adapts the tasks of a user's network to unlike sites. Decision record 72 gives the reasons for the constants.</summary>
+/// <summary>Adapts the tasks of a user's network to unlike sites. Decision record 72 gives the reasons.</summary>
 internal static class OwnTasks
 {
     private const int StepsMin = 32;

@@ -32,7 +32,7 @@ public abstract class SiteTask
 
     /// <summary>
     /// The examples. Those of a table or an image folder are encoded and scaled, and have the keys <c>data</c> and
-    /// <c>label</c>. Disposing this object has no effect.
+    /// <c>label</c>. In training, they lack the validation rows. Disposing this object has no effect.
     /// </summary>
     public abstract utils.data.Dataset Data { get; }
 

@@ -5,7 +5,7 @@ namespace FedActors.Torch.Training;
 
 /// <summary>
 /// The sums of a task's gradients and of their squares. Adam moves a weight equally far for a tiny gradient and a large one, so
-/// the sites that lack a class would outvote the one that has it. Decision record 72 has the method, and _reweighting.py its twin.
+/// the sites that lack a class would outvote the one that has it. See decision record 72, and _reweighting.py for scripts.
 /// </summary>
 internal sealed class GradientRecord(NetworkTensors tensors)
 {

@@ -10,7 +10,7 @@ namespace FedActors.Hosting.Tests.Library;
 /// <summary>What a user's loop gets from automatic training: its rows, the length of its tasks, and its scores.</summary>
 public sealed class OwnTaskTests : LibraryTest
 {
-    private const int Rows = 420;
+    private const int Rows = 84;
 
     private static readonly ConcurrentQueue<(string Site, int Round, long[] Rows)> Loops = new();
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
@@ -21,6 +21,8 @@ public sealed class OwnTaskTests : LibraryTest
         TorchLibrary.LoadIfInstalled(LibtorchFolders.LibrariesIn(TorchProgram.FindLibraries()!));
         Loops.Clear();
     }
+
+    private static Job InPairs => Job.Train<ThreeLoops>().With("training.batch-size", 2);
 
     [Fact]
     public async Task A_dataset_is_validated_on_rows_that_no_loop_gets_and_each_loop_has_a_new_order()
@@ -36,13 +38,13 @@ public sealed class OwnTaskTests : LibraryTest
     }
 
     [Theory]
-    [InlineData(2, "seed", 1, 3 * 360)]
-    [InlineData(1, "seed", 1, 3 * 320)]
-    [InlineData(1, "training.epochs", 1, 3 * 360)]
-    [InlineData(1, "training.steps-max", 40, 400)]
+    [InlineData(2, "seed", 1, 3 * 72)]
+    [InlineData(1, "seed", 1, 3 * 64)]
+    [InlineData(1, "training.epochs", 1, 3 * 72)]
+    [InlineData(1, "training.steps-max", 40, 80)]
     public async Task Unlike_sites_get_shorter_loops_unless_their_length_is_stated(int classes, string name, int value, int rows)
     {
-        Job job = Job.Train<ThreeLoops>().With(name, value) with { Rounds = 4, Deadline = Long };
+        Job job = InPairs.With(name, value) with { Rounds = 4, Deadline = Long };
 
         await RunAsync(job, CreateSites(Rows, 2, classes));
 
@@ -54,7 +56,7 @@ public sealed class OwnTaskTests : LibraryTest
     {
         Site[] sites = CreateSites(Rows, 2, 2, 2);
 
-        RunResult result = await SimulateAsync(Job.Train<ThreeLoops>() with { Rounds = 5 }, [sites[0].SlowerBy(20), .. sites[1..]]);
+        RunResult result = await SimulateAsync(InPairs with { Rounds = 5 }, [sites[0].SlowerBy(20), .. sites[1..]]);
 
         Assert.All(result.Rounds, round => Assert.Contains("s0", round.Contributors));
         Assert.InRange(result.Sites[0].TaskShare!.Value, 0.01, 0.7);
@@ -74,7 +76,7 @@ public sealed class OwnTaskTests : LibraryTest
     {
         Job job = Mortality.With("training.epochs", 1) with { Rounds = 2, Deadline = Long };
 
-        (RunResult plain, RunResult own) = (await RunAsync(job.WithNetwork<PlainSgd>()), await RunAsync(job.WithNetwork<Extra>()));
+        RunResult plain = await RunAsync(job.WithNetwork<PlainSgd>()), own = await RunAsync(job.WithNetwork<Extra>());
 
         Assert.Equal(7, own.Scores["extra"].Value);
         Assert.All(["accuracy", "auc", "loss"], name => Assert.Equal(plain.Scores[name].Value, own.Scores[name].Value));
