@@ -86,6 +86,7 @@ internal static class Catalogue
         new("time-to-model-share", "the share of the sites' virtual time that a CNN trains at 50 Mbit/s",
             TimeToNetworkBench.MeasureTrainingShare),
         new("churn", "accuracy on fresh rows if sites die, join late, work in shifts or send noise", ChurnBench.Run),
+        new("churn-drawn", "the exported model after two or three drawn faults, in 300 scenarios", DrawnFaultsBench.Run),
         new("churn-studies", "the same for trees, auto, forecasts and private models, and with stragglers", StudyChurnBench.Run),
         new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
             DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },

@@ -9,7 +9,8 @@ internal sealed class RecentModels
     private readonly List<Sha256Digest> _stored = [];
     private readonly List<Sha256Digest> _committed = [];
     private readonly int _keptMax;
-    private Sha256Digest? _first, _best;
+    private Sha256Digest? _first;
+    private IReadOnlyList<Sha256Digest> _finalists = [];
 
     /// <summary>Creates the retention state for a new or resumed run.</summary>
     /// <param name="keptMax">
@@ -35,12 +36,12 @@ internal sealed class RecentModels
         return _first == digest ? [] : MoveToEnd(_committed, digest);
     }
 
-    /// <summary>Marks a committed model as the best so far. It is retained until a better one replaces it.</summary>
-    public IReadOnlyList<Sha256Digest> Prefer(Sha256Digest digest)
+    /// <summary>Marks the committed models that the run may export. They are retained until others replace them.</summary>
+    public IReadOnlyList<Sha256Digest> Prefer(IReadOnlyList<Sha256Digest> finalists)
     {
-        Sha256Digest? before = _best;
-        _best = digest;
-        return before is not { } old || old == digest || old == _first || _committed.Contains(old) || _stored.Contains(old) ? [] : [old];
+        Sha256Digest[] gone = [.. _finalists.Except(finalists).Except(_committed).Except(_stored).Where(old => old != _first)];
+        _finalists = finalists;
+        return gone;
     }
 
     private Sha256Digest[] MoveToEnd(List<Sha256Digest> models, Sha256Digest digest)
@@ -48,7 +49,7 @@ internal sealed class RecentModels
         models.Remove(digest);
         models.Add(digest);
         int surplus = Math.Max(0, models.Count - _keptMax);
-        Sha256Digest[] gone = [.. models[..surplus].Where(old => old != _best)];
+        Sha256Digest[] gone = [.. models[..surplus].Except(_finalists)];
         models.RemoveRange(0, surplus);
         return gone;
     }

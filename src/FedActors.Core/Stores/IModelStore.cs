@@ -16,6 +16,17 @@ public interface IModelStore
     /// <summary>Marks a committed model as the run's best so far. It is retained until a better one replaces it.</summary>
     void KeepBest(Sha256Digest digest) => Keep(digest);
 
+    /// <summary>Marks the committed models that the run may export, the best first. They are retained until replaced.</summary>
+    void KeepFinalists(IReadOnlyList<Sha256Digest> digests)
+    {
+        foreach (Sha256Digest digest in digests.Skip(1))
+        {
+            Keep(digest);
+        }
+
+        KeepBest(digests[0]);
+    }
+
     /// <summary>Returns the model with that digest, or null if it is not stored. Callers must not modify it.</summary>
     ModelVector? Find(Sha256Digest digest);
 }

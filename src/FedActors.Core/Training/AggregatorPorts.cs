@@ -78,13 +78,13 @@ public sealed record AggregatorPorts : RoundPorts
             $"run {last.RunId}", $"round {last.Round} is committed, but its model {last.NextModel.Short} is not in the store.");
     }
 
-    /// <summary>Retains a committed round's next model, and the best model if the run tracks one.</summary>
+    /// <summary>Retains a committed round's next model, and those that the run may export.</summary>
     internal void KeepModels(RoundRecord committed)
     {
-        if (committed.Best is { } best)
+        if (committed.ListFinalists() is [_, ..] finalists)
         {
-            // Mark the best model first, so that retaining the next model cannot evict it.
-            Models.KeepBest(best.Model);
+            // Mark them first, so that retaining the next model cannot evict them.
+            Models.KeepFinalists(finalists);
         }
 
         Models.Keep(committed.NextModel);

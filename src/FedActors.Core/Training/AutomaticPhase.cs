@@ -34,12 +34,18 @@ internal static class AutomaticPhases
             { AnnealsAfter: not null } => AutomaticPhase.Annealing,
             { Plateaus: >= PlateausMax } => AutomaticPhase.Done,
             _ when control.HasRecentJoin(round) => AutomaticPhase.CatchingUp,
-            { History.Guard: not null } => AutomaticPhase.Protecting,
+            { KeepsModelOfAbsentSite: true } => AutomaticPhase.Protecting,
             { Plateaus: > 0 } => AutomaticPhase.Settling,
             _ => AutomaticPhase.Improving,
         };
 
         public bool HasRecentJoin(int round) => round - control.JoinedAt <= CatchUpRounds;
+
+        /// <summary>Whether the best model was scored by a site that the pooled loss no longer waits for.</summary>
+        public bool KeepsModelOfAbsentSite => control is { Evidence.Winner: { } best, History: { } losses }
+            && best.Cohort.Intersect(losses.Absent).Intersect(control.MissingSites).Any();
+
+        public bool IsForgetting => control.Evidence?.Finalists is [.., { ForgetsClass: true }];
 
         /// <summary>Whether the loss has stalled since it last fell, or the run no longer follows it.</summary>
         public bool HasStalled => control.Plateaus > 0 || control.AnnealsAfter is not null;

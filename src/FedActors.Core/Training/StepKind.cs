@@ -35,7 +35,7 @@ internal abstract class StepKind(RunOptions options)
     {
         ValidationHistory past = control.History!;
         var trend = new LossTrend(past, sum, HasFallen(control, sum.Loss, round), Overfits(control, sum.Loss, dimension));
-        ValidationHistory next = past with { Last = sum.Loss, Weight = sum.Weight, Mark = trend.HasFallen ? sum.Loss : past.Mark };
+        ValidationHistory next = past with { Last = sum.Loss, Mark = trend.HasFallen ? sum.Loss : past.Mark };
         return FollowTrend(control with { History = next }, trend, round);
     }
 
@@ -48,7 +48,7 @@ internal abstract class StepKind(RunOptions options)
     /// <summary>A linear model ends at the optimum of the present sites' rows, unless that would forget the others.</summary>
     protected bool MayFitAllRows(TrainingControl control) =>
         May is { IsLinear: true, ChoosesOptimizer: true }
-        && control.History!.Guard is null && control.Protection?.Classes is null;
+        && !control.KeepsModelOfAbsentSite && control.Protection?.Classes is null;
 
     private bool HasFallen(TrainingControl control, double loss, int round)
     {
@@ -61,7 +61,7 @@ internal abstract class StepKind(RunOptions options)
         return control.PhaseIn(round) switch
         {
             AutomaticPhase.CatchingUp => true,
-            AutomaticPhase.Protecting when past.Guard!.Bar == 0 || control.Returns >= Attendance.ReturnsMax => false,
+            AutomaticPhase.Protecting when control.IsForgetting || control.Returns >= Attendance.ReturnsMax => false,
             _ => round <= 2 || loss < Math.Min(Progress * past.Mark, past.Mark - least),
         };
     }

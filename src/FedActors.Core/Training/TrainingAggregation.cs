@@ -72,12 +72,19 @@ internal sealed class TrainingAggregation : IAggregation
 
         // A quantised step is computed from both models, so the next one cannot overwrite the present one.
         UpdateCompression download = plan.Download ?? _options.Download;
-        _isModelOverwritten = _ports.ClosesInPlace && download.IsPlain;
+        ModelVector? recalled = LoadRecalled(plan);
+        _isModelOverwritten = _ports.ClosesInPlace && download.IsPlain && recalled is null;
         ModelVector next = _isModelOverwritten ? model
             : _spare ?? new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
         ServerStep taken = Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
         double rounded = taken.Norm;
-        CodedUpdate? step = download.IsPlain ? null
+        if (recalled is not null)
+        {
+            FinalistRecall.Restore(recalled, model, next.Values, isMasked: plan.Masked is not null);
+            rounded = Math.Sqrt(Reductions.ChangeSquared(model.Values, next.Values));
+        }
+
+        CodedUpdate? step = download.IsPlain || recalled is not null ? null
             : ModelStep.Round(download, model, next, _options.Seed, plan.Round, out rounded, Ranges);
 
         (Evaluation? evaluation, double? measure) = Evaluate(next);
@@ -171,15 +178,20 @@ internal sealed class TrainingAggregation : IAggregation
         {
             // Release the old model array first, so that two arrays are never in memory at once.
             _model = _next = null;
-            _model = _ports.Models.Find(plan.Model) ?? throw new MalformedInputException(
-                $"run {_options.RunId}",
-                $"the model {plan.Model.Short} of round {plan.Round} is no longer in the store. Restore the store from a backup "
-                + "that contains the model.");
+            _model = Load(plan.Model, plan.Round.Value);
             _isModelOverwritten = false;
         }
 
         return _model!;
     }
+
+    private ModelVector? LoadRecalled(RoundPlan plan) =>
+        plan.Control?.Evidence?.FindRecalledIn(plan.Round.Value) is { } finalist ? Load(finalist.Model, finalist.Round) : null;
+
+    private ModelVector Load(Sha256Digest model, int round) => _ports.Models.Find(model) ?? throw new MalformedInputException(
+        $"run {_options.RunId}",
+        $"the model {model.Short} of round {round} is no longer in the store. Restore the store from a backup that contains the "
+        + "model.");
 
     /// <summary>
     /// Evaluates the model on the aggregator's test examples. Also returns the value of the metric that selects the best model.

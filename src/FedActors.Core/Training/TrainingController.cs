@@ -2,7 +2,7 @@ namespace FedActors.Core.Training;
 
 /// <summary>
 /// The decisions of automatic training: from the last record and a round's sums to the next <see cref="AutomaticPhase"/>, the
-/// best model and the end. Only records link the rounds. Decision records 41 and 49 give the reasons for the constants.
+/// best model and the end. Only records link the rounds. Decision records 41, 49 and 70 give the reasons.
 /// </summary>
 internal sealed class TrainingController
 {
@@ -10,13 +10,11 @@ internal sealed class TrainingController
         + "all rows for a fixed number of rounds and cannot notice overfitting. A site reports that loss if it has at least four "
         + "times node.policy.cell-min rows and allows test-loss without noise. Masks need three such sites, and no region";
 
-    // An earlier model is too weak to be preferred to further training, even if that training forgets a class.
-    private const int WorthKeepingFrom = 8;
-
     private readonly RunOptions _options;
     private readonly AutomaticTraining _may;
     private readonly Attendance _attendance;
     private readonly ProtectionPlanner _protection;
+    private readonly FinalistRecall _recall;
     private readonly StepKinds _steps;
 
     public TrainingController(
@@ -25,6 +23,7 @@ internal sealed class TrainingController
         (_options, _may, _steps) = (options, options.Automatic!, steps);
         _attendance = new Attendance(options, isMember);
         _protection = new ProtectionPlanner(_may, _attendance, site => capabilitiesOf(new ClientId(site))?.Classes);
+        _recall = new FinalistRecall(options, site => capabilitiesOf(new ClientId(site)) is { PermitsOwnSums: true });
     }
 
     /// <summary>Gives the round its tasks.</summary>
@@ -36,6 +35,7 @@ internal sealed class TrainingController
         };
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = _steps.For(control).Plan(control, plan.Round.Value, _attendance.AsksAll(control));
+        control = _attendance.AsksAll(control) ? _recall.Plan(control, plan) : control;
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {
@@ -45,9 +45,11 @@ internal sealed class TrainingController
     }
 
     /// <summary>
-    /// Gives a grown model time to learn its new words, even if a site that had already trained has brought them.
+    /// Gives a grown model time to learn its new words, even if a site that had already trained has brought them. The
+    /// finalists know none of them.
     /// </summary>
-    public TrainingControl CatchUpAfterGrowth(TrainingControl control, int round) => _attendance.Prolong(control, round);
+    public TrainingControl CatchUpAfterGrowth(TrainingControl control, int round) =>
+        _attendance.Prolong(control, round) with { Evidence = ValidationEvidence.None };
 
     /// <summary>Adds the validation loss, the best model and the next decisions to a round's record.</summary>
     /// <param name="best">The best model before this round.</param>
@@ -56,22 +58,17 @@ internal sealed class TrainingController
         int round = plan.Round.Value;
         TrainingControl control = _attendance.Record(plan.Control! with { Gain = result.Gain ?? 1 }, record);
         control = _steps.For(control).RecordStep(control, record, plan, result);
-
-        // A model that was widened since its validation knows none of the new words. It only stands in until the next loss.
-        BestModel? standIn = best?.Round.Value == record.Added?[^1].Round ? best : null;
-        var state = new State(_protection.Record(control, record), standIn is null ? best : null, record.Metrics);
+        var state = new State(LegacyEvidence.Import(_protection.Record(control, record), best), best, record.Metrics);
         state = control.PhaseIn(round) == AutomaticPhase.Annealing
             ? state with { Best = KeepModelOfAllSites(state, plan) }
-            : Validate(state, plan, parts, result.Dimension);
-
-        BestModel? validated = state.Control.AnnealsAfter is null ? state.Best ?? standIn : state.Best;
+            : Validate(state, plan, parts, result);
         control = _steps.SizeTasks(AwaitSlowSites(state.Control, round), record, plan, result, _attendance.AsksAll(control));
 
         // A narrow ring is sized from earlier sums, which say nothing about another kind of task.
         bool changesTasks = control.TakesLongTasks != plan.Control.TakesLongTasks;
         return record with
         {
-            Control = control, Metrics = state.Metrics, Best = ChooseExport(record, validated),
+            Control = control, Metrics = state.Metrics, Best = ChooseExport(record, state.Best),
             Encoding = changesTasks && record.Encoding is { } encoding ? encoding with { Spreads = null } : record.Encoding,
         };
     }
@@ -88,38 +85,52 @@ internal sealed class TrainingController
         return _steps.For(control).EndAfter(control, record.Round.Value, kept + StepKinds.Describe(control));
     }
 
-    private State Validate(State state, RoundPlan plan, ValidationSum[] parts, int dimension)
+    private State Validate(State state, RoundPlan plan, ValidationSum[] parts, CloseResult result)
     {
-        int round = plan.Round.Value;
-        ValidationSum sum = ValidationPool.Add(state.Control, parts, plan.Slots.Count, out bool isComplete);
+        (int round, TrainingControl control) = (plan.Round.Value, state.Control);
+        ValidationSum sum = ValidationPool.Add(control, parts, plan.Slots.Count, out bool isComplete);
 
         // Near the end, the remaining rounds must still get a chance to give the best model.
-        bool isOutOfTime = sum.Sites.Count > 0 && sum.Rounds > _options.RoundsMax - round;
-        if (!isComplete && !isOutOfTime)
+        isComplete |= sum.Sites.Count > 0 && sum.Rounds > _options.RoundsMax - round;
+        if (isComplete && control.History?.HasNewSite(sum) == true)
         {
-            return state with { Control = state.Control with { Pending = sum } };
+            control = control.CatchUp(round);
         }
 
-        state = state with { Control = state.Control with { Pending = null } };
-        if (sum.Sites.Count == 0)
+        state = state with { Control = control with { Pending = isComplete ? null : sum } };
+        ValidationScore[] scores = ValidationPool.ListScores(control, parts, isComplete ? sum : null, _attendance.AsksAll(control));
+
+        // A widened best model has no scores, and gives way only to a model that all expected sites have scored.
+        bool canCompare = isComplete || state.Best is null || control.Evidence?.Winner is not null;
+        if (round > 1 && scores is not [] && canCompare && _steps.For(plan.Control!).Accepts(result))
         {
-            return ContinueWithoutLoss(state, round);
+            state = Elect(state, plan, scores);
         }
 
-        ValidationHistory past = state.Control.History ?? ValidationEvidence.Begin(sum);
-        state = new(state.Control with { History = past }, state.Best, state.Metrics with { ValidationLoss = sum.Loss });
-        if (!past.IsComparable(sum))
+        if (!isComplete)
         {
-            state = ChangeSites(state, plan, sum);
-
-            // This loss dates from the start of the wait for the absent sites, and says nothing about the present model.
-            if (sum.Rounds > 1 && past.Sites.Except(sum.Sites).Any() && _attendance.AsksAll(state.Control))
-            {
-                return state;
-            }
+            return state;
         }
 
-        return FollowLoss(ElectBest(state, plan, sum.Loss), sum, round, dimension);
+        return sum.Sites.Count == 0 ? ContinueWithoutLoss(state, round) : FollowLoss(state, sum, round, result.Dimension);
+    }
+
+    private State Elect(State state, RoundPlan plan, ValidationScore[] scores)
+    {
+        (int round, TrainingControl control) = (plan.Round.Value, state.Control);
+        var model = new Finalist(round - 1, plan.Model, scores) { ForgetsClass = _protection.WillForget(control, plan) };
+        ValidationEvidence evidence = control.Evidence ?? ValidationEvidence.None;
+
+        // No site of a new shift has seen a finalist, and only its own models have learnt from both shifts.
+        bool isNewShift =
+            control.HasRecentJoin(round) && !evidence.Finalists.SelectMany(each => each.Cohort).Intersect(model.Cohort).Any();
+        evidence = new Election(_may, control, round).Enter(isNewShift ? ValidationEvidence.None : evidence, model);
+        Finalist best = evidence.Winner!;
+        return state with
+        {
+            Control = control with { Evidence = evidence },
+            Best = NameModel(best.Round, best.Model, ValidationScore.Pool(best.Measured)),
+        };
     }
 
     private static State ContinueWithoutLoss(State state, int round)
@@ -131,81 +142,19 @@ internal sealed class TrainingController
         }
 
         return new State(
-            state.Control with { AnnealsAfter = round, LacksValidation = true }, Best: null,
+            state.Control with { AnnealsAfter = round, LacksValidation = true, Evidence = null }, Best: null,
             state.Metrics with { Problem = NamedMetrics.Join(state.Metrics.Problem, NoValidation) });
     }
 
-    /// <summary>Enters CatchingUp if a site reports for the first time, and Protecting if one no longer reports.</summary>
-    private State ChangeSites(State state, RoundPlan plan, ValidationSum sum)
-    {
-        ValidationHistory past = state.Control.History!, next = past.Translate(sum);
-        TrainingControl control = past.HasNewSite(sum) ? state.Control.CatchUp(plan.Round.Value) : state.Control;
-        bool hasLostSite = past.Sites.Except(sum.Sites).Intersect(control.MissingSites).Any();
-        bool isNewShift = !past.Sites.Intersect(sum.Sites).Any() && control.HasRecentJoin(plan.Round.Value);
-        if (isNewShift)
-        {
-            next = next with { Best = sum.Loss, Mark = sum.Loss, Guard = null };
-        }
-        else if (hasLostSite && state.Best is { } best && _may.Protects)
-        {
-            BestGuard guard =
-                past.GuardBest(sum, isSettled: plan.Round.Value - sum.Rounds - best.Round.Value > StepKind.PatienceMin);
-            bool isFinal = best.Round.Value >= WorthKeepingFrom && _protection.WillForget(control, plan);
-            next = next with { Guard = isFinal ? guard with { Bar = 0 } : guard };
-        }
-
-        return state with { Control = control with { History = next } };
-    }
-
-    private State ElectBest(State state, RoundPlan plan, double loss)
-    {
-        (int round, ValidationHistory history) = (plan.Round.Value, state.Control.History!);
-
-        // The initial model may not stay the best.
-        bool isVacant = round <= 2 || state.Best is not { } best || HasHardlySeenClass(best, state.Control, round);
-#if FEDACTORS_PLANTED_BUG
-        isVacant |= PlantedBugs.Selected == PlantedBug.BestModelLost && state.Control.HasRecentJoin(round);
-#endif
-        if (!isVacant && !history.IsBeatenBy(loss))
-        {
-            return state with { Control = state.Control with { History = KeepBest(state.Control, loss, round) } };
-        }
-
-        return state with
-        {
-            Control = state.Control with { History = history with { Best = loss, Guard = null, Margin = null } },
-            Best = round == 1 ? null : NameStartingModel(plan, loss),
-        };
-    }
-
-    private ValidationHistory KeepBest(TrainingControl control, double loss, int round)
-    {
-        ValidationHistory history = control.History!;
-        if (history.Guard is not null)
-        {
-            return history with { Best = Math.Min(history.Best, loss) };
-        }
-
-        // In the first rounds and after a join, the loss swings although the network does not overfit.
-        bool hasOverfitted =
-            loss > StepKind.Overfit * history.Best && round > StepKind.PatienceMin && !control.HasRecentJoin(round);
-        return hasOverfitted && !_may.IsLinear
-            ? history with { Margin = ValidationEvidence.EstimateChance(control.Rows) } : history;
-    }
-
-    /// <summary>A dropout interrupts validation, so the best model can be much younger than the round suggests.</summary>
-    private static bool HasHardlySeenClass(BestModel best, TrainingControl control, int round)
-    {
-        bool wouldForgetAnother = control.History!.Guard is { Bar: 0 };
-        int judgedIn = wouldForgetAnother ? round : best.Round.Value + 2;
-        return judgedIn - control.NewClassAt <= AutomaticPhases.CatchUpRounds;
-    }
-
-    /// <summary>A model that is fitted to the validation rows too replaces the best one.</summary>
+    /// <summary>A model that is fitted to the validation rows too replaces the finalists.</summary>
     private State FollowLoss(State state, ValidationSum sum, int round, int dimension)
     {
-        TrainingControl control = _steps.For(state.Control).FollowLoss(state.Control, sum, round, dimension);
-        return state with { Control = control, Best = control.AnnealsAfter is null ? state.Best : null };
+        TrainingControl control = LossCurve.Prepare(state.Control, sum, round);
+        control = _steps.For(control).FollowLoss(control, sum, round, dimension);
+        RoundMetrics metrics = state.Metrics with { ValidationLoss = sum.Loss };
+        return control.AnnealsAfter is null
+            ? new State(control, state.Best, metrics)
+            : new State(control with { Evidence = null }, Best: null, metrics);
     }
 
     /// <summary>
@@ -227,7 +176,7 @@ internal sealed class TrainingController
             return null;
         }
 
-        return state.Best?.Round.Value + 1 >= firstMissed ? state.Best : NameStartingModel(plan, history.Last);
+        return state.Best?.Round.Value + 1 >= firstMissed ? state.Best : NameModel(plan.Round.Value - 1, plan.Model, history.Last);
     }
 
     private TrainingControl AwaitSlowSites(TrainingControl control, int round)
@@ -248,8 +197,8 @@ internal sealed class TrainingController
         return StoppingCriteria.TargetMet(_options, record) is null ? validated : null;
     }
 
-    private static BestModel NameStartingModel(RoundPlan plan, double loss) =>
-        new(ModelMeasure.Named, new RoundNumber(plan.Round.Value - 1), plan.Model, loss) { Metric = MetricGoal.Validation };
+    private static BestModel NameModel(int round, Sha256Digest model, double loss) =>
+        new(ModelMeasure.Named, new RoundNumber(round), model, loss) { Metric = MetricGoal.Validation };
 
     private sealed record State(TrainingControl Control, BestModel? Best, RoundMetrics Metrics);
 }

@@ -60,15 +60,35 @@ internal static class ValidationPool
 
         // A sum over several sites cannot be taken apart, so the weights even out only over the whole wait.
         bool isBySite = parts.Length > 0 && parts.All(part => part.Sites.Count == 1);
-
-        // The same sites keep their first loss, which is the closest to the last loss of all sites.
         bool IsRepeated(ValidationSum part) =>
             isBySite ? pending.Sites.Contains(part.Sites[0]) : pending.Sites.SequenceEqual(part.Sites);
         ValidationSum total = Sum([pending, .. parts.Where(part => !IsRepeated(part))], pending.Rounds + 1);
         int sampled = awaited.Except(control.MissingSites).Count();
         int chances = control.TakesLongTasks ? ChancesOfLongTasks : Chances;
         isComplete = (isBySite && Covers(total)) || total.Rounds >= chances * Math.Max(1, sampled / Math.Max(1, asked));
-        return total;
+        return alone.Sites.SequenceEqual(total.Sites) ? alone with { Rounds = total.Rounds } : total;
+    }
+
+    /// <summary>
+    /// Returns what counts as the scores of the model that a round started from. If the same sites rarely meet again, as in
+    /// samples, only a sum over several rounds can be compared with an earlier one.
+    /// </summary>
+    /// <param name="complete">The sum that the round has completed, or null.</param>
+    public static ValidationScore[] ListScores(TrainingControl control, ValidationSum[] parts, ValidationSum? complete, bool asksAll)
+    {
+        if (complete is { Sites.Count: >= ManySites })
+        {
+            return [new([.. control.Seen.Order()], complete.Total, complete.Weight)];
+        }
+
+        bool isBySite = parts.All(part => part.Sites.Count == 1);
+        bool hasUsualSites = complete is not null && complete.Sites.SequenceEqual(control.History?.Sites ?? []);
+        if (asksAll && (isBySite || !hasUsualSites))
+        {
+            return [.. parts.Select(part => new ValidationScore(part.Sites, part.Total, part.Weight))];
+        }
+
+        return complete is { Sites.Count: > 0 } ? [new(complete.Sites, complete.Total, complete.Weight)] : [];
     }
 
     public static bool IsLoss(NamedMetric metric) =>

@@ -69,6 +69,7 @@ internal static partial class Outbound
             UploadsMin = claims.UploadsMin,
             RefusesChangedSites = claims.RefusesChangedSites,
             PermitsChangedSites = claims.PermitsChangedSites,
+            PermitsOwnSums = claims.PermitsOwnSums,
         };
     }
 

@@ -27,7 +27,7 @@ internal static class NodeClient
         Capabilities? capabilities = task is null ? new(1, 0, []) { RefusesChangedSites = refuses, PermitsChangedSites = permits }
             : CapabilitiesOf(node.Options, task) with
             {
-                UploadsMin = quorum > 1 ? quorum : null, Classes = ListClasses(task, part),
+                UploadsMin = quorum > 1 ? quorum : null, Classes = ListClasses(task, part), PermitsOwnSums = PermitsOwnSums(part),
             };
         return security.CreateClient(node.Number, task?.Trainer.Examples ?? 1, node.Options.Federation.Clients, capabilities);
     }
@@ -64,6 +64,12 @@ internal static class NodeClient
     /// <summary>An automatic run needs the site's classes to protect them if the site drops out.</summary>
     private static int[]? ListClasses(NodeTask task, SiteRun? part) => part is { Description.Method.Automatic.Validates: true }
         ? Capabilities.ListClasses(task.ExamplesPerClass, part.Rules.RowsMin) : null;
+
+    private static bool PermitsOwnSums(SiteRun? part) => part is
+    {
+        IsManual: false, Rules.PermitsOwnSumsInTraining: true,
+        Description: { Method.Automatic.Validates: true, Protection.IsMasked: true },
+    };
 
     private static Capabilities CapabilitiesOf(NodeOptions options, NodeTask task)
     {

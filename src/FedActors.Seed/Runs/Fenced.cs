@@ -55,7 +55,9 @@ internal sealed class FencedModels(Func<IModelStore> open, Action<Sha256Digest, 
 
     public void Keep(Sha256Digest digest) => _models.Value.Keep(digest);
 
-    public void KeepBest(Sha256Digest digest) => _models.Value.KeepBest(digest);
+    public void KeepBest(Sha256Digest digest) => KeepFinalists([digest]);
+
+    public void KeepFinalists(IReadOnlyList<Sha256Digest> digests) => _models.Value.KeepFinalists(digests);
 
     public ModelVector? Find(Sha256Digest digest) => _models.Value.Find(digest);
 }

@@ -23,11 +23,7 @@ internal sealed class ModelRetention(FederationStore store)
         owners.Claim(BlobOwners.StartOf(runId), known is null ? [] : NamedBy(known));
         var kept = new RecentModels(keptMax, own.Length == 0 ? null : own[0]);
         Array.ForEach(own, digest => kept.Commit(digest));
-        if (last is [.., { Best: { } best }])
-        {
-            kept.Prefer(best.Model);
-        }
-
+        kept.Prefer(last.LastOrDefault()?.ListFinalists() ?? []);
         return new BlobModels(owners.For(BlobOwners.ModelsOf(runId), Sparing(blobs)), shape, kept);
     }
 
@@ -211,12 +207,12 @@ internal sealed class ModelRetention(FederationStore store)
         last.TakeLast(ServerVectorsKept).Select(record => record.ServerVectors).OfType<Sha256Digest>();
 
     /// <summary>
-    /// Returns the models that a run must keep: the initial model, the best model, and the models of its last few rounds.
+    /// Returns the models that a run must keep: the initial model, the finalists, and the models of its last few rounds.
     /// </summary>
     private Sha256Digest[] ModelsOf(string runId, RoundRecord[] last) => last.Length == 0 ? [] :
     [
         .. store.ReadEntries(runId, 1, 1).SelectMany(Readable).Select(first => first.Model),
-        .. last[^1].Best is { } best ? (Sha256Digest[])[best.Model] : [],
+        .. last[^1].ListFinalists(),
         .. last.Select(record => record.NextModel),
     ];
 }

@@ -57,6 +57,7 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
         Last = Last! with
         {
             Round = round, Added = [new("laser", round.Value, "line")], Best = Last.Best! with { Round = round },
+            Control = CreateController().CatchUpAfterGrowth(Last.Control!, round.Value),
         };
         return this;
     }

@@ -15,15 +15,10 @@ internal sealed record SiteConsent(bool IsGiven, int SitesMin = 1)
     /// <summary>Whether the site answers a run with fixed sites even if that reveals other sites beside its history.</summary>
     public bool AllowsRepeats { get; init; }
 
-    /// <summary>A policy that demands several sites in every sum overrides the permission.</summary>
-    public static SiteConsent Read(DataSetRules rules)
+    public static SiteConsent Read(DataSetRules rules) => new(rules.PermitsOwnSums, rules.SitesMin)
     {
-        int least = Math.Max(rules.Policy?.CohortMin ?? 1, rules.Policy?.Masks.CountSitesNeeded() ?? 1);
-        return new SiteConsent(least == 1 && rules.Permissions.HasFlag(SitePermissions.OwnSums), least)
-        {
-            AllowsRepeats = rules.Approval == ApprovalMode.Manual || rules.Permissions.HasFlag(SitePermissions.ChangedSites),
-        };
-    }
+        AllowsRepeats = rules.Approval == ApprovalMode.Manual || rules.Permissions.HasFlag(SitePermissions.ChangedSites),
+    };
 
     /// <summary>Returns why the site must not answer in a run with this core, as a clause, or null.</summary>
     public string? ValidateCore(string site, IReadOnlyList<string> core, bool isMasked = true)

@@ -67,6 +67,15 @@ internal sealed record DataSetRules
     /// <summary>A site shares the noise of a model only if it has said so. Analyses share theirs by default.</summary>
     public int ChooseColluders(StudyPlan plan) =>
         Colluders ?? (plan.HoldsOut ? PersonPrivacy.AllSites : PersonPrivacy.ColludersDefault);
+
+    /// <summary>The fewest sites that the policy allows in a sum.</summary>
+    public int SitesMin => Math.Max(Policy?.CohortMin ?? 1, Policy?.Masks.CountSitesNeeded() ?? 1);
+
+    /// <summary>A policy that demands several sites in every sum overrides the permission.</summary>
+    public bool PermitsOwnSums => SitesMin == 1 && Permissions.HasFlag(SitePermissions.OwnSums);
+
+    /// <summary>The request that a steward approves for a training run does not state this consent.</summary>
+    public bool PermitsOwnSumsInTraining => PermitsOwnSums && Approval == ApprovalMode.Automatic;
 }
 
 internal enum ApprovalMode { Automatic, Manual }

@@ -40,11 +40,13 @@ internal sealed class MemoryModelStore(int keptMax = MemoryModelStore.KeptMaxDef
         }
     }
 
-    public void KeepBest(Sha256Digest digest)
+    public void KeepBest(Sha256Digest digest) => KeepFinalists([digest]);
+
+    public void KeepFinalists(IReadOnlyList<Sha256Digest> digests)
     {
         lock (_models)
         {
-            Forget(_recent.Prefer(digest));
+            Forget(_recent.Prefer(digests));
         }
     }
 

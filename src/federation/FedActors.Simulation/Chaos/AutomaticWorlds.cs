@@ -51,6 +51,7 @@ internal static class AutomaticWorlds
             Seeds = 2,
             Leadership = Lease,
             ShuffleTies = true,
+            PermitsOwnSums = seed % 2 == 1,
             Agreements = ChaosWorld.Reused,
             Devices = new DeviceOptions
             {

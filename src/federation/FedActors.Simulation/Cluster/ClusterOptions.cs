@@ -33,6 +33,9 @@ internal sealed record ClusterOptions
     /// <summary>What a program has scripted. This is not a setting.</summary>
     public IReadOnlyList<Cue> Cues { get; init; } = [];
 
+    /// <summary>Whether all sites claim <see cref="Capabilities.PermitsOwnSums"/>. This is not a setting.</summary>
+    public bool PermitsOwnSums { get; init; } = true;
+
     public bool OnDemand { get; init; }
 
     /// <summary>Whether simultaneous events occur in random order.</summary>

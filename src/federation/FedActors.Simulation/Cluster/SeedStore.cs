@@ -53,9 +53,11 @@ internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
         return true;
     }, isCarriedOutLate: false);
 
-    public void KeepBest(Sha256Digest digest) => Ask("a model's mark", () =>
+    public void KeepBest(Sha256Digest digest) => KeepFinalists([digest]);
+
+    public void KeepFinalists(IReadOnlyList<Sha256Digest> digests) => Ask("a model's mark", () =>
     {
-        run.Models.KeepBest(digest);
+        run.Models.KeepFinalists(digests);
         return true;
     }, isCarriedOutLate: false);
 

@@ -9,7 +9,8 @@ internal sealed class Scenario
     public Scenario(FederationOptions options, ClusterOptions cluster, FederatedTask task)
     {
         Options = options;
-        Cluster = FleetReader.Place(cluster, task.Centres,
+        bool permits = cluster.PermitsOwnSums && options.Rehearsed.All(site => site.Rules.PermitsOwnSumsInTraining);
+        Cluster = FleetReader.Place(cluster with { PermitsOwnSums = permits }, task.Centres,
             options.Rehearsed is [] ? task.Table?.Examples.Names : [.. options.Rehearsed.Select(site => site.Name)]);
         Federated = task;
         Task = new ClusterTask

@@ -17,7 +17,9 @@ internal sealed class SharedModels(IModelStore store) : IModelStore
 
     public void Keep(Sha256Digest digest) => store.Keep(digest);
 
-    public void KeepBest(Sha256Digest digest) => store.KeepBest(digest);
+    public void KeepBest(Sha256Digest digest) => KeepFinalists([digest]);
+
+    public void KeepFinalists(IReadOnlyList<Sha256Digest> digests) => store.KeepFinalists(digests);
 
     public ModelVector? Find(Sha256Digest digest) =>
         _newest is { } newest && newest.Digest == digest ? newest.Model : store.Find(digest);

@@ -44,6 +44,10 @@ public sealed record Capabilities(
     [DefaultValue(false)]
     public bool PermitsChangedSites { get; init; }
 
+    /// <summary>Whether the site consents that an automatic run under masks scores one model with and without it.</summary>
+    [DefaultValue(false)]
+    public bool PermitsOwnSums { get; init; }
+
     /// <summary>The start of the digest of the site's script or assembly, and any class; null if it has no such code.</summary>
     [MaxLength(CodeLengthMax)]
     public string? Code { get; init; }

@@ -61,6 +61,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// <summary>Null until the first validation loss is complete.</summary>
     public ValidationHistory? History { get; init; }
 
+    /// <summary>Null until a trained model has been scored, and once the sites train on all rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValidationEvidence? Evidence { get; init; }
+
     /// <summary>The last round in which the loss fell noticeably, the rates changed, or a site joined.</summary>
     public int WaitsSince { get; init; }
 
@@ -101,7 +105,7 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
 /// <param name="Since">The first of the consecutive rounds that the site has missed.</param>
 internal sealed record MissingSite(int Site, int Since);
 
-/// <summary>What is known of a best model that absent sites have helped to validate.</summary>
+/// <summary>What release 0.6.0 recorded of a best model that absent sites had helped to validate.</summary>
 /// <param name="Loss">The model's loss on those sites.</param>
 /// <param name="Bar">The loss on the present sites below which another model replaces it.</param>
 internal sealed record BestGuard(IReadOnlyList<int> Sites, double Loss, double Bar);
@@ -120,12 +124,10 @@ internal sealed record ValidationSum(IReadOnlyList<int> Sites, double Total, dou
 internal sealed record ValidationHistory(
     IReadOnlyList<int> Sites, IReadOnlyList<int> Absent, double First, double Last, double Best, double Mark)
 {
-    /// <summary>The rows behind the last loss; null in the records of earlier releases.</summary>
+    // Only release 0.6.0 wrote these three. Its records need them to keep their hashes.
     public double? Weight { get; init; }
 
-    /// <summary>The share by which a model must beat the best one; null unless the loss has since risen clearly.</summary>
     public double? Margin { get; init; }
 
-    /// <summary>Null if the present sites have chosen the best model.</summary>
     public BestGuard? Guard { get; init; }
 }

@@ -156,6 +156,10 @@ public sealed record RoundRecord
 
     private Cached<RecordLink> _link;
 
+    /// <summary>Returns the models that the run may still export: the best one first, and then the other finalists.</summary>
+    internal Sha256Digest[] ListFinalists() => Best is null ? []
+        : [.. (Control?.Evidence?.Finalists ?? []).Select(finalist => finalist.Model).Prepend(Best.Model).Distinct()];
+
     /// <summary>Returns the canonical JSON for the journal, and caches the record's hash.</summary>
     public byte[] ToJson()
     {

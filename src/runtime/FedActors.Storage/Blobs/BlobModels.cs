@@ -60,11 +60,13 @@ internal sealed class BlobModels : IModelStore
         }
     }
 
-    public void KeepBest(Sha256Digest digest)
+    public void KeepBest(Sha256Digest digest) => KeepFinalists([digest]);
+
+    public void KeepFinalists(IReadOnlyList<Sha256Digest> digests)
     {
         lock (_lock)
         {
-            Forget(_recent.Prefer(digest));
+            Forget(_recent.Prefer(digests));
         }
     }
 

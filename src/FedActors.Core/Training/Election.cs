@@ -1,0 +1,133 @@
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// Keeps the finalists of an automatic run, and elects the one to export. Two models are compared on the same sites, and the later
+/// one wins if its gain exceeds the doubt. Decision record 70 gives the reasons for the constants.
+/// </summary>
+internal sealed class Election(AutomaticTraining may, TrainingControl control, int round)
+{
+    public const int FinalistsMax = 4;
+
+    // The share of what a model had gained for an absent site that later training may cost it.
+    private const double RiskWhileLearning = 0.4, RiskOnceSettled = 1, RiskOfForgetting = 4;
+
+    // About the standard deviation of the difference between two networks' losses on one row, as a share of the loss.
+    private const double ChancePerRow = 0.4, ChanceMax = 0.05;
+
+    /// <summary>Adds the scores of the model that the round started from.</summary>
+    public ValidationEvidence Enter(ValidationEvidence evidence, Finalist model)
+    {
+        List<Finalist> finalists = [.. evidence.Finalists.Select(finalist => Update(finalist, model, evidence.Latest))];
+#if FEDACTORS_PLANTED_BUG
+        finalists.RemoveAll(_ => PlantedBugs.Selected == PlantedBug.BestModelLost && control.HasRecentJoin(round));
+#endif
+        Finalist? rival = finalists.FindLast(finalist => finalist.Cohort.SequenceEqual(model.Cohort));
+        bool isNew = evidence.FindRecalledIn(model.Round) is null;
+        if (finalists is [] || (isNew && (rival is null || Beats(model, rival) || Beats(model, Elect(finalists)))))
+        {
+            finalists = [.. finalists.Where(finalist => finalist != rival), model];
+        }
+
+        Finalist winner = Elect(finalists);
+        if (finalists.Count > FinalistsMax)
+        {
+            finalists.Remove(finalists.Where(finalist => finalist != winner).MinBy(finalist => finalist.Cohort.Count())!);
+        }
+
+        ValidationScore[] measured = [.. finalists.Append(model).SelectMany(finalist => finalist.Measured)];
+        bool IsNeeded(ValidationScore score) => measured.Any(other => other.Sites.SequenceEqual(score.Sites));
+        return new([.. finalists.Select(each => each with { Scores = [.. each.Scores.Where(IsNeeded)] })], model.Scores)
+        {
+            WinnerRound = winner.Round,
+        };
+    }
+
+    /// <summary>Returns a finalist's loss on the sites of some scores, all of which it must have.</summary>
+    public static double PoolOn(Finalist finalist, IEnumerable<ValidationScore> scores) =>
+        ValidationScore.Pool(scores.Select(score => finalist.FindScore(score.Sites)!));
+
+    private Finalist Update(Finalist finalist, Finalist model, IReadOnlyList<ValidationScore> previous)
+    {
+        if (finalist.RecalledIn == model.Round)
+        {
+            IEnumerable<ValidationScore> others = finalist.Scores.Where(score => model.FindScore(score.Sites) is null);
+            return finalist with { Scores = [.. others, .. model.Scores], PrecedesOverfitting = false };
+        }
+
+        finalist = AddStandIns(finalist, model, previous);
+
+        // In the first rounds and after a join, the loss swings although the network does not overfit.
+        bool isSteady = !may.IsLinear && round > StepKind.PatienceMin && !control.HasRecentJoin(round);
+        bool hasRisen = ValidationScore.Pool(model.Scores) > StepKind.Overfit * PoolOn(finalist, model.Scores);
+        return isSteady && hasRisen ? finalist with { PrecedesOverfitting = true } : finalist;
+    }
+
+    /// <summary>
+    /// At sites that have not seen a finalist, it keeps the lead over their first model that the others have measured. If a new
+    /// cohort's sum cannot be taken apart, its first model stands for the previous one.
+    /// </summary>
+    private static Finalist AddStandIns(Finalist finalist, Finalist model, IReadOnlyList<ValidationScore> previous)
+    {
+        ValidationScore[] shared = [.. model.Scores.Where(score => finalist.FindScore(score.Sites) is not null)];
+        IReadOnlyList<ValidationScore> link = shared is [] ? previous : shared;
+        double loss = ValidationScore.Pool(link), ratio = loss > 0 ? PoolOn(finalist, link) / loss : 1;
+        IEnumerable<ValidationScore> standIns =
+            model.Scores.Except(shared).Select(score => score with { Total = ratio * score.Total, IsStandIn = true });
+        return finalist with { Scores = [.. finalist.Scores, .. standIns] };
+    }
+
+    private Finalist Elect(List<Finalist> finalists) => finalists.Aggregate((best, later) => Beats(later, best) ? later : best);
+
+    private bool Beats(Finalist later, Finalist earlier)
+    {
+        bool Counts(ValidationScore score) => score.Sites.Except(control.Excluded ?? []).Any()
+            && earlier.FindScore(score.Sites) is { } other && !(score.IsStandIn && other.IsStandIn);
+        ValidationScore[] shared = [.. later.Scores.Where(Counts)];
+        if (shared is [])
+        {
+            return false;
+        }
+
+        double loss = PoolOn(earlier, shared);
+        double doubt = Math.Max(EstimateChance(earlier) * loss, EstimateHarm(later, earlier, loss));
+        return loss - ValidationScore.Pool(shared) >= doubt;
+    }
+
+    /// <summary>Returns the share by which one of many overfitted models can beat a better one on the validation rows.</summary>
+    private double EstimateChance(Finalist earlier) => earlier.PrecedesOverfitting
+        ? Math.Min(ChanceMax, ChancePerRow / Math.Sqrt((double)control.Rows / AutomaticTask.Folds))
+        : 0;
+
+    /// <summary>Returns what the absent sites, which cannot score the later model, may add to its pooled loss.</summary>
+    /// <param name="loss">The earlier model's loss at the other sites.</param>
+    private double EstimateHarm(Finalist later, Finalist earlier, double loss)
+    {
+        int[] unheard = [.. earlier.Cohort.Except(later.Scores.SelectMany(score => score.Sites)).Intersect(control.MissingSites)];
+        if (unheard is [] || !may.Protects)
+        {
+            return 0;
+        }
+
+        ValidationScore[] said = [.. earlier.Measured.Where(score => score.Sites.Intersect(unheard).Any())];
+        double share = said.Sum(score => WeighSites(unheard, score, later)) / earlier.Measured.Sum(score => score.Weight);
+        double reached = ValidationScore.Pool(said), first = control.History?.First ?? reached;
+        if (later.ForgetsClass)
+        {
+            // A pretrained model knew the class before its first loss.
+            double untrained = Math.Max(first, Math.Log(control.Classes?.Count ?? 1));
+            return share * RiskOfForgetting * Math.Max(0, untrained - reached);
+        }
+
+        // If all sites together had stopped beating a model, the others' later gain is probably at the absent ones' expense.
+        int left = control.Missing!.Where(site => unheard.Contains(site.Site)).Min(site => site.Since);
+        double risk = left - 1 - earlier.Round > StepKind.PatienceMin ? RiskOnceSettled : RiskWhileLearning;
+        return share * risk * Math.Clamp(first - reached, 0, loss);
+    }
+
+    /// <summary>Returns the weight of some sites in a score: by rows if the others' score shows them, otherwise by sites.</summary>
+    private static double WeighSites(int[] sites, ValidationScore score, Finalist later)
+    {
+        double? rows = score.Weight - later.FindScore(score.Sites.Except(sites))?.Weight;
+        return rows > 0 ? rows.Value : score.Weight * score.Sites.Intersect(sites).Count() / score.Sites.Count;
+    }
+}

@@ -1,0 +1,67 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// Lets new sites score the best model: the run returns to it, and trains on from there. The task is an ordinary one, so every
+/// trainer and every release can take it. Decision record 70 gives the reasons.
+/// </summary>
+/// <param name="permitsOwnSums">Whether a connected site lets the seed node learn its part of a masked sum.</param>
+internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permitsOwnSums)
+{
+    private const float MaskedStepShare = 1f / 16;
+
+    /// <summary>Marks the best model as this round's next one, if it leads although a present site has not seen it.</summary>
+    public TrainingControl Plan(TrainingControl control, RoundPlan plan)
+    {
+        int round = plan.Round.Value;
+        if (control.Evidence is not { Winner: { } best } evidence || !MayReturn(control, best, round))
+        {
+            return control;
+        }
+
+        int[] asked = [.. plan.Slots.Select(slot => slot.Client.Value)];
+        bool isUnseen = evidence.Latest.SelectMany(score => score.Sites).Intersect(asked).Except(best.Cohort).Any();
+
+        // Two sums for one model reveal the sites that are in only one of them, and any site may miss the second.
+        bool isPermitted = options.Encryption is null || asked.Union(best.Cohort).All(permitsOwnSums);
+        if (!isUnseen || !isPermitted)
+        {
+            return control;
+        }
+
+        Finalist[] marked = [.. evidence.Finalists.Select(each => each == best ? each with { RecalledIn = round } : each)];
+        return control with { Evidence = evidence with { Finalists = marked } };
+    }
+
+    /// <summary>
+    /// Replaces the round's next model with the finalist. A site unmasks only two sums for one model, and a new leader may need
+    /// both. A masked run therefore keeps a trace of the round's step.
+    /// </summary>
+    public static void Restore(ModelVector finalist, ModelVector model, Span<float> next, bool isMasked)
+    {
+        foreach (TensorShape tensor in model.Shape.Tensors)
+        {
+            Range range = tensor.Offset..(tensor.Offset + tensor.Length);
+            if (isMasked && !tensor.IsBuffer)
+            {
+                TensorPrimitives.Subtract(next[range], model.Values[range], next[range]);
+                TensorPrimitives.MultiplyAdd(next[range], MaskedStepShare, finalist.Values[range], next[range]);
+            }
+            else
+            {
+                finalist.Values[range].CopyTo(next[range]);
+            }
+        }
+    }
+
+    /// <summary>A stated strategy or goal, a line search and the mean of shifts all rely on the present model.</summary>
+    private bool MayReturn(TrainingControl control, Finalist best, int round)
+    {
+        bool ownsCourse = options is { Automatic.ChoosesOptimizer: true, Goal: null, Rule: null }
+            && control is { TakesConvexSteps: false, AnnealsAfter: null, Handovers: null };
+        bool isDue = control.HasRecentJoin(round) && !control.Evidence!.Finalists.Any(each => each.RecalledIn >= control.JoinedAt);
+        bool canMakeUpRounds = options.RoundsMax - round > round - best.Round;
+        return ownsCourse && isDue && canMakeUpRounds;
+    }
+}
