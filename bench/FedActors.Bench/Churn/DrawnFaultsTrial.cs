@@ -100,7 +100,8 @@ internal sealed class DrawnFaultsTrial : IDisposable
         var (options, cluster) = Scenario.ReadOptions(_file, new ScenarioOverrides { Settings = [$"run.members-min={present}"] });
         FederatedTask task = _tasks[scored] =
             _tasks.GetValueOrDefault(scored) ?? FederatedTaskFactory.FromExamples(options, DrawSets(scored));
-        var scenario = new Scenario(options, cluster with { Cues = cues, PermitsOwnSums = permits }, task);
+        cluster = cluster with { Cues = cues, PermitsOwnSums = permits, Agreements = ChaosWorld.Reused };
+        var scenario = new Scenario(options, cluster, task);
         var log = new RunLog(() => 0);
         SimulationResult result = ScenarioRun.Run(scenario, log, CancellationToken.None, surveysCentres: false);
         double accuracy = result.Model is { } model ? 100 * task.Evaluator!.Evaluate(model.Memory).Accuracy!.Value : 0;
