@@ -43,7 +43,8 @@ public sealed class TrainingControllerTests
     [InlineData(true, 0.8, false)]
     public void Without_a_site_only_a_clear_gain_replaces_the_best_model(bool isMasked, double factor, bool keeps)
     {
-        ScriptedTraining run = new ScriptedTraining(isMasked: isMasked).Play(20, All, Overfitting);
+        ScriptedTraining run = new ScriptedTraining(isMasked: isMasked)
+            .Play(20, All, (site, round) => (site == 3 ? 2.5 : 0.5) * Overfitting(site, round));
 
         // The absent site had the difficult rows, so the pooled loss halves at once.
         run.Play(12, Three, (_, round) => round == 21 ? 0.25 : 0.25 * factor);
