@@ -93,9 +93,10 @@ public sealed class TrainingControllerTests
     public void A_death_soon_after_a_join_does_not_keep_a_model_that_has_hardly_seen_the_new_class()
     {
         var run = new ScriptedTraining { ClassesAt = site => site < 3 ? [0, 1] : [0, site] };
-        run.Play(20, All, Overfitting).Play(8, [.. All, 4], (_, _) => 0.5);
+        static double Learning(int site, int round) => site == 4 ? Math.Max(0.5, 5 - (0.3 * (round - 21))) : 0.5;
+        run.Play(20, All, Overfitting).Play(8, [.. All, 4], Learning);
 
-        run.Play(999, [.. Three, 4], (_, _) => 0.5);
+        run.Play(999, [.. Three, 4], Learning);
 
         Assert.InRange(run.BestRound!.Value, 21 + AutomaticPhases.CatchUpRounds - 1, 999);
     }
