@@ -16,6 +16,7 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
     {
         RoundsMax = rounds ?? 1000,
         SelectsAll = true,
+        Encryption = isMasked ? new() : null,
         Automatic = new(family, null)
         {
             ChoosesOptimizer = true, ChoosesServerRate = true, ChoosesLocalRate = true, ChoosesEnd = rounds is null,
@@ -26,7 +27,12 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
 
     public int[]? Excluded { get; set; }
 
-    public RoundRecord? Last { get; private set; }
+    public int[] Consenting { get; init; } = [];
+
+    /// <summary>The round of the finalist that the next round starts from; null if it starts from a new model.</summary>
+    public int? Recalled => Last?.Control!.Evidence?.FindRecalledIn(Round)?.Round;
+
+    public RoundRecord? Last { get; set; }
 
     public RoundPlan? Plan { get; private set; }
 
@@ -62,8 +68,10 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
         return this;
     }
 
-    private TrainingController CreateController() => new(
-        _options, _ => true, site => new Capabilities(1, 0, []) { Classes = ClassesAt(site.Value) }, new(_options, _ => 0));
+    private TrainingController CreateController() => new(_options, _ => true, Describe, new(_options, _ => 0));
+
+    private Capabilities Describe(ClientId site) =>
+        new(1, 0, []) { Classes = ClassesAt(site.Value), PermitsOwnSums = Consenting.Contains(site.Value) };
 
     private void PlayRound(int round, int[] sites, Func<int, int, double> lossAt, int[] silent)
     {

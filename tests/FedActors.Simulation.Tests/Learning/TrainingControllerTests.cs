@@ -106,7 +106,7 @@ public sealed class TrainingControllerTests
     {
         ScriptedTraining run = new ScriptedTraining().Play(20, All, Overfitting).Play(10, All, (_, _) => 1);
 
-        run.Play(1, [.. All, 4], (site, _) => site == 4 ? 4 : 1).Play(999, [.. All, 4], (_, _) => 1);
+        run.Play(1, [.. All, 4], (site, _) => site == 4 ? 4 : 1).Play(999, [.. All, 4], (_, _) => run.Recalled == 19 ? 0.5 : 1);
 
         Assert.Equal(19, run.BestRound);
     }
