@@ -1,0 +1,129 @@
+using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
+using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
+using FedActors.Core.Training;
+using FedActors.Data.Examples;
+using FedActors.Federation.Tasks;
+using FedActors.Simulation.Chaos;
+using FedActors.Simulation.Cluster;
+using FedActors.Simulation.Faults;
+using FedActors.Simulation.Scenarios;
+
+namespace FedActors.Simulation.Tests.Learning;
+
+/// <summary>The exported model is chosen from what the same sites have said of a few finalists.</summary>
+public sealed class FinalistTests
+{
+    private static readonly int[] Five = [0, 1, 2, 3, 4], Four = [0, 1, 2, 3], Three = [0, 1, 2];
+
+    [Fact]
+    public void Progress_is_never_taken_for_a_difference_between_sites()
+    {
+        var random = new Random(88);
+        for (int trial = 0; trial < 30; trial++)
+        {
+            double[] difficulty = [.. Five.Select(_ => 0.2 + random.NextDouble())];
+            var run = new ScriptedTraining(rounds: 20, isMasked: trial % 2 == 0);
+            while (run.Round < 20)
+            {
+                int[] present = [.. Five.Except([random.Next(6), random.Next(6)])];
+                int rounds = Math.Min(20 - run.Round, random.Next(2, 7));
+                run.Play(rounds, present, (site, round) => difficulty[site] * Math.Pow(0.8, run.Recalled + 1 ?? round));
+                Assert.InRange(run.Last!.ListFinalists().Length, 1, Election.FinalistsMax);
+            }
+
+            Assert.InRange(run.BestRound!.Value, 17, 19);
+        }
+    }
+
+    [Theory]
+    [InlineData(0.5, true)]
+    [InlineData(3, false)]
+    public void The_newcomers_score_of_the_earlier_model_decides(double score, bool keeps)
+    {
+        ScriptedTraining run = new ScriptedTraining().Play(30, Three, Peaking);
+
+        run.Play(5, Four, (site, _) => (run.Recalled, site) switch { (null, _) => 0.7, (_, 3) => score, _ => 0.5 });
+
+        Assert.Equal(keeps, run.BestRound == 19);
+    }
+
+    [Theory]
+    [InlineData(new[] { 0, 1, 2, 3 }, 19)]
+    [InlineData(new[] { 0, 1, 2 }, null)]
+    [InlineData(new[] { 1, 2, 3 }, null)]
+    public void Under_masks_a_model_is_scored_again_only_if_every_site_consents(int[] consenting, int? recalled)
+    {
+        ScriptedTraining run = new ScriptedTraining(isMasked: true) { Consenting = consenting }.Play(30, Three, Peaking);
+
+        Assert.Equal((recalled, 19), (run.Play(2, Four, Peaking).Recalled, run.BestRound));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_returning_site_restores_the_finalist_that_the_others_had_replaced_at_its_expense(bool isMasked)
+    {
+        ScriptedTraining run = new ScriptedTraining(isMasked: isMasked).Play(20, Four, Peaking);
+        Assert.Equal(23, run.Play(1, Three, (_, _) => 0.5).Play(3, Three, (_, _) => 0.3).BestRound);
+
+        Assert.Equal(19, run.Play(1, Four, (site, _) => site == 3 ? 3 : 0.3).BestRound);
+    }
+
+    [Theory]
+    [InlineData(0.49, 19)]
+    [InlineData(0.4, 31)]
+    public void A_record_without_finalists_continues_with_its_best_model(double loss, int best)
+    {
+        ScriptedTraining run = new ScriptedTraining().Play(30, Four, Peaking);
+        TrainingControl control = run.Last!.Control!;
+        ValidationHistory stored = control.History! with { Weight = 400, Margin = 0.05 };
+        run.Last = run.Last with { Control = control with { Evidence = null, History = stored } };
+
+        Assert.Equal(best, run.Play(1, Four, Peaking).Play(1, Four, (_, _) => loss).BestRound);
+    }
+
+    [Fact]
+    public void A_store_keeps_each_finalist_until_it_is_replaced()
+    {
+        Sha256Digest[] models = [.. Enumerable.Range(0, 6).Select(round => Sha256Digest.Of([(byte)round]))];
+        var kept = new RecentModels(keptMax: 2, first: models[0]);
+        kept.Prefer([models[1], models[2]]);
+
+        Assert.Equal([models[3]], models.SelectMany(kept.Commit).ToArray());
+        Assert.Equal([models[1]], kept.Prefer([models[2], models[5]]));
+    }
+
+    [Theory]
+    [InlineData("none")]
+    [InlineData("secagg-plus, dropout-rate = 0")]
+    public void A_newcomer_scores_the_model_from_before_the_overfitting_although_the_leader_dies(string encryption)
+    {
+        var options = Configuration.FederationReader.ReadText(
+            $$"""
+            name = recall, seed = 3, threads = 1, training { automatic = true, learning-rate = 0.3, weight-decay = 0 }
+            model { kind = mlp, hidden = [16] }, data { source = blobs, centres = 4 }
+            run { rounds = 45, cohort = all, members-min = 3, uploads-min = 3 }, aggregation { encryption = {{encryption}} }
+            """,
+            "test");
+        var sets = new UnlikeSites(3, 4, Holder: null).DrawTrainingSets();
+        Cue[] cues = [new Cue(CueKind.Join, 3).InRound(20), new Cue(CueKind.KillLeader).InRound(22)];
+        var world = new ClusterOptions { Run = options.Run, Client = options.Clients, Cues = cues, Agreements = ChaosWorld.Reused };
+        var scenario = new Scenario(options, world, FederatedTaskFactory.FromExamples(options, new SiteSets(sets, sets)));
+        using var cluster = new SimulatedCluster(scenario.Task, scenario.Cluster);
+
+        cluster.Start();
+        cluster.Run(TimeSpan.FromHours(1), () => cluster.FirstRun.End is not null);
+
+        IReadOnlyList<RoundRecord> records = cluster.FirstRun.Journal.ReadDisk();
+        Finalist recalled = records[21].Control!.Evidence!.FindRecalledIn(21)!;
+        Assert.Equal(Four, recalled.Cohort);
+        Assert.Equal(records[recalled.Round - 1].Metrics.EvaluatedLoss!.Value, records[20].Metrics.EvaluatedLoss!.Value, 0.02);
+        Assert.Equal((45, encryption == "none"), (records.Count, records[21].Model == recalled.Model));
+        Assert.NotEqual(records[20].Epoch, records[21].Epoch);
+    }
+
+    /// <summary>Round 20 validates the best model, which is that of round 19.</summary>
+    private static double Peaking(int site, int round) => round <= 20 ? 10.0 / round : 0.7;
+}
