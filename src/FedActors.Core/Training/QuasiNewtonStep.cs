@@ -1,4 +1,5 @@
 using System.Numerics.Tensors;
+using static FedActors.Core.Vectors.LimitedMemoryBfgs;
 
 namespace FedActors.Core.Training;
 
@@ -91,9 +92,9 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
         float[] step = new float[model.Length], change = new float[model.Length];
         TensorPrimitives.Subtract(model, memory.Model, step);
         TensorPrimitives.Subtract(gradient, memory.Gradient, change);
-        double[] direction = CurvatureMemory.Widen(step);
-        double before = CurvatureMemory.Dot(direction, CurvatureMemory.AddPenalty(memory.Gradient, memory.Model, _penalty));
-        double after = CurvatureMemory.Dot(direction, CurvatureMemory.AddPenalty(gradient, model, _penalty));
+        double[] direction = Widen(step);
+        double before = Dot(direction, CurvatureMemory.AddPenalty(memory.Gradient, memory.Model, _penalty));
+        double after = Dot(direction, CurvatureMemory.AddPenalty(gradient, model, _penalty));
         if (after > before)
         {
             memory.Remember(step, change);
@@ -106,18 +107,18 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
     /// <summary>Steps from the last accepted model, and returns the fall of the loss that the curvature predicts.</summary>
     private double Propose(CurvatureMemory memory, int pairs, Span<float> next)
     {
-        double[] model = CurvatureMemory.Widen(memory.Model);
+        double[] model = Widen(memory.Model);
         double[] gradient = CurvatureMemory.AddPenalty(memory.Gradient, memory.Model, _penalty);
-        double[] ascent = memory.Solve(gradient, pairs, _penalty);
+        double[] ascent = memory.FindAscent(gradient, pairs, _penalty);
 
         // Far from the optimum, a classifier's slope is nearly constant, and would not reveal that a step is much too long.
-        double lengthMax = 1 + Math.Sqrt(CurvatureMemory.Dot(model, model));
-        double share = lengthMax / Math.Max(lengthMax, Math.Sqrt(CurvatureMemory.Dot(ascent, ascent)));
+        double lengthMax = 1 + Math.Sqrt(Dot(model, model));
+        double share = lengthMax / Math.Max(lengthMax, Math.Sqrt(Dot(ascent, ascent)));
         for (int i = 0; i < next.Length; i++)
         {
             next[i] = (float)(model[i] - (share * ascent[i]));
         }
 
-        return CurvatureMemory.Dot(gradient, ascent) / 2;
+        return Dot(gradient, ascent) / 2;
     }
 }

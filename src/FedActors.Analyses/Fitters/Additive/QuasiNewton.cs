@@ -1,3 +1,5 @@
+using static FedActors.Core.Vectors.LimitedMemoryBfgs;
+
 namespace FedActors.Analyses.Fitters.Additive;
 
 /// <summary>
@@ -25,7 +27,7 @@ internal sealed class QuasiNewton(Penalty penalty, double strength, Func<double[
             return Propose(fit, lastGain: 0);
         }
 
-        bool descends = Dot(Subtract(fit.Trial, fit.Best!.Weights), GradientAt(fit.Best)) < 0;
+        bool descends = Dot(Widen(Subtract(fit.Trial, fit.Best!.Weights)), GradientAt(fit.Best)) < 0;
         return descends ? fit : Propose(fit, lastGain: double.PositiveInfinity);
     }
 
@@ -45,7 +47,7 @@ internal sealed class QuasiNewton(Penalty penalty, double strength, Func<double[
         }
 
         // The step was too long. Go to the minimum of the parabola through both losses.
-        double slope = Dot(step.Weights, GradientAt(best));
+        double slope = Dot(Widen(step.Weights), GradientAt(best));
         double share = Math.Clamp(slope / (2 * (gain + slope)), 0.05, 0.5);
         bool isDone = fit.Rounds >= RoundsMax || !(-slope * share > Tolerance * Objective(best) / 10);
         return fit with { Trial =
@@ -61,35 +63,11 @@ internal sealed class QuasiNewton(Penalty penalty, double strength, Func<double[
         return fit with { Trial = isDone ? null : [.. best.Weights.Zip(direction, (from, by) => (float)(from - by))] };
     }
 
-    /// <summary>The two-loop recursion of Nocedal (1980).</summary>
-    private double[] FindDirection(IReadOnlyList<DescentStep> steps, double[] gradient)
-    {
-        (double[] Step, double[] Change, double Product)[] pairs =
-        [
-            .. from step in steps
-               let change = AddPenalty(step.Gradient, step.Weights)
-               let product = Dot(step.Weights, change)
-               where product > 0
-               select (Array.ConvertAll(step.Weights, weight => (double)weight), change, product),
-        ];
-        double[] rest = [.. gradient], shares = new double[pairs.Length];
-        for (int at = pairs.Length - 1; at >= 0; at--)
-        {
-            shares[at] = Dot(pairs[at].Step, rest) / pairs[at].Product;
-            AddMultiple(rest, pairs[at].Change, -shares[at]);
-        }
+    private double[] FindDirection(IReadOnlyList<DescentStep> steps, double[] gradient) =>
+        Solve(gradient, steps.Reverse().Select(step => (Widen(step.Weights), AddPenalty(step.Gradient, step.Weights))), solve)
+        ?? solve(gradient);
 
-        double scale = pairs is [.., var last] ? last.Product / Dot(last.Change, solve(last.Change)) : 1;
-        double[] direction = Array.ConvertAll(solve(rest), value => scale * value);
-        for (int at = 0; at < pairs.Length; at++)
-        {
-            AddMultiple(direction, pairs[at].Step, shares[at] - (Dot(pairs[at].Change, direction) / pairs[at].Product));
-        }
-
-        return direction;
-    }
-
-    private double Objective(LossPoint at) => at.Loss + (Dot(at.Weights, penalty.Multiply(at.Weights, strength)) / 2);
+    private double Objective(LossPoint at) => at.Loss + (Dot(Widen(at.Weights), penalty.Multiply(at.Weights, strength)) / 2);
 
     private double[] GradientAt(LossPoint at) => AddPenalty(at.Gradient, at.Weights);
 
@@ -109,26 +87,5 @@ internal sealed class QuasiNewton(Penalty penalty, double strength, Func<double[
         var difference = new float[left.Length];
         System.Numerics.Tensors.TensorPrimitives.Subtract(left, right, difference);
         return difference;
-    }
-
-    private static void AddMultiple(double[] sum, double[] values, double factor)
-    {
-        for (int at = 0; at < sum.Length; at++)
-        {
-            sum[at] += factor * values[at];
-        }
-    }
-
-    private static double Dot(float[] left, double[] right) => Dot(Array.ConvertAll(left, value => (double)value), right);
-
-    private static double Dot(double[] left, double[] right)
-    {
-        double sum = 0;
-        for (int at = 0; at < left.Length; at++)
-        {
-            sum += left[at] * right[at];
-        }
-
-        return sum;
     }
 }
