@@ -29,7 +29,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
     /// <summary>The round at which annealing ends.</summary>
     public int LastRound => control.AnnealsAfter is not { } from || !_may.ChoosesEnd ? options.RoundsMax
-        : (int)Math.Min(options.RoundsMax, from + Math.Max(AnnealRoundsMin, _may.IsLinear ? from : Passes * Pass / Steps));
+        : (int)Math.Min(options.RoundsMax, from + CountAnnealingRounds(from));
 
     /// <summary>The factor on the server's step. It falls to zero in the second half of annealing.</summary>
     public double ServerRate => !_may.ChoosesServerRate ? 1 : control.Rate * ShiftRate
@@ -134,6 +134,13 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         double root = Math.Sqrt(Math.Max(16, inputs));
         return WarmUp(3) * Math.Clamp(9.0 / Math.Max(1, layers * layers * layers), 0.25, 2) / (root * Math.Sqrt(root));
     }
+
+    private double CountAnnealingRounds(int from) => _may switch
+    {
+        { RoundsWithoutValidation: { } rounds } => Math.Max(from, rounds - from),
+        { IsLinear: true } => Math.Max(AnnealRoundsMin, from),
+        _ => Math.Max(AnnealRoundsMin, Passes * Pass / Steps),
+    };
 
     private double WarmUp(int rounds) => Math.Min(1, (double)Age / rounds);
 

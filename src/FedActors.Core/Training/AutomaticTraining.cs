@@ -40,8 +40,13 @@ internal sealed record AutomaticTraining(ModelFamily Family, string? WhyNotValid
     /// <summary>Whether a user's network may train fewer steps than its epochs have, if the sites are unlike.</summary>
     public bool ShortensTasks { get; init; }
 
-    /// <summary>Whether the user's code has its own examples, instead of tables or images that FedActors reads.</summary>
-    public bool LoadsOwnData { get; init; }
+    /// <summary>Whether the user's code is a script, which need not use the task's batches.</summary>
+    public bool IsScript { get; init; }
+
+    /// <summary>
+    /// The rounds of code that loads its own data, if it turns out to have no validation rows; null for any other model.
+    /// </summary>
+    public int? RoundsWithoutValidation { get; init; }
 
     /// <summary>Whether the run starts from a given model, which may have been trained on the validation rows.</summary>
     public bool IsPretrained { get; init; }

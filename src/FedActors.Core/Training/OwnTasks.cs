@@ -28,7 +28,7 @@ internal static class OwnTasks
 
         // A node of an earlier release lists no classes of a script's own data, and can decline a limit on that script's steps.
         AutomaticTraining may = options.Automatic!;
-        bool shortens = may.ShortensTasks && !(may.LoadsOwnData && lists.Contains(null));
+        bool shortens = may.ShortensTasks && !(may.IsScript && lists.Contains(null));
         return control with { AreSitesUnlike = true, OwnSteps = shortens ? CountSteps(options, control) : null };
     }
 

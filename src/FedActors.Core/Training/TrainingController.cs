@@ -8,7 +8,8 @@ internal sealed class TrainingController
 {
     public const string NoValidation = "automatic training received no validation loss for several rounds, so it trains on "
         + "all rows for a fixed number of rounds and cannot notice overfitting. A site reports that loss if it has at least four "
-        + "times node.policy.cell-min rows and allows test-loss without noise. Masks need three such sites, and no region";
+        + "times node.policy.cell-min rows and allows test-loss without noise. Masks need three such sites, and no region. "
+        + "A script's own data need indices and task.batches()";
 
     private readonly RunOptions _options;
     private readonly AutomaticTraining _may;

@@ -26,7 +26,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             _ => throw new RunFailedException($"Run {ended.Run} has no result: {found.Detail}"),
         };
         (FederatedModel? model, string whyNone) = ReadModel(ended);
-        Dictionary<string, Score> scores = CollectScores(found);
+        Dictionary<string, Score> scores = CollectScores(found, isOwnCode: model is { Saved.Card.Architecture: null });
         IEnumerable<RunFinding> listed =
             FindingList.Read(found.Sites, found.Study).Select(each => new RunFinding(each.Kind, each.Message));
         IEnumerable<RunFinding> missing = MissingScores.Find(found.Summary, hasScores: scores.Count > 0);
@@ -85,7 +85,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         });
     }
 
-    private static Dictionary<string, Score> CollectScores(Evidence found)
+    private static Dictionary<string, Score> CollectScores(Evidence found, bool isOwnCode)
     {
         Dictionary<string, Score> scores = new(StringComparer.OrdinalIgnoreCase);
         foreach (SummaryScore score in found.Summary?.Scores ?? [])
@@ -102,7 +102,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         }
 
         // The loss of a built-in model is among its scores under its own name.
-        if (found.Loss is { } loss && !scores.ContainsKey("log-loss") && !scores.ContainsKey("rmse"))
+        if (found.Loss is { } loss && (isOwnCode || !scores.Keys.Any(name => name is "log-loss" or "rmse")))
         {
             scores.TryAdd("loss", new Score(loss));
         }

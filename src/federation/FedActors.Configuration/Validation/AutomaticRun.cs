@@ -34,7 +34,8 @@ internal static class AutomaticRun
             IsPretrained = options.Model is { From: not null, IsKnownToSites: false },
             ChoosesEnd = options.Chooses(Rounds),
             ShortensTasks = options.Chooses(Steps),
-            LoadsOwnData = options.Data.Source == DataSource.None,
+            RoundsWithoutValidation = options.Chooses(OwnValidation) ? RunSettings.Defaults.RoundsMax : null,
+            IsScript = options.Model.IsOfScript,
         };
         may = may with
         {
