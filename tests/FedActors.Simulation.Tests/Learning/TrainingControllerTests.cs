@@ -43,7 +43,8 @@ public sealed class TrainingControllerTests
     [InlineData(true, 0.8, false)]
     public void Without_a_site_only_a_clear_gain_replaces_the_best_model(bool isMasked, double factor, bool keeps)
     {
-        ScriptedTraining run = new ScriptedTraining(isMasked: isMasked).Play(20, All, Overfitting);
+        ScriptedTraining run = new ScriptedTraining(isMasked: isMasked)
+            .Play(20, All, (site, round) => (site == 3 ? 2.5 : 0.5) * Overfitting(site, round));
 
         // The absent site had the difficult rows, so the pooled loss halves at once.
         run.Play(12, Three, (_, round) => round == 21 ? 0.25 : 0.25 * factor);
@@ -92,9 +93,10 @@ public sealed class TrainingControllerTests
     public void A_death_soon_after_a_join_does_not_keep_a_model_that_has_hardly_seen_the_new_class()
     {
         var run = new ScriptedTraining { ClassesAt = site => site < 3 ? [0, 1] : [0, site] };
-        run.Play(20, All, Overfitting).Play(8, [.. All, 4], (_, _) => 0.5);
+        static double Learning(int site, int round) => site == 4 ? Math.Max(0.5, 5 - (0.3 * (round - 21))) : 0.5;
+        run.Play(20, All, Overfitting).Play(8, [.. All, 4], Learning);
 
-        run.Play(999, [.. Three, 4], (_, _) => 0.5);
+        run.Play(999, [.. Three, 4], Learning);
 
         Assert.InRange(run.BestRound!.Value, 21 + AutomaticPhases.CatchUpRounds - 1, 999);
     }
@@ -104,7 +106,7 @@ public sealed class TrainingControllerTests
     {
         ScriptedTraining run = new ScriptedTraining().Play(20, All, Overfitting).Play(10, All, (_, _) => 1);
 
-        run.Play(1, [.. All, 4], (site, _) => site == 4 ? 4 : 1).Play(999, [.. All, 4], (_, _) => 1);
+        run.Play(1, [.. All, 4], (site, _) => site == 4 ? 4 : 1).Play(999, [.. All, 4], (_, _) => run.Recalled == 19 ? 0.5 : 1);
 
         Assert.Equal(19, run.BestRound);
     }
