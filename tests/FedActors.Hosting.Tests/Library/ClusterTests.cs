@@ -118,7 +118,7 @@ public sealed class ClusterTests : LibraryTest
 
         Assert.InRange(model.Predict("""{"at": "2025-01-03T15:00:00+08:00", "scan": [120]}""").Value!.Value, 14, 17);
         Assert.Contains("the model needs 1", model.Predict("""{"at": null, "scan": [120, 80]}""").Problem);
-        await Log.WaitForAsync("\"weight\" in slot 1 at south");
+        await federation.SaysAsync("\"weight\" in slot 1 at south");
     }
 
     [Fact]

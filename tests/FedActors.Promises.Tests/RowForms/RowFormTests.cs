@@ -168,7 +168,7 @@ public sealed class RowFormTests
             Visit.Draw(0, 240).Select((row, at) =>
                 new { Person = at / 8, Ward = at < 16 ? "leprosy" : row.Ward, row.Cost, Bands = row.Bands[0] }));
         var federation = new LocalFederation(
-            Site.From("north", Rows.From(view)).With("data.csv.group", "Person").With("node.policy.cell-min", 5));
+            Site.From("north", Rows.From(view)).With("data.csv.group", "Person").With("node.policy.cell-min", 6));
         using var file = new MemoryStream();
 
         (await federation.RunAsync(Jobs[kind], TestContext.Current.CancellationToken)).Model.Save(file);

@@ -198,7 +198,8 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
 
     private SiteTable AddSlots(Table table, int rowsMin) => this with
     {
-        Columns = [.. Columns.Select(each =>
-            table.FindSupplied(each.Name)?.Slot is { } slot ? each.WithSlot(slot, table.Profile.Find(each.Name)!, rowsMin) : each)],
+        Columns = [.. Columns.Select(each => table.FindSupplied(each.Name)?.Slot is { } slot
+            ? each.WithSlot(slot, table.Profile.Find(each.Name)!, rowsMin)
+            : each)],
     };
 }

@@ -32,7 +32,7 @@ internal sealed class TableReader
         {
             if (column.Slot?.FindMisfit(table.FindSupplied(column.Name)?.Slot) is { } misfit)
             {
-                throw new DataRequestException(table.Profile.Source, misfit, misfit);
+                throw new MalformedInputException(table.Profile.Source, misfit);
             }
         }
     }
