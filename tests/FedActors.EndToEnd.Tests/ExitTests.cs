@@ -31,7 +31,7 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
         [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
-            + "PermitsChangedSites RefusesChangedSites "
+            + "PermitsChangedSites PermitsOwnSums RefusesChangedSites "
             + "Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] =
             "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Metrics Region "
@@ -50,7 +50,9 @@ public sealed partial class ExitTests
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] =
-            "HasNewWords HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver SeemsMisspelt Unit Words",
+            "HasNewWords HasOffsets HasOther IsBinary IsPercent IsText IsTicked Kind Magnitude Name PassedOver SeemsMisspelt "
+            + "Slot Unit Words",
+        [typeof(SiteColumn).GetProperty("Slot")!.PropertyType] = "Index Length Name Vector",
         [typeof(JudgedModel)] =
             "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasGroups HasMetrics IsReversed Magnitudes Outputs",
         [typeof(FedActors.Federation.Tasks.ColumnMagnitude)] = "Column IsLabel Magnitude",

@@ -21,8 +21,9 @@ internal static class SiteNodes
     public static IEnumerable<string> Validate(Site site) =>
         from name in site.Settings.Select(SettingText.ReadName)
         where !AppliedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        where !(site.Content is SiteContent.Loaded && name.StartsWith("trainer.settings", StringComparison.Ordinal))
         select $"{site.Name}: {name} has no effect outside a cluster. A site here takes data.*, and cell-min, "
-            + "cell-min-scope, cohort-min and permissions of node.policy.";
+            + "cell-min-scope, cohort-min and permissions of node.policy. For LoadData, it also takes trainer.settings.";
 
     /// <exception cref="HoconException">A setting of the site is invalid.</exception>
     public static NodeOptions Read(Site site, Job job, UserFailure failure)
@@ -46,7 +47,9 @@ internal static class SiteNodes
         }
 
         DataOptions data = node.Federation.Data;
-        rows = rows with { Name = site.Name, StaysInMemory = true, Failed = failure.Report };
+        void Report(Exception error) =>
+            failure.Report(error is UnusableRowException ? new InvalidJobException([$"{site.Name}: {error.Message}"]) : error);
+        rows = rows with { Name = site.Name, StaysInMemory = true, Failed = Report, Cancellation = failure.Reading.Token };
         return node with { Federation = node.Federation with { Data = data with { Sql = data.Sql with { Rows = rows } } } };
     }
 }

@@ -26,7 +26,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             _ => throw new RunFailedException($"Run {ended.Run} has no result: {found.Detail}"),
         };
         (FederatedModel? model, string whyNone) = ReadModel(ended);
-        Dictionary<string, Score> scores = CollectScores(found);
+        Dictionary<string, Score> scores = CollectScores(found, isOwnCode: model is { Saved.Card.Architecture: null });
         IEnumerable<RunFinding> listed =
             FindingList.Read(found.Sites, found.Study).Select(each => new RunFinding(each.Kind, each.Message));
         IEnumerable<RunFinding> missing = MissingScores.Find(found.Summary, hasScores: scores.Count > 0);
@@ -44,10 +44,11 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
     {
         CentresSummary sites = run.Centres ?? CentresSummary.Of(centres: 0, new());
         sites = sites with { Summary = run.Quality, Leak = run.Leak, NamedMetrics = run.NamedMetrics };
+        bool coversFewSites = 2 * run.Quality?.Sites <= run.Quality?.SitesInRun;
         return new Evidence(run.EndDetail, sites, Study: null)
         {
             IsPartial = run.Partial is not null,
-            Loss = run.MeasuredOn == "test" ? run.Loss : null,
+            Loss = run.MeasuredOn == "test" && !coversFewSites ? run.Loss : null,
             Elapsed = TimeSpan.FromSeconds(run.VirtualSeconds),
         };
     }
@@ -85,7 +86,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         });
     }
 
-    private static Dictionary<string, Score> CollectScores(Evidence found)
+    private static Dictionary<string, Score> CollectScores(Evidence found, bool isOwnCode)
     {
         Dictionary<string, Score> scores = new(StringComparer.OrdinalIgnoreCase);
         foreach (SummaryScore score in found.Summary?.Scores ?? [])
@@ -102,7 +103,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         }
 
         // The loss of a built-in model is among its scores under its own name.
-        if (found.Loss is { } loss && !scores.ContainsKey("log-loss") && !scores.ContainsKey("rmse"))
+        if (found.Loss is { } loss && (isOwnCode || !scores.Keys.Any(name => name is "log-loss" or "rmse")))
         {
             scores.TryAdd("loss", new Score(loss));
         }

@@ -32,13 +32,13 @@ public abstract class SiteTask
 
     /// <summary>
     /// The examples. Those of a table or an image folder are encoded and scaled, and have the keys <c>data</c> and
-    /// <c>label</c>. Disposing this object has no effect.
+    /// <c>label</c>. In training, they lack the validation rows. Disposing this object has no effect.
     /// </summary>
     public abstract utils.data.Dataset Data { get; }
 
     /// <summary>
-    /// Returns the batches of all the task's epochs, shuffled for training. They end early if the site is a straggler. The
-    /// tensors of one iteration are disposed before the next.
+    /// Returns the batches of all the task's epochs, in a new order for each loop. They end early if the site is a
+    /// straggler or the sites are unlike. The tensors of one iteration are disposed before the next.
     /// </summary>
     public abstract IEnumerable<Dictionary<string, Tensor>> Batches();
 

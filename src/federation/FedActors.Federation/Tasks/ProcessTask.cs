@@ -40,6 +40,7 @@ internal static class ProcessTask
             Arguments = [.. options.Model.Arguments, .. options.Trainer.Arguments],
             Centre = options.Site?.Centre ?? 0,
             Site = options.Site?.Name,
+            LoadingSites = examples is null && options.Model.Kind == ModelKind.Module ? ListLoadingSites(options) : null,
             IsAlone = options.Site is not null,
             IsTrial = options.Site?.IsTrial == true,
         };
@@ -204,6 +205,11 @@ internal static class ProcessTask
             ? 1
             : Math.Clamp(options.ThreadCount / options.Trainer.Threads, 1, options.Data.Centres);
 
+    private static LoadingSite[] ListLoadingSites(FederationOptions options) => options.Site is { Number: { } number } node
+        ? [new(number, node.Name, SettingsOf(options))]
+        : [.. options.Rehearsed.Select(
+            (site, index) => new LoadingSite(index, site.Name, SettingsOf(options with { Trainer = site.Own.Trainer })))];
+
     /// <summary>Returns the run's script settings, with the site's own settings taking precedence.</summary>
     private static JsonElement SettingsOf(FederationOptions options) => JsonElement.Parse(new ConfigSection(
         HoconDocument.ParseText($"all = {options.Model.Settings}\nall = {options.Trainer.Settings}", "model.settings")).FreeSection("all")!);
@@ -293,12 +299,15 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
 
     public long ExpectedExamplesOf(ClientId client) => examples?.Train[client.Value].Count ?? processes.Ready.Examples[client.Value];
 
-    public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => examples?.Train[client.Value] is { IsClassification: true } own
-        ? [.. Enumerable.Range(0, own.ClassCount).Select(label => (long)own.Labels.Count(label))]
+    public static IReadOnlyList<long>? CountClasses(ExampleSet? set) => set is { IsClassification: true }
+        ? [.. Enumerable.Range(0, set.ClassCount).Select(label => (long)set.Labels.Count(label))]
         : null;
 
-    public ITrainer TrainerOf(ClientId client) => examples is null ? new ProcessTrainer(processes, client.Value, null, secrets)
-        : _trainers.GetOrAdd(client.Value, site => new AutomaticTrainer(
+    public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => CountClasses(examples?.Train[client.Value]);
+
+    public ITrainer TrainerOf(ClientId client) => _trainers.GetOrAdd(client.Value, site => examples is null
+        ? new DatasetTrainer(processes, site, secrets)
+        : new AutomaticTrainer(
             examples.Train[site], examples.Groups?[site], IsInTimeOrder, set => new ProcessTrainer(processes, site, set, secrets),
             set => new ProcessEvaluator(processes, site, set)));
 
