@@ -29,14 +29,14 @@ if (args is not [var port])
 using var processes = new TrialCluster();
 await using ClusterFederation cluster = await processes.CreateAsync(plants, port);
 processes.StartNode("north");
-processes.StartNode("south", "--set", "emulate.speed=2000");
+processes.StartNode("south", "--set", "node.emulate.speed=2000");
 Process east = processes.StartNode("east");
 
 // A node needs an unknown time to start, so each event waits for the one before, and the program ends the run.
 await using Run run = await cluster.StartAsync(Inspect.Job.With("run.members-min", 3) with { Rounds = 100_000 });
 await run.RoundsAsync().FirstAsync();
 processes.StartNode("west");
-Round last = await run.RoundsAsync().Where(round => round.Contributors.Count == 4).Take(20).LastAsync();
+Round last = await run.RoundsAsync().Where(round => round.Contributors.Contains("west")).Take(20).LastAsync();
 east.Kill(entireProcessTree: true);
 await run.RoundsAsync().Where(round => round.Number > last.Number && !round.Contributors.Contains("east")).Take(5).LastAsync();
 await run.StopAsync();
