@@ -15,12 +15,16 @@ Dictionary<string, Part[]> plants = new()
     ["east"] = Part.Draw(seed: 3, "sound", "bent", "worn", "cracked"),
     ["west"] = Part.Draw(seed: 4, "sound", "rusty"),
 };
+
+// A network cannot gain an output, so the job names the newcomer's class too.
+Job job = Job.Classify(nameof(Part.State)).WithNetwork<Inspect>()
+    .With("data.schema.label", nameof(Part.State)).With("data.schema.classes", Part.States) with { LearningRate = 0.01 };
 var simulation = new SimulatedFederation(
     Site.From("north", plants["north"]),
     Site.From("south", plants["south"]).SlowerBy(10),
     Site.From("east", plants["east"]).DropsOut(round: 25),
     Site.From("west", plants["west"]).Joins(round: 5));
-Show("simulation", await simulation.RunAsync(Inspect.Job with { Rounds = 30 }));
+Show("simulation", await simulation.RunAsync(job with { Rounds = 30 }));
 if (args is not [var port])
 {
     return;
@@ -33,7 +37,7 @@ processes.StartNode("south", "--set", "node.emulate.speed=2000");
 Process east = processes.StartNode("east");
 
 // A node needs an unknown time to start, so each event waits for the one before, and the program ends the run.
-await using Run run = await cluster.StartAsync(Inspect.Job.With("run.members-min", 3) with { Rounds = 100_000 });
+await using Run run = await cluster.StartAsync(job.With("run.members-min", 3) with { Rounds = 100_000 });
 await run.RoundsAsync().FirstAsync();
 processes.StartNode("west");
 Round last = await run.RoundsAsync().Where(round => round.Contributors.Contains("west")).Take(20).LastAsync();
@@ -52,19 +56,13 @@ static void Show(string place, RunResult result)
 
 internal sealed class Inspect : TorchTrainer<Classifier>
 {
-    // A network cannot gain an output, so the job names the newcomer's class too.
-    public static readonly Job Job = Job.Classify(nameof(Part.State)).WithNetwork<Inspect>()
-        .With("data.schema.label", nameof(Part.State)).With("data.schema.classes", Part.States) with { LearningRate = 0.01 };
-
-    private static readonly Func<Tensor, Tensor, Tensor> Loss = (scores, labels) => functional.cross_entropy(scores, labels);
-
     public override void Train(Classifier net, SiteTask task)
     {
         using var adam = optim.Adam(net.parameters(), task.LearningRate);
         foreach (Dictionary<string, Tensor> batch in task.Batches())
         {
             adam.zero_grad();
-            task.Backward(Loss(net.call(batch["data"]), batch["label"]));
+            task.Backward(functional.cross_entropy(net.call(batch["data"]), batch["label"]));
             adam.step();
         }
     }

@@ -21,7 +21,7 @@ internal static class AssemblyReferences
 
     public static IEnumerable<string> Of(string assembly) => Follow(assembly, name => !IsSupplied(name));
 
-    /// <summary>Returns the library's assemblies that the code references. A class of its network may mention a job.</summary>
+    /// <summary>Returns the library's assemblies that the code references. Its loop may touch one of their types.</summary>
     public static IEnumerable<string> FindLibrary(string assembly) =>
         Of(assembly).Prepend(assembly).SelectMany(own => Follow(own, Library.Contains)).Distinct();
 

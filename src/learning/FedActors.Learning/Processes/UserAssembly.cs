@@ -88,9 +88,7 @@ internal sealed class UserAssembly : AssemblyLoadContext
         }
         catch (FileNotFoundException)
         {
-            // The trainer's manifest lists only the parts of FedActors that it uses, but the others lie beside it.
-            string beside = Path.Combine(AppContext.BaseDirectory, $"{name.Name}.dll");
-            return File.Exists(beside) ? Default.LoadFromAssemblyPath(beside) : null;
+            return null;
         }
     }
 }
