@@ -14,10 +14,16 @@ internal sealed class RoundPacer(RunMachine run)
     // A round waits this many paces for a site that should have kept pace.
     private const double Grace = 1.2;
 
+    // Quasi-Newton steps need whole gradients. Small steps take up to this many times as many rounds.
+    private const double WholeTaskPacesMax = 20;
+
     private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(20);
 
     // The slots that cannot keep pace, and whose updates will count in a later round.
     private readonly HashSet<int> _behind = [];
+
+    // The number of paces for which this round's sites may train.
+    private double _trainingPaces = 1;
     private Instant _nextCheck;
     private Instant? _reported;
 
@@ -41,6 +47,9 @@ internal sealed class RoundPacer(RunMachine run)
         TimeSpan? pace = known.Length == 0 || 2 * known.Length < speeds.Length ? null
             : Bounded(PaceOf(known, RunsAhead ? plan.UploadsMin : plan.UploadsWanted, WorkMin(Options.RoundsMax)));
         double seconds = (pace ?? TrainingMax).TotalSeconds, work = pace is null ? 0 : WorkIn(known, seconds);
+        bool awaitsWholeTasks = plan.Control is { TakesConvexSteps: true, AwaitsAll: true }
+            && known.All(site => site.Full <= WholeTaskPacesMax * seconds);
+        _trainingPaces = awaitsWholeTasks ? WholeTaskPacesMax : 1;
         double rows = known.Sum(site => site.Rows);
         _behind.UnionWith(Enumerable.Range(0, speeds.Length).Where(slot => RunsAhead && speeds[slot]?.Shortest > seconds));
         if (pace is { } due)
@@ -55,7 +64,8 @@ internal sealed class RoundPacer(RunMachine run)
             SiteEstimate? site = run.Sites.Find(slot.Client);
             double level = speed is { } own ? LevelOf(own, rows, work, seconds) : 0;
             int expected = (int)(level * (site?.FullSteps > 0 ? site.FullSteps : plan.Local.StepsOn(site?.Examples ?? 0)));
-            double end = Math.Min(speed is { } measured ? TrainingEnd(measured, seconds) : seconds, TrainingMax.TotalSeconds);
+            double allowed = _trainingPaces * seconds;
+            double end = Math.Min(speed is { } measured ? TrainingEnd(measured, allowed) : allowed, TrainingMax.TotalSeconds);
             var budget =
                 new SlotBudget(plan.StartedAt + TimeSpan.FromSeconds(end), 0) { StepsExpected = expected > 1 ? expected : null };
             return slot with { Budget = CanShorten(slot) ? budget : null };
@@ -103,8 +113,8 @@ internal sealed class RoundPacer(RunMachine run)
     private void Check(Instant now, RoundMachine round, TimeSpan pace, TimeSpan elapsed)
     {
         (RoundPlan plan, int[] open) = (round.Plan, [.. round.Slots.Open()]);
-        int[] unlimited =
-            Array.FindAll(open, slot => elapsed >= pace && !_behind.Contains(slot) && plan.Slots[slot].Budget?.TrainUntil > now);
+        bool isDue = elapsed >= pace * _trainingPaces;
+        int[] unlimited = Array.FindAll(open, slot => isDue && !_behind.Contains(slot) && plan.Slots[slot].Budget?.TrainUntil > now);
         run.StepRound(now, new RoundInput.TrainingDue(unlimited));
 
         // A round without most of its data is not worth closing.
