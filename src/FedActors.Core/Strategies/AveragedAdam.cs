@@ -16,7 +16,7 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
     private const double Epsilon = 1e-6, NormalisedMax = 4, GainMin = 0.5, GainMax = 3;
 
     // No update corrects the momentum of a coasting step, and the sites take the next model as their teacher.
-    private const double CoastingRate = 1.0 / 16;
+    public const float CoastingRate = 1f / 16;
 
     public override string Name => "automatic";
 
@@ -53,6 +53,31 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
         return (Math.Sqrt(updates), along == 0 ? 0 : along / Math.Sqrt(updates * leads));
     }
 
+    /// <summary>Gives all weights of a layer the same second moment, so that a small gradient makes a small step.</summary>
+    public static Terms ShareMoments(Terms round, IClosedSum sum, double divisor, ReadOnlySpan<float> model)
+    {
+        Dictionary<string, double?> squares = [];
+        Span<double> mean = stackalloc double[1024];
+        foreach (TensorShape tensor in round.Shape.Tensors.Where(tensor => tensor.Dimensions.Count > 1))
+        {
+            double total = 0, decay = round.Shrinkage;
+            for (int done = 0; done < tensor.Length; done += mean.Length)
+            {
+                ReadOnlySpan<float> weights = model.Slice(tensor.Offset + done, Math.Min(mean.Length, tensor.Length - done));
+                sum.MeanInto(mean[..weights.Length], tensor.Offset + done, divisor);
+                for (int i = 0; i < weights.Length; i++)
+                {
+                    double change = mean[i] - (decay * weights[i]);
+                    total += change * change;
+                }
+            }
+
+            squares[tensor.Name] = total / tensor.Length / (round.Work * round.Work);
+        }
+
+        return round with { SharedSquares = squares };
+    }
+
     public AveragedAdam With(Terms round) => new(isAdaptive, isConvex, round);
 
     public override void Step(in ServerSlice slice)
@@ -68,7 +93,8 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
             (int from, int to) = (Math.Max(0, start), Math.Min(slice.Next.Length, start + tensor.Length));
             if (from < to && !tensor.IsBuffer)
             {
-                Step(slice, from..to, terms, terms.RateOf(inputs), isWeight ? terms.Decay : 0);
+                double? sharedSquare = terms.SharedSquares?.GetValueOrDefault(tensor.Name);
+                Step(slice, from..to, terms, terms.RateOf(inputs), isWeight ? terms.Shrinkage : 0, sharedSquare);
             }
         }
     }
@@ -80,7 +106,7 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
         (true, true) => ["lead", "second-moment", .. CurvatureMemory.Names],
     };
 
-    private void Step(in ServerSlice slice, Range range, Terms round, double rate, double decay)
+    private void Step(in ServerSlice slice, Range range, Terms round, double rate, double decay, double? sharedSquare)
     {
         ReadOnlySpan<double> mean = slice.Aggregate[range];
         ReadOnlySpan<float> current = slice.Current[range];
@@ -93,13 +119,13 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
         double least = round.Stride ?? round.Gain / (direct + delayed);
         bool adapts = isAdaptive && round is { Coasts: false, Stride: null };
         (double factor, double perWork) = (slice.Round.RateFactor * (round.Coasts ? CoastingRate : 1), 1 / round.Work);
-        decay = Math.Min(0.1, decay * round.Work);
         for (int i = 0; i < next.Length; i++)
         {
             double change = round.Coasts ? 0 : mean[i] - (decay * current[i]), step = least * change;
             if (adapts)
             {
-                double gradient = change * perWork, moment = square[i] + (forgetting * ((gradient * gradient) - square[i]));
+                double gradient = change * perWork;
+                double moment = square[i] + (forgetting * ((sharedSquare ?? (gradient * gradient)) - square[i]));
                 double adam = rate * Math.Clamp(gradient / (Math.Sqrt(moment) + Epsilon), -NormalisedMax, NormalisedMax);
                 (square[i], step) = ((float)moment, Math.Abs(adam) > Math.Abs(step) ? adam : step);
             }
@@ -125,5 +151,11 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
 
         /// <summary>If set, the hidden model moves by this multiple of the mean update, and takes no Adam step.</summary>
         public double? Stride { get; init; }
+
+        /// <summary>The mean squared gradient of each tensor whose weights share a second moment.</summary>
+        public IReadOnlyDictionary<string, double?>? SharedSquares { get; init; }
+
+        /// <summary>The share of a weight that the penalty subtracts from its update.</summary>
+        public double Shrinkage => Math.Min(0.1, Decay * Work);
     }
 }

@@ -14,8 +14,8 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
     private const int AnnealRoundsMin = 100;
 
-    // Fewer validation rows can favour an overfitted network by chance.
-    private const int ValidationRowsMin = 50;
+    // With fewer rows to validate a network, or for each of its inputs, chance can pass for a gain.
+    private const int ValidationRowsMin = 50, RowsPerInputMin = 30;
 
     // The server rescales a gradient, so this only keeps updates within the usual clipping norms.
     private const double GradientStep = 0.1;
@@ -59,7 +59,13 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         _ => NetworkRoundsMin,
     };
 
-    private Protection? Protection => control.Protection?.Classes is null || _may.Distils ? control.Protection : null;
+    private Protection? Protection => control switch
+    {
+        // The round retreats to the model that is to teach.
+        { TakesConvexSteps: true } => null,
+        { Protection.Classes: not null } when !_may.Distils => null,
+        _ => control.Protection,
+    };
 
     /// <summary>Each shift pulls the model its own way, so ever shorter steps average over the shifts.</summary>
     private double ShiftRate => (Protection?.Share ?? 1) / (control.Missing is null ? 1 : control.Handovers ?? 1);
@@ -71,6 +77,8 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         { LongTasks.End: { } end } => Math.Max(1, round - end.After - RoundsToForget),
         _ => round,
     };
+
+    private double Unexplained => control.History is { First: > 0 } losses ? Math.Min(1, losses.Best / losses.First) : 1;
 
     private int Pass => options.Local.StepsPerPass(control.SiteRows);
 
@@ -94,15 +102,22 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
 
         // Weight decay would erase the weights that only the absent classes need.
         double decay = _may.ChoosesDecay && Protection?.Classes is null ? control.Decay * PriorOf(shape) / control.Rows : 0;
-        int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
         if (SumsGradients && _may.IsLinear)
         {
             return new(shape, Age, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay);
         }
 
         double averaging = _may.Family == ModelFamily.Own ? 0.8 : 0.9;
-        return new(shape, Age, work, averaging, 0.01, inputs => NetworkRate(inputs, layers), SumsGradients ? 0 : gain, decay);
+        return new(shape, Age, work, averaging, 0.01, inputs => NetworkRate(inputs, shape), SumsGradients ? 0 : gain, decay);
     }
+
+    /// <summary>
+    /// Whether a new dense network has few rows for each input, and leaves most of the label unexplained. Adam moves the weights
+    /// of useless inputs as fast as the others, so its usual steps would learn the noise together with the signal.
+    /// </summary>
+    public bool MayFitNoise(ModelShape shape) =>
+        SumsGradients && _may is { Family: ModelFamily.Network, IsPretrained: false } && control.AnnealsAfter is null
+        && control.Rows < (long)RowsPerInputMin * shape.Tensors[0].Dimensions[^1] && Unexplained > 0.5;
 
     /// <remarks>A node of an earlier release ignores the gradient step. Its steps at this rate come close to it.</remarks>
     private LocalTraining PlanGradient() => options.Local with
@@ -129,10 +144,12 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     };
 
     /// <summary>The changes of all weights add up in the output, so wide layers and deep networks get lower rates.</summary>
-    private double NetworkRate(int inputs, int layers)
+    private double NetworkRate(int inputs, ModelShape shape)
     {
+        int layers = shape.Tensors.Count(tensor => tensor.Dimensions.Count > 1);
+        double factor = MayFitNoise(shape) ? 0.1 : Math.Clamp(9.0 / Math.Max(1, layers * layers * layers), 0.25, 2);
         double root = Math.Sqrt(Math.Max(16, inputs));
-        return WarmUp(3) * Math.Clamp(9.0 / Math.Max(1, layers * layers * layers), 0.25, 2) / (root * Math.Sqrt(root));
+        return WarmUp(3) * factor / (root * Math.Sqrt(root));
     }
 
     private double WarmUp(int rounds) => Math.Min(1, (double)Age / rounds);
@@ -143,12 +160,11 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     /// </summary>
     private double PriorOf(ModelShape shape)
     {
-        double unexplained = control.History is { First: > 0 } losses ? Math.Min(1, losses.Best / losses.First) : 1;
         return _may.Family switch
         {
-            ModelFamily.LinearRegression => 2 * unexplained,
+            ModelFamily.LinearRegression => 2 * Unexplained,
             ModelFamily.LinearClassifier => shape.Tensors[0].Dimensions[0] == 2 ? 2 : 1,
-            _ => NeedsStrongPrior(shape) ? 20 : 7 * Math.Sqrt(unexplained),
+            _ => NeedsStrongPrior(shape) ? 20 : 7 * Math.Sqrt(Unexplained),
         };
     }
 

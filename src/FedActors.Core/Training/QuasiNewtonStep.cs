@@ -15,9 +15,6 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
     // After a step that promised less, the change of the gradient is mostly rounding.
     private const double PromiseMin = 1e-6;
 
-    // The share by which the last step is extended if the round's sum cannot be used.
-    private const float CoastingShare = 1f / 16;
-
     // The loss of separable classes tends to zero, so a fall is measured against at least this share of the first loss.
     private const double LossShareMin = 0.01;
 
@@ -36,6 +33,11 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
     {
         ConvexFit fit = control.Convex!;
         var source = new GradientSource(sum.Count, sum.TotalWeight, Validates: control.AnnealsAfter is null, model.Length);
+        if (!HasSameSites(fit, source) && ConvexSteps.IsOnTrial(control))
+        {
+            return Retreat(model, next, memory);
+        }
+
         float[] gradient = ReadGradient(sum);
         fit = source == fit.Source ? Judge(fit, model, gradient, memory) : Restart(fit, source);
         if (fit.Rejections == 0)
@@ -44,33 +46,41 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
             gradient.CopyTo(memory.Gradient);
         }
 
-        double promise = Propose(memory, fit.Pairs, next) / Loss;
+        double promise = Propose(memory, fit, next) / Loss;
         bool isIdle = fit.Rejections == 0 && promise < ConvexSteps.ConvergedPromise;
-        return fit with { Steps = fit.Steps + 1, Promise = promise, IdleSteps = isIdle ? fit.IdleSteps + 1 : 0 };
+        return fit with
+        {
+            Steps = fit.Steps + 1, Promise = promise, IdleSteps = isIdle ? fit.IdleSteps + 1 : 0, HasRetreated = false,
+        };
     }
 
     /// <summary>
-    /// Ignores the round's sum. The model still moves, because two sums of different sites for one model would reveal an update.
+    /// Ignores the round's sum, and goes back to the last accepted model. It stops just short of it, because two sums of
+    /// different sites for one model would reveal an update.
     /// </summary>
-    public ConvexFit Coast(ReadOnlySpan<float> model, Span<float> next, CurvatureMemory memory)
+    public ConvexFit Retreat(ReadOnlySpan<float> model, Span<float> next, CurvatureMemory memory)
     {
+        ReadOnlySpan<float> accepted = ConvexSteps.IsAtFirstStep(control) ? model : memory.Model;
         for (int i = 0; i < next.Length; i++)
         {
-            next[i] = model[i] + (CoastingShare * (model[i] - memory.Model[i]));
+            next[i] = accepted[i] + (AveragedAdam.CoastingRate * (model[i] - memory.Model[i]));
         }
 
-        return ConvexSteps.Interrupt(control.Convex!);
+        return ConvexSteps.Interrupt(control.Convex!) with { HasRetreated = true };
     }
+
+    private static bool HasSameSites(ConvexFit fit, GradientSource source) =>
+        fit.Source is null || fit.Source with { Validates = source.Validates } == source;
 
     /// <summary>Other rows have another gradient, but nearly the same curvature.</summary>
     private static ConvexFit Restart(ConvexFit fit, GradientSource source)
     {
-        bool isPlanned = fit.Source is null || fit.Source with { Validates = source.Validates } == source;
+        bool interrupts = !fit.HasRetreated && !HasSameSites(fit, source);
         return new ConvexFit
         {
             Source = source,
             Pairs = source.Dimension == fit.Source?.Dimension ? fit.Pairs : 0,
-            Interruptions = fit.Interruptions + (isPlanned ? 0 : 1),
+            Interruptions = fit.Interruptions + (interrupts ? 1 : 0),
         };
     }
 
@@ -105,14 +115,20 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
     }
 
     /// <summary>Steps from the last accepted model, and returns the fall of the loss that the curvature predicts.</summary>
-    private double Propose(CurvatureMemory memory, int pairs, Span<float> next)
+    private double Propose(CurvatureMemory memory, ConvexFit fit, Span<float> next)
     {
         double[] model = Widen(memory.Model);
         double[] gradient = CurvatureMemory.AddPenalty(memory.Gradient, memory.Model, _penalty);
-        double[] ascent = memory.FindAscent(gradient, pairs, _penalty);
+        double[] ascent = memory.FindAscent(gradient, fit.Pairs, _penalty);
 
         // Far from the optimum, a classifier's slope is nearly constant, and would not reveal that a step is much too long.
         double lengthMax = 1 + Math.Sqrt(Dot(model, model));
+        if (control.JoinedAt is not null)
+        {
+            // The remembered curvature is far too low along a newcomer's class, so the steps start at length 1 again.
+            lengthMax = Math.Min(lengthMax, 1 + fit.Steps);
+        }
+
         double share = lengthMax / Math.Max(lengthMax, Math.Sqrt(Dot(ascent, ascent)));
         for (int i = 0; i < next.Length; i++)
         {

@@ -111,6 +111,8 @@ internal sealed class TrainingAggregation : IAggregation
         }
 
         ServerRound round = options.ServerRoundOf(plan.Round, sum.Count);
+        double? damping = options.Rule is null ? UpdateWatch.ComputeDamping(plan, sum) : null;
+        double? denominator = damping is null ? plan.Denominator : damping * strategy.DivisorOf(sum.TotalWeight);
         double? gain = null, meanNorm = null;
         if (plan.Control is { } control)
         {
@@ -120,13 +122,14 @@ internal sealed class TrainingAggregation : IAggregation
             {
                 (meanNorm, double cosine) = AveragedAdam.MeasureMean(sum, own, model.Shape);
                 gain = AveragedAdam.NextGain(control.Gain, cosine);
-                bool coasts = sum.Count < control.CoastsBelow;
-                strategy = adam.With(chosen.ServerTerms(model.Shape, gain.Value) with { Coasts = coasts });
+                AveragedAdam.Terms terms =
+                    chosen.ServerTerms(model.Shape, gain.Value) with { Coasts = sum.Count < control.CoastsBelow };
+                strategy = adam.With(chosen.MayFitNoise(model.Shape)
+                    ? AveragedAdam.ShareMoments(terms, sum, denominator ?? sum.TotalWeight, model.Values)
+                    : terms);
             }
         }
 
-        double? damping = options.Rule is null ? UpdateWatch.ComputeDamping(plan, sum) : null;
-        double? denominator = damping is null ? plan.Denominator : damping * strategy.DivisorOf(sum.TotalWeight);
         double norm =
             RoundClose.Run(strategy, sum, model.Values, next, denominator, round, own, plan.Local.SendsModel, model.Shape);
         return new ServerStep(norm, gain, meanNorm);
@@ -160,7 +163,8 @@ internal sealed class TrainingAggregation : IAggregation
 
         // A sum that may lack a class, or that holds a huge update, would mislead the step.
         bool isMisleading = sum.Count < control.CoastsBelow || UpdateWatch.ComputeDamping(plan, sum) is not null;
-        ConvexFit fit = isMisleading ? step.Coast(before, next, memory) : step.Take(sum, before, next, memory);
+        bool retreats = isMisleading || control.Convex!.Obstacle is not null;
+        ConvexFit fit = retreats ? step.Retreat(before, next, memory) : step.Take(sum, before, next, memory);
         return new ServerStep(Math.Sqrt(Reductions.ChangeSquared(before, next)), Convex: fit);
     }
 

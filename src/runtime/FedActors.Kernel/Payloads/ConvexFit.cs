@@ -24,6 +24,14 @@ internal sealed record ConvexFit
     /// <summary>The number of consecutive steps that have predicted a negligible fall.</summary>
     public int IdleSteps { get; init; }
 
+    /// <summary>Whether the last round could not check its model, and went back to the last accepted one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasRetreated { get; init; }
+
+    /// <summary>Why the quasi-Newton steps end with a last retreat; null if they continue.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FallbackCause? Obstacle { get; init; }
+
     /// <summary>Null unless the run has gone over to small gradient steps.</summary>
     public ConvexFallback? Fallback { get; init; }
 }
