@@ -49,6 +49,8 @@ internal static class Catalogue
         {
             QuickParts = 3,
         },
+        new("own-loop", "the manual's loop on unlike sites, with Adam and SGD, beside the same loop on pooled rows",
+            UnlikeLoopBench.Run),
         new("sandbox", "training speed in the sandbox, over without", SandboxBench.Python, SandboxBench.TorchSharp),
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",
@@ -86,6 +88,7 @@ internal static class Catalogue
         new("time-to-model-share", "the share of the sites' virtual time that a CNN trains at 50 Mbit/s",
             TimeToNetworkBench.MeasureTrainingShare),
         new("churn", "accuracy on fresh rows if sites die, join late, work in shifts or send noise", ChurnBench.Run),
+        new("churn-drawn", "the exported model after two or three drawn faults, in 300 scenarios", DrawnFaultsBench.Run),
         new("churn-studies", "the same for trees, auto, forecasts and private models, and with stragglers", StudyChurnBench.Run),
         new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
             DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },
