@@ -60,7 +60,7 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
     {
         bool ownsCourse = options is { Automatic.ChoosesOptimizer: true, Goal: null, Rule: null }
             && control is { TakesConvexSteps: false, AnnealsAfter: null, Handovers: null };
-        bool isDue = control.HasRecentJoin(round) && !control.Evidence!.Finalists.Any(each => each.RecalledIn >= control.JoinedAt);
+        bool isDue = control.HasRecentJoin(round) && best.Round < control.JoinedAt && best.RecalledIn != round - 1;
         bool canMakeUpRounds = options.RoundsMax - round > round - best.Round;
         return ownsCourse && isDue && canMakeUpRounds;
     }

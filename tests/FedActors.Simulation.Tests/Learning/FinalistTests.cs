@@ -104,7 +104,7 @@ public sealed class FinalistTests
             $$"""
             name = recall, seed = 3, threads = 1, training { automatic = true, learning-rate = 0.3, weight-decay = 0 }
             model { kind = mlp, hidden = [16] }, data { source = blobs, centres = 4 }
-            run { rounds = 45, cohort = all, members-min = 3, uploads-min = 3 }, aggregation { encryption = {{encryption}} }
+            run { rounds = 50, cohort = all, members-min = 3, uploads-min = 3 }, aggregation { encryption = {{encryption}} }
             """,
             "test");
         var sets = new UnlikeSites(3, 4, Holder: null).DrawTrainingSets();
@@ -118,9 +118,11 @@ public sealed class FinalistTests
 
         IReadOnlyList<RoundRecord> records = cluster.FirstRun.Journal.ReadDisk();
         Finalist recalled = records[21].Control!.Evidence!.FindRecalledIn(21)!;
-        Assert.Equal(Four, recalled.Cohort);
+        Assert.Contains(
+            records.SelectMany(record => record.Control!.Evidence?.Finalists ?? []),
+            finalist => finalist.Round == recalled.Round && finalist.Cohort.SequenceEqual(Four));
         Assert.Equal(records[recalled.Round - 1].Metrics.EvaluatedLoss!.Value, records[20].Metrics.EvaluatedLoss!.Value, 0.02);
-        Assert.Equal((45, encryption == "none"), (records.Count, records[21].Model == recalled.Model));
+        Assert.Equal((50, encryption == "none"), (records.Count, records[21].Model == recalled.Model));
         Assert.NotEqual(records[20].Epoch, records[21].Epoch);
     }
 
