@@ -12,11 +12,14 @@ internal static class DrawnFaultsBench
 
     public static void Run(BenchReport report)
     {
+        string assembly = $"{OwnPrograms.BuildOutputOf("My.Loop")}/My.Loop.dll";
         (string Name, string Settings)[] models =
         [
-            ("linear", "kind = softmax"),
-            ("dense", "kind = mlp, hidden = [16]"),
-            ("loop", $"kind = module, class = TableLoop, assembly = \"{OwnPrograms.BuildOutputOf("My.Loop")}/My.Loop.dll\""),
+            ("linear", "model.kind = softmax"),
+            ("dense", "model { kind = mlp, hidden = [16] }"),
+
+            // The default batches would take three times as long.
+            ("loop", $"model {{ kind = module, class = TableLoop, assembly = \"{assembly}\" }}, training.batch-size = 64"),
         ];
         int first = int.TryParse(Environment.GetEnvironmentVariable(SeedVariable), out int stated) ? stated : FirstSeed;
         var cells =

@@ -30,7 +30,7 @@ internal sealed class DrawnFaultsTrial : IDisposable
         _data = new UnlikeSites((ulong)seed, Sites, Holders[seed % Holders.Length]);
         File.WriteAllText(_file, $$"""
             name = faults, seed = {{seed}}, threads = 1, training.automatic = true, compression.automatic = true
-            model { {{model}} }
+            {{model}}
             data { source = blobs, centres = {{Sites}} }
             run { uploads-min = 3, cohort = all, deadline = auto, wait-max = auto }
             {{(rounds is null ? "" : $"run.rounds = {rounds}")}}
