@@ -95,6 +95,12 @@ internal sealed class Attendance(RunOptions options, Func<ClientId, bool> isMemb
 
     public TrainingControl Prolong(TrainingControl control, int round)
     {
+        // The optimum has moved. If a site leaves on the way to the new one, only scores can show which model to keep.
+        if (control is { TakesConvexSteps: true, AnnealsAfter: not null, History: not null, LacksValidation: false })
+        {
+            return control.CatchUp(round) with { AnnealsAfter = null, Evidence = ValidationEvidence.None };
+        }
+
         bool annealsAgain = control.AnnealsAfter is not null && options.Automatic!.ChoosesEnd;
         return annealsAgain ? control.CatchUp(round).Anneal(round) : control.CatchUp(round);
     }
