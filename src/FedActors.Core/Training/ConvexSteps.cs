@@ -63,7 +63,9 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
         ? $"; from round {after + 1} on, the run took small steps instead of quasi-Newton steps, because {Explain(cause)}"
         : "";
 
-    public override bool Accepts(CloseResult result) => result.Convex is null or { Rejections: 0, HasRetreated: false };
+    /// <summary>A step near the optimum is too short to need a check.</summary>
+    public override bool Accepts(CloseResult result) =>
+        result.Convex is { Rejections: 0, HasRetreated: false } or { Rejections: 0, Promise: < NearPromise };
 
     public override (RunEndReason Reason, string Detail)? EndAfter(TrainingControl control, int round, string kept) =>
         control.PhaseIn(round) switch

@@ -33,12 +33,13 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
     {
         ConvexFit fit = control.Convex!;
         var source = new GradientSource(sum.Count, sum.TotalWeight, Validates: control.AnnealsAfter is null, model.Length);
-        if (!HasSameSites(fit, source) && ConvexSteps.IsOnTrial(control))
+        float[] gradient = ReadGradient(sum);
+        bool mayLackClass = sum.Count < control.CoastsBelow;
+        if (mayLackClass || fit.Obstacle is not null || (!HasSameSites(fit, source) && ConvexSteps.IsOnTrial(control)))
         {
-            return Retreat(model, next, memory);
+            return Retreat(model, next, memory, IsConfirmed(model, gradient, memory));
         }
 
-        float[] gradient = ReadGradient(sum);
         fit = source == fit.Source ? Judge(fit, model, gradient, memory) : Restart(fit, source);
         if (fit.Rejections == 0)
         {
@@ -55,12 +56,13 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
     }
 
     /// <summary>
-    /// Ignores the round's sum, and goes back to the last accepted model. It stops just short of it, because two sums of
+    /// Takes no new step, and goes back to the last accepted model. It stays just beside it, because two sums of
     /// different sites for one model would reveal an update.
     /// </summary>
-    public ConvexFit Retreat(ReadOnlySpan<float> model, Span<float> next, CurvatureMemory memory)
+    /// <param name="isConfirmed">Whether the present model counts as accepted.</param>
+    public ConvexFit Retreat(ReadOnlySpan<float> model, Span<float> next, CurvatureMemory memory, bool isConfirmed = false)
     {
-        ReadOnlySpan<float> accepted = ConvexSteps.IsAtFirstStep(control) ? model : memory.Model;
+        ReadOnlySpan<float> accepted = isConfirmed || ConvexSteps.IsAtFirstStep(control) ? model : memory.Model;
         for (int i = 0; i < next.Length; i++)
         {
             next[i] = accepted[i] + (AveragedAdam.CoastingRate * (model[i] - memory.Model[i]));
@@ -102,9 +104,7 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
         float[] step = new float[model.Length], change = new float[model.Length];
         TensorPrimitives.Subtract(model, memory.Model, step);
         TensorPrimitives.Subtract(gradient, memory.Gradient, change);
-        double[] direction = Widen(step);
-        double before = Dot(direction, CurvatureMemory.AddPenalty(memory.Gradient, memory.Model, _penalty));
-        double after = Dot(direction, CurvatureMemory.AddPenalty(gradient, model, _penalty));
+        (double before, double after) = MeasureSlopes(model, gradient, memory);
         if (after > before)
         {
             memory.Remember(step, change);
@@ -112,6 +112,25 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
         }
 
         return fit with { Rejections = after > -SlopeRatioMax * before ? fit.Rejections + 1 : 0 };
+    }
+
+    /// <summary>
+    /// Whether the remaining sites find the loss flatter at the end of the last step, in either direction. A steep fall would be
+    /// at the absent sites' expense. So may any step that makes room for a newcomer.
+    /// </summary>
+    private bool IsConfirmed(ReadOnlySpan<float> model, float[] gradient, CurvatureMemory memory)
+    {
+        (double before, double after) = MeasureSlopes(model, gradient, memory);
+        return control.JoinedAt is null && Math.Abs(after) <= -SlopeRatioMax * before;
+    }
+
+    /// <summary>Returns the slopes of the loss at both ends of the last step.</summary>
+    private (double Before, double After) MeasureSlopes(ReadOnlySpan<float> model, float[] gradient, CurvatureMemory memory)
+    {
+        var step = new float[model.Length];
+        TensorPrimitives.Subtract(model, memory.Model, step);
+        return (Dot(Widen(step), CurvatureMemory.AddPenalty(memory.Gradient, memory.Model, _penalty)),
+            Dot(Widen(step), CurvatureMemory.AddPenalty(gradient, model, _penalty)));
     }
 
     /// <summary>Steps from the last accepted model, and returns the fall of the loss that the curvature predicts.</summary>

@@ -168,10 +168,8 @@ internal sealed class TrainingAggregation : IAggregation
         var step = new QuasiNewtonStep(control, round.ServerTerms(model.Shape, gain: 0));
         CurvatureMemory memory = AveragedAdam.OpenMemory(own, before.Length);
 
-        // A sum that may lack a class, or that holds a huge update, would mislead the step.
-        bool isMisleading = sum.Count < control.CoastsBelow || UpdateWatch.ComputeDamping(plan, sum) is not null;
-        bool retreats = isMisleading || control.Convex!.Obstacle is not null;
-        ConvexFit fit = retreats ? step.Retreat(before, next, memory) : step.Take(sum, before, next, memory);
+        bool holdsHugeUpdate = UpdateWatch.ComputeDamping(plan, sum) is not null;
+        ConvexFit fit = holdsHugeUpdate ? step.Retreat(before, next, memory) : step.Take(sum, before, next, memory);
         return new ServerStep(Math.Sqrt(Reductions.ChangeSquared(before, next)), Convex: fit);
     }
 

@@ -63,7 +63,7 @@ internal sealed class TrainingController
         control = _steps.For(control).RecordStep(control, record, plan, result);
         var state = new State(LegacyEvidence.Import(_protection.Record(control, record), best), best, record.Metrics);
         state = control.PhaseIn(round) == AutomaticPhase.Annealing
-            ? state with { Best = KeepModelOfAllSites(state, plan) }
+            ? state with { Best = KeepModelOfAllSites(state, plan, result) }
             : Validate(state, plan, parts, result);
         control = _steps.SizeTasks(AwaitSlowSites(state.Control, round), record, plan, result, _attendance.AsksAll(control));
 
@@ -164,7 +164,7 @@ internal sealed class TrainingController
     /// If a site leaves while a converged model is fitted to all rows, no loss can show the harm. The last model with that site
     /// is therefore the best until it returns.
     /// </summary>
-    private BestModel? KeepModelOfAllSites(State state, RoundPlan plan)
+    private BestModel? KeepModelOfAllSites(State state, RoundPlan plan, CloseResult result)
     {
         TrainingControl control = state.Control;
         if (control.LacksValidation || control.History is not { } history || !_may.Protects)
@@ -179,13 +179,18 @@ internal sealed class TrainingController
             return null;
         }
 
-        return state.Best?.Round.Value + 1 >= firstMissed ? state.Best : NameModel(plan.Round.Value - 1, plan.Model, history.Last);
+        if (state.Best?.Round.Value + 1 >= firstMissed)
+        {
+            return state.Best;
+        }
+
+        return _steps.For(plan.Control!).Accepts(result) ? NameModel(plan.Round.Value - 1, plan.Model, history.Last) : null;
     }
 
     private TrainingControl AwaitSlowSites(TrainingControl control, int round)
     {
         bool failedToImprove = control.Pending is null && control.WaitsSince < round;
-        bool needsAll = control.TakesConvexSteps || control.HasStalled || failedToImprove;
+        bool needsAll = control.HasStalled || failedToImprove;
         return _may.ChoosesWaiting && needsAll ? control with { AwaitsAll = true } : control;
     }
 

@@ -47,9 +47,7 @@ internal sealed class RoundPacer(RunMachine run)
         TimeSpan? pace = known.Length == 0 || 2 * known.Length < speeds.Length ? null
             : Bounded(PaceOf(known, RunsAhead ? plan.UploadsMin : plan.UploadsWanted, WorkMin(Options.RoundsMax)));
         double seconds = (pace ?? TrainingMax).TotalSeconds, work = pace is null ? 0 : WorkIn(known, seconds);
-        bool awaitsWholeTasks = plan.Control is { TakesConvexSteps: true, AwaitsAll: true }
-            && known.All(site => site.Full <= WholeTaskPacesMax * seconds);
-        _trainingPaces = awaitsWholeTasks ? WholeTaskPacesMax : 1;
+        _trainingPaces = AwaitsWholeTasks(plan, known) ? WholeTaskPacesMax : 1;
         double rows = known.Sum(site => site.Rows);
         _behind.UnionWith(Enumerable.Range(0, speeds.Length).Where(slot => RunsAhead && speeds[slot]?.Shortest > seconds));
         if (pace is { } due)
@@ -143,6 +141,10 @@ internal sealed class RoundPacer(RunMachine run)
                     && (!Carries || (IsResponsive(now, client) && (lacksData || isNew || !RunsAhead))));
         }
     }
+
+    private bool AwaitsWholeTasks(RoundPlan plan, SiteSpeed[] known) =>
+        plan.Control is { TakesConvexSteps: true, AwaitsAll: true } && (known is []
+            || known.Max(site => site.Full) <= WholeTaskPacesMax * Bounded(PaceOf(known, needed: 1, workMin: 0)).TotalSeconds);
 
     private SiteSpeed? SpeedOf(PlannedSlot slot) =>
         run.Sites.Find(slot.Client) is { TimedTasks: > 0 } site && run.CapabilitiesOf(slot.Client) is var node
