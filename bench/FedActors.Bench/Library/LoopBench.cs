@@ -29,7 +29,7 @@ internal static class LoopBench
         pairs.RemoveAt(0);
         double Median(Func<(double Bare, double Federated), double> figure) =>
             pairs.Select(figure).Order().ElementAt(pairs.Count / 2);
-        report.Peer($"bare TorchSharp: {rounds * Sites} tasks of {Rows / BatchRows} steps", Median(pair => pair.Bare), "s");
+        report.Peer($"bare TorchSharp: {rounds * Sites} tasks on {Rows} rows", Median(pair => pair.Bare), "s");
         report.Ours("own loop in a local federation", Median(pair => pair.Federated), "s");
         report.Ours("own loop, over bare TorchSharp", Median(pair => pair.Federated / pair.Bare), "times", atMost: 1.1);
     }
@@ -76,8 +76,11 @@ internal static class LoopBench
         using var net = new AutoEncoder();
         foreach (Readings rows in Enumerable.Repeat(data, rounds).SelectMany(sites => sites))
         {
+            // A site validates on a seventh of its rows, and trains on the others.
+            long held = rows.Count / 7;
+            ScoreBare(net, rows.Slice(0, held));
             using var adam = optim.Adam(net.parameters(), 0.001);
-            using var loader = utils.data.DataLoader(rows, BatchRows, shuffle: true, disposeDataset: false);
+            using var loader = utils.data.DataLoader(rows.Slice(held, rows.Count - held), BatchRows, shuffle: true);
             foreach (Dictionary<string, Tensor> batch in loader)
             {
                 using var scope = NewDisposeScope();
@@ -88,15 +91,17 @@ internal static class LoopBench
         }
 
         // A run ends by scoring its model at each site.
+        Array.ForEach(data, rows => ScoreBare(net, rows));
+    }
+
+    private static void ScoreBare(AutoEncoder net, Readings rows)
+    {
         using IDisposable untracked = no_grad();
-        foreach (Readings rows in data)
+        using var loader = utils.data.DataLoader(rows, 256, disposeDataset: false);
+        foreach (Dictionary<string, Tensor> batch in loader)
         {
-            using var loader = utils.data.DataLoader(rows, 256, disposeDataset: false);
-            foreach (Dictionary<string, Tensor> batch in loader)
-            {
-                using var scope = NewDisposeScope();
-                nn.functional.mse_loss(net.call(batch["data"]), batch["data"]).item<float>();
-            }
+            using var scope = NewDisposeScope();
+            nn.functional.mse_loss(net.call(batch["data"]), batch["data"]).item<float>();
         }
     }
 
@@ -137,6 +142,8 @@ internal static class LoopBench
     private sealed class Readings(Tensor rows) : utils.data.Dataset
     {
         public override long Count => rows.shape[0];
+
+        public Readings Slice(long start, long count) => new(rows.narrow(0, start, count));
 
         public override Dictionary<string, Tensor> GetTensor(long index) => new() { ["data"] = rows[index] };
     }
