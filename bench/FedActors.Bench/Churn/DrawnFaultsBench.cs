@@ -57,7 +57,7 @@ internal static class DrawnFaultsBench
         report.Ours("most below the run's best round", outcomes.Max(each => each.BelowBest), "points");
         report.Ours($"{Far} points below it without a finding on absent or late sites",
             outcomes.Count(each => each is { BelowBest: >= Far, HasFinding: false }), "scenarios", atMost: 0);
-        report.Ours($"within {Close} points of the surviving sites without faults", Share(each => each.BelowSurvivors <= Close), "%",
-            atLeast: 95);
+        report.Ours($"within {Close} points of the surviving sites without faults",
+            Share(each => each.BelowSurvivors <= Close), "%", atLeast: 95);
     }
 }

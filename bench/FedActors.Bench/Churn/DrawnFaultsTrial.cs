@@ -69,7 +69,7 @@ internal sealed class DrawnFaultsTrial : IDisposable
             Finding.FindAll(run.Evidence).Any(finding => finding is Finding.SitesDeparted or Finding.ModelPredatesJoin));
     }
 
-    /// <summary>As in the common checks, half of the draws have their faults in a row, and a third of the newcomers leave.</summary>
+    /// <summary>Half of the draws have their faults in a row, and a third of the newcomers leave.</summary>
     private static Cue[] DrawCues(SeededRandom random, int rounds)
     {
         Cue[] faults =

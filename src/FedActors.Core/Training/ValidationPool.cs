@@ -74,7 +74,8 @@ internal static class ValidationPool
     /// samples, only a sum over several rounds can be compared with an earlier one.
     /// </summary>
     /// <param name="complete">The sum that the round has completed, or null.</param>
-    public static ValidationScore[] ListScores(TrainingControl control, ValidationSum[] parts, ValidationSum? complete, bool asksAll)
+    public static ValidationScore[] ListScores(
+        TrainingControl control, ValidationSum[] parts, ValidationSum? complete, bool asksAll)
     {
         if (complete is { Sites.Count: >= ManySites })
         {
