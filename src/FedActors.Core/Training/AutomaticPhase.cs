@@ -43,7 +43,8 @@ internal static class AutomaticPhases
 
         /// <summary>Whether the best model was scored by a site that the pooled loss no longer waits for.</summary>
         public bool KeepsModelOfAbsentSite => control is { Evidence.Winner: { } best, History: { } losses }
-            && best.Cohort.Intersect(losses.Absent).Intersect(control.MissingSites).Any();
+            && best.Cohort.Intersect(losses.Absent).Intersect(control.MissingSites)
+                .Except(control.Evidence.Latest.SelectMany(score => score.Sites)).Any();
 
         public bool IsForgetting => control.Evidence?.Finalists is [.., { ForgetsClass: true }];
 
