@@ -91,6 +91,19 @@ public sealed class ConvexFitTests : IDisposable
         Assert.InRange(run.Loss!.Value / Play().Summary.Loss!.Value, 0.98, 1.02);
     }
 
+    [Theory]
+    [InlineData("speed = 30")]
+    [InlineData("speed = 30", Masks)]
+    [InlineData("slowdowns = [\"2s.. x20\"]")]
+    public void A_straggler_that_is_worth_the_wait_changes_no_step(string machine, params string[] settings)
+    {
+        Write(Table.Collinear, seed: 9);
+
+        RunSummary run = Play([.. settings, $"fleet.sites=[{{ name = s4, {machine} }}]"]).Summary;
+
+        Assert.Equal(Play(settings).Summary.ModelDigest, run.ModelDigest);
+    }
+
     [Fact]
     public void The_state_of_an_earlier_release_is_completed_and_a_foreign_one_refused()
     {

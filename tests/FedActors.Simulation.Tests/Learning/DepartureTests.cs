@@ -59,6 +59,26 @@ public sealed class DepartureTests : IDisposable
 
         Assert.Equal(struck.Round - 1, run.Best?.Round);
         Assert.EndsWith("because it had to preserve what absent sites had taught", run.EndDetail);
+        Assert.InRange(run.CommittedRounds, struck.Round, struck.Round + 1);
+    }
+
+    [Theory]
+    [InlineData(1, Linear)]
+    [InlineData(2, Linear)]
+    [InlineData(1, Linear, Masks)]
+    public void The_step_after_a_join_teaches_nobody_before_it_is_accepted(int roundsTogether, params string[] settings)
+    {
+        (RunSummary Summary, RunLog Log) PlayFleet(string s3, string s4) =>
+            Play([.. settings, "run.members-min=4", $"fleet.sites=[{{ name = s3, {s3} }}, {{ name = s4, {s4} }}]"]);
+        (RunSummary without, RunLog calm) = PlayFleet("", "joins = 9999s");
+        string joins = $"joins = {calm.Rows[8].StartedSeconds:0.000}s";
+        ReportedRound struck = PlayFleet("", joins).Log.Rows.Where(row => row.Counted == 5).ElementAt(roundsTogether);
+        string dies = $"outages = [\"{struck.StartedSeconds + 0.002:0.000}s..\"]";
+
+        RunSummary death = PlayFleet(dies, joins).Summary, visit = PlayFleet("", $"{joins}, {dies}").Summary;
+
+        Assert.InRange(death.Metrics!.Classes![3].Recall!.Value, 0.6 * without.Metrics!.Classes![3].Recall!.Value, 1);
+        Assert.InRange(visit.Metrics!.Accuracy!.Value, without.Metrics.Accuracy!.Value - 0.02, 1);
     }
 
     [Fact]
