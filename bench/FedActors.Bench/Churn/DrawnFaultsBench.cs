@@ -12,11 +12,14 @@ internal static class DrawnFaultsBench
 
     public static void Run(BenchReport report)
     {
+        string assembly = $"{OwnPrograms.BuildOutputOf("My.Loop")}/My.Loop.dll";
         (string Name, string Settings)[] models =
         [
-            ("linear", "kind = softmax"),
-            ("dense", "kind = mlp, hidden = [16]"),
-            ("loop", $"kind = module, class = TableLoop, assembly = \"{OwnPrograms.BuildOutputOf("My.Loop")}/My.Loop.dll\""),
+            ("linear", "model.kind = softmax"),
+            ("dense", "model { kind = mlp, hidden = [16] }"),
+
+            // The default batches would take three times as long.
+            ("loop", $"model {{ kind = module, class = TableLoop, assembly = \"{assembly}\" }}, training.batch-size = 64"),
         ];
         int first = int.TryParse(Environment.GetEnvironmentVariable(SeedVariable), out int stated) ? stated : FirstSeed;
         var cells =
@@ -54,7 +57,7 @@ internal static class DrawnFaultsBench
         report.Ours("most below the run's best round", outcomes.Max(each => each.BelowBest), "points");
         report.Ours($"{Far} points below it without a finding on absent or late sites",
             outcomes.Count(each => each is { BelowBest: >= Far, HasFinding: false }), "scenarios", atMost: 0);
-        report.Ours($"within {Close} points of the surviving sites without faults", Share(each => each.BelowSurvivors <= Close), "%",
-            atLeast: 95);
+        report.Ours($"within {Close} points of the surviving sites without faults",
+            Share(each => each.BelowSurvivors <= Close), "%", atLeast: 95);
     }
 }

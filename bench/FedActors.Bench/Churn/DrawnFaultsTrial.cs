@@ -30,7 +30,7 @@ internal sealed class DrawnFaultsTrial : IDisposable
         _data = new UnlikeSites((ulong)seed, Sites, Holders[seed % Holders.Length]);
         File.WriteAllText(_file, $$"""
             name = faults, seed = {{seed}}, threads = 1, training.automatic = true, compression.automatic = true
-            model { {{model}} }
+            {{model}}
             data { source = blobs, centres = {{Sites}} }
             run { uploads-min = 3, cohort = all, deadline = auto, wait-max = auto }
             {{(rounds is null ? "" : $"run.rounds = {rounds}")}}
@@ -69,7 +69,7 @@ internal sealed class DrawnFaultsTrial : IDisposable
             Finding.FindAll(run.Evidence).Any(finding => finding is Finding.SitesDeparted or Finding.ModelPredatesJoin));
     }
 
-    /// <summary>As in the common checks, half of the draws have their faults in a row, and a third of the newcomers leave.</summary>
+    /// <summary>Half of the draws have their faults in a row, and a third of the newcomers leave.</summary>
     private static Cue[] DrawCues(SeededRandom random, int rounds)
     {
         Cue[] faults =
