@@ -34,7 +34,7 @@ internal partial record Finding
         public override string Describe()
         {
             const string Free = "Train with training.automatic = true, and state neither run.rounds, training.epochs, "
-                + "training.steps-max nor a strategy. ";
+                + "training.steps-max, training.optimizer nor a strategy. ";
             const string Repeat = "Repeat the run while all sites are connected. ";
             return $"the model misses the {(Classes.Count == 1 ? "class" : "classes")} {string.Join(", ", Classes)}: it finds "
                 + $"fewer than a quarter of those test rows. {(IsRestricted ? Free : "")}{(HasLackedSites ? Repeat : "")}"

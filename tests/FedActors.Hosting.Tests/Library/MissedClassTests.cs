@@ -23,10 +23,11 @@ public sealed class MissedClassTests : LibraryTest
     [Fact]
     public async Task A_class_that_stated_settings_lose_is_found_without_them()
     {
-        int[][] kinds = [[0, 1], [0, 1], [0, 1], [1, 2]];
-        Site[] sites = [.. kinds.Select((own, seed) => Site.From($"s{seed}", Draw(seed, own, third: 1.2)))];
+        int[][] kinds = [[0, 1], [0, 1], [0, 1], [0, 1, 2, 2]];
+        Site[] sites = [.. kinds.Select((own, seed) => Site.From($"s{seed}", Draw(seed, own, third: 1.5)))];
         var free = Job.Classify(nameof(Part.Kind), ModelType.Linear);
-        Job stated = free.With("strategy.name", "fedavg").With("training.optimizer", "adam") with { Rounds = 5 };
+        Job stated = free.With("strategy.name", "fedavg").With("training.optimizer", "adam")
+            with { Rounds = 5, LearningRate = 0.01 };
 
         Assert.Contains("nor a strategy", Assert.Single((await SimulateAsync(stated, sites)).Findings, IsMissed).Message);
         Assert.DoesNotContain((await SimulateAsync(free, sites)).Findings, IsMissed);

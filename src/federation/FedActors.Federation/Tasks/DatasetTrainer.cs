@@ -9,8 +9,8 @@ internal sealed class DatasetTrainer : ITrainer
     // A float32 holds every whole number up to this one.
     private const int RowsMax = 1 << 24;
 
-    private const string NoValidation = "no validation rows are held out. That needs data with indices, such as a Dataset, a loop "
-        + "over the task's batches, and an evaluation that returns the loss of the batches that it is given";
+    private const string NoValidation = "no validation rows are held out. That needs a data set with indices, a "
+        + "loop over the task's batches, and an evaluation that returns the loss of the batches that it is given";
 
     private readonly TrainerProcesses _processes;
     private readonly int _site;
