@@ -51,6 +51,10 @@ internal static class AutomaticPhases
         /// <summary>Whether the loss has stalled since it last fell, or the run no longer follows it.</summary>
         public bool HasStalled => control.Plateaus > 0 || control.AnnealsAfter is not null;
 
+        /// <summary>The first round that a site has missed since the model of all sites converged; null if none has.</summary>
+        public int? LeftWhileAnnealing => control.Missing
+            ?.Where(site => site.Since > control.AnnealsAfter && !control.HasRecentJoin(site.Since)).Min(site => (int?)site.Since);
+
         public TrainingControl Improve(int round) => control with { Plateaus = 0, WaitsSince = round };
 
         public TrainingControl Settle(int round, bool overfits) =>

@@ -63,9 +63,9 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
         ? $"; from round {after + 1} on, the run took small steps instead of quasi-Newton steps, because {Explain(cause)}"
         : "";
 
-    /// <summary>A step near the optimum is too short to need a check.</summary>
-    public override bool Accepts(CloseResult result) =>
-        result.Convex is { Rejections: 0, HasRetreated: false } or { Rejections: 0, Promise: < NearPromise };
+    /// <summary>A step near the optimum is too short to need a check. Only such a fit stops validating.</summary>
+    public override bool Accepts(CloseResult result) => result.Convex
+        is { Rejections: 0 } and ({ HasRetreated: false } or { Promise: < NearPromise } or { Source.Validates: false });
 
     public override (RunEndReason Reason, string Detail)? EndAfter(TrainingControl control, int round, string kept) =>
         control.PhaseIn(round) switch
@@ -73,8 +73,6 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
             AutomaticPhase.Done => (RunEndReason.NoImprovement, $"the fit has converged{kept}"),
             AutomaticPhase.Annealing when control.Convex is { Source.Validates: false, IdleSteps: >= IdleStepsToConverge } =>
                 (RunEndReason.NoImprovement, $"the fit has converged on all training rows{kept}"),
-            AutomaticPhase.Annealing when control.Convex!.Obstacle is { } cause && EndsInstead(control, cause) =>
-                (RunEndReason.NoImprovement, $"the fit has converged{kept}; the run ended early, because {Explain(cause)}"),
             _ => null,
         };
 
@@ -118,18 +116,13 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
         _ => null,
     };
 
-    /// <summary>If all sites together had come near their optimum, some of them cannot improve on it.</summary>
-    private static bool EndsInstead(TrainingControl control, FallbackCause cause) =>
-        cause == FallbackCause.AbsentSites && control is { Handovers: null, LacksValidation: false }
-        && control.AnnealsAfter > (control.JoinedAt ?? 0);
-
     /// <summary>
     /// The small steps start from an accepted model, and get as long as in a new run. A model on trial first takes a round to
     /// retreat.
     /// </summary>
     private static TrainingControl FallBack(TrainingControl control, int round, FallbackCause cause)
     {
-        if (IsOnTrial(control) || EndsInstead(control, cause))
+        if (IsOnTrial(control))
         {
             return control with { Convex = control.Convex! with { Obstacle = cause } };
         }

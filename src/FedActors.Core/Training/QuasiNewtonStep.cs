@@ -75,16 +75,12 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
         fit.Source is null || fit.Source with { Validates = source.Validates } == source;
 
     /// <summary>Other rows have another gradient, but nearly the same curvature.</summary>
-    private static ConvexFit Restart(ConvexFit fit, GradientSource source)
+    private static ConvexFit Restart(ConvexFit fit, GradientSource source) => new()
     {
-        bool interrupts = !fit.HasRetreated && !HasSameSites(fit, source);
-        return new ConvexFit
-        {
-            Source = source,
-            Pairs = source.Dimension == fit.Source?.Dimension ? fit.Pairs : 0,
-            Interruptions = fit.Interruptions + (interrupts ? 1 : 0),
-        };
-    }
+        Source = source,
+        Pairs = source.Dimension == fit.Source?.Dimension ? fit.Pairs : 0,
+        Interruptions = fit.Interruptions + (HasSameSites(fit, source) ? 0 : 1),
+    };
 
     private float[] ReadGradient(IClosedSum sum)
     {

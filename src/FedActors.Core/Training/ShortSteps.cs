@@ -15,6 +15,8 @@ internal sealed class ShortSteps(RunOptions options) : StepKind(options)
                 (RunEndReason.NoImprovement, $"the validation loss has stopped falling{kept}"),
             AutomaticPhase.Done =>
                 (RunEndReason.NoImprovement, $"the validation loss has stopped falling, also at lower learning rates{kept}"),
+            AutomaticPhase.Annealing when HasWaitedInVain(control, round) =>
+                (RunEndReason.NoImprovement, $"the fit had converged before a site left{kept}"),
             AutomaticPhase.Annealing => EndAnnealing(control, round, kept),
             _ => null,
         };
@@ -44,6 +46,11 @@ internal sealed class ShortSteps(RunOptions options) : StepKind(options)
         bool diverges = loss > Diverged * Math.Max(past.First, past.Best) && loss > Overfit * past.Last;
         return diverges ? control.HalveRate() : control;
     }
+
+    /// <summary>The last model of all sites is exported unless the absent one returns, so further rounds would be idle.</summary>
+    private static bool HasWaitedInVain(TrainingControl control, int round) =>
+        control is { Convex.Fallback.Cause: FallbackCause.AbsentSites, Handovers: null, LacksValidation: false }
+        && round - control.LeftWhileAnnealing >= PatienceMin;
 
     /// <summary>
     /// Whether a stall in this round shows that a dense network has learnt a small table within two waits. Lower rates would

@@ -173,9 +173,7 @@ internal sealed class TrainingController
             return null;
         }
 
-        int? firstMissed = control.Missing?.Where(site => site.Since > control.AnnealsAfter && !control.HasRecentJoin(site.Since))
-            .Min(site => (int?)site.Since);
-        if (firstMissed is null)
+        if (control.LeftWhileAnnealing is not { } firstMissed)
         {
             return null;
         }

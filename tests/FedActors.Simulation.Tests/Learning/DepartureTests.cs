@@ -59,7 +59,7 @@ public sealed class DepartureTests : IDisposable
 
         Assert.Equal(struck.Round - 1, run.Best?.Round);
         Assert.EndsWith("because it had to preserve what absent sites had taught", run.EndDetail);
-        Assert.InRange(run.CommittedRounds, struck.Round, struck.Round + 1);
+        Assert.InRange(run.CommittedRounds, struck.Round, struck.Round + 15);
     }
 
     [Theory]
