@@ -80,7 +80,13 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
         double delay = Math.Min(
             site.RecentSeconds - usual.RecentSeconds, TransferSeconds(fleet, site, run) - TransferSeconds(fleet, usual, run));
-        return delay < Math.Max(DelaySecondsMin, usual.RecentSeconds / 2) ? share : share with
+        if (delay < Math.Max(DelaySecondsMin, usual.RecentSeconds / 2))
+        {
+            // Quasi-Newton steps wait for a slow machine, as a study does.
+            return run.Automatic is { FitsConvex: true } ? NoteLag(share, site, usual) : share;
+        }
+
+        return share with
         {
             Cause = "link",
             Finding = $"{share.Name} needs {site.RecentSeconds:0.0} s for a task that usually takes {usual.RecentSeconds:0.0} s, "
