@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Payloads;
@@ -24,10 +25,12 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     /// <summary>
     /// Whether a site that has hardly any rows of some class weights the changes of an adaptive optimiser by their gradients.
     /// </summary>
+    [DefaultValue(false)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayReweight { get; init; }
 
     /// <summary>Whether the site weights those changes whatever its classes are.</summary>
+    [DefaultValue(false)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MustReweight { get; init; }
 
