@@ -43,12 +43,17 @@ internal static class AutomaticPhases
 
         /// <summary>Whether the best model was scored by a site that the pooled loss no longer waits for.</summary>
         public bool KeepsModelOfAbsentSite => control is { Evidence.Winner: { } best, History: { } losses }
-            && best.Cohort.Intersect(losses.Absent).Intersect(control.MissingSites).Any();
+            && best.Cohort.Intersect(losses.Absent).Intersect(control.MissingSites)
+                .Except(control.Evidence.Latest.SelectMany(score => score.Sites)).Any();
 
         public bool IsForgetting => control.Evidence?.Finalists is [.., { ForgetsClass: true }];
 
         /// <summary>Whether the loss has stalled since it last fell, or the run no longer follows it.</summary>
         public bool HasStalled => control.Plateaus > 0 || control.AnnealsAfter is not null;
+
+        /// <summary>The first round that a site has missed since the model of all sites converged; null if none has.</summary>
+        public int? LeftWhileAnnealing => control.Missing
+            ?.Where(site => site.Since > control.AnnealsAfter && !control.HasRecentJoin(site.Since)).Min(site => (int?)site.Since);
 
         public TrainingControl Improve(int round) => control with { Plateaus = 0, WaitsSince = round };
 

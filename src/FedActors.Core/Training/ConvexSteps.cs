@@ -9,13 +9,20 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
     /// <summary>Below these values of <see cref="ConvexFit.Promise"/>, a model is near its optimum, or at it.</summary>
     public const double NearPromise = 1e-3, ConvergedPromise = 1e-4;
 
-    private const int IdleStepsToConverge = 2, InterruptionsMax = 6, RejectionsMax = 5, StepsMax = 150;
+    private const int IdleStepsToConverge = 2, SetbacksMax = 6, StepsMax = 150;
 
     // The least share of its reported rows that a whole task covers, with and without validation rows.
     private const double TrainedShareMin = 0.7, CountedShareMin = 0.95;
 
     /// <summary>Counts a round whose gradient is not that of all its sites' rows.</summary>
     public static ConvexFit Interrupt(ConvexFit fit) => fit with { Interruptions = fit.Interruptions + 1, IdleSteps = 0 };
+
+    /// <summary>Whether the present model is a leap from the last accepted one, which no gradient has checked yet.</summary>
+    public static bool IsOnTrial(TrainingControl control) =>
+        control.Convex is { HasRetreated: false } fit && !IsAtFirstStep(control) && !IsNearOptimum(fit);
+
+    /// <summary>The run's first step stands: it is short, and taking it back would leave nothing.</summary>
+    public static bool IsAtFirstStep(TrainingControl control) => control is { Convex.Pairs: 0, JoinedAt: null or 1 };
 
     /// <summary>Returns the fit of a new run; null if the run cannot take quasi-Newton steps.</summary>
     /// <param name="isShift">Whether a shift has the first round. A simulated run learns of its shifts only then.</param>
@@ -32,6 +39,7 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
             return round == 1 ? control with { Convex = null } : FallBack(control, round - 1, FallbackCause.ChangingRows);
         }
 
+        control = control with { AwaitsAll = May.ChoosesWaiting };
         return control is { Protection: null, Handovers: null }
             ? control
             : FallBack(control, round - 1, FallbackCause.AbsentSites);
@@ -46,29 +54,22 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
 
         bool isPartial = plan.Notes.Any(note => IsCutShort(note, plan.Local))
             || record.Accepted.Any(update => update.Key.Round != record.Round);
-        control = control with { Convex = isPartial ? Interrupt(stepped) : stepped };
+
+        // The step cannot tell two sites of the same size apart.
+        bool swapsSites = stepped.Interruptions == control.Convex!.Interruptions
+            && plan.Control!.MissingSites.Except(control.MissingSites).Any();
+        control = control with { Convex = isPartial || swapsSites ? Interrupt(stepped) : stepped };
         return FindObstacle(control) is { } cause ? FallBack(control, record.Round.Value, cause) : control;
     }
 
     /// <summary>Returns a clause for the run's closing line; empty unless the run has fallen back.</summary>
-    public static string DescribeFallback(TrainingControl control)
-    {
-        if (control.Convex?.Fallback is not { } fallback)
-        {
-            return "";
-        }
+    public static string DescribeFallback(TrainingControl control) => control.Convex?.Fallback is (var after, var cause)
+        ? $"; from round {after + 1} on, the run took small steps instead of quasi-Newton steps, because {Explain(cause)}"
+        : "";
 
-        string cause = fallback.Cause switch
-        {
-            FallbackCause.ChangingRows => "sites were often late, absent or short of time",
-            FallbackCause.AbsentSites => "it had to preserve what absent sites had taught",
-            FallbackCause.InexactUpdates => "a site's updates were faulty",
-            _ => "its line search had failed",
-        };
-        return $"; from round {fallback.After + 1} on, the run took small steps instead of quasi-Newton steps, because {cause}";
-    }
-
-    public override bool Accepts(CloseResult result) => result.Convex is not { Rejections: > 0 };
+    /// <summary>A step near the optimum is too short to need a check. Only such a fit stops validating.</summary>
+    public override bool Accepts(CloseResult result) => result.Convex
+        is { Rejections: 0 } and ({ HasRetreated: false } or { Promise: < NearPromise } or { Source.Validates: false });
 
     public override (RunEndReason Reason, string Detail)? EndAfter(TrainingControl control, int round, string kept) =>
         control.PhaseIn(round) switch
@@ -83,7 +84,7 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
     protected override TrainingControl FollowTrend(TrainingControl control, LossTrend trend, int round)
     {
         control = trend.HasFallen ? control.Improve(round) : control;
-        if (MayFitAllRows(control) && !trend.Overfits && control.Convex is { Rejections: 0, Promise: < NearPromise })
+        if (MayFitAllRows(control) && !trend.Overfits && IsNearOptimum(control.Convex!))
         {
             return control.Anneal(round);
         }
@@ -92,6 +93,16 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
         bool isDone = hasConverged || (trend.Overfits && round - control.WaitsSince >= PatienceMin);
         return isDone ? control with { Plateaus = AutomaticPhases.PlateausMax } : control;
     }
+
+    private static bool IsNearOptimum(ConvexFit fit) => fit is { Rejections: 0, HasRetreated: false, Promise: < NearPromise };
+
+    private static string Explain(FallbackCause cause) => cause switch
+    {
+        FallbackCause.ChangingRows => "sites were often late, absent or short of time",
+        FallbackCause.AbsentSites => "it had to preserve what absent sites had taught",
+        FallbackCause.InexactUpdates => "a site's updates were faulty",
+        _ => "its line search had failed",
+    };
 
     /// <summary>A site that runs out of time sends the gradient of some batches. It does not say how many it holds out.</summary>
     private static bool IsCutShort(UpdateNote note, LocalTraining local)
@@ -102,15 +113,24 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
 
     private static FallbackCause? FindObstacle(TrainingControl control) => control switch
     {
+        { Convex.Obstacle: { } known } => known,
         { Updates.Suspects.Count: > 0 } => FallbackCause.InexactUpdates,
-        { Convex.Interruptions: >= InterruptionsMax } => FallbackCause.ChangingRows,
-        { Convex: { Rejections: >= RejectionsMax } or { Steps: >= StepsMax } } => FallbackCause.FailedSearch,
+        { Convex.Interruptions: >= SetbacksMax } => FallbackCause.ChangingRows,
+        { Convex: { Rejections: >= SetbacksMax } or { Steps: >= StepsMax } } => FallbackCause.FailedSearch,
         _ => null,
     };
 
-    /// <summary>The small steps get as long as in a new run.</summary>
+    /// <summary>
+    /// The small steps start from an accepted model, and get as long as in a new run. A model on trial first takes a round to
+    /// retreat.
+    /// </summary>
     private static TrainingControl FallBack(TrainingControl control, int round, FallbackCause cause)
     {
+        if (IsOnTrial(control))
+        {
+            return control with { Convex = control.Convex! with { Obstacle = cause } };
+        }
+
         control = control with { Convex = control.Convex! with { Fallback = new ConvexFallback(round, cause) } };
         return control switch
         {
