@@ -6,13 +6,9 @@ internal sealed class ShortSteps(RunOptions options) : StepKind(options)
     // The ratio of a validation loss to the first.
     private const double Diverged = 2;
 
-    private const int SmallTableRowsMax = 2500;
-
     public override (RunEndReason Reason, string Detail)? EndAfter(TrainingControl control, int round, string kept) =>
         control.PhaseIn(round) switch
         {
-            AutomaticPhase.Done when HasPeakedEarly(control, round) =>
-                (RunEndReason.NoImprovement, $"the validation loss has stopped falling{kept}"),
             AutomaticPhase.Done =>
                 (RunEndReason.NoImprovement, $"the validation loss has stopped falling, also at lower learning rates{kept}"),
             AutomaticPhase.Annealing when HasWaitedInVain(control, round) =>
@@ -38,8 +34,7 @@ internal sealed class ShortSteps(RunOptions options) : StepKind(options)
 
         if (hasStalled)
         {
-            control = control.Settle(round, trend.Overfits);
-            return HasPeakedEarly(control, round) ? control with { Plateaus = AutomaticPhases.PlateausMax } : control;
+            return control.Settle(round, trend.Overfits);
         }
 
         (ValidationHistory past, double loss) = (trend.Past, trend.Sum.Loss);
@@ -51,15 +46,6 @@ internal sealed class ShortSteps(RunOptions options) : StepKind(options)
     private static bool HasWaitedInVain(TrainingControl control, int round) =>
         control is { Convex.Fallback.Cause: FallbackCause.AbsentSites, Handovers: null, LacksValidation: false }
         && round - control.LeftWhileAnnealing >= PatienceMin;
-
-    /// <summary>
-    /// Whether a stall in this round shows that a dense network has learnt a small table within two waits. Lower rates would
-    /// nearly double the run, for less than so few validation rows can measure. An earlier stall may be a swing of the start.
-    /// </summary>
-    private bool HasPeakedEarly(TrainingControl control, int round) =>
-        May is { Family: ModelFamily.Network, SumsGradients: true, ChoosesEnd: true }
-        && control is { Rows: <= SmallTableRowsMax, JoinedAt: null, Missing: null }
-        && round - PatienceMin is > PatienceMin and <= 2 * PatienceMin;
 
     private (RunEndReason, string)? EndAnnealing(TrainingControl control, int round, string kept)
     {

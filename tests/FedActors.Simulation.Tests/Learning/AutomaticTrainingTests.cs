@@ -72,19 +72,6 @@ public sealed class AutomaticTrainingTests : IDisposable
         Assert.False(run.Summary.Quality!.IsOptimistic);
     }
 
-    [Theory]
-    [InlineData("seed=1")]
-    [InlineData("seed=2")]
-    public void A_network_that_peaks_early_on_a_small_table_ends_early_and_is_as_good(string seed)
-    {
-        string[] settings = [Network, seed, "data.csv.test-share=0.375"];
-
-        RunSummary run = Play(settings).Summary;
-
-        Assert.InRange(run.CommittedRounds, 1, 45);
-        Assert.InRange(run.Loss!.Value / Play([.. settings, "run.rounds=100"]).Summary.Loss!.Value, 0, 1.02);
-    }
-
     [Fact]
     public void Every_rounds_contributions_can_be_measured()
     {
