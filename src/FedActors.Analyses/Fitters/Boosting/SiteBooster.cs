@@ -26,6 +26,9 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     // The test rows' margins without the newest trees. They are kept only after a change of the cohort.
     private float[][] _earlierMargins = [];
 
+    /// <summary>Finds another model on the same rows and features, whose bins this one can share.</summary>
+    public Func<SiteBooster?>? FindTwin { get; init; }
+
     /// <summary>
     /// Writes the requested sums. Returns false if the site is missing earlier trees, which the seed node must then resend.
     /// </summary>
@@ -83,7 +86,9 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
         return true;
     }
 
-    private bool FitsShards(BoostSetup setup) => _setup?.Lead == setup.Lead && _setup.Edges.Length == setup.Edges.Length
+    private bool FitsShards(BoostSetup setup) => _setup?.Lead == setup.Lead && HasEdgesOf(setup);
+
+    private bool HasEdgesOf(BoostSetup setup) => _setup?.Edges.Length == setup.Edges.Length
         && _setup.Edges.Zip(setup.Edges).All(pair => pair.First.SequenceEqual(pair.Second));
 
     /// <summary>Adds the last trees one iteration at a time, which restores the gradients of each growing tree.</summary>
@@ -147,10 +152,11 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
 
         int count = Math.Clamp(rows.Training.Length / ShardRowsMin, 1, _threads.Width);
         int Start(int shard) => (int)((long)rows.Training.Length * shard / count);
+        Shard[]? shared = FindTwin?.Invoke() is { } twin && twin.HasEdgesOf(setup) ? twin._shards : null;
         var shards = new Shard[count + 1];
         _threads.Run(shards.Length, shard => shards[shard] = new Shard(
             problem, setup, data, shard == count ? rows.Scored : rows.Training.AsMemory(Start(shard)..Start(shard + 1)),
-            lanes: shard == count ? 1 : 1 + setup.Lead)
+            lanes: shard == count ? 1 : 1 + setup.Lead, shared?[shard].Binned)
         {
             SamplingKeys = rows.SamplingKeys,
         });

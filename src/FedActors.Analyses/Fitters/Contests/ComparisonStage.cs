@@ -41,11 +41,14 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
             CohortCount.Answer(rows, sum);
         }
 
-        foreach ((int at, FoldModel each) in query.Models!.Index())
+        foreach (IGrouping<int, (int, FoldModel)> fold in query.Models!.Index().GroupBy(each => each.Item.Fold))
         {
-            int[] scored = rows.SelectValidation(each.Fold);
-            var scorer = new PlannedScorer(rows.Basis.Plan, each.Model);
-            sum.Values(Losses)[at] = scorer.Measure(rows.Planned.Subset(scored), rows.SelectLabels(scored));
+            int[] scored = rows.SelectValidation(fold.Key);
+            (PlannedRows features, double[] labels) = (rows.Planned.Subset(scored), rows.SelectLabels(scored));
+            foreach ((int at, FoldModel each) in fold)
+            {
+                sum.Values(Losses)[at] = new PlannedScorer(rows.Basis.Plan, each.Model).Measure(features, labels);
+            }
         }
     }
 

@@ -75,7 +75,11 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
         }
 
         var planned = new SiteData(rows.Planned.Count, columns) { Threads = data.Threads };
-        return new SiteBooster(trees, new TestMetrics(trees), planned, rows.Divide(growth.Fold));
+        (bool, int) otherKind = (!growth.IsStacked, growth.Fold);
+        return new SiteBooster(trees, new TestMetrics(trees), planned, rows.Divide(growth.Fold))
+        {
+            FindTwin = () => _boosters.GetValueOrDefault(otherKind) is { } twin && twin.Rows == rows ? twin.Booster : null,
+        };
     }
 
     private sealed record StartedTrees(ContestRows Rows, PlannedModel Start, SiteBooster Booster);

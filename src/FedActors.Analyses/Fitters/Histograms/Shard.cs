@@ -9,7 +9,6 @@ internal sealed class Shard
     private readonly TreeProblem _problem;
     private readonly ISiteData _data;
     private readonly ReadOnlyMemory<int> _rows;
-    private readonly BinnedRows _binned;
     private readonly int[] _scratch;
 
     // Iteration i uses the lane i modulo their number.
@@ -21,10 +20,11 @@ internal sealed class Shard
 
     /// <param name="rows">Indices into the site's data.</param>
     /// <param name="lanes">The number of iterations that grow at once.</param>
-    public Shard(TreeProblem problem, BoostSetup setup, ISiteData data, ReadOnlyMemory<int> rows, int lanes)
+    /// <param name="binned">The rows' bins, if another model has them already.</param>
+    public Shard(TreeProblem problem, BoostSetup setup, ISiteData data, ReadOnlyMemory<int> rows, int lanes, BinnedRows? binned)
     {
         (_problem, _setup, _data, _rows) = (problem, setup, data, rows);
-        _binned = new BinnedRows(problem, setup, data, rows.Span);
+        Binned = binned ?? new BinnedRows(problem, setup, data, rows.Span);
         Labels = new float[(rows.Length + Gradients.Padding - 1) / Gradients.Padding * Gradients.Padding];
         ReadOnlySpan<double> labels = data[problem.Label.Name];
         for (int i = 0; i < rows.Length; i++)
@@ -35,8 +35,10 @@ internal sealed class Shard
         (_scratch, _pairs) = (new int[rows.Length], new ulong[lanes][][]);
         Margins = [.. setup.BaseMargins.Select(_ => new float[Labels.Length])];
         _partitions =
-            [.. _pairs.Select(_ => Array.ConvertAll(Margins, _ => new RowPartition(_binned, setup, problem, _scratch)))];
+            [.. _pairs.Select(_ => Array.ConvertAll(Margins, _ => new RowPartition(Binned, setup, problem, _scratch)))];
     }
+
+    public BinnedRows Binned { get; }
 
     public int Count => _rows.Length;
 
@@ -49,7 +51,7 @@ internal sealed class Shard
     /// <summary>A hash of each of the site's rows, used for row sampling; null to use all rows.</summary>
     public ulong[]? SamplingKeys { get; init; }
 
-    private HistogramBuilder Builder => field ??= new HistogramBuilder(_binned);
+    private HistogramBuilder Builder => field ??= new HistogramBuilder(Binned);
 
     private float[] Weights => _weights ??= Array.ConvertAll(
         Labels, label => (float)((_setup.ClassWeights.Length == 0 ? 1 : _setup.ClassWeights[(int)label]) / _setup.GradientUnit));
