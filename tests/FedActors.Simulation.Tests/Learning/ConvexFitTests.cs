@@ -78,7 +78,7 @@ public sealed class ConvexFitTests : IDisposable
     }
 
     [Theory]
-    [InlineData("faults.vanish={ probability = 0.3, returns-after = 1s }")]
+    [InlineData("faults.vanish={ probability = 0.3, returns-after = 2s }")]
     [InlineData("fleet.sites=[{ name = s4, speed = 10 }]")]
     [InlineData("fleet.sites=[{ name = s4, speed = 10 }]", Masks)]
     public void A_run_says_why_it_has_gone_over_to_small_steps(params string[] settings)
@@ -102,6 +102,16 @@ public sealed class ConvexFitTests : IDisposable
         RunSummary run = Play([.. settings, $"fleet.sites=[{{ name = s4, {machine} }}]"]).Summary;
 
         Assert.Equal(Play(settings).Summary.ModelDigest, run.ModelDigest);
+    }
+
+    [Fact]
+    public void Sites_that_return_at_once_change_no_step()
+    {
+        Write(Table.Collinear, seed: 9);
+
+        RunSummary run = Play("faults.vanish={ probability = 0.3, returns-after = 1s }").Summary;
+
+        Assert.Equal(Play().Summary.ModelDigest, run.ModelDigest);
     }
 
     [Fact]
