@@ -44,8 +44,8 @@ internal static class TreeCountText
             },
             choice is { Sites: > 0 } && 2 * choice.Sites <= problem.Study.Sites.Count
                 ? $"The validation rows of only {choice.Sites} of {problem.Study.Sites.Count} sites chose the number of trees, "
-                    + "which may not suit the others. A site needs \"test-scores\" in node.policy.metrics, and enough rows for "
-                    + "its node.policy.cell-min." : null,
+                    + "which may not suit the others. A site must be present when the trees begin, and needs \"test-scores\" in "
+                    + "node.policy.metrics and enough rows for its node.policy.cell-min." : null,
             choice is { LacksClass: true }
                 ? "A class has no validation row, so only the others decided the number of trees." : null,
             choice is { Losses: not null } && problem.Options.From is not null
