@@ -19,7 +19,7 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
     {
         List<Finalist> finalists = [.. evidence.Finalists.Select(finalist => Update(finalist, model, evidence.Latest))];
 #if FEDACTORS_PLANTED_BUG
-        finalists.RemoveAll(_ => PlantedBugs.Selected == PlantedBug.BestModelLost && control.HasRecentJoin(round));
+        finalists.RemoveAll(_ => PlantedBugs.Selected == PlantedBug.BestModelLost && control.JoinedAt is not null);
 #endif
         Finalist? rival = finalists.FindLast(finalist => finalist.Cohort.SequenceEqual(model.Cohort));
         bool isNew = evidence.FindRecalledIn(model.Round) is null;
