@@ -110,6 +110,12 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
 
     private Problem WhyNone(FederationOptions run, RunStatus? status)
     {
+        // A seed node serves requests before it has submitted the run in its configuration file.
+        if (status is null && runs.StatusOf(run.Name) is null)
+        {
+            return new Problem(409, Reasons.NoResult, $"Run {run.Name} has no result yet: it has not begun.", Retryable: false);
+        }
+
         if (run is { Study: null, Validation: null })
         {
             // `results` and `up` learn from this answer that they must ask for the model's scores instead.

@@ -48,6 +48,17 @@ public sealed class SeedViewTests : IDisposable
     }
 
     [Fact]
+    public void The_result_of_a_configured_network_is_pending_until_the_run_has_a_status()
+    {
+        Open();
+        _view.OwnRun = FederationReader.ReadText("name = early, model.kind = softmax", "run.conf");
+
+        Assert.Null(_view.Catalog.StatusOf("early"));
+        Assert.Null(_view.Result("early", out Problem? problem));
+        Assert.Equal(Reasons.NoResult, problem!.Reason);
+    }
+
+    [Fact]
     public void A_stopped_run_is_not_resumed()
     {
         Open();
