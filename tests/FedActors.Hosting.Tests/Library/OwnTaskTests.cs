@@ -72,6 +72,15 @@ public sealed class OwnTaskTests : LibraryTest
     }
 
     [Fact]
+    public async Task An_evaluation_that_fails_on_training_items_leaves_the_run_without_validation()
+    {
+        RunResult result = await RunAsync(Job.Train<OnlyForTestItems>() with { Rounds = 2 }, CreateSites(70, 2, 2));
+
+        Assert.Equal([null, null], result.Rounds.Select(round => round.ValidationLoss));
+        Assert.Equal(7, result.Scores["loss"].Value);
+    }
+
+    [Fact]
     public async Task An_own_metric_is_added_to_the_built_in_scores()
     {
         Job job = Mortality.With("training.epochs", 1) with { Rounds = 2, Deadline = Long };
@@ -140,6 +149,12 @@ public sealed class OwnTaskTests : LibraryTest
                 }
             }
         }
+    }
+
+    private sealed class OnlyForTestItems : ThreeLoops
+    {
+        public override void Evaluate(Line module, SiteTask task) =>
+            task.Report("loss", task.Data.Count == 20 ? 7 : throw new InvalidOperationException("These are no test items."));
     }
 
     private sealed class Extra : TorchTrainer<SmallNetwork>

@@ -3,7 +3,7 @@ namespace FedActors.Learning.Processes;
 /// <summary>A trainer that belongs to the program which has started a local run.</summary>
 /// <param name="Create">Creates the trainer for a device. It is disposed after the run if it is disposable.</param>
 /// <param name="Enter">Is called before each request. Its result is disposed after the request.</param>
-/// <param name="Failed">Receives each exception of the trainer, before the run sees it as a failed task.</param>
+/// <param name="Failed">Receives each exception of a required call, before the run sees a failed task.</param>
 internal sealed record CallerProgram(Func<string, ITrainerProgram> Create, Func<IDisposable> Enter, Action<Exception> Failed)
 {
     /// <summary>The value of <c>training.device</c>.</summary>
@@ -63,13 +63,19 @@ internal sealed class DirectTrainer : TrainerWorker
         TrainerMessage.Evaluate asked, ReadOnlySpan<float> model)
     {
         float[] weights = Copy(model);
-        return Call(() => _program.Evaluate(asked, weights));
+
+        // Code that was written for a data set's test items may fail on its training items. The run then warns, as on a cluster.
+        bool isForValidation = asked is { Rows: not null } or { WantsLabels: true };
+        return Call(() => _program.Evaluate(asked, weights), isOptional: isForValidation);
     }
 
     public override void Dispose() => (_program as IDisposable)?.Dispose();
 
     protected override void Send(TrainerMessage.Examples about, ReadOnlySpan<float> features, float[] answers) =>
         _program.Take(about, features.ToArray(), answers);
+
+    private static TrainerException Wrap(Exception error) =>
+        new(error.Message, isOver: false, error is ShareableException ? error.Message : null);
 
     private float[] Copy(ReadOnlySpan<float> model)
     {
@@ -82,7 +88,7 @@ internal sealed class DirectTrainer : TrainerWorker
         return _model;
     }
 
-    private T Call<T>(Func<T> request)
+    private T Call<T>(Func<T> request, bool isOptional = false)
     {
         try
         {
@@ -91,13 +97,13 @@ internal sealed class DirectTrainer : TrainerWorker
         }
         catch (Exception error)
         {
-            throw Report(error);
+            throw isOptional ? Wrap(error) : Report(error);
         }
     }
 
     private TrainerException Report(Exception error)
     {
         _caller.Failed(error);
-        return new TrainerException(error.Message, isOver: false, error is ShareableException ? error.Message : null);
+        return Wrap(error);
     }
 }
