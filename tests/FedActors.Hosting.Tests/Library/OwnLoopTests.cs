@@ -5,6 +5,7 @@ using static TorchSharp.torch;
 
 namespace FedActors.Hosting.Tests.Library;
 
+[Collection(nameof(SharedGenerator))]
 public sealed class OwnLoopTests : LibraryTest
 {
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
