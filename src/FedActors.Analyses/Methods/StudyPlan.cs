@@ -41,6 +41,10 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool ChoosesTrees => TrainsTrees && Analyses[0].Settings.ContainsKey("automatic");
 
+    /// <summary>Whether the run has <c>model.horizon</c>.</summary>
+    [JsonIgnore]
+    public bool Forecasts => Analyses is [{ Kind: AutoKind } only] && only.Settings.ContainsKey("horizon");
+
     /// <summary>The run's <c>person-privacy</c>; null if results are exact.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PersonPrivacy? Privacy { get; init; }

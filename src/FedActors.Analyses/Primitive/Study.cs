@@ -62,6 +62,10 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool StaggersTrees { get; init; }
 
+    /// <summary>Whether the run has a horizon, and all nodes can forecast every step from the latest rows.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool ForecastsFromOrigin { get; init; }
+
     /// <summary>Whether the run asks for bin edges without extremes, and all nodes know the queries that find them.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool ProtectsEdges { get; init; }

@@ -19,7 +19,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
     {
         (string? grown, StudyEdition known) = _last;
         bool isSame = grown == state.Grown && known.Study.SharesHoldOut == state.SharesHoldOut
-            && known.Study.StaggersTrees == state.StaggersTrees
+            && known.Study.StaggersTrees == state.StaggersTrees && known.Study.ForecastsFromOrigin == state.ForecastsFromOrigin
             && known.Study.Restarts == (state.Attendance?.Restarts ?? 0)
             && (state.Attendance?.Cohort ?? []).SequenceEqual(known.Study.Cohort ?? [])
             && (state.ScarceClasses ?? []).SequenceEqual(known.Study.ScarceClasses ?? []);
@@ -36,6 +36,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
         {
             SharesHoldOut = state.SharesHoldOut,
             StaggersTrees = state.StaggersTrees,
+            ForecastsFromOrigin = state.ForecastsFromOrigin,
             Split = state.SharesHoldOut == study.SharesHoldOut ? study.Split : null,
             ScarceClasses = state.ScarceClasses,
             Restarts = state.Attendance?.Restarts ?? 0,

@@ -19,6 +19,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool StaggersTrees { get; init; }
 
+    /// <summary><see cref="Study.ForecastsFromOrigin"/> when the run began.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ForecastsFromOrigin { get; init; }
+
     /// <inheritdoc cref="Study.ScarceClasses"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? ScarceClasses { get; init; }

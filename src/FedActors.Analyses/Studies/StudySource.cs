@@ -36,7 +36,7 @@ internal sealed class StudySource : IStudySource
     public byte[] Start() => Write(new StudyState(0, null, [])
     {
         Screening = _screening.Start(_study), SharesHoldOut = _study.SharesHoldOut, Attendance = StudyAttendance.Start(_study),
-        StaggersTrees = _study.StaggersTrees,
+        StaggersTrees = _study.StaggersTrees, ForecastsFromOrigin = _study.ForecastsFromOrigin,
     });
 
     public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;

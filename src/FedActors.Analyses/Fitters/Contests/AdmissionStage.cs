@@ -76,7 +76,7 @@ internal sealed class AdmissionStage(ContestProblem problem) : IContestStage<Wit
         SeriesSurvey.Write(data, problem.Time!, problem.Raw.Label.Name, sums);
         var own = SeriesSurvey.Read(sums);
         own = own with { StepSpread = Math.Abs(own.Step - series.Step) };
-        if (own.Step > 0 && new SeriesPlanner(problem, own).FindObstacle() is { } obstacle)
+        if (own.Step > 0 && new ClockPlanner(problem, own).FindObstacle() is { } obstacle)
         {
             throw new DisclosureException(obstacle.TrimEnd('.'));
         }

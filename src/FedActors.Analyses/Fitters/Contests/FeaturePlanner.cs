@@ -42,7 +42,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
         new(FeatureKind.SeasonalMean, column) { Lag = (season - (series.Horizon % season)) % season, Season = season,
             Length = seasons };
 
-    private static int ChooseMiddleWindow(SeriesPlan series) => SeriesPlanner.ListSeasons(series.Clock, series.Step)
+    private static int ChooseMiddleWindow(SeriesPlan series) => ClockPlanner.ListSeasons(series.Clock, series.Step)
         .Where(season => season < series.Window).DefaultIfEmpty(Math.Max(ShortWindow, series.Window / 2)).First();
 
     /// <summary>Compares a reading with its series' own past, because machines differ in what is normal for them.</summary>
@@ -71,7 +71,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
 
         yield return new(FeatureKind.Mean, label.Name) { Length = ShortWindow };
         yield return new(FeatureKind.Mean, label.Name) { Length = series.Window };
-        foreach (int season in SeriesPlanner.ListSeasons(series.Clock, series.Step).Where(season => season <= series.Season))
+        foreach (int season in ClockPlanner.ListSeasons(series.Clock, series.Step).Where(season => season <= series.Season))
         {
             yield return Repeat(label.Name, series, season, seasons: 4);
         }
@@ -88,7 +88,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
             new(FeatureKind.Mean, column) { Length = middle },
             new(FeatureKind.Mean, column) { Length = 4 * series.Window },
         ];
-        foreach (int season in SeriesPlanner.ListSeasons(series.Clock, series.Step).Where(season => season <= series.Season))
+        foreach (int season in ClockPlanner.ListSeasons(series.Clock, series.Step).Where(season => season <= series.Season))
         {
             int seasons = season < series.Season ? 7 : 4;
             relative.AddRange([.. new[] { 1, seasons, 2 * seasons }.Select(count => Repeat(column, series, season, count))]);

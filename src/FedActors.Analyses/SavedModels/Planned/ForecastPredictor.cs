@@ -1,18 +1,17 @@
-using System.Text.RegularExpressions;
 using FedActors.Analyses.Features;
 
 namespace FedActors.Analyses.SavedModels.Planned;
 
 /// <summary>Applies a forecast to a table, and can continue each series until one horizon after its last label.</summary>
-internal sealed partial class ForecastPredictor : TablePredictor
+internal sealed class ForecastPredictor : TablePredictor
 {
     private readonly PlanFeatures _features;
     private readonly SeriesPlan _series;
+    private readonly ForecastTimes _times;
     private readonly string _source, _label;
 
     // The rows without a label that have been predicted.
     private long _forecastRows;
-    private bool _hasOffsets;
 
     /// <param name="kept">The columns whose cells are copied to the output, after the series and the time.</param>
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
@@ -21,6 +20,7 @@ internal sealed partial class ForecastPredictor : TablePredictor
     {
         (_features, _series) = ((PlanFeatures)model.Features, series);
         (_source, _label) = (table.Profile.Source, model.Schema.Label.Name);
+        _times = new ForecastTimes(_features, series, _source);
     }
 
     /// <summary>Whether it also predicts times that the table does not have.</summary>
@@ -36,19 +36,13 @@ internal sealed partial class ForecastPredictor : TablePredictor
     protected override double[] Score(InputBlock block, List<EncodedRow> read)
     {
         (double[] times, double[] keys) = (_features.ReadTimes(block), _features.NumberSeries(block));
-        int[][] allSeries = [.. Enumerable.Range(0, block.Count).Where(row => double.IsFinite(times[row]))
-            .GroupBy(row => keys[row], (_, rows) => rows.ToArray())];
         int[] labelled = [.. Enumerable.Range(0, block.Count).Where(row => block.Problems[row] is null && HasLabel(block, row))];
         RequireSeparateSeries(labelled.Select(row => (keys[row], times[row], block.Truths[row])));
-        RequireSpacing(allSeries, times);
-
-        string lastTime = read[^1].Kept[Kept.ToList().FindIndex(column => DataRequest.Names([_series.Time], column))];
-        _hasOffsets = Offset().IsMatch(lastTime);
-        string? format = _hasOffsets ? "yyyy-MM-ddTHH:mm:ss'Z'" : _series.FindFormat(times[^1], lastTime);
-        foreach (int[] rows in ContinuesSeries && KnownInAdvance is [] ? allSeries : [])
+        int timePlace = Kept.ToList().FindIndex(column => DataRequest.Names([_series.Time], column));
+        FutureTime[] future = _times.Review(block, [.. read.Select(row => row.Kept[timePlace])]);
+        if (ContinuesSeries && KnownInAdvance is [])
         {
-            string key = _series.Key is null ? "" : block.Written[rows[0]][^1];
-            read.AddRange(ListFuture(block, rows, times).Select(time => AddRow(block, key, time, format)));
+            read.AddRange(future.Select(time => AddRow(block, time)));
         }
 
         double[] scores = base.Score(block, read);
@@ -56,9 +50,6 @@ internal sealed partial class ForecastPredictor : TablePredictor
         _forecastRows += Enumerable.Range(0, block.Count).Count(row => block.Problems[row] is null && !HasLabel(block, row));
         return scores;
     }
-
-    [GeneratedRegex(@":\d\d(\.\d+)? ?[+-]\d\d(:?\d\d)?$")]
-    private static partial Regex Offset();
 
     private static bool HasLabel(InputBlock block, int row) => !double.IsNaN(block.Truths[row]);
 
@@ -92,48 +83,21 @@ internal sealed partial class ForecastPredictor : TablePredictor
         }
     }
 
-    private void RequireSpacing(int[][] allSeries, double[] times)
-    {
-        double[] gaps =
-        [
-            .. allSeries.Select(rows => rows.Select(row => _series.ToSteps(times[row])).Distinct().Order().ToArray())
-                .SelectMany(steps => steps.Zip(steps.Skip(1), (before, after) => after - before)).Order(),
-        ];
-        if (gaps is not [] && gaps[gaps.Length / 2] is (< 0.5 or > 1.9) and var spacing && times.Length > _series.Window / 4)
-        {
-            throw new MalformedInputException(_source, $"its rows are {_series.Describe(spacing)} apart, but the model has "
-                + $"learnt from rows that are {_series.Describe(1)} apart. Give it such rows.");
-        }
-    }
-
-    /// <summary>Returns the times after the last row of a series, until one horizon after its last label.</summary>
-    private IEnumerable<double> ListFuture(InputBlock block, int[] rows, double[] times)
-    {
-        if (rows.Where(row => HasLabel(block, row)).Max(row => (double?)times[row]) is not { } known)
-        {
-            return [];
-        }
-
-        double end = _series.ToSteps(rows.Max(row => times[row]));
-        return Enumerable.Range(1, _series.Horizon).Select(step => _series.Advance(known, step))
-            .Where(time => _series.ToSteps(time) > end + 0.5);
-    }
-
-    private EncodedRow AddRow(InputBlock block, string key, double time, string? format)
+    private EncodedRow AddRow(InputBlock block, FutureTime time)
     {
         string FormatCell(string column)
         {
             if (DataRequest.Names([_series.Time], column))
             {
-                return _series.FormatTime(time, format);
+                return time.Text;
             }
 
-            return DataRequest.Names([_series.Key ?? ""], column) ? key : "";
+            return DataRequest.Names([_series.Key ?? ""], column) ? time.Key : "";
         }
 
         Span<double> values = block.GetValues(block.Add([.. _features.WrittenColumns.Select(FormatCell)]));
         values.Fill(double.NaN);
-        values[Array.IndexOf(_features.Sources, _series.Time)] = time;
+        values[Array.IndexOf(_features.Sources, _series.Time)] = time.Cell;
         return new EncodedRow(0, [.. Kept.Select(FormatCell)]);
     }
 
@@ -146,10 +110,9 @@ internal sealed partial class ForecastPredictor : TablePredictor
             yield return $"{History} early rows serve only as history";
         }
 
-        if (_hasOffsets)
+        foreach (string note in _times.Describe())
         {
-            yield return $"warning: the offsets in {series.Time} convert it to UTC. If the training tables had "
-                + "local times without offsets, the forecast is wrong; remove them here too";
+            yield return note;
         }
 
         if (_forecastRows > 0)

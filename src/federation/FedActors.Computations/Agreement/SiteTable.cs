@@ -63,6 +63,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool StaggersTrees { get; init; }
 
+    /// <summary>Whether the node can forecast every step from the latest rows. Nodes of earlier releases cannot.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ForecastsFromOrigin { get; init; }
+
     /// <summary>Whether a model's test rows have groups or times. It is null for analyses, and from earlier releases.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? HasDependentRows { get; init; }

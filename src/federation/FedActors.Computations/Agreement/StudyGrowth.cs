@@ -115,6 +115,11 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
                 + "this site does not. Correct its data.csv.label or data.csv.regression, and restart the node.");
         }
 
+        if (study.ForecastsFromOrigin && !table.ForecastsFromOrigin)
+        {
+            throw new AgreementException("its node is of an earlier release, which cannot make this run's forecasts. Upgrade it.");
+        }
+
         if (table.HoldOut is { IsNeeded: true } && run.Study!.HoldsOut && !study.SharesHoldOut)
         {
             throw new AgreementException($"its groups or repeated rows need data.split = shared. {NewRun}.");

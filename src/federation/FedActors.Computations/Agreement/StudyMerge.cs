@@ -104,6 +104,13 @@ internal sealed class StudyMerge
             _notes.Add(series);
         }
 
+        if (_plan.Forecasts && !ForecastsFromOrigin)
+        {
+            string[] older = [.. _sites.Where(each => !each.Table.ForecastsFromOrigin).Select(each => each.Site)];
+            _notes.Add($"the forecast uses only rows that are a whole horizon old, because {SchemaMerge.Have(older)} a node of an "
+                + "earlier release. Upgrade all nodes for better forecasts with intervals");
+        }
+
         var study = new Study(columns, names)
         {
             CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0,
@@ -117,12 +124,15 @@ internal sealed class StudyMerge
                 && _sites.Any(each => each.Table.HasDependentRows == true),
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
             StaggersTrees = _plan is { TrainsModel: true, Privacy: null } && _sites.All(each => each.Table.StaggersTrees),
+            ForecastsFromOrigin = ForecastsFromOrigin,
             LacksTrial = _plan.ChoosesTrees && _sites.Any(each => !each.Table.GrowsTrial),
         };
         return new SplitAgreement(_sites).Apply(_plan, study);
     }
 
     private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);
+
+    private bool ForecastsFromOrigin => _plan.Forecasts && _sites.All(each => each.Table.ForecastsFromOrigin);
 
     private Finding[] FindOtherUnits(IEnumerable<string> columns) =>
         UnitCheck.Find(_sites.Select(each => (each.Site, each.Table.ListMagnitudes())), columns);

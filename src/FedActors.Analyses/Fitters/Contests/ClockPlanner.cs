@@ -1,0 +1,90 @@
+using FedActors.Analyses.Features;
+
+namespace FedActors.Analyses.Fitters.Contests;
+
+/// <summary>Chooses the clock of a series, and counts the horizon in its steps.</summary>
+internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
+{
+    private const double Day = SeriesPlan.SecondsPerDay, Month = SeriesPlan.SecondsPerMonth;
+
+    /// <summary>Returns a plan without key, season and window, or null if the rows have no usable order in time.</summary>
+    /// <exception cref="AnalysisException">The run has a horizon, but the rows cannot be forecast.</exception>
+    public SeriesPlan? Plan()
+    {
+        bool forecasts = problem.Options.Horizon is not null;
+        if (forecasts && FindObstacle() is { } obstacle)
+        {
+            throw new AnalysisException(obstacle);
+        }
+
+        if (problem.Time is not { } time || survey.Step == 0)
+        {
+            return null;
+        }
+
+        (SeriesClock clock, double step) = ChooseClock(time);
+        int horizon = forecasts ? CountHorizon(time, clock, step) : 0;
+        return new SeriesPlan(time.Name, clock, step, horizon);
+    }
+
+    /// <summary>Returns the lengths in steps of the day, the week and the year, as far as they are whole.</summary>
+    public static IEnumerable<int> ListSeasons(SeriesClock clock, double step)
+    {
+        double[] lengths = clock switch
+        {
+            SeriesClock.Seconds => [Day, 7 * Day, 364 * Day],
+            SeriesClock.Months => [12 * Month],
+            _ => [],
+        };
+        return lengths.Select(length => length / step)
+            .Where(steps => steps is >= 2 and < int.MaxValue && Math.Abs(steps - Math.Round(steps)) < 0.01)
+            .Select(steps => (int)Math.Round(steps));
+    }
+
+    /// <summary>Returns why the rows cannot be forecast, or null.</summary>
+    public string? FindObstacle()
+    {
+        string? time = problem.Options.TimeColumn;
+        if (problem.Time is null || survey.Step == 0)
+        {
+            return $"a forecast needs several different times in each series, but \"{time}\" has too few.";
+        }
+
+        if (survey.HasEvents)
+        {
+            return $"many rows have the same \"{time}\" as another row, but another \"{problem.Raw.Label.Name}\". If a table has "
+                + "several series, such as one for each machine, name the column that tells them apart in model.series. If "
+                + "its rows are events, add them up for each hour or day.";
+        }
+
+        return survey.StepSpread <= survey.Step / 5 ? null : $"the sites' rows are differently spaced in \"{time}\", as hourly "
+            + "and daily rows are. Bring the tables to one spacing, or leave the other sites out.";
+    }
+
+    private (SeriesClock Clock, double Step) ChooseClock(StudyColumn time)
+    {
+        if (!time.IsDate)
+        {
+            return (SeriesClock.Plain, survey.Step);
+        }
+
+        double months = Math.Round(survey.Step / Month);
+        bool isMonthly = months >= 1 && Math.Abs(survey.Step - (months * Month)) < 1.5 * Day;
+        return isMonthly ? (SeriesClock.Months, months * Month) : (SeriesClock.Seconds, Math.Max(1, Math.Round(survey.Step)));
+    }
+
+    private int CountHorizon(StudyColumn time, SeriesClock clock, double step)
+    {
+        ForecastSpan horizon = ForecastSpan.Parse(problem.Options.Horizon!)!;
+        if (time.IsDate != horizon.UnitSeconds is not null)
+        {
+            string needed =
+                time.IsDate ? "dates, so the horizon needs a unit, as in 7d" : "numbers, so the horizon must be a bare number";
+            throw new AnalysisException($"\"{time.Name}\" holds {needed}.") { Setting = "horizon" };
+        }
+
+        // Rounding up keeps every feature at least a horizon old. Months differ by a few days.
+        double steps = horizon.Amount * (horizon.UnitSeconds ?? 1) / step;
+        return (int)Math.Clamp(Math.Ceiling(steps - (clock == SeriesClock.Months ? 0.1 : 1e-6)), 1, int.MaxValue / 32);
+    }
+}
