@@ -31,7 +31,7 @@ internal static class StudyDescription
         ChecksOutcomes = true,
         ChecksEvents = true,
         StaggersTrees = table.Options.Label is not null,
-        ForecastsFromOrigin = table.Series is not null,
+        ForecastsFromOrigin = table.Times is not null,
         GrowsTrial = table.Options.Label is not null,
         HasDependentRows = table is { Options.Label: null, Sides: null } ? null
             : table.Groups is not null || table.Times is not null,
