@@ -1,3 +1,5 @@
+using FedActors.Analyses.Smoothing;
+
 namespace FedActors.Analyses.Features;
 
 /// <summary>
@@ -11,12 +13,28 @@ internal sealed record FeaturePlan(
 {
     private const int SeasonsMax = 16;
 
+    /// <summary>Whether each step of a forecast reads the latest rows. In release 0.6.0, all are a horizon old.</summary>
+    public bool StartsAtOrigin { get; init; }
+
+    /// <summary>
+    /// Null unless a number is forecast from the origin. The model then learns the scaled errors of exponential smoothing, and
+    /// the figures in <see cref="Label"/> describe those.
+    /// </summary>
+    public SmoothingRules? Smoothing { get; init; }
+
+    /// <summary>The steps of history that a forecast needs for its first step.</summary>
+    [JsonIgnore]
+    public int HistoryMin => StartsAtOrigin ? Series!.Window : Series!.Horizon + Series.Window;
+
+    [JsonIgnore]
+    public bool IsNonNegative => Smoothing?.IsAmount ?? Label.IsNonNegative;
+
     [JsonIgnore]
     public bool ReadsPast => Features.Any(feature => feature.ReadsPast);
 
-    /// <summary>Whether predictions start from the level of each row's series.</summary>
+    /// <summary>Whether predictions start from the mean of a window, as the forecasts of release 0.6.0 do.</summary>
     [JsonIgnore]
-    public bool HasLevel => Series is { Horizon: > 0 } && Label.Classes == 0;
+    public bool HasLevel => Series is { Horizon: > 0 } && Label.Classes == 0 && !StartsAtOrigin;
 
     
 
@@ -44,12 +62,23 @@ internal sealed record FeaturePlan(
             return "the series has no valid time column";
         }
 
+        if ((StartsAtOrigin && Series is not { Horizon: > 0 }) || (Smoothing is { } rules && !(rules.IsValid && StartsAtOrigin)))
+        {
+            return "the forecast has no horizon or an invalid season";
+        }
+
         return Features.All(IsValid) ? null : "a feature does not fit the columns";
     }
 
     private bool IsValid(PlannedFeature feature)
     {
-        bool readsLabel = feature.Column == Label.Column.Name && feature.ReadsPast && Series is { Horizon: > 0 };
+        if (feature.NeedsSmoothing && Smoothing is null)
+        {
+            return false;
+        }
+
+        bool readsOnlyPast = feature.ReadsPast && feature.Kind < FeatureKind.Departure;
+        bool readsLabel = feature.Column == Label.Column.Name && readsOnlyPast && Series is { Horizon: > 0 };
         bool readsInput = Inputs.Any(column => !column.IsText && column.Name == feature.Column);
         bool looksBack = feature is { Lag: >= 0, Length: >= 0, Season: >= 0 } && (!feature.ReadsPast || Series is not null);
         bool isBounded = feature.Levels is >= 0 and <= short.MaxValue

@@ -3,14 +3,25 @@ namespace FedActors.Analyses.Features;
 /// <summary>Says in a few sentences what a feature plan computes.</summary>
 internal static class FeatureText
 {
-    public static IEnumerable<string> Describe(FeaturePlan plan)
+    /// <param name="isSimple">Whether the model reads no feature.</param>
+    public static IEnumerable<string> Describe(FeaturePlan plan, bool isSimple)
     {
         string label = plan.Label.Column.Name;
         if (plan.Series is { Horizon: > 0 } series)
         {
             string each = series.Key is null ? "" : $" for each {series.Key}";
             yield return $"It forecasts {label}{each} up to {series.Describe(series.Horizon)} ahead, in steps of "
-                + $"{series.Describe(1)}, from at least {series.Describe(series.Horizon + series.Window)} of recent rows.";
+                + $"{series.Describe(1)}, from at least {series.Describe(plan.HistoryMin)} of recent rows.";
+        }
+
+        if (plan.Smoothing is not null && !isSimple)
+        {
+            yield return "It corrects the exponential smoothing of each series.";
+        }
+
+        if (plan.Smoothing is { SharedSeason: { } season })
+        {
+            yield return $"The sites share a season of {plan.Series!.Describe(season.Length)}, on which smoothing builds.";
         }
 
         string?[] parts =
@@ -22,12 +33,12 @@ internal static class FeatureText
                 .Select(each => each.Column)),
             Name("the words of", plan.Words.Select(words => words.Column)),
         ];
-        if (parts.Any(part => part is not null))
+        if (parts.Any(part => part is not null) && !isSimple)
         {
             yield return $"Its features include {string.Join("; ", parts.OfType<string>())}.";
         }
 
-        if (plan.Label.IsNonNegative)
+        if (plan.IsNonNegative)
         {
             yield return $"It never predicts below zero, because no site has a negative value in {label}.";
         }

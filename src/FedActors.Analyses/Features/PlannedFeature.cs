@@ -27,7 +27,10 @@ internal sealed record PlannedFeature(FeatureKind Kind, string Column)
     public float[]? Knots { get; init; }
 
     [JsonIgnore]
-    public bool ReadsPast => Kind is FeatureKind.Past or FeatureKind.Mean or FeatureKind.Spread or FeatureKind.SeasonalMean;
+    public bool ReadsPast => Kind >= FeatureKind.Past;
+
+    [JsonIgnore]
+    public bool NeedsSmoothing => Kind >= FeatureKind.Steadiness || Reference == FeatureReference.Smoothing;
 
     /// <summary>Trees find these combinations themselves, and would overfit their many levels.</summary>
     [JsonIgnore]
@@ -57,6 +60,21 @@ internal enum FeatureKind
 
     /// <summary>The mean of the values at the same point of earlier seasons.</summary>
     SeasonalMean,
+
+    /// <summary>The logarithm of the steps since the origin.</summary>
+    Step,
+
+    /// <summary>The smoothed forecast of an amount over its error, on a logarithmic scale.</summary>
+    Steadiness,
+
+    /// <summary>The scaled error of smoothing at the origin, which fades with the steps.</summary>
+    LastError,
+
+    /// <summary>The scaled difference of a planned value from its own smoothed forecast, which the label's implies.</summary>
+    Departure,
+
+    /// <summary>That difference, in the unit in which it changes an amount by a fixed share.</summary>
+    ProportionalDeparture,
 }
 
 /// <summary>What a feature of the past is measured against. That lets series of different levels share one model.</summary>
@@ -73,4 +91,7 @@ internal enum FeatureReference
 
     /// <summary>The feature is the logarithm of the ratio to the series' level.</summary>
     LevelRatio,
+
+    /// <summary>The feature is the difference from the smoothed forecast, in units of that forecast's error.</summary>
+    Smoothing,
 }

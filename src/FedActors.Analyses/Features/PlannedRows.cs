@@ -10,9 +10,13 @@ internal sealed record PlannedRows(
     /// <summary>Null if the plan has no series, and for a subset.</summary>
     public SeriesHistory? History { get; private init; }
 
-    public static PlannedRows Compute(FeaturePlan plan, ISiteData rows)
+    /// <inheritdoc cref="SeriesHistory.SimpleForecasts"/>
+    public SimpleForecast[]? Simple { get; private init; }
+
+    /// <param name="history">Decides the origins in a series; null for those of a prediction.</param>
+    public static PlannedRows Compute(FeaturePlan plan, ISiteData rows, SeriesHistory? history = null)
     {
-        SeriesHistory? history = plan.Series is null ? null : new SeriesHistory(plan, rows);
+        history ??= plan.Series is null ? null : new SeriesHistory(plan, new SeriesTable(plan, rows));
         double[] ComputeOne(PlannedFeature feature)
         {
             if (feature.ReadsPast)
@@ -29,7 +33,10 @@ internal sealed record PlannedRows(
         Dictionary<string, string[]> texts = plan.Inputs.Where(column => column.IsText)
             .ToDictionary(column => column.Name, column => rows.TextsOf(column.Name) ?? [.. Enumerable.Repeat("", rows.Rows)]);
         double[]? levels = plan.HasLevel ? history!.ComputeLevels() : null;
-        return new PlannedRows(rows.Rows, [.. plan.Features.Select(ComputeOne)], texts, levels) { History = history };
+        return new PlannedRows(rows.Rows, [.. plan.Features.Select(ComputeOne)], texts, levels)
+        {
+            History = history, Simple = history?.SimpleForecasts,
+        };
     }
 
     /// <summary>The name under which trees read a feature.</summary>
@@ -40,7 +47,10 @@ internal sealed record PlannedRows(
         T[] Pick<T>(T[] all) => Array.ConvertAll(rows, row => all[row]);
         return new PlannedRows(
             rows.Length, Array.ConvertAll(Features, Pick), Texts.ToDictionary(each => each.Key, each => Pick(each.Value)),
-            Levels is null ? null : Pick(Levels));
+            Levels is null ? null : Pick(Levels))
+        {
+            Simple = Simple is null ? null : Pick(Simple),
+        };
     }
 
     /// <summary>Returns the features under the names that trees use.</summary>

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Smoothing;
+
 namespace FedActors.Analyses.Features;
 
 /// <summary>
@@ -37,6 +39,9 @@ internal sealed class Track
             (_sums[at + 1], _squares[at + 1]) = (_sums[at] + difference, _squares[at] + (difference * difference));
         }
     }
+
+    /// <summary>The time of the first value; NaN if there is none.</summary>
+    public double Start => _times is [var first, ..] ? first : double.NaN;
 
     /// <summary>The time of the last value; NaN if there is none.</summary>
     public double End => _times is [.., var last] ? last : double.NaN;
@@ -82,7 +87,25 @@ internal sealed class Track
         return sum / count;
     }
 
-    private int CountUntil(double end)
+    /// <summary>Returns the value at a time's point of the latest known season, or else the latest value.</summary>
+    public double RepeatSeason(double time, double end, int season)
+    {
+        double repeated = Near(StepBack(time, end, Math.Max(1, season)), end);
+        return double.IsNaN(repeated) ? Latest(end) : repeated;
+    }
+
+    /// <summary>Goes back from a time by whole seasons, until it is known.</summary>
+    public static double StepBack(double time, double end, int season) =>
+        time - (season * Math.Ceiling(((time - end) / season) - 1e-9));
+
+    public double GetTime(int index) => _times[index];
+
+    public SmoothedSeries Smooth(SmoothingRules rules, int horizon) => new(_times, _values, rules, horizon);
+
+    public Detrended? Detrend(double end, SmoothingRules rules) =>
+        Detrended.Compute(_times.AsSpan(..CountUntil(end)), _values.AsSpan(..CountUntil(end)), rules);
+
+    public int CountUntil(double end)
     {
         int found = Array.BinarySearch(_times, end + Slack);
         return found >= 0 ? found + 1 : ~found;

@@ -38,6 +38,15 @@ internal enum CandidateKind
 
     [JsonStringEnumMemberName("average")]
     Average,
+
+    [JsonStringEnumMemberName("smoothing")]
+    Smoothing,
+
+    [JsonStringEnumMemberName("last-value")]
+    LastValue,
+
+    [JsonStringEnumMemberName("last-season")]
+    LastSeason,
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<GrowthEnd>))]

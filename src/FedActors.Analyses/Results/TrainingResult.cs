@@ -27,12 +27,24 @@ internal sealed record TrainingResult(int Iterations, int Kept, IReadOnlyList<Fe
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ContestResult? Contest { get; init; }
 
+    /// <summary>A forecast's test errors by the steps since its origin; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StepError>? Steps { get; init; }
+
+    /// <summary>The length of one of those steps, such as "1 day".</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? StepLength { get; init; }
+
     /// <summary>How far the run got, or null if it finished.</summary>
     public PartialTrees? Partial { get; init; }
 
     /// <summary>How good the final model is; null in partial results and in those of earlier releases.</summary>
     public ModelSummary? Summary { get; init; }
 }
+
+/// <summary>The RMSE, or for classes the error rate, of the model and the simple methods in a range of steps.</summary>
+internal sealed record StepError(
+    int First, int Last, long Rows, double Model, double LastValue, double? LastSeason, double? Smoothing);
 
 /// <summary>The completed and the planned iterations of a run that ended without a final result.</summary>
 internal sealed record PartialTrees(int Trees, int TreesMax)

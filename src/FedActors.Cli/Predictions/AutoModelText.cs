@@ -17,9 +17,14 @@ internal static class AutoModelText
         Line($"model {file.Digest}");
         Line($"automatic model: {Figures.Count(model.Weights.Count(weight => weight != 0), "linear weight")} and "
             + $"{Figures.Count(model.Trees.Count, "tree")}, with the {SettingType.Kebab(model.Link)} link");
+        if (plan.Smoothing is not null)
+        {
+            Line($"simple method: {SettingType.Kebab(model.Start)}");
+        }
+
         string target = plan.Label.Column.Levels is { } classes ? CardText.Some(classes) : "a number";
         Line($"predicts {plan.Label.Column.Name}: {target}");
-        FeatureText.Describe(plan).ToList().ForEach(Line);
+        FeatureText.Describe(plan, model.IsSimple).ToList().ForEach(Line);
         var table = new FittedTable(("column", 0), ("type", 1), ("features", 2));
         foreach (StudyColumn column in plan.Series is { Horizon: > 0 } ? plan.Inputs.Prepend(plan.Label.Column) : plan.Inputs)
         {

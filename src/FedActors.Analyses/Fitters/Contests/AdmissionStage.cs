@@ -33,7 +33,7 @@ internal sealed class AdmissionStage(ContestProblem problem) : IContestStage<Wit
         ContestRows rows = problem.RowsOf(query, data);
         RequireSpacing(rows.Basis.Plan, data);
         CensusStage.CountLabels(problem, rows, sum);
-        if (rows.Basis.Plan.Label.IsNonNegative && rows.Labels.Any(label => label < 0))
+        if (rows.Basis.Plan.IsNonNegative && rows.Outcomes.Any(label => label < 0))
         {
             sum.Integers(NegativeSites)[0] = problem.MayRestart ? 1 : throw new DisclosureException(
                 "the site has negative labels, which this run's model cannot predict. Start a run with this site present");

@@ -1,5 +1,5 @@
 using FedActors.Analyses.Features;
-using FedActors.Analyses.Numerics;
+using FedActors.Analyses.Fitters.Contests.Forecasts;
 using FedActors.Analyses.SavedModels.AutoModels;
 
 namespace FedActors.Analyses.Fitters.Contests;
@@ -18,12 +18,15 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
     /// <summary>Whether every site could repeat an earlier label for all its test rows.</summary>
     public bool HasBaselines { get; init; }
 
+    /// <inheritdoc cref="TrainingResult.Steps"/>
+    public StepError[]? Steps { get; init; }
+
     /// <summary>Returns the table's columns that have features. The label is among them if its past is.</summary>
     public static string[] ListColumns(FeaturePlan plan) =>
         [.. plan.Features.Select(feature => feature.Column).Concat(plan.Words.Select(words => words.Column)).Distinct()];
 
-    public static SumLayout Layout(FeaturePlan plan) =>
-        new SumLayout().Fixed(Sizes, 2).Exact(Shuffled, ListColumns(plan).Length).Exact(Baselines, 2);
+    public static SumLayout Layout(FeaturePlan plan) => StepScoring.AddTo(
+        new SumLayout().Fixed(Sizes, 2).Exact(Shuffled, ListColumns(plan).Length).Exact(Baselines, 2), plan);
 
     public static void Answer(ContestRows rows, PlannedScorer scorer, SumWriter sum)
     {
@@ -36,6 +39,7 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
         sum.Integers(Sizes)[0] = test.Length;
         AddRises(rows, scorer, test, sum.Values(Shuffled));
         sum.Integers(Sizes)[1] = TryAddBaselines(rows, test, sum.Values(Baselines)) ? 0 : 1;
+        StepScoring.Answer(rows, scorer, test, sum);
     }
 
     public static Appraisal Read(FeaturePlan plan, SumReader total)
@@ -46,6 +50,7 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
             sizes[0], [.. total.Values(Shuffled).Select(rise => rise / rows)], baselines[0] / rows, baselines[1] / rows)
         {
             HasBaselines = plan.Series is not null && sizes[1] == 0,
+            Steps = StepScoring.Read(plan, total),
         };
     }
 
@@ -69,7 +74,12 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
                 [.. plan.Features.Select((feature, index) => (feature.Column == column ? other : own).Features[index])],
                 own.Texts.ToDictionary(text => text.Key, text => text.Key == column ? other.Texts[column] : text.Value),
                 column == plan.Label.Column.Name ? other.Levels : own.Levels);
-            rises[at] = (scorer.Measure(shuffled, labels) - intact) * test.Length / sample.Length;
+
+            // The label's past acts mainly through the smoothed forecast, which another row's replaces.
+            double[] targets = column == plan.Label.Column.Name && own.Simple is { } simple
+                ? [.. labels.Select((label, row) => label - simple[row].ToCorrection(other.Simple![row].Smoothed))]
+                : labels;
+            rises[at] = (scorer.Measure(shuffled, targets) - intact) * test.Length / sample.Length;
         }
     }
 
@@ -83,23 +93,20 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
         }
 
         double trainedUntil = rows.Training.Select(row => history.Times[rows.Sources[row]]).DefaultIfEmpty(double.NaN).Max();
-        double Miss(double guess, double truth) =>
-            plan.Label.Classes > 0 ? Math.Min(1, Math.Abs(guess - truth)) : Math.Pow(guess - truth, 2);
-        OrderlessSum lastValue = default, lastSeason = default;
-        double unit = Math.Pow(plan.Label.Deviation > 0 ? plan.Label.Deviation : 1, 2);
+        List<double> lastValue = [], lastSeason = [];
         foreach (int row in test)
         {
-            int source = rows.Sources[row], season = Math.Max(1, plan.Series.Season);
+            int source = rows.Sources[row];
             Track labels = history.TrackOf(plan.Label.Column.Name, source);
-            double time = history.Times[source], origin = plan.Series.Horizon > 0 ? history.OriginOf(source) : trainedUntil;
-            double last = labels.Latest(origin);
-            double repeated = labels.Near(time - (season * Math.Ceiling(((time - origin) / season) - 1e-9)), origin);
-            last = double.IsNaN(last) ? plan.Label.Mean : last;
-            lastValue.Add(Miss(last, rows.Labels[row]) / unit);
-            lastSeason.Add(Miss(double.IsNaN(repeated) ? last : repeated, rows.Labels[row]) / unit);
+            double origin = plan.Series.Horizon > 0 ? history.OriginOf(source) : trainedUntil;
+            double Miss(double guess) =>
+                StepScoring.MeasureMiss(plan.Label, double.IsNaN(guess) ? plan.Label.Mean : guess, rows.Outcomes[row]);
+            lastValue.Add(Miss(labels.Latest(origin)));
+            lastSeason.Add(Miss(labels.RepeatSeason(history.Times[source], origin, plan.Series.Season)));
         }
 
-        (errors[0], errors[1]) = (lastValue.Value * unit, lastSeason.Value * unit);
+        // Sorted terms have the same sum in any order of the rows.
+        (errors[0], errors[1]) = (lastValue.Order().Sum(), lastSeason.Order().Sum());
         return true;
     }
 }

@@ -26,19 +26,21 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
     public AnalysisResult Build()
     {
         Candidate Present(Candidate each) => each with { Loss = each.Loss is { } loss ? Loss.Present(loss) : null };
+        string measure = _plan.Smoothing is null ? Loss.MeasureName : "scaled RMSE";
         var contest = new ContestResult(
-            Loss.MeasureName, state.ValidationRows, [.. (state.Candidates ?? []).Select(Present)], Present(state.Winner!));
+            measure, state.ValidationRows, [.. (state.Candidates ?? []).Select(Present)], Present(state.Winner!));
         int iterations = model.Trees.Count / _plan.Label.Outputs;
         var training = new TrainingResult(iterations, iterations, RankColumns())
         {
             Contest = contest, Summary = AddBaselines(Summary), TestRows = Appraisal?.Rows ?? state.Labels!.TestRows,
             Partial = Summary is null ? PartialTrees.OfContest : null,
+            Steps = Appraisal?.Steps, StepLength = Appraisal?.Steps is null ? null : _plan.Series!.Describe(1),
         };
         string choice = IsDecided ? ContestText.DescribeWinner(contest, problem.Study) : ContestText.DescribeLeader(contest);
         string[] warnings = [.. ListWarnings()];
         return new AnalysisResult($"Automatic model for {_plan.Label.Column.Name}{(Summary is null ? " (partial)" : "")}")
         {
-            Method = string.Join(' ', [choice, .. FeatureText.Describe(_plan), .. ExplainAbsence()]),
+            Method = string.Join(' ', [choice, .. FeatureText.Describe(_plan, model.IsSimple), .. ExplainAbsence()]),
             Statistics = new Dictionary<string, double> { ["trainingRows"] = state.Survey.Roll?.Rows ?? state.Labels.Rows },
             Tables = contest.Candidates is [] ? null : [ContestText.Tabulate(contest)],
             Training = training,

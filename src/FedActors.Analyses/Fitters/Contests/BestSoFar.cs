@@ -18,6 +18,7 @@ internal sealed class BestSoFar(ContestProblem problem)
     public Decided? Find(ContestState state) => state switch
     {
         Decided done => done,
+        Challenging last => new Decided(last.Setup, last.Ranking, last.Model),
         FittingLinear when state.Memory.Best is { } earlier => problem.Recall<Decided>(earlier),
         ChoosingPenalties choice => ChoosePath(choice),
         RefittingLinear refit => StopRefit(refit),

@@ -3,6 +3,7 @@ using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
 using FedActors.Analyses.Pooling.Binning;
+using FedActors.Analyses.SavedModels.AutoModels;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Fitters.Contests;
@@ -72,8 +73,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
     public ContestState Update(TakingCensus state, SumReader total)
     {
         FeaturePlan plan = problem.LoadBasis(state.Plan).Plan;
-        RequireHistory(plan, LabelCensus.CountRows(total));
-        LabelCensus labels = LabelCensus.Read(problem.Raw, total);
+        LabelCensus labels = ReadLabels(plan, total);
         (float Mean, float Deviation)[] moments =
             [.. total.Values(Moments).Chunk(PooledMoments.Length).Select(PooledMoments.Read)];
         int bucketsMax = Math.Min(BucketsMax, WordWeightsMax / plan.Label.Outputs) / Math.Max(1, ListTexts(plan).Count());
@@ -90,14 +90,21 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         FoldTrial[] folds = ChooseFolds(problem.LoadBasis(key).Width, labels.Rows, total.Integers(Folds));
         EdgeSearch[] searches = [.. plan.SelectNumbers().Select(EdgeSearch.Start)];
         SiteRoll? roll = problem.HasFixedSites ? null : new SiteRoll(problem.ListPresent(), labels.Rows, labels.Classes);
+        if (plan.Smoothing is not null && folds is [] && (problem.Options.Known is [] || AreFew(labels.Rows)))
+        {
+            // Nothing could show that a correction helps.
+            var setup = new ContestSetup(state.Survey with { Roll = roll }, key, labels, folds, Edges: "");
+            string model = problem.Store(PlannedModel.CreateSimple(SimpleMethod.Smoothing), ContestJson.Default.PlannedModel);
+            return new Decided(setup, new Ranking([], new Candidate(CandidateKind.Smoothing, Loss: null)), model);
+        }
+
         var next =
             new FindingEdges(state.Survey with { Roll = roll }, key, labels with { Mean = plan.Label.Mean }, folds, searches);
         return EdgeStage.Continue(problem, next);
     }
 
-    /// <summary>A site that has missed the survey may need another plan.</summary>
     public ContestState? Regroup(TakingCensus state, CohortChange change) =>
-        problem.ListPresent().Except(state.Survey.Roll!.Sites).Any() ? new Surveying(state.Survey.LabelRange) : state;
+        SurveyStage.RepeatForNewcomer(problem, state.Survey) ?? state;
 
     private static IEnumerable<string> ListTexts(FeaturePlan plan) =>
         plan.Inputs.Where(column => column.IsText).Select(column => column.Name);
@@ -121,12 +128,26 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         }
     }
 
+    private bool AreFew(long rows) => rows < Math.Max(RowsMin, problem.Raw.LeafRowsMin);
+
+    /// <summary>Smoothing needs no training rows.</summary>
+    private LabelCensus ReadLabels(FeaturePlan plan, SumReader total)
+    {
+        if (plan.Smoothing is not null && AreFew(LabelCensus.CountRows(total)))
+        {
+            return LabelCensus.ReadPart(problem.Raw, total);
+        }
+
+        RequireHistory(plan, LabelCensus.CountRows(total));
+        return LabelCensus.Read(problem.Raw, total);
+    }
+
     private static void RequireHistory(FeaturePlan plan, long rows)
     {
         if (plan.Series is { Horizon: > 0 } series && rows < RowsMin)
         {
             throw new AnalysisException($"the series are too short. Each row that the model learns from needs "
-                + $"{series.Describe(series.Horizon + series.Window)} of history, and fewer than {RowsMin} have that. Add "
+                + $"{series.Describe(plan.HistoryMin)} of history, and fewer than {RowsMin} have that. Add "
                 + "earlier rows, or shorten the horizon.");
         }
     }
@@ -148,7 +169,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
             bool isExposed = people < problem.Study.CellMin
                 || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < problem.Study.MaskedSitesMin);
             bool isNeeded = folds.Sum(each => each.Rows) < rowsWanted && folds.Count < foldsMax;
-            if (!isExposed && isNeeded && trainingRows - rows >= Math.Max(RowsMin, problem.Raw.LeafRowsMin))
+            if (!isExposed && isNeeded && !AreFew(trainingRows - rows))
             {
                 folds.Add(new FoldTrial(fold, rows, (int)sites));
             }

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Fitters.Contests.Forecasts;
 using FedActors.Analyses.Fitters.Contests.States;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
@@ -25,6 +26,8 @@ internal sealed class Contest(ContestProblem problem, Func<Decided, AnalysisResu
         [ContestStage.TreeRefit] = new TreeStage(problem),
         [ContestStage.Admission] = new AdmissionStage(problem),
         [ContestStage.Handover] = new HandoverStage(problem),
+        [ContestStage.Season] = new SeasonStage(problem),
+        [ContestStage.Challenge] = new ChallengeStage(problem),
     };
 
     private readonly Reopening _reopening = new(problem);

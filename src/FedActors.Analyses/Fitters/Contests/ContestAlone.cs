@@ -26,12 +26,14 @@ internal static class ContestAlone
                 ISiteData own =
                     new UncheckedRows(data, staysAtSite: true).Subset([.. Enumerable.Range(0, data.Rows).Except(test)]);
                 (FeaturePlan plan, PlannedModel model) = Train(problem, own, cancellation);
-                return new(
-                    new PlannedScorer(plan, model).Predict(PlannedRows.Compute(plan, data).Subset(test)), federated.Outcomes);
+                SeriesHistory? history =
+                    plan.Series is { } series ? new(plan, new SeriesTable(plan, data), new StepRange(1, series.Horizon)) : null;
+                PlannedRows features = PlannedRows.Compute(plan, data, history).Subset(test);
+                return new(new PlannedScorer(plan, model).Predict(features), federated.Outcomes);
             }
 
             return TestComparison.Of(
-                federated.Target, rows.SelectLabels(rows.Training), federated.Outcomes,
+                federated.Target, rows.SelectOutcomes(rows.Training), federated.Outcomes,
                 Array.ConvertAll(test, row => groups[row]),
                 _ => (new Predicted(federated.Values, federated.Outcomes), PredictAlone()));
         };

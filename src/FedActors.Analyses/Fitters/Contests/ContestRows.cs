@@ -14,7 +14,7 @@ internal sealed class ContestRows
     public const int NoFold = -1;
 
     private readonly TreeProblem _raw;
-    private readonly ISiteData _table;
+    private readonly ISiteData _table, _columns;
     private readonly double[] _labels;
     private readonly bool _hidesSmallCells;
 
@@ -23,11 +23,12 @@ internal sealed class ContestRows
     {
         (_raw, Basis, _hidesSmallCells) = (raw, basis, PooledQuantiles.HidesSmallCells(data) && data.CellMin > 1);
         (_table, _labels) = (data, labels);
-        PlannedRows all = ComputeFeatures(ReadColumn);
-        History = all.History;
+        _columns = SelectColumns(ReadColumn);
+        Series = FindSeries();
+        History = DrawOrigins(Series);
         Sources = basis.Plan.Series is { Horizon: > 0 } ? FindForecastRows(data) : [.. Enumerable.Range(0, data.Rows)];
-        (Data, Planned) = Sources.Length == data.Rows ? (data, all) : (data.Subset(Sources), all.Subset(Sources));
-        Labels = Sources.Length == data.Rows ? labels : Array.ConvertAll(Sources, row => labels[row]);
+        Data = Sources.Length == data.Rows ? data : data.Subset(Sources);
+        Outcomes = Sources.Length == data.Rows ? labels : Array.ConvertAll(Sources, row => labels[row]);
     }
 
     public AdditiveBasis Basis { get; }
@@ -35,9 +36,17 @@ internal sealed class ContestRows
     /// <summary>The table's own columns.</summary>
     public ISiteData Data { get; }
 
-    public PlannedRows Planned { get; }
+    public PlannedRows Planned => field ??= ComputeFeatures(_columns, History);
 
-    public double[] Labels { get; }
+    /// <summary>The label's cells.</summary>
+    public double[] Outcomes { get; }
+
+    /// <summary>What the model learns: the outcomes, or the corrections that a smoothed forecast would need.</summary>
+    public double[] Labels =>
+        field ??= Planned.Simple?.Zip(Outcomes, (simple, outcome) => simple.ToCorrection(outcome)).ToArray() ?? Outcomes;
+
+    /// <summary>The whole table; null if the rows have no order in time.</summary>
+    public SeriesTable? Series { get; }
 
     /// <summary>The past of the whole table; null if the rows have no order in time.</summary>
     public SeriesHistory? History { get; }
@@ -92,7 +101,7 @@ internal sealed class ContestRows
     {
         int[] test = Divide(NoFold).HeldOut;
         double[] values = new PlannedScorer(Basis.Plan, model).Predict(Planned.Subset(test));
-        return HeldOut.Of(TrainedFolds.TargetOf(_raw.Classes), [new Predicted(values, SelectLabels(test))]).From(Data, test);
+        return HeldOut.Of(TrainedFolds.TargetOf(_raw.Classes), [new Predicted(values, SelectOutcomes(test))]).From(Data, test);
     }
 
     /// <summary>Returns a hash of each row's cells.</summary>
@@ -100,17 +109,49 @@ internal sealed class ContestRows
 
     public double[] SelectLabels(int[] rows) => Array.ConvertAll(rows, row => Labels[row]);
 
+    public double[] SelectOutcomes(int[] rows) => Array.ConvertAll(rows, row => Outcomes[row]);
+
+    /// <summary>Returns the features of some rows of a forecast from other origins, and the history with those origins.</summary>
+    public (PlannedRows Features, SeriesHistory History) MoveOrigins(int[] rows, StepRange steps)
+    {
+        int[] sources = Array.ConvertAll(rows, row => Sources[row]);
+        var history = new SeriesHistory(Basis.Plan, Series!, steps, sources);
+        return (PlannedRows.Compute(Basis.Plan, _columns, history).Subset(sources), history);
+    }
+
+    /// <summary>Smoothing takes time, so the plans of a contest share it.</summary>
+    private SeriesTable? FindSeries()
+    {
+        FeaturePlan plan = Basis.Plan;
+        if (plan.Smoothing is not { SharedSeason: var season })
+        {
+            return plan.Series is null ? null : new SeriesTable(plan, _columns);
+        }
+
+        object key = (_labels, plan.Series, plan.IsNonNegative, Sha256Digest.Of(PackedFloats.Pack(season ?? [])));
+        return _table.Cached(key, () => new SeriesTable(plan, _columns));
+    }
+
+    /// <summary>A row has one origin, so that it counts once in each sum and a longer horizon costs no more.</summary>
+    private SeriesHistory? DrawOrigins(SeriesTable? series) =>
+        series is null ? null : new SeriesHistory(Basis.Plan, series, new StepRange(1, Basis.Plan.Series!.Horizon));
+
+    private PlannedRows ComputeFeatures(ISiteData columns, SeriesHistory? history)
+    {
+        var all = PlannedRows.Compute(Basis.Plan, columns, history);
+        return Sources.Length == all.Count ? all : all.Subset(Sources);
+    }
+
     private double[] ReadColumn(string name) => name == _raw.Label.Name ? _labels : _table.ArrayOf(name);
 
-    private PlannedRows ComputeFeatures(Func<string, double[]> read)
+    private SiteData SelectColumns(Func<string, double[]> read)
     {
         string[] names = [.. Basis.Plan.Inputs.Select(column => column.Name).Union([_raw.Label.Name, Study.SeriesColumn])];
-        var columns = new SiteData(_table.Rows, names.ToDictionary(name => name, read))
+        return new SiteData(_table.Rows, names.ToDictionary(name => name, read))
         {
             Texts = names.Where(name => _table.TextsOf(name) is not null)
                 .ToDictionary(name => name, name => _table.TextsOf(name)!),
         };
-        return PlannedRows.Compute(Basis.Plan, columns);
     }
 
     private double[][] CapPast()
@@ -123,7 +164,8 @@ internal sealed class ContestRows
             return Planned.Features;
         }
 
-        PlannedRows past = ComputeFeatures(name => capped.GetValueOrDefault(name) ?? ReadColumn(name)).Subset(Sources);
+        SiteData columns = SelectColumns(name => capped.GetValueOrDefault(name) ?? ReadColumn(name));
+        PlannedRows past = ComputeFeatures(columns, DrawOrigins(new SeriesTable(Basis.Plan, columns)));
         return [.. Basis.Plan.Features.Select((feature, at) => (feature.ReadsPast ? past : Planned).Features[at])];
     }
 
@@ -131,10 +173,11 @@ internal sealed class ContestRows
     private int[] FindForecastRows(ISiteData data)
     {
         ulong[] contents = FoldDraw.ContentsOf(_raw.Study, data);
+        var nearest = new SeriesHistory(Basis.Plan, Series!, new StepRange(1, 1));
         return
         [
-            .. Enumerable.Range(0, data.Rows).Where(History!.HasHistory).OrderBy(row => contents[row])
-                .DistinctBy(row => (History.SeriesOf(row), History.Times[row])).Order(),
+            .. Enumerable.Range(0, data.Rows).Where(nearest.HasHistory).OrderBy(row => contents[row])
+                .DistinctBy(row => (nearest.SeriesOf(row), nearest.Times[row])).Order(),
         ];
     }
 

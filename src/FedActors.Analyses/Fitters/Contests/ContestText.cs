@@ -3,9 +3,16 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>The wording of a contest's outcome.</summary>
 internal static class ContestText
 {
-    public static string DescribeWinner(ContestResult contest, Study study) =>
-        $"The run chose {NameWinner(contest)}, and trained that on "
-        + (study.HasAbsences ? "each site's training rows while the site was present." : "all training rows.");
+    public static string DescribeWinner(ContestResult contest, Study study)
+    {
+        if (contest.Winner.Kind >= CandidateKind.Smoothing)
+        {
+            return $"The run chose {Name(contest.Winner)}, which is computed from the series at hand.";
+        }
+
+        return $"The run chose {NameWinner(contest)}, and trained that on "
+            + (study.HasAbsences ? "each site's training rows while the site was present." : "all training rows.");
+    }
 
     public static string DescribeLeader(ContestResult contest) =>
         $"The run ended early. Its best candidate so far was {NameWinner(contest)}.";
@@ -29,9 +36,13 @@ internal static class ContestText
         [.. contest.Candidates.Select(
             each => new[] { Name(each), Format(each.Loss!.Value), $"{each.Trees}", Remark(contest, each) })])
     {
-        Note = contest.Candidates.Count == 1
-            ? null
-            : "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
+        Note = contest.Candidates switch
+        {
+            [_] => null,
+            [{ Kind: CandidateKind.Smoothing }, ..] =>
+                "Lower is better, but smoothing stays unless another leads clearly. No test row influenced the choice.",
+            _ => "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
+        },
     };
 
     private static string Format(double loss) => loss is >= 1000 and < 1e9 ? $"{loss:0}" : $"{loss:G4}";
@@ -44,6 +55,9 @@ internal static class ContestText
             CandidateKind.Splines => "linear with splines",
             CandidateKind.Trees => "trees",
             CandidateKind.LinearAndTrees => "linear with trees on top",
+            CandidateKind.Smoothing => "exponential smoothing",
+            CandidateKind.LastValue => "the last value",
+            CandidateKind.LastSeason => "the last season",
             _ => "average of the last two",
         };
         return candidate.IsMultiplicative ? $"{name}, Poisson" : name;

@@ -1,4 +1,5 @@
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Smoothing;
 
 namespace FedActors.Analyses.Fitters.Contests;
 
@@ -26,12 +27,67 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
                 .Take(WindowedMax).SelectMany(column => PlanWindows(column.Name, series)));
         }
 
-        if (forecasts)
+        var plan = new FeaturePlan(label, inputs, features, Words: [], series);
+        plan = forecasts ? AddForecast(plan, series!) : plan;
+        return plan with { Features = [.. plan.Features.Distinct()] };
+    }
+
+    private FeaturePlan AddForecast(FeaturePlan plan, SeriesPlan series)
+    {
+        PlannedLabel label = plan.Label;
+        if (problem.Study.ForecastsFromOrigin)
         {
-            features.AddRange(label.Classes > 0 ? PlanPastClasses(label.Column, series!) : PlanPastValues(label, series!));
+            IEnumerable<PlannedFeature> kept = plan.Features.Where(each => !IsFinerThanStep(each, series));
+            plan = plan with { StartsAtOrigin = true, Features = [.. kept, new(FeatureKind.Step, label.Column.Name)] };
         }
 
-        return new FeaturePlan(label, inputs, [.. features.Distinct()], Words: [], series);
+        if (label.Classes > 0)
+        {
+            return plan with { Features = [.. plan.Features, .. PlanPastClasses(label.Column, series)] };
+        }
+
+        if (!plan.StartsAtOrigin)
+        {
+            return plan with { Features = [.. plan.Features, .. PlanPastValues(label, series)] };
+        }
+
+        int[] seasons = [.. ClockPlanner.ListSeasons(series.Clock, series.Step)
+            .Where(season => season <= series.Season && series.Season % season == 0)];
+        var rules = new SmoothingRules(label.IsNonNegative, seasons);
+        return plan with
+        {
+            Label = new PlannedLabel(label.Column, LabelKind.Number, Size: 0),
+            Smoothing = rules,
+            Features = [.. plan.Features, .. PlanCorrections(label.Column.Name, series, rules), .. PlanDepartures(plan, rules)],
+        };
+    }
+
+    /// <summary>The day on which a month happens to be dated says nothing about it.</summary>
+    private static bool IsFinerThanStep(PlannedFeature feature, SeriesPlan series) =>
+        series.Clock == SeriesClock.Months && feature.Column == series.Time && feature.Kind != FeatureKind.DayOfYear;
+
+    /// <summary>Offers other simple forecasts, towards which the model can move the smoothed one.</summary>
+    private static IEnumerable<PlannedFeature> PlanCorrections(string label, SeriesPlan series, SmoothingRules rules)
+    {
+        PlannedFeature[] others =
+        [
+            new(FeatureKind.Past, label),
+            .. from length in (int[])[ShortWindow, series.Window, 4 * series.Window]
+               select new PlannedFeature(FeatureKind.Mean, label) { Length = length },
+            .. from season in rules.Seasons
+               from count in (int[])[1, 7]
+               select new PlannedFeature(FeatureKind.SeasonalMean, label) { Season = season, Length = count },
+        ];
+        FeatureKind[] own = rules.IsAmount ? [FeatureKind.LastError, FeatureKind.Steadiness] : [FeatureKind.LastError];
+        return others.Select(feature => feature with { Reference = FeatureReference.Smoothing })
+            .Concat(own.Select(kind => new PlannedFeature(kind, label)));
+    }
+
+    private IEnumerable<PlannedFeature> PlanDepartures(FeaturePlan plan, SmoothingRules rules)
+    {
+        FeatureKind[] kinds = [FeatureKind.Departure, rules.IsAmount ? FeatureKind.ProportionalDeparture : FeatureKind.Past];
+        return plan.Inputs.Where(column => IsKnown(column) && column is { IsText: false, IsDate: false, Levels: null or [_, _] })
+            .Take(WindowedMax).SelectMany(column => kinds.Select(kind => new PlannedFeature(kind, column.Name)));
     }
 
     private static PlannedFeature Read(FeatureKind kind, StudyColumn column) =>
@@ -77,6 +133,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
         }
     }
 
+    /// <summary>The features of release 0.6.0, for a run with one of its nodes.</summary>
     private static IEnumerable<PlannedFeature> PlanPastValues(PlannedLabel label, SeriesPlan series)
     {
         string column = label.Column.Name;

@@ -7,7 +7,7 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
 {
     private const double Day = SeriesPlan.SecondsPerDay;
 
-    // A season is used if the series cover this many after the horizon.
+    // The window is a whole season if the series cover this many. Only a forecast from the origin can use fewer.
     private const double SeasonsMin = 3.5;
     private const int WindowMin = 4, WindowUsual = 16;
 
@@ -21,10 +21,16 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
         }
 
         (_, SeriesClock clock, double step, int horizon) = plan;
-        double steps = (survey.Period / step) - horizon;
+        bool startsAtOrigin = problem.Study.ForecastsFromOrigin;
+        double steps = (survey.Period / step) - (startsAtOrigin ? 0 : horizon), seasonsMin = startsAtOrigin ? 1 : SeasonsMin;
         int season = ClockPlanner.ListSeasons(clock, step)
-            .LastOrDefault(length => steps >= SeasonsMin * length && IsMain(length, step));
-        int window = season >= WindowMin ? season : (int)Math.Clamp(steps / 4, WindowMin, WindowUsual);
+            .LastOrDefault(length => steps >= seasonsMin * length && IsMain(length, step));
+        int window = (int)Math.Clamp(steps / 4, WindowMin, WindowUsual);
+        if (season >= WindowMin)
+        {
+            window = (int)Math.Clamp(steps / SeasonsMin, WindowMin, season);
+        }
+
         string? key =
             survey.HasSeveral || problem.Options.Series is not null ? problem.Options.Series ?? problem.Study.GroupName : null;
         return plan with { Key = key, Season = season, Window = window };

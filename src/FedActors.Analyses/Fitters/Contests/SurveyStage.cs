@@ -1,4 +1,5 @@
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Contests.Forecasts;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
@@ -26,6 +27,10 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
         SitesAgainstTrees,
         Length,
     }
+
+    /// <summary>A site that has missed the survey may need another plan. Returns null if there is no such site.</summary>
+    public static ContestState? RepeatForNewcomer(ContestProblem problem, SiteSurvey survey) =>
+        problem.ListPresent().Except(survey.Roll!.Sites).Any() ? new Surveying(survey.LabelRange) : null;
 
     public string Describe(Surveying state) => "planning the features";
 
@@ -75,7 +80,7 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
             counts[(int)Count.HidingSites], counts[(int)Count.SitesAgainstTrees], series.RepeatsTimes, series.HasEvents);
         FeaturePlan plan = new FeaturePlanner(problem, spreads).Plan(label, new SeriesPlanner(problem, series).Plan());
         SiteRoll? roll = problem.HasFixedSites ? null : new SiteRoll(problem.ListPresent(), Rows: 0, Classes: []);
-        return new TakingCensus(survey with { LabelRange = state.LabelRange, Roll = roll }, problem.Store(plan));
+        return SeasonStage.Begin(problem, survey with { LabelRange = state.LabelRange, Roll = roll }, plan);
     }
 
     private LabelKind ClassifyLabel(long[] counts, double mean)

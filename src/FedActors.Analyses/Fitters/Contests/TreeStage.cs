@@ -185,10 +185,17 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     private static int CountScores(TreeEntry entry) =>
         entry.Trials.Min(trial => trial.Training!.Iteration + (trial.Training.StartsIteration ? 0 : 1));
 
-    private static Decided Decide(ContestProblem problem, TreeGrower grower, RefittingTrees state)
+    private static ContestState Decide(ContestProblem problem, TreeGrower grower, RefittingTrees state)
     {
-        PlannedModel model = grower.Assemble(state, state.Ranking.Winner.Kind, ContestRows.NoFold);
-        return new Decided(state.Setup, state.Ranking, problem.Store(model, ContestJson.Default.PlannedModel));
+        string Store(int fold) =>
+            problem.Store(grower.Assemble(state, state.Ranking.Winner.Kind, fold), ContestJson.Default.PlannedModel);
+        if (problem.PlanOf(state.Setup).Smoothing is null || state.Setup.Folds is [])
+        {
+            return new Decided(state.Setup, state.Ranking, Store(ContestRows.NoFold));
+        }
+
+        string[] ofFolds = Array.ConvertAll(state.Setup.Folds, each => Store(each.Fold));
+        return new Challenging(state.Setup, state.Ranking, Store(ContestRows.NoFold), ofFolds);
     }
 
     private ContestState End(WithTrees state) => state is RefittingTrees refit

@@ -15,7 +15,10 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
     private const string  PartialNote = "fedactors.partial", Weights = "linear.weights";
 
     // Earlier releases read this version from the note of boosted trees, and ask for an upgrade.
-    private const string Version = "2";
+    private const string Version = "2", OriginVersion = "3";
+
+    // The simple method of a forecast and its error scale, and the shared season. As tensors, they count for the digest.
+    private const string Method = "forecast.method", ErrorScale = "forecast.error-scale", Season = "forecast.season";
 
     /// <summary>Whether the model's run was cut short.</summary>
     public bool IsPartial { get; init; }
@@ -68,10 +71,10 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
             return null;
         }
 
-        if (notes.GetValueOrDefault(TreeModelFile.Note) != Version)
+        if (notes.GetValueOrDefault(TreeModelFile.Note) is not (Version or OriginVersion))
         {
             throw new MalformedInputException(
-                source, $"this release reads feature plans of format {Version} only. Upgrade FedActors.");
+                source, $"this release reads feature plans of formats {Version} and {OriginVersion} only. Upgrade FedActors.");
         }
 
         try
@@ -87,12 +90,12 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
 
     public byte[] ToBytes()
     {
-        
+        FeaturePlan noted = ReplaceSeason(Plan, []);
         var notes = new Dictionary<string, string>(new ModelCard { Split = Split }.ToNotes())
         {
-            [TreeModelFile.Note] = Version,
+            [TreeModelFile.Note] = Plan.StartsAtOrigin ? OriginVersion : Version,
             [TreeModelFile.PlanNote] =
-                JsonSerializer.Serialize(new(Plan, Model.Link, MissingWords, Derived), AutoModelJson.Default.PlanNote),
+                JsonSerializer.Serialize(new(noted, Model.Link, MissingWords, Derived), AutoModelJson.Default.PlanNote),
         };
         if (IsPartial)
         {
@@ -127,6 +130,8 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
             throw new InvalidDataException("the feature plan is missing");
         }
 
+        float[] ReadTensor(string name) => tensors.Shape.Find(name) is { } tensor ? tensors[tensor].ToArray() : [];
+        plan = ReplaceSeason(plan, ReadTensor(Season));
         if (plan.Validate() is { } flaw)
         {
             throw new InvalidDataException(flaw);
@@ -136,19 +141,35 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
             plan.Label.Links.Contains(note.Link) ? note.Link : throw new InvalidDataException("the link does not suit the label");
 
         TreeModel trees = TreeTensors.Read(tensors, plan.Label.Column, PlannedModel.ListTreeColumns(plan));
-        float[] weights = tensors.Shape.Find(Weights) is { } tensor ? tensors[tensor].ToArray() : [];
+        float[] weights = ReadTensor(Weights);
         if (weights is not [] && weights.Length != new AdditiveBasis(plan).Width * plan.Label.Outputs)
         {
             throw new InvalidDataException($"{Weights} does not fit the feature plan");
         }
 
-        return new AutoModelFile(plan, new PlannedModel(link, trees.BaseMargins, weights, trees.Trees), note.MissingWords ?? [])
+        var model = new PlannedModel(link, trees.BaseMargins, weights, trees.Trees)
+        {
+            Start = (SimpleMethod)ReadTensor(Method).FirstOrDefault(),
+            ErrorScale = ReadTensor(ErrorScale) is [> 0 and var scale] ? scale : null,
+        };
+        return new AutoModelFile(plan, model, note.MissingWords ?? [])
         {
             IsPartial = notes.ContainsKey(PartialNote), Derived = note.Derived, Split = ModelCard.Read(notes, source: "").Split,
         };
     }
 
-    private ModelVector CreateTensors() => TreeTensors.Of(AsTrees([]).Model, (Weights, Model.Weights));
+    private static FeaturePlan ReplaceSeason(FeaturePlan plan, float[] season)
+    {
+        float[]? shared = season is [] ? null : season;
+        return plan.Smoothing is null ? plan : plan with { Smoothing = plan.Smoothing with { SharedSeason = shared } };
+    }
+
+    private ModelVector CreateTensors() => TreeTensors.Of(
+        AsTrees([]).Model,
+        (Weights, Model.Weights),
+        (Method, Plan.Smoothing is null ? [] : [(float)Model.Start]),
+        (ErrorScale, Model.ErrorScale is { } scale ? [scale] : []),
+        (Season, Plan.Smoothing?.SharedSeason ?? []));
 
     private TreeModelFile AsTrees(IReadOnlyList<StudyColumn> features)
     {

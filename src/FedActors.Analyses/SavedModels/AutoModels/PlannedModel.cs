@@ -13,6 +13,21 @@ internal sealed record PlannedModel(
     Link Link, float[] BaseMargins, float[] Weights,
     [property: JsonConverter(typeof(TreeCodec.Converter))] IReadOnlyList<Tree> Trees)
 {
+    /// <summary>In a plan with smoothing, the forecast to which the margin is added, in units of the series' error.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public SimpleMethod Start { get; init; }
+
+    /// <summary>The scale of a forecast's errors in those units; null unless it has been measured on validation rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public float? ErrorScale { get; init; }
+
+    /// <summary>Whether the model reads no feature.</summary>
+    [JsonIgnore]
+    public bool IsSimple => Weights is [] && Trees is [];
+
+    /// <summary>Returns the forecast that corrects nothing.</summary>
+    public static PlannedModel CreateSimple(SimpleMethod method) => new(Link.Identity, [0], [], []) { Start = method };
+
     /// <summary>Returns the model whose margins are the means of some models' margins. They have the same constants.</summary>
     public static PlannedModel Average(params PlannedModel[] models)
     {

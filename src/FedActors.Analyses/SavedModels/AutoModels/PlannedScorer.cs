@@ -12,8 +12,21 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
 
     public ModelLoss Loss { get; } = new(plan.Label, model.Link);
 
-    /// <summary>Returns the values of <see cref="ModelLoss.Predict"/>, row by row.</summary>
+    /// <summary>Returns numbers in the label's unit or probabilities, row by row.</summary>
     public double[] Predict(PlannedRows rows)
+    {
+        double[] values = PredictTargets(rows);
+        if (rows.Simple is not { } simple)
+        {
+            return values;
+        }
+
+        double least = plan.IsNonNegative ? 0 : double.NegativeInfinity;
+        return [.. simple.Zip(values, (row, correction) => Math.Max(least, row.Select(model.Start) + (row.Unit * correction)))];
+    }
+
+    /// <summary>Returns the values of <see cref="ModelLoss.Predict"/>, row by row. For a forecast they are corrections.</summary>
+    private double[] PredictTargets(PlannedRows rows)
     {
         int outputs = plan.Label.Outputs;
         float[][] ofTrees = _trees.Margins(new SiteData(rows.Count, rows.NameFeatures()), model.BaseMargins);
@@ -38,7 +51,7 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
     /// <summary>Returns the sum of the rows' measures.</summary>
     public double Measure(PlannedRows rows, double[] labels)
     {
-        (double[] values, int outputs) = (Predict(rows), plan.Label.Outputs);
+        (double[] values, int outputs) = (PredictTargets(rows), plan.Label.Outputs);
         Numerics.OrderlessSum sum = default;
         for (int row = 0; row < rows.Count; row++)
         {

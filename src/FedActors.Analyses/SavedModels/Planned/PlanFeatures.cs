@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using FedActors.Analyses.Features;
 
 namespace FedActors.Analyses.SavedModels.Planned;
@@ -7,6 +8,7 @@ internal sealed class PlanFeatures : ModelFeatures
 {
     private readonly Func<InputBlock, PlannedRows> _compute;
     private readonly bool[] _isCell;
+    private readonly ConcurrentDictionary<double, double> _quantiles = new();
 
     public PlanFeatures(FeaturePlan plan, Schema schema, string[] written)
         : base(schema, GapPolicy.Keep)
@@ -25,6 +27,11 @@ internal sealed class PlanFeatures : ModelFeatures
 
     /// <summary>Whether linear terms read the features.</summary>
     public bool HasTerms { get; init; }
+
+    /// <summary>The calibrated scale of <see cref="ForecastInterval"/>, if there is one.</summary>
+    public float? ErrorScale { get; init; }
+
+    public bool HasIntervals => Plan.Smoothing is not null;
 
     public override string[] WrittenColumns { get; }
 
@@ -51,6 +58,27 @@ internal sealed class PlanFeatures : ModelFeatures
     public double[] NumberSeries(InputBlock rows) => Plan is { Series.Key: not null, ReadsPast: true }
         ? FreeText.NumberKeys(rows.Written.Select(cells => cells[^1]))
         : new double[rows.Count];
+
+    /// <summary>Returns the range that holds a share of the outcomes, or NaN if the series is too short for one.</summary>
+    public (double Lower, double Upper) FindInterval(InputBlock rows, int row, double prediction, double coverage)
+    {
+        double reach = _quantiles.GetOrAdd(coverage, ForecastInterval.FindQuantile)
+            * ForecastInterval.FindScale(Compute(rows).Simple![row], ErrorScale);
+        return (Plan.IsNonNegative ? Math.Max(0, prediction - reach) : prediction - reach, prediction + reach);
+    }
+
+    /// <summary>Says that a row gets only a simple forecast; null if it gets the whole model.</summary>
+    public string? FindCaveat(InputBlock rows, int row)
+    {
+        SeriesHistory history = Compute(rows).History!;
+        if (!CanSmooth(history, row) || history.HasHistory(row))
+        {
+            return null;
+        }
+
+        double time = rows.GetValues(row)[Array.IndexOf(Sources, Plan.Series!.Time)];
+        return $"only a simple forecast, because the series is too short: the model {DescribeNeed(history, row, time)}";
+    }
 
     public override void Prepare(InputBlock rows)
     {
@@ -116,8 +144,17 @@ internal sealed class PlanFeatures : ModelFeatures
             return $"beyond the horizon: the last known {label} is more than {series.Describe(series.Horizon)} earlier";
         }
 
-        string Back(int steps) => series.FormatTime(series.Advance(time, -steps));
-        return history.HasHistory(row) ? null : $"too little history: the forecast needs {label} "
-            + $"from {Back(series.Horizon + series.Window - 1)} to {Back(series.Horizon)}";
+        bool isForecast = history.HasHistory(row) || CanSmooth(history, row);
+        return isForecast ? null : $"too little history: the forecast {DescribeNeed(history, row, time)}";
+    }
+
+    private bool CanSmooth(SeriesHistory history, int row) =>
+        Plan.Smoothing is not null && history.Times[row] > history.TrackOf(Schema.Label.Name, row).End;
+
+    private string DescribeNeed(SeriesHistory history, int row, double time)
+    {
+        int ahead = (int)Math.Round(history.StepOf(row));
+        string Back(int steps) => Plan.Series!.FormatTime(Plan.Series.Advance(time, -steps));
+        return $"needs {Schema.Label.Name} from {Back(ahead + history.CountNeeded(row) - 1)} to {Back(ahead)}";
     }
 }

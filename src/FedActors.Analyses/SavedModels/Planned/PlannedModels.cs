@@ -30,7 +30,7 @@ internal static class PlannedModels
         (FeaturePlan plan, PlannedModel model) = (file.Plan, file.Model);
         var features = new PlanFeatures(plan, file.Schema, file.WrittenColumns)
         {
-            IsOneBlock = plan.ReadsPast, HasTerms = model.Weights is not [],
+            IsOneBlock = plan.ReadsPast, HasTerms = model.Weights is not [], ErrorScale = model.ErrorScale,
         };
         IModelPart?[] parts =
         [
@@ -38,7 +38,15 @@ internal static class PlannedModels
             features.HasTerms ? new SplineTerms(features, model.Weights) : null,
             new TreeSum(features, file.Trees) { IsLogarithm = model.Link == Link.Log },
         ];
-        return new TableModel(file.Card, features, [.. parts.OfType<IModelPart>()], CreateLink(plan.Label, model.Link))
+        IModelPart[] summands = [.. parts.OfType<IModelPart>()];
+        OutputLink link = CreateLink(plan.Label, model.Link);
+        if (plan.Smoothing is { } rules)
+        {
+            summands = [new CorrectedForecast(features, model.Start, summands)];
+            link = CreateLink(plan.Label with { Kind = rules.IsAmount ? LabelKind.Amount : LabelKind.Number }, model.Link);
+        }
+
+        return new TableModel(file.Card, features, summands, link)
         {
             // New rows are expected to be later than all training rows.
             Ranges = plan.Features

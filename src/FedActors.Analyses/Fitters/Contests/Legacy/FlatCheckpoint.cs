@@ -22,6 +22,8 @@ internal sealed record FlatCheckpoint(
 
     public LinearCohort? Cohort { get; init; }
 
+    public string[]? FoldModels { get; init; }
+
     private ContestSetup Setup => new(Survey!, Plan!, Labels!, Folds!, Edges!);
 
     private Ranking Ranking => new(Candidates ?? [], Winner!);
@@ -32,6 +34,7 @@ internal sealed record FlatCheckpoint(
     {
         FindingLabelRange now => new(Searches: [now.Search]),
         Surveying now => new(LabelRange: now.LabelRange),
+        PoolingSeason now => new(Survey: now.Survey, Plan: now.Plan),
         TakingCensus now => new(Survey: now.Survey, Plan: now.Plan),
         FindingEdges now => new(Survey: now.Survey, Plan: now.Plan, Labels: now.Labels, Folds: now.Folds, Searches: now.Searches),
         SummingProducts now => Flatten(now.Setup, ranking: null),
@@ -44,6 +47,7 @@ internal sealed record FlatCheckpoint(
         {
             Trees = now.Trees, Link = now.Link, FoldWeights = now.Linear?.FoldWeights, Weights = now.Linear?.Weights,
         },
+        Challenging now => Flatten(now.Setup, now.Ranking) with { Model = now.Model, FoldModels = now.FoldModels },
         Decided now => Flatten(now.Setup, now.Ranking) with { Model = now.Model },
         _ => throw new InvariantBrokenException("Every state of a contest can be stored."),
     };
@@ -56,6 +60,7 @@ internal sealed record FlatCheckpoint(
     {
         ContestStage.LabelRange => new FindingLabelRange(Searches![0]),
         ContestStage.Survey => new Surveying(LabelRange),
+        ContestStage.Season => new PoolingSeason(Survey!, Plan!),
         ContestStage.Census => new TakingCensus(Survey!, Plan!),
         ContestStage.Edges => new FindingEdges(Survey!, Plan!, Labels!, Folds!, Searches!),
         ContestStage.Products => new SummingProducts(Setup),
@@ -64,6 +69,7 @@ internal sealed record FlatCheckpoint(
         ContestStage.TreeRace => new RacingTrees(Setup, Link, Linear, Trees!),
         ContestStage.Comparison => new Comparing(Setup, Link, Linear, Trees!),
         ContestStage.TreeRefit => new RefittingTrees(Setup, Link, Linear, Trees!, Ranking),
+        ContestStage.Challenge => new Challenging(Setup, Ranking, Model!, FoldModels!),
         ContestStage.Done => new Decided(Setup, Ranking, Model!),
         _ => throw new JsonException("The checkpoint names no step of the contest."),
     };

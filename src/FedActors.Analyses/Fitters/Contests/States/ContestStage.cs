@@ -22,4 +22,10 @@ internal enum ContestStage
 
     /// <summary>Interrupts a linear stage, to evaluate its fits at another cohort.</summary>
     Handover,
+
+    /// <summary>Comes before the census of a forecast.</summary>
+    Season,
+
+    /// <summary>Comes last in a forecast.</summary>
+    Challenge,
 }

@@ -20,6 +20,8 @@ internal abstract record ContestState(ContestStage Stage)
 
     public sealed record Surveying(NumberRange? LabelRange) : ContestState(ContestStage.Survey);
 
+    public sealed record PoolingSeason(SiteSurvey Survey, string Plan) : ContestState(ContestStage.Season);
+
     public sealed record TakingCensus(SiteSurvey Survey, string Plan) : ContestState(ContestStage.Census);
 
     public sealed record FindingEdges(
@@ -43,6 +45,11 @@ internal abstract record ContestState(ContestStage Stage)
 
     public sealed record RefittingTrees(ContestSetup Setup, Link Link, LinearFit? Linear, TreeEntry[] Trees, Ranking Ranking)
         : WithTrees(ContestStage.TreeRefit, Setup, Link, Linear, Trees);
+
+    /// <param name="Model">The best correction of a forecast, which has learnt from all training rows.</param>
+    /// <param name="FoldModels">The same candidate for each fold.</param>
+    public sealed record Challenging(ContestSetup Setup, Ranking Ranking, string Model, string[] FoldModels)
+        : WithSetup(ContestStage.Challenge, Setup);
 
     /// <param name="Model">The winner, which has learnt from all training rows.</param>
     public sealed record Decided(ContestSetup Setup, Ranking Ranking, string Model) : WithSetup(ContestStage.Done, Setup);

@@ -1,0 +1,27 @@
+using System.Text.Json.Serialization;
+
+namespace FedActors.Analyses.Smoothing;
+
+/// <summary>All that exponential smoothing knows beside the series at hand.</summary>
+/// <param name="IsAmount">Whether the values are never negative. The season is then a factor, and otherwise a summand.</param>
+/// <param name="Seasons">Their lengths in steps, ascending. Each divides the last, which is the main one.</param>
+internal sealed record SmoothingRules(bool IsAmount, int[] Seasons)
+{
+    // A week of seconds.
+    private const int PeriodMax = 604_800;
+
+    /// <summary>The deviation from the trend that the sites share, at each point of the main season; null if unknown.</summary>
+    public float[]? SharedSeason { get; init; }
+
+    /// <summary>The length of the main season; 1 if there is none.</summary>
+    [JsonIgnore]
+    public int Period => Seasons is [.., var main] ? main : 1;
+
+    [JsonIgnore]
+    public bool IsValid => Seasons is { Length: <= 3 } && Seasons.All(season => season > 1 && Period % season == 0)
+        && Period is > 0 and <= PeriodMax && (SharedSeason ?? []).All(float.IsFinite)
+        && (SharedSeason is null || SharedSeason.Length == Period);
+
+    /// <summary>Returns the point of a season at which a time lies.</summary>
+    public static int FindPhase(double time, int period) => (int)((((long)Math.Floor(time + 1e-6) % period) + period) % period);
+}
