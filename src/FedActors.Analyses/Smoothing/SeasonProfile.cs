@@ -2,12 +2,18 @@ namespace FedActors.Analyses.Smoothing;
 
 /// <summary>
 /// A series' usual deviation at each point of its season. It is built in layers: the season that the sites share, and then the
-/// series' own seasons. Each layer counts as far as it predicts a cycle that it has not seen.
+/// series' own: for hours the day, then the kind of day, then the week. An own layer counts as far as it predicts unseen cycles.
 /// </summary>
 internal sealed class SeasonProfile
 {
     // The weight of a cycle over that of the next one.
-    private const double Fading = 0.8;
+    private const double Fading = 0.9;
+
+    // A series with this many cycles of its shortest season borrows nothing.
+    private const int CyclesEnough = 8;
+
+    // Phase 0 is a Thursday, as 1 January 1970 was.
+    private const int DaysPerWeek = 7, Saturday = 2, Sunday = 3;
 
     private readonly int[] _phases;
     private readonly double[] _rest = [], _weights = [];
@@ -25,12 +31,21 @@ internal sealed class SeasonProfile
             }
         }
 
-        if (rules.SharedSeason is { } shared)
+        if (rules.SharedSeason is { } shared && times[^1] - times[0] < CyclesEnough * rules.Seasons[0])
         {
             AddShared(Array.ConvertAll(shared, each => (double)each), rules.IsAmount);
         }
 
-        Array.ForEach(rules.Seasons, AddOwn);
+        if (rules.Seasons is [var day, var week] && week == DaysPerWeek * day)
+        {
+            AddOwn(phase => phase % day);
+            AddOwn(phase => (phase % day) + ((phase / day) is Saturday or Sunday ? day : 0));
+        }
+
+        if (rules.Period > 1)
+        {
+            AddOwn(phase => phase);
+        }
     }
 
     /// <summary>One for each point of the main season.</summary>
@@ -47,24 +62,26 @@ internal sealed class SeasonProfile
         Add(shared, guesses, Math.Max(0, Regress(guesses) ?? borrowed));
     }
 
-    private void AddOwn(int season)
+    /// <param name="group">Gives the same number to the phases that share an effect.</param>
+    private void AddOwn(Func<int, int> group)
     {
-        (double[] sums, double[] weights) = (new double[season], new double[season]);
+        int[] groups = [.. Enumerable.Range(0, Effects.Length).Select(group)];
+        (double[] sums, double[] weights) = (new double[groups.Length], new double[groups.Length]);
         for (int at = 0; at < _rest.Length; at++)
         {
-            sums[_phases[at] % season] += _weights[at] * _rest[at];
-            weights[_phases[at] % season] += _weights[at];
+            sums[groups[_phases[at]]] += _weights[at] * _rest[at];
+            weights[groups[_phases[at]]] += _weights[at];
         }
 
         var guesses = new double[_phases.Length];
         for (int at = 0; at < _rest.Length; at++)
         {
-            int phase = _phases[at] % season;
-            double others = weights[phase] - _weights[at];
-            guesses[at] = others > 1e-6 * weights[phase] ? (sums[phase] - (_weights[at] * _rest[at])) / others : 0;
+            int own = groups[_phases[at]];
+            double others = weights[own] - _weights[at];
+            guesses[at] = others > 1e-6 * weights[own] ? (sums[own] - (_weights[at] * _rest[at])) / others : 0;
         }
 
-        double[] means = [.. sums.Zip(weights, (sum, weight) => weight > 0 ? sum / weight : 0)];
+        double[] means = Array.ConvertAll(groups, own => weights[own] > 0 ? sums[own] / weights[own] : 0);
         Add(means, guesses, Math.Clamp(Regress(guesses) ?? 0, 0, 1));
     }
 
@@ -72,7 +89,7 @@ internal sealed class SeasonProfile
     {
         for (int phase = 0; phase < Effects.Length; phase++)
         {
-            Effects[phase] += factor * layer[phase % layer.Length];
+            Effects[phase] += factor * layer[phase];
         }
 
         for (int at = 0; at < HeldOut.Length; at++)
@@ -82,7 +99,7 @@ internal sealed class SeasonProfile
 
         for (int at = 0; at < _rest.Length; at++)
         {
-            _rest[at] -= factor * layer[_phases[at] % layer.Length];
+            _rest[at] -= factor * layer[_phases[at]];
         }
     }
 

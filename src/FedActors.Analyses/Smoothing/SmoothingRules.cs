@@ -20,7 +20,7 @@ internal sealed record SmoothingRules(bool IsAmount, int[] Seasons)
     [JsonIgnore]
     public bool IsValid => Seasons is { Length: <= 3 } && Seasons.All(season => season > 1 && Period % season == 0)
         && Period is > 0 and <= PeriodMax && (SharedSeason ?? []).All(float.IsFinite)
-        && (SharedSeason is null || SharedSeason.Length == Period);
+        && (SharedSeason is null || (SharedSeason.Length == Period && Period > 1));
 
     /// <summary>Returns the point of a season at which a time lies.</summary>
     public static int FindPhase(double time, int period) => (int)((((long)Math.Floor(time + 1e-6) % period) + period) % period);

@@ -40,7 +40,7 @@ internal static class ContestText
         {
             [_] => null,
             [{ Kind: CandidateKind.Smoothing }, ..] =>
-                "Lower is better, but smoothing stays unless another leads clearly. No test row influenced the choice.",
+                "Lower is better, but a lead counts only if it is steady over time. No test row influenced the choice.",
             _ => "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
         },
     };

@@ -72,6 +72,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
         PlannedFeature[] others =
         [
             new(FeatureKind.Past, label),
+            new(FeatureKind.Past, label) { Lag = 1 },
             .. from length in (int[])[ShortWindow, series.Window, 4 * series.Window]
                select new PlannedFeature(FeatureKind.Mean, label) { Length = length },
             .. from season in rules.Seasons

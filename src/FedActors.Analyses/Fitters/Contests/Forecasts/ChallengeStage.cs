@@ -15,9 +15,6 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
 {
     private const string Rows = "validation rows", Squares = "squared errors", Sizes = "absolute errors";
 
-    // The standard errors of the folds' gains by which a challenger must lead.
-    private const double LeadMin = 1;
-
     // In the order of SimpleMethod. The correction comes after them.
     private static readonly CandidateKind[] Simple = [CandidateKind.Smoothing, CandidateKind.LastValue, CandidateKind.LastSeason];
 
@@ -73,8 +70,7 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
         double[] losses = Array.ConvertAll(squares, folds => loss.Standardise(folds.Sum() / rows));
         Ranking learnt = state.Ranking.Rescore(losses[^1]);
         Candidate[] entrants = [.. Simple.Zip(losses, (kind, own) => new Candidate(kind, own)), learnt.Winner];
-        int best = Enumerable.Range(0, Entrants).Where(at => at == 0 || Leads(squares[at], squares[0], rows))
-            .MinBy(at => losses[at]);
+        int best = Enumerable.Range(0, Entrants).MaxBy(at => at == 0 ? 0 : MeasureLead(squares[at], squares[0], rows));
 
         PlannedModel model = best < Simple.Length ? PlannedModel.CreateSimple((SimpleMethod)best) : Load(state.Model);
         model = model with { ErrorScale = ForecastInterval.Calibrate(total.Values(Sizes)[best], rows) };
@@ -84,13 +80,15 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
         return new Decided(state.Setup, ranking, problem.Store(model, ContestJson.Default.PlannedModel));
     }
 
-    /// <summary>Few folds can agree by chance, so the standard error is at least that of a mean of the rows.</summary>
-    private static bool Leads(double[] challenger, double[] smoothing, long rows)
+    /// <summary>
+    /// Returns the folds' mean gain less its standard error. Few folds can agree by chance, so the rows' number counts too.
+    /// </summary>
+    private static double MeasureLead(double[] challenger, double[] smoothing, long rows)
     {
         double[] gains = [.. challenger.Zip(smoothing, (own, other) => other > 0 ? 1 - (own / other) : 0)];
         double mean = gains.Average();
         double variance = gains.Average(gain => (gain - mean) * (gain - mean)) / Math.Max(1, gains.Length - 1);
-        return mean > LeadMin * Math.Sqrt(variance + (1.0 / rows));
+        return mean - Math.Sqrt(variance + (1.0 / rows));
     }
 
     private PlannedModel Load(string key) => problem.Load(key, ContestJson.Default.PlannedModel);
