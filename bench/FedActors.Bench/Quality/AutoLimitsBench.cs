@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using FedActors.Bench.Cluster;
@@ -56,7 +55,7 @@ internal static class AutoLimitsBench
         report.Ours("over the other clone", bytes / other.Bytes, "times", atMost: 1.5);
     }
 
-    private static T InFolder<T>(Func<string, T> work)
+    public static T InFolder<T>(Func<string, T> work)
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("fedactors-quality-");
         try
@@ -160,35 +159,6 @@ internal static class AutoLimitsBench
     {
         File.WriteAllText(Path.Combine(folder, "run.conf"), Run);
         File.WriteAllLines(Path.Combine(folder, "sites.csv"), table);
-        var start = new ProcessStartInfo("dotnet", [Programs.Cli, "run", "run.conf", "--out", "out"])
-        {
-            WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true,
-        };
-        (long began, long peak) = (Stopwatch.GetTimestamp(), 0);
-        using Process run = Process.Start(start)!;
-        Task<string> errors = run.StandardError.ReadToEndAsync();
-        run.BeginOutputReadLine();
-        while (!run.WaitForExit(100))
-        {
-            peak = Math.Max(peak, ReadPeak(run));
-        }
-
-        return run.ExitCode == 0
-            ? (Stopwatch.GetElapsedTime(began).TotalSeconds, peak)
-            : throw new InvalidOperationException(errors.GetAwaiter().GetResult());
-    }
-
-    /// <summary>Returns 0 if the process has just ended.</summary>
-    private static long ReadPeak(Process process)
-    {
-        try
-        {
-            process.Refresh();
-            return process.PeakWorkingSet64;
-        }
-        catch (InvalidOperationException)
-        {
-            return 0;
-        }
+        return MeasuredCommand.Run(folder, "run", "run.conf", "--out", "out");
     }
 }

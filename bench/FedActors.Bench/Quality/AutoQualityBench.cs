@@ -1,3 +1,4 @@
+using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Quality;
@@ -71,6 +72,37 @@ internal static class AutoQualityBench
         {
             report.Ours("time over one run of trees, worst task", slowest.Ratio, "times", atMost: 3, note: slowest.Task.Name);
         }
+    }
+
+    /// <summary>Both clones forecast each fresh row from a whole horizon before it, which is all that release 0.6.0 does.</summary>
+    public static void CompareForecasts(BenchReport report)
+    {
+        if (Environment.GetEnvironmentVariable(Benchmark.BaselineVariable) is not { } clone)
+        {
+            report.Peer("another clone", null, "", "--beside names its folder");
+            return;
+        }
+
+        using QualityPeer? peer = QualityPeer.Start(report, "sklearn", "lightgbm");
+        QualityTask[] forecasts = [.. Known.Concat(SetAside).Where(task => task.Horizon is not null)];
+        foreach (QualityTask task in peer is null ? [] : QualityBench.Choose(report, forecasts))
+        {
+            var pairs = Array.ConvertAll(
+                QualityBench.Seeds(report), seed => (Ours: Forecast(peer!, task, seed, null), Other: Forecast(peer!, task, seed, clone)));
+            report.Ours($"{task.Name}: RMSE over the other clone", pairs.Average(each => each.Ours.Loss / each.Other.Loss), "times",
+                atMost: 1, note: string.Join("; ", pairs.Select(each => $"{each.Ours.Loss:G4} beside {each.Other.Loss:G4}")));
+            report.Ours($"{task.Name}: time over the other clone", pairs.Average(each => each.Ours.Seconds / each.Other.Seconds),
+                "times", atMost: 1.5);
+        }
+    }
+
+    private static (double Loss, double Seconds) Forecast(QualityPeer peer, QualityTask task, int seed, string? clone)
+    {
+        Programs.OtherClone = clone;
+        string folder = peer.Write(task, seed), file = WriteRun(folder, task, "auto", $"seed = {seed}\ndata.test-share = 0");
+        double seconds = MeasuredCommand.Run(folder, "run", file, "--out", "out").Seconds;
+        MeasuredCommand.Run(folder, "predict", "--model", "out/model.safetensors", "--data", "fresh.csv", "--to", "forecast.csv");
+        return (peer.Score(Path.Combine(folder, "forecast.csv"), new { }).Ours, seconds);
     }
 
     private static void Summarise(BenchReport report, string name, Outcome[] outcomes)

@@ -44,8 +44,17 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
     /// <summary>For a task of <c>churn_tables.py</c>, how its sites differ: alike, features or labels. Otherwise null.</summary>
     public string? Division { get; init; }
 
+    /// <summary>For a set-up of <c>bench forecasts</c>, the rows in the peer's season; otherwise 0.</summary>
+    public int Season { get; init; }
+
+    /// <summary>The rows between two origins of such a set-up.</summary>
+    public int OriginsApart { get; init; }
+
+    /// <summary>Whether its series are short, and have a common cause of their seasons.</summary>
+    public bool SharesSeason { get; init; }
+
     public string? Source =>
-        Published?.Split('/') is [var name, var file] && DatasetLocation.Find(name) is { } folder
+        Published?.Split('/', 2) is [var name, var file] && DatasetLocation.Find(name) is { } folder
             ? Path.Combine(folder, file) : null;
 
     /// <summary>Why the task cannot run, or null.</summary>

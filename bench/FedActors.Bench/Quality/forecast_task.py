@@ -85,5 +85,5 @@ class ForecastTask:
         scores = {"all": every.prediction / every.ets, "first": first.prediction / first.ets,
                   "naive": every.prediction / min(every.value, every.season)}
         for level in 80, 95:
-            scores[f"within {level}"] = 100 * rows.outcome.between(rows[f"lower_{level}"], rows[f"upper_{level}"]).mean()
+            scores[f"within {level}"] = 100 * rows.outcome.between(rows[f"lower{level}"], rows[f"upper{level}"]).mean()
         return scores

@@ -134,6 +134,10 @@ class DrawnTable(Contest):
 
 
 def create_task(folder: Path, task: dict[str, Any], seed: int) -> Any:
+    if task["season"]:
+        import forecast_task
+
+        return forecast_task.ForecastTask(folder, task)
     if task["division"]:
         import churn_tables
 

@@ -5,6 +5,9 @@ namespace FedActors.Analyses.Smoothing;
 /// <summary>Forecasts the first values of a series, each from the value that is a fixed number of places earlier.</summary>
 internal sealed class Backtest
 {
+    // A trend is continued through a gap only as if the values were this many steps apart.
+    private const double GapMax = 4;
+
     private readonly double[] _values, _weights;
     private readonly double _total;
 
@@ -16,11 +19,11 @@ internal sealed class Backtest
         Growth = Array.ConvertAll(Smoother.Dampings, _ => new double[times.Length]);
         for (int at = lag; at < times.Length; at++)
         {
-            double steps = times[at] - times[at - lag];
+            double steps = times[at] - times[at - lag], bridged = Math.Min(steps, GapMax * lag);
             bool isAsBefore = at > lag && steps == times[at - 1] - times[at - 1 - lag];
             for (int damping = 0; damping < Growth.Length; damping++)
             {
-                Growth[damping][at] = isAsBefore ? Growth[damping][at - 1] : Smoother.SumSlopes(damping, steps);
+                Growth[damping][at] = isAsBefore ? Growth[damping][at - 1] : Smoother.SumSlopes(damping, bridged);
             }
         }
 

@@ -12,6 +12,9 @@ internal sealed class SeasonProfile
     // A series with this many cycles of its shortest season borrows nothing.
     private const int CyclesEnough = 8;
 
+    // A value that a first fit misses by more than this many mean errors, such as a holiday's, counts less.
+    private const double OutlierErrors = 1.5;
+
     // Phase 0 is a Thursday, as 1 January 1970 was.
     private const int DaysPerWeek = 7, Saturday = 2, Sunday = 3;
 
@@ -29,6 +32,8 @@ internal sealed class SeasonProfile
             {
                 _weights[at] *= Math.Pow(Fading, (times[^1] - times[at]) / rules.Period);
             }
+
+            DiscountOutliers(rules);
         }
 
         if (rules.SharedSeason is { } shared && times[^1] - times[0] < CyclesEnough * rules.Seasons[0])
@@ -36,6 +41,34 @@ internal sealed class SeasonProfile
             AddShared(Array.ConvertAll(shared, each => (double)each), rules.IsAmount);
         }
 
+        AddOwnLayers(rules);
+    }
+
+    /// <summary>One for each point of the main season.</summary>
+    public double[] Effects { get; }
+
+    /// <summary>The effect at each time of the series, as the other cycles predict it.</summary>
+    public double[] HeldOut { get; }
+
+    private void DiscountOutliers(SmoothingRules rules)
+    {
+        double[] deviations = [.. _rest];
+        AddOwnLayers(rules);
+        double FindUnit(int phase) => rules.IsAmount ? Math.Sqrt(Math.Max(Adjusted.FactorMin, 1 + Effects[phase])) : 1;
+        double[] errors = [.. _rest.Zip(_phases, (rest, phase) => Math.Abs(rest) / FindUnit(phase))];
+        double limit = OutlierErrors * errors.Average();
+        for (int at = 0; at < errors.Length; at++)
+        {
+            _weights[at] *= errors[at] > limit ? limit / errors[at] : 1;
+        }
+
+        deviations.CopyTo(_rest, 0);
+        Array.Clear(Effects);
+        Array.Clear(HeldOut);
+    }
+
+    private void AddOwnLayers(SmoothingRules rules)
+    {
         if (rules.Seasons is [var day, var week] && week == DaysPerWeek * day)
         {
             AddOwn(phase => phase % day);
@@ -47,12 +80,6 @@ internal sealed class SeasonProfile
             AddOwn(phase => phase);
         }
     }
-
-    /// <summary>One for each point of the main season.</summary>
-    public double[] Effects { get; }
-
-    /// <summary>The effect at each time of the series, as the other cycles predict it.</summary>
-    public double[] HeldOut { get; }
 
     /// <summary>An amount without a whole season borrows the shared one in full. Other numbers would lack its unit.</summary>
     private void AddShared(double[] shared, bool isAmount)

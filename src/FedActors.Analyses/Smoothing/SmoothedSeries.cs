@@ -8,7 +8,7 @@ namespace FedActors.Analyses.Smoothing;
 internal sealed class SmoothedSeries
 {
     // A fit reads this many seasons, and at least this many values. It serves until the series has grown by such a part.
-    private const int Seasons = 8, ValuesMin = 120, Parts = 8;
+    private const int Seasons = 12, ValuesMin = 120, Parts = 8;
 
     private readonly double[] _times, _values;
     private readonly SmoothingRules _rules;

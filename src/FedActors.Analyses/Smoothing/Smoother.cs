@@ -37,8 +37,13 @@ internal readonly record struct Smoother(double Gain, double SlopeGain, int Damp
            select new Smoother(gain, share * (1 - (1 / Dampings[damping])), damping),
     ];
 
-    /// <summary>Its weight before any error is known. A level alone is the simplest account of a series.</summary>
-    public double Prior => SlopeGain == 0 ? 3 : 1;
+    /// <summary>Its weight before any error is known. A level is simplest, and a quick trend needs most evidence.</summary>
+    public double Prior => SlopeGain switch
+    {
+        0 => 3,
+        >= 0.5 => 0.1,
+        _ => 1,
+    };
 
     /// <summary>Returns how many slopes a damped trend adds in some steps.</summary>
     public static double SumSlopes(int damping, double steps) =>

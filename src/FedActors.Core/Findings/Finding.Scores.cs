@@ -69,7 +69,10 @@ internal partial record Finding
             SummaryScore model = summary.Find(first.Metric)!;
             int sign = model.Metric == SummaryMetric.Rmse ? 1 : -1;
             Baseline best = baselines.Reverse().MinBy(each => sign * each.Score)!;
-            return sign * model.Estimate >= sign * best.Score ? [new BaselineUnbeaten(best.Season, evidence.HasHorizon)] : [];
+
+            // A forecast can be the baseline itself, whose errors were summed in another order.
+            bool isUnbeaten = sign * (model.Estimate - best.Score) >= -1e-6 * best.Score;
+            return isUnbeaten ? [new BaselineUnbeaten(best.Season, evidence.HasHorizon)] : [];
         }
 
         public override string Describe() =>

@@ -35,6 +35,9 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     public bool StaggersTrees { get; init; } = true;
 
+    /// <summary>Whether a node of release 0.6.0 takes part in a forecast.</summary>
+    public bool HasOlderNode { get; init; }
+
     public string? Group { get; init; }
 
     /// <summary>Every so many rounds, a site loses its memory and the seed node resumes from a checkpoint.</summary>
@@ -77,7 +80,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         Study study = Merge(names.Take(Founders)) with
         {
             IsMasked = IsMasked, ProtectsEdges = ProtectsEdges, Core = Attends is null ? null : Core,
-            StaggersTrees = StaggersTrees,
+            StaggersTrees = StaggersTrees, ForecastsFromOrigin = plan.Forecasts && !HasOlderNode,
             Widen = (known, site) => AppendLevels(known, Merge([.. known.Sites, site])),
         };
         StudyAnswerer Start(int site) => new(plan, methods, tables[site], new StudySite($"s{site}")

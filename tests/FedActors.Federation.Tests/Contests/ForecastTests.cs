@@ -155,12 +155,17 @@ public sealed class ForecastTests
         Assert.InRange(answers[^1].Scores[0], 190, 220);
     }
 
+    [Fact]
+    public void A_horizon_beyond_the_series_is_untested_and_the_run_says_so() => Assert.Contains(
+        (Roads with { Settings = $"{Roads.Settings}, model.horizon = 50d" }).Run().Result.Warnings!,
+        warning => warning.Contains("too short to test", StringComparison.Ordinal));
+
     [Theory]
-    [InlineData("model.horizon = 7", "needs a unit")]
-    [InlineData("model.horizon = 50d", "the series are too short")]
-    public void A_horizon_that_does_not_fit_is_explained(string horizon, string message) =>
-        Assert.Contains(
-            message, Assert.Throws<AnalysisFailedException>((Roads with { Settings = $"{Series}, {horizon}" }).Run).Message);
+    [InlineData("model.horizon = 7", "needs a unit", false)]
+    [InlineData("model.horizon = 50d", "the series are too short", true)]
+    public void A_horizon_that_does_not_fit_is_explained(string horizon, string message, bool hasOlderNode) =>
+        Assert.Contains(message, Assert.Throws<AnalysisFailedException>(
+            (Roads with { Settings = $"{Series}, {horizon}", HasOlderNode = hasOlderNode }).Run).Message);
 
     /// <summary>Changes everything that is unknown at a row's origin, and requires the row's features to stay the same.</summary>
     [Theory]

@@ -150,13 +150,19 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
         {
             yield return "The candidates could not compete, because there are too few validation rows, or too few sites may "
                 + "score them (node.policy.cell-min, and \"test-scores\" in node.policy.metrics). "
-                + "The model follows a rule of thumb.";
+                + (model.IsSimple ? "Each series gets exponential smoothing." : "The model follows a rule of thumb.");
         }
         else if (state.Folds!.Max(fold => fold.Sites) is var sites && 2 * sites <= present)
         {
             yield return $"The validation rows of only {sites} of {present} sites chose the model, which may "
                 + "not suit the others. A site needs \"test-scores\" in node.policy.metrics, "
                 + "and enough rows for its node.policy.cell-min.";
+        }
+
+        if (Appraisal?.Steps is [.., var tested] && _plan.Series is { } series && tested.Last < series.Horizon)
+        {
+            yield return $"The series are too short to test forecasts more than {series.Describe(tested.Last)} ahead. Add "
+                + "earlier rows, or shorten the horizon.";
         }
 
         if (model.Trees.Count > 0 && problem.Study is { CountsPeople: true, RowsMin: > 100 })
