@@ -1,3 +1,5 @@
+using FedActors.Analyses.SavedModels.Planned;
+
 namespace FedActors;
 
 /// <summary>
@@ -91,6 +93,29 @@ public sealed class FederatedModel
     /// <inheritdoc cref="Predict{TRow}"/>
     public IReadOnlyList<Prediction> PredictAll<TRow>(IEnumerable<TRow> rows) => FindScorer<TRow>().ScoreAll(rows);
 
+    /// <summary>Forecasts each series from its last known label until the model's horizon.</summary>
+    /// <param name="history">
+    /// The past rows of one or more series. If the model reads columns that are known in advance, add the future rows with a null
+    /// label.
+    /// </param>
+    /// <returns>A step for each future time of each series, and one with only a problem for each unusable row.</returns>
+    /// <exception cref="InvalidModelException">The model is no forecast, or the rows do not fit it.</exception>
+    public IReadOnlyList<ForecastStep> Forecast<TRow>(IEnumerable<TRow> history) => _engine.Forecast(history).Steps;
+
+    /// <summary>Returns this forecast with <see cref="Prediction.Intervals"/> in its answers. They are not saved.</summary>
+    /// <param name="coverages">The share of true values that each interval should contain, from 0.5 to 0.999.</param>
+    /// <exception cref="InvalidModelException">The model has no intervals.</exception>
+    public FederatedModel WithIntervals(params double[] coverages)
+    {
+        if (coverages is [] || !coverages.All(each => each is >= ForecastRequest.CoverageMin and <= ForecastRequest.CoverageMax))
+        {
+            throw new ArgumentOutOfRangeException(nameof(coverages), "Expected one or more shares from "
+                + $"{ForecastRequest.CoverageMin} to {ForecastRequest.CoverageMax}, such as 0.8 for an 80 % interval.");
+        }
+
+        return WithEngine(_engine.WithIntervals([.. coverages]));
+    }
+
     /// <summary>Scores the content of a PNG or JPEG file.</summary>
     /// <exception cref="InvalidModelException">The model was not trained on images, or needs a network.</exception>
     public Prediction PredictImage(ReadOnlySpan<byte> file) => _engine.ScoreImage(file);
@@ -131,6 +156,8 @@ public sealed class FederatedModel
         TableModel model = _engine.Model! with { ScoreOrder = [.. ordered.Select(name => Array.IndexOf(own, name))] };
         return WithEngine(_engine with { Model = model, Classes = ordered });
     }
+
+    internal ForecastTrace Trace<TRow>(IEnumerable<TRow> history) => _engine.Trace(history);
 
     internal FederatedModel WithEngine(ModelEngine engine) => new(_content, Saved, engine);
 

@@ -18,7 +18,7 @@ public static class FederatedModelServices
     /// damaged, needs other columns or predicts something else is logged as an error, and the old one keeps serving. Each class
     /// keeps its place in the scores.
     /// </param>
-    /// <param name="prepare">Is applied to each model, for example to give it its network.</param>
+    /// <param name="prepare">Is applied to each model, for example to give it its network or its intervals.</param>
     /// <param name="key">A service key, if several models score the same type.</param>
     /// <example>
     /// <code>

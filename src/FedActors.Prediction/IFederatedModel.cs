@@ -14,4 +14,8 @@ public interface IFederatedModel<in TRow>
     /// <summary>Scores many rows, all with the same model.</summary>
     /// <inheritdoc cref="Predict"/>
     IReadOnlyList<Prediction> PredictAll(IEnumerable<TRow> rows);
+
+    /// <inheritdoc cref="FederatedModel.Forecast{TRow}"/>
+    IReadOnlyList<ForecastStep> Forecast(IEnumerable<TRow> history) =>
+        (Current ?? throw new InvalidModelException("There is no model to serve yet.")).Forecast(history);
 }

@@ -52,6 +52,8 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
 
     public IReadOnlyList<Prediction> PredictAll(IEnumerable<TRow> rows) => Model.PredictAll(rows);
 
+    public IReadOnlyList<ForecastStep> Forecast(IEnumerable<TRow> history) => Model.Forecast(history);
+
     public void Dispose() => _timer?.Dispose();
 
     private void Reload()

@@ -19,4 +19,16 @@ public static class TablePredictions
     /// <exception cref="InvalidModelException">The model needs a network.</exception>
     public static IReadOnlyList<Prediction> PredictAll(this FederatedModel model, JsonElement rows) =>
         model.PredictAll(JsonRows.Split(rows));
+
+    /// <summary>Forecasts the series in a reader, as <see cref="FederatedModel.Forecast{TRow}"/> does.</summary>
+    public static IReadOnlyList<ForecastStep> Forecast(this FederatedModel model, IDataReader history) =>
+        model.Forecast(DatabaseRows.Read(history));
+
+    /// <summary>Forecasts the series in a table, as <see cref="FederatedModel.Forecast{TRow}"/> does.</summary>
+    public static IReadOnlyList<ForecastStep> Forecast(this FederatedModel model, DataTable history) =>
+        model.Forecast(DatabaseRows.Read(history));
+
+    /// <summary>Forecasts the series in a JSON array, as <see cref="FederatedModel.Forecast{TRow}"/> does.</summary>
+    public static IReadOnlyList<ForecastStep> Forecast(this FederatedModel model, JsonElement history) =>
+        model.Forecast(JsonRows.Split(history));
 }

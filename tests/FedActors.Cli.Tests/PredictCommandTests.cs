@@ -41,6 +41,17 @@ public sealed class PredictCommandTests : IDisposable
         Assert.Contains("on 3 rows with a known label: accuracy 100.0 %", outcome.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("--interval", "80")]
+    [InlineData("--chart", "chart.html")]
+    public void Only_a_forecast_has_intervals_and_a_chart(string option, string value)
+    {
+        CliOutcome refused = Predict(option, value);
+
+        Assert.Equal((2, ""), (refused.Code, refused.Output));
+        Assert.Contains("it is not a forecast. To train one, set", refused.Errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_cut_off_changes_the_predictions_and_their_scores()
     {

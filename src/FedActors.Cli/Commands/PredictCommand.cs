@@ -21,11 +21,16 @@ internal static class PredictCommand
             + "columns that contribute most to each prediction.");
         Option<string?> cutOff = Options.Text("--cut-off", "CLASS=P", "For two classes: predict this class if its probability is "
             + "at least P, as in yes=0.05. P alone applies to the second class. Default: predict the more probable class.");
+        Option<string[]> interval = Options.Several("--interval", "PERCENT", "For a forecast: also output the bounds of the "
+            + "prediction interval that should contain this share of the true values, as in 80 or 80,95.");
+        Option<string?> chart = Options.Text("--chart", "OUT.html", "For a forecast: also draw the history, forecast and "
+            + "intervals of each series in one file for a browser.");
         return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each image.",
             "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv",
+            "fedactors predict --model runs/shops --data sales.xlsx --interval 80,95 --to forecast.csv --chart forecast.html",
             "fedactors predict --model runs/photos/model.safetensors --data photos")
         {
-            data, to, keep, cutOff, at, explain, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
+            data, to, keep, cutOff, at, interval, chart, explain, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
         }.Does(parsed =>
         {
             SavedModel model = ModelSource.Open(parsed);
@@ -39,13 +44,15 @@ internal static class PredictCommand
                 SurvivalTimes = [.. parsed.GetValue(at)!.Select(text => ParseTime(text, model)).Distinct()],
                 Table = DataShowCommand.Read([.. parsed.Settings.Except(ofTrainer)]),
                 KeptColumns = parsed.GetValue(keep)!,
+                Coverages = ForecastOptions.ParseCoverages(parsed.GetValue(interval)!),
+                Draws = parsed.GetValue(chart) is not null,
                 Explains = parsed.GetValue(explain),
                 CutOff = parsed.GetValue(cutOff),
             };
             ConfigSection? training =
                 config is null ? null : ConfigurationLoader.Load(ConfigurationFile.Require(config), ofTrainer);
             string? file = parsed.GetValue(to) is "-" ? null : parsed.GetValue(to);
-            var answers = new Answers(request.Data, file, parsed.GetValue(commas), parsed.WantsJson);
+            var answers = new Answers(request.Data, file, parsed.GetValue(commas), parsed.WantsJson, parsed.GetValue(chart));
             answers.RequirePlace();
             using Scoring scoring = ModelScoring.Open(model, request, training, Terminal.Errors);
             return answers.Write(scoring);

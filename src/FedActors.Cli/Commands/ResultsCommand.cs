@@ -77,9 +77,14 @@ internal static class ResultsCommand
         IEnumerable<string> lines =
         [
             .. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), .. StudyText.Lines(summary), "",
-            .. ParticipationReport.Lines(study.Facts.Course?.Participation), last,
+            .. ParticipationReport.Lines(study.Facts.Course?.Participation), last, .. SuggestForecast(study.Result, written),
         ];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
         PartialResultException.ThrowIfPartial(study.Facts.Run, study.Facts.Partial);
     }
+
+    private static IEnumerable<string> SuggestForecast(StudyResult result, string[] written) =>
+        written.Where(path => Path.GetFileName(path) == SavedModel.FileName)
+            .Select(model => ForecastOptions.SuggestCommand(result, model)).OfType<string>()
+            .Select(command => $"To forecast from a table of past rows: {command}");
 }

@@ -2,12 +2,16 @@ namespace FedActors.Cli.Predictions;
 
 /// <summary>The destination and format of predictions.</summary>
 /// <param name="To">The output file, or null for standard output.</param>
-internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, bool WantsJson)
+/// <param name="Chart">The file for a forecast's chart, or null.</param>
+internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, bool WantsJson, string? Chart)
 {
     private const int BlockRows = 1024, BufferChars = 1 << 15;
 
+    private TextWriter Summary => To is null ? Console.Error : Console.Out;
+
     public void RequirePlace()
     {
+        RequireChartPlace();
         if (To is null)
         {
             return;
@@ -63,10 +67,45 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         }
         else
         {
-            Say(To is null ? Console.Error : Console.Out, predictor, To ?? Data, each);
+            Say(Summary, predictor, To ?? Data, each);
         }
 
+        WriteChart(scoring);
         return predictor.Rows > predictor.Unscored ? ExitCode.Done : Fail(each);
+    }
+
+    private void RequireChartPlace()
+    {
+        if (Chart is null)
+        {
+            return;
+        }
+
+        OutputPlace.RequireFile("--chart", Chart);
+        if (Path.GetExtension(Chart).ToUpperInvariant() is not (".HTML" or ".HTM"))
+        {
+            throw new UsageException($"--chart is {Chart}, but the chart is a page for a browser; specify a name that ends in .html.");
+        }
+
+        if (new[] { To, Data }.Any(other => !string.IsNullOrEmpty(other) && Path.GetFullPath(other) == Path.GetFullPath(Chart)))
+        {
+            throw new UsageException($"--chart is {Chart}, which is also the file of --to or --data; specify another file.");
+        }
+    }
+
+    private void WriteChart(Scoring scoring)
+    {
+        if (Chart is null || scoring.Trace is not { } trace)
+        {
+            return;
+        }
+
+        var page = new ForecastPage(trace);
+        StudyFiles.WriteFile(Chart, Encoding.UTF8.GetBytes(page.Draw()));
+        if (!WantsJson)
+        {
+            Summary.WriteLine(Screen.Printable($"{Chart}: a chart of {page.DescribeSeries()}"));
+        }
     }
 
     /// <summary>

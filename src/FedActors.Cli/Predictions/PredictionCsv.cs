@@ -52,7 +52,7 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
         }
 
         WriteExplanation(row);
-        output.Write(Text(row.Problem ?? ""));
+        output.Write(Text(row.Problem ?? row.Caveat ?? ""));
         output.Write('\n');
     }
 
@@ -99,7 +99,7 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
                 text[..length].Replace('.', ',');
             }
 
-            WriteCell(text[..length]);
+            WriteCell(double.IsFinite(values[i]) ? text[..length] : []);
         }
     }
 

@@ -102,6 +102,11 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
             _json.WriteEndObject();
         }
 
+        if (row.Caveat is { } caveat)
+        {
+            _json.WriteString("problem", caveat);
+        }
+
         if (row.Explanation is { } explanation)
         {
             ExplanationOutput.Write(_json, Explains!, explanation);
@@ -112,7 +117,11 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
 
     private void WriteScore(string name, double score)
     {
-        if (IsFloat64)
+        if (!double.IsFinite(score))
+        {
+            _json.WriteNull(name);
+        }
+        else if (IsFloat64)
         {
             _json.WriteNumber(name, score);
         }

@@ -26,7 +26,11 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
                 Say($"wrote {path}");
             }
 
-            if (result.Options.Study!.TrainsModel)
+            if (ForecastOptions.SuggestCommand(study.Result, run.Directory.ModelPath) is { } forecast)
+            {
+                Say($"forecast from a table of past rows: {forecast}");
+            }
+            else if (result.Options.Study!.TrainsModel)
             {
                 string predict = CommandText.Of("predict", "--model", run.Directory.ModelPath, "--data", "FILE");
                 Say($"predict each row of a table: {predict}");

@@ -30,14 +30,21 @@ public sealed class Prediction
         (Class, Probability) = (classes[best], scores[best]);
     }
 
-    /// <summary>The most probable class. It is null if the model predicts a number, or if there is a problem.</summary>
+    /// <summary>The most probable class. It is null if the model predicts a number, or if the row was not scored.</summary>
     public string? Class { get; init; }
 
     /// <summary>The probability of <see cref="Class"/>.</summary>
     public double? Probability { get; init; }
 
-    /// <summary>The predicted number, in the label's units. It is null for a class, or if there is a problem.</summary>
+    /// <summary>The predicted number, in the label's units. It is null for a class, or if the row was not scored.</summary>
     public double? Value { get; init; }
+
+    /// <summary>
+    /// One interval for each coverage given to <see cref="FederatedModel.WithIntervals"/>, in that order. It is null without that
+    /// call, and if <see cref="Problem"/> says why the row has none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PredictionInterval>? Intervals { get; init; }
 
     /// <summary>
     /// The probability of each of <see cref="FederatedModel.Classes"/>, or all numbers that the model returns. A Cox model
@@ -45,13 +52,22 @@ public sealed class Prediction
     /// </summary>
     public IReadOnlyList<double> Scores { get => field ?? []; init; }
 
-    /// <summary>Why the row could not be scored, such as a missing value without a replacement; null if it was scored.</summary>
+    /// <summary>
+    /// Why the row could not be scored, such as a missing value without a replacement. It is null for a scored row, unless its
+    /// series is so short that it got only a simple forecast or no interval.
+    /// </summary>
     public string? Problem { get; init; }
 
     /// <summary>Names the values that were not used, such as an unknown category; null if all were.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Warning { get; init; }
 
-    /// <summary>Returns the class with its probability, the number, or the problem.</summary>
-    public override string ToString() => Problem ?? (Class is null ? $"{Value:G6}" : $"{Class} ({Probability:0.000})");
+    /// <summary>Returns the class with its probability or the number with its intervals, and any problem.</summary>
+    public override string ToString()
+    {
+        string answer = Class is null ? $"{Value:G6}" : $"{Class} ({Probability:0.000})";
+        string intervals = Intervals is [_, ..] ? $" ({string.Join("; ", Intervals)})" : "";
+        string separator = answer is "" || Problem is null ? "" : "; ";
+        return $"{answer}{intervals}{separator}{Problem}";
+    }
 }

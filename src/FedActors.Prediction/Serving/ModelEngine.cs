@@ -32,6 +32,8 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
     /// <summary>The names of the scores; empty if the scores are not the probabilities of classes.</summary>
     public IReadOnlyList<string> Classes { get; init; } = Model?.Schema.Label.Classes ?? [];
 
+    private IReadOnlyList<double> Coverages { get; init; } = [];
+
     private Lazy<IFeatureScorer>? Network { get; init; }
 
     /// <param name="load">Is called when the network is first needed.</param>
@@ -53,18 +55,33 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
 
         RowBinding? declared =
             RowDescriber<TRow>.Declared is { } layout ? new RowBinding(Name, model.Schema, ListInputs(layout), layout) : null;
-        BoundCells<TRow> CreateBound() => new(Name, model.Schema, ListInputs) { Source = "the rows" };
 
         // In a table, a float has the digits that a file would have, which matters to a model that computes in float64.
         if (model.Schema.Derived is { Count: > 0 } || Forecasts(model) || model.IsFloat64)
         {
-            return new ScorerPool<TRow>(() => new TableScorer<TRow>(model, CreateBound(), Classes));
+            return new ScorerPool<TRow>(() => new TableScorer<TRow>(model, CreateBound<TRow>(), Classes, Coverages));
         }
 
         Func<RowCells<TRow>>? createTyped = declared is null ? null : TypedCells<TRow>.Compile(model.Schema, declared);
         return new ScorerPool<TRow>(
-            () => new ObjectScorer<TRow>(model, createTyped?.Invoke() ?? CreateBound(), [.. Columns], Classes));
+            () => new ObjectScorer<TRow>(model, createTyped?.Invoke() ?? CreateBound<TRow>(), [.. Columns], Classes));
     }
+
+    /// <exception cref="InvalidModelException">The model has no intervals.</exception>
+    public ModelEngine WithIntervals(double[] coverages) => ForecastRequest.FindIntervalObstacle(Model) is { } obstacle
+        ? throw new InvalidModelException($"{Name} has no prediction intervals: {obstacle}")
+        : this with { Coverages = coverages };
+
+    /// <inheritdoc cref="TableScorer{TRow}.Forecast"/>
+    public (ForecastStep[] Steps, ForecastTrace Trace) Forecast<TRow>(IEnumerable<TRow> rows) =>
+        Model is not null && Forecasts(Model)
+            ? new TableScorer<TRow>(Model, CreateBound<TRow>(), Classes, Coverages).Forecast(rows)
+            : throw new InvalidModelException($"{Name} is not a forecast. Call Predict, or train one with Job.Forecast.");
+
+    /// <exception cref="InvalidModelException">The model does not forecast a number.</exception>
+    public ForecastTrace Trace<TRow>(IEnumerable<TRow> rows) => ForecastRequest.FindChartObstacle(Model) is { } obstacle
+        ? throw new InvalidModelException($"The predictions of {Name} cannot be drawn: {obstacle}")
+        : Forecast(rows).Trace;
 
     public Prediction ScoreImage(ReadOnlySpan<byte> file)
     {
@@ -97,6 +114,8 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
 
     private static string[] ListFurtherColumns(TableModel model) =>
         Forecasts(model) ? [.. model.Features.WrittenColumns, model.Schema.Label.Name] : model.Features.WrittenColumns;
+
+    private BoundCells<TRow> CreateBound<TRow>() => new(Name, Schema!, ListInputs) { Source = "the rows" };
 
     /// <summary>Returns the columns to read. Rows that lack the inputs of a derived column may bring its result.</summary>
     private string[] ListInputs(RowLayout layout)

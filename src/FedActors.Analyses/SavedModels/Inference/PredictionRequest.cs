@@ -13,6 +13,12 @@ internal sealed record PredictionRequest(string Data)
     /// <summary>For a Cox model: the times at which to predict survival.</summary>
     public IReadOnlyList<double> SurvivalTimes { get; init; } = [];
 
+    /// <summary>For a forecast: the coverages of its prediction intervals, such as 0.8.</summary>
+    public IReadOnlyList<double> Coverages { get; init; } = [];
+
+    /// <summary>For a forecast: whether to keep what its chart needs.</summary>
+    public bool Draws { get; init; }
+
     /// <summary>Whether to divide each prediction among the columns.</summary>
     public bool Explains { get; init; }
 

@@ -35,6 +35,9 @@ internal sealed class Scoring : IDisposable
     /// <summary>The names of the classes; empty for regression.</summary>
     public IReadOnlyList<string> Classes => Card.Schema!.Label.Classes;
 
+    /// <inheritdoc cref="ForecastPredictor.Trace"/>
+    public ForecastTrace? Trace => (Predictor as ForecastPredictor)?.Trace;
+
     /// <summary>Set if the model's trees come from a run that was cut short.</summary>
     public PartialTrees? PartialTrees { get; private init; }
 
@@ -49,12 +52,12 @@ internal sealed class Scoring : IDisposable
             : OpenDense(model.ReadDense(), request);
     }
 
-    /// <param name="continuesSeries">Whether a forecast also predicts times that the table does not have.</param>
+    /// <param name="forecast">What a forecast adds. Other models ignore it.</param>
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
     public static TablePredictor CreatePredictor(
-        TableModel model, Table table, IReadOnlyList<string> kept, bool explains = false, bool continuesSeries = false) =>
+        TableModel model, Table table, IReadOnlyList<string> kept, ForecastRequest forecast, bool explains = false) =>
         model.Features is PlanFeatures { Forecast: { } series }
-            ? new ForecastPredictor(model, series, table, kept, explains) { ContinuesSeries = continuesSeries }
+            ? new ForecastPredictor(model, series, table, kept, explains) { Request = forecast }
             : new TablePredictor(model, table, kept, explains);
 
     /// <exception cref="UsageException">The request asks for something that this kind of model cannot compute.</exception>
@@ -71,6 +74,16 @@ internal sealed class Scoring : IDisposable
         {
             throw new UsageException($"--explain needs a built-in model of a table, but {model.Path} contains another kind of "
                 + "model. Load a network into PyTorch or TorchSharp, and explain it there.");
+        }
+
+        if (request.Coverages is not [] && ForecastRequest.FindIntervalObstacle(model.LoadStudyModel(out _)) is { } lack)
+        {
+            throw new UsageException($"--interval needs a model with prediction intervals, but {model.Path} has none: {lack}");
+        }
+
+        if (request.Draws && ForecastRequest.FindChartObstacle(model.LoadStudyModel(out _)) is { } obstacle)
+        {
+            throw new UsageException($"--chart cannot draw the predictions of {model.Path}: {obstacle}");
         }
     }
 
@@ -110,7 +123,8 @@ internal sealed class Scoring : IDisposable
     {
         RequireTable(request);
         Table table = TablePredictor.OpenTable(request.Data, model.Schema, request.Table);
-        TablePredictor predictor = CreatePredictor(model, table, request.KeptColumns, request.Explains, continuesSeries: true);
+        var forecast = new ForecastRequest { ContinuesSeries = true, Coverages = request.Coverages, IsTraced = request.Draws };
+        TablePredictor predictor = CreatePredictor(model, table, request.KeptColumns, forecast, request.Explains);
         return new Scoring(predictor, model.Card, InputKind.Row, request with { KeptColumns = predictor.Kept })
         {
             PartialTrees = partial,

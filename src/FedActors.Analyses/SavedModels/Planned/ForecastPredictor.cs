@@ -5,30 +5,45 @@ namespace FedActors.Analyses.SavedModels.Planned;
 /// <summary>Applies a forecast to a table, and can continue each series until one horizon after its last label.</summary>
 internal sealed class ForecastPredictor : TablePredictor
 {
+    private const string NoInterval = "the series is too short for an interval";
+
     private readonly PlanFeatures _features;
     private readonly SeriesPlan _series;
     private readonly ForecastTimes _times;
     private readonly string _source, _label;
+    private readonly int _timePlace;
+    private ForecastTracer? _tracer;
 
-    // The rows without a label that have been predicted.
-    private long _forecastRows;
+    // The rows without a label that have been predicted, and the predictions that have a caveat.
+    private long _forecastRows, _caveats;
 
     /// <param name="kept">The columns whose cells are copied to the output, after the series and the time.</param>
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
     public ForecastPredictor(TableModel model, SeriesPlan series, Table table, IReadOnlyList<string> kept, bool explains)
-        : base(model, RequireColumns(table, series, model.Schema.Label.Name), AddAxes(series, kept), explains)
+        : base(model, RequireColumns(table, ((PlanFeatures)model.Features).Plan), AddAxes(series, kept), explains)
     {
         (_features, _series) = ((PlanFeatures)model.Features, series);
         (_source, _label) = (table.Profile.Source, model.Schema.Label.Name);
         _times = new ForecastTimes(_features, series, _source);
+        _timePlace = Kept.ToList().FindIndex(column => DataRequest.Names([series.Time], column));
     }
 
-    /// <summary>Whether it also predicts times that the table does not have.</summary>
-    public bool ContinuesSeries { get; init; }
+    public required ForecastRequest Request { get; init; }
+
+    /// <summary>Null unless it was requested and a row has been read.</summary>
+    public ForecastTrace? Trace => _tracer?.Trace;
+
+    public override IReadOnlyList<string> FurtherScores =>
+        [.. Request.Coverages.SelectMany(coverage => new[] { $"lower{100 * coverage:G10}", $"upper{100 * coverage:G10}" })];
 
     private string[] KnownInAdvance => [.. _features.Plan.Features
         .Where(feature => feature.Kind == FeatureKind.Value).Select(feature => feature.Column)
         .Concat(_features.Plan.Words.Select(words => words.Column))];
+
+    /// <summary>Says what a table needs if no time without a label has been predicted.</summary>
+    public string DescribeNeed() => KnownInAdvance is []
+        ? $"there is no forecast. It needs {DescribeHistory(_features.Plan)} of a series"
+        : $"to forecast later times, add rows with {Cells.List([_series.Time, .. KnownInAdvance])} and no label";
 
     protected override IEnumerable<string> DescribeRows() =>
         KnownInAdvance is [] ? DescribeForecast() : [.. base.DescribeRows(), .. DescribeForecast()];
@@ -38,9 +53,8 @@ internal sealed class ForecastPredictor : TablePredictor
         (double[] times, double[] keys) = (_features.ReadTimes(block), _features.NumberSeries(block));
         int[] labelled = [.. Enumerable.Range(0, block.Count).Where(row => block.Problems[row] is null && HasLabel(block, row))];
         RequireSeparateSeries(labelled.Select(row => (keys[row], times[row], block.Truths[row])));
-        int timePlace = Kept.ToList().FindIndex(column => DataRequest.Names([_series.Time], column));
-        FutureTime[] future = _times.Review(block, [.. read.Select(row => row.Kept[timePlace])]);
-        if (ContinuesSeries && KnownInAdvance is [])
+        FutureTime[] future = _times.Review(block, [.. read.Select(row => row.Kept[_timePlace])]);
+        if (Request.ContinuesSeries && KnownInAdvance is [])
         {
             read.AddRange(future.Select(time => AddRow(block, time)));
         }
@@ -48,21 +62,37 @@ internal sealed class ForecastPredictor : TablePredictor
         double[] scores = base.Score(block, read);
         History += labelled.Count(row => block.Problems[row] is not null);
         _forecastRows += Enumerable.Range(0, block.Count).Count(row => block.Problems[row] is null && !HasLabel(block, row));
+        _tracer = Request.IsTraced ? new ForecastTracer(_features, block, Request.Coverages) : null;
         return scores;
     }
+
+    protected override Prediction Answer(EncodedRow read, InputBlock block, int row, double[] scores)
+    {
+        Prediction answer = base.Answer(read, block, row, scores);
+        if (answer.Problem is null)
+        {
+            answer = AddUncertainty(answer, block, row);
+        }
+
+        _caveats += answer.Caveat is null ? 0 : 1;
+        _tracer?.Record(row, read.Kept[_timePlace], answer);
+        return answer;
+    }
+
+    private static string DescribeHistory(FeaturePlan plan) => $"the last {plan.Series!.Describe(plan.HistoryMin)}";
 
     private static bool HasLabel(InputBlock block, int row) => !double.IsNaN(block.Truths[row]);
 
     private static string[] AddAxes(SeriesPlan series, IReadOnlyList<string> kept) =>
         [.. new[] { series.Key, series.Time }.OfType<string>().Where(name => !DataRequest.Names(kept, name)), .. kept];
 
-    private static Table RequireColumns(Table table, SeriesPlan series, string label)
+    private static Table RequireColumns(Table table, FeaturePlan plan)
     {
+        (SeriesPlan series, string label) = (plan.Series!, plan.Label.Column.Name);
         if (table.PlaceOf(label) is null)
         {
             throw new MalformedInputException(table.Profile.Source, $"the model forecasts from recent values of \"{label}\", but "
-                + "there is no such column. "
-                + $"Give it at least the last {series.Describe(series.Horizon + series.Window)} of each series.");
+                + $"there is no such column. Give it at least {DescribeHistory(plan)} of each series.");
         }
 
         if (series.Key is { } key && table.PlaceOf(key) is null)
@@ -101,10 +131,23 @@ internal sealed class ForecastPredictor : TablePredictor
         return new EncodedRow(0, [.. Kept.Select(FormatCell)]);
     }
 
+    private Prediction AddUncertainty(Prediction answer, InputBlock block, int row)
+    {
+        double[] bounds = [.. Request.Coverages.Select(coverage => _features.FindInterval(block, row, answer.Scores[0], coverage))
+            .SelectMany(interval => new[] { interval.Lower, interval.Upper })];
+        return answer with
+        {
+            Scores = [.. answer.Scores, .. bounds],
+            Caveat = _features.FindCaveat(block, row) ?? (bounds.All(double.IsFinite) ? null : NoInterval),
+        };
+    }
+
     private IEnumerable<string> DescribeForecast()
     {
-        SeriesPlan series = _series;
-        yield return $"each prediction uses only what was known {series.Describe(series.Horizon)} before its time";
+        string known = $"only what was known {_series.Describe(_series.Horizon)} before its time";
+        yield return _features.Plan.StartsAtOrigin
+            ? $"forecasts start from the last known {_label} of their series; each earlier row uses {known}"
+            : $"each prediction uses {known}";
         if (History > 0)
         {
             yield return $"{History} early rows serve only as history";
@@ -115,18 +158,13 @@ internal sealed class ForecastPredictor : TablePredictor
             yield return note;
         }
 
-        if (_forecastRows > 0)
+        yield return _forecastRows > 0
+            ? $"{_forecastRows} of the predictions are forecasts for times without a known {_label}"
+            : DescribeNeed();
+        if (_caveats > 0)
         {
-            yield return $"{_forecastRows} of the predictions are forecasts for times "
-                + $"without a known {_label}";
-        }
-        else if (KnownInAdvance is not [])
-        {
-            yield return $"to forecast later times, add rows with {Cells.List([series.Time, .. KnownInAdvance])} and no label";
-        }
-        else
-        {
-            yield return $"there is no forecast. It needs the last {series.Describe(series.Horizon + series.Window)} of a series";
+            yield return $"warning: the series is too short for {Figures.Count(_caveats, "prediction")}: the column "
+                + "\"problem\" says what is lacking";
         }
     }
 }

@@ -59,6 +59,34 @@ internal sealed class FluidPlot
     /// <summary>Returns the plot with its margins and the title of the vertical axis.</summary>
     public string Framed(string name) => $"<div class=\"frame\"><span>{SvgCanvas.Escape(name)}</span>{Finish()}</div>\n";
 
+    /// <summary>Returns a row of names, each after a line in its style.</summary>
+    public static string DrawLegend(IEnumerable<(string Style, string Name)> entries)
+    {
+        var legend = new StringBuilder("<p class=\"keys\">");
+        foreach ((string style, string name) in entries)
+        {
+            var key = new FluidPlot("key", description: null);
+            key.Line(0, 50, 100, 50, style);
+            legend.Append(CultureInfo.InvariantCulture, $"<span>{key.Finish()}{SvgCanvas.Escape(name)}</span>");
+        }
+
+        return legend.Append("</p>\n").ToString();
+    }
+
+    /// <summary>Returns ticks with short labels that differ, such as 1.25M and 1.3M.</summary>
+    public static IEnumerable<(double At, string Label)> AbbreviateTicks(Axis axis)
+    {
+        (double unit, string suffix) = Math.Max(-axis.Min, axis.Max) switch
+        {
+            >= 1e12 => (1e12, "T"),
+            >= 1e9 => (1e9, "B"),
+            >= 1e6 => (1e6, "M"),
+            >= 1e4 => (1e3, "k"),
+            _ => (1, ""),
+        };
+        return axis.Ticks.Select(tick => (axis[tick], tick == 0 ? "0" : $"{tick / unit:G8}{suffix}"));
+    }
+
     public static IEnumerable<(double At, string Label)> TicksOf(Axis axis) =>
         axis.Ticks.Select(tick =>
             (axis[tick], tick.ToString(Math.Abs(tick) >= 1e5 ? "0.#e0" : $"F{axis.Decimals}", CultureInfo.InvariantCulture)));

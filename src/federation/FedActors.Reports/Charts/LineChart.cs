@@ -82,7 +82,8 @@ internal sealed record LineChart
         svg.Text((Left + Width - Right) / 2, Height - 6, "label middle", AlongLabel);
     }
 
-    private static List<(double Along, double Value)> Thin(List<(double Along, double Value)> points)
+    /// <summary>Returns no more points than a chart can show, with all peaks.</summary>
+    public static List<(double Along, double Value)> Thin(List<(double Along, double Value)> points)
     {
         if (points.Count <= PointsMax)
         {

@@ -31,6 +31,9 @@ internal static class ResultCsv
                 curve => curve.Value.Select((value, at) => (object?[])[curve.Key, at, value]))),
         ("validation-curve.csv", "iteration,loss",
             result => result.Training?.Choice?.Losses?.Select((loss, at) => (object?[])[at, loss])),
+        ("steps.csv", "first,last,rows,model,last_value,last_season,smoothing",
+            result => result.Training?.Steps?.Select(step => (object?[])
+                [step.First, step.Last, step.Rows, step.Model, step.LastValue, step.LastSeason, step.Smoothing])),
         ("validation.csv", "scheme,site,rows,events,measure,estimate,lower,upper,note",
             result => result.Validation?.SelectMany(Scores)),
         ("roc.csv", "scheme,false_positive_rate,true_positive_rate",

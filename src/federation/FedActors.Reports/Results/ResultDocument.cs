@@ -26,6 +26,28 @@ internal sealed class ResultDocument
 
     public void Append(string html) => _html.Append(html);
 
+    /// <summary>Begins a self-contained page with its heading.</summary>
+    public void Begin(string title, string css)
+    {
+        Append($"""
+            <!doctype html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <link rel="icon" href="data:,">
+            <title>{Text(title)} - FedActors</title>
+            <style>{css}</style>
+            </head>
+            <body>
+            <main class="results">
+
+            """);
+        Heading(1, title);
+    }
+
+    public void End() => Append("</main>\n</body>\n</html>\n");
+
     public void Heading(int level, string text) => Append($"<h{level}>{Text(text)}</h{level}>\n");
 
     public void Paragraph(string text, string style = "") =>

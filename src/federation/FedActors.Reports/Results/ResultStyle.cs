@@ -46,6 +46,8 @@ internal static class ResultStyle
         .results .at-risk { padding: 0 18px 6px 60px; font-size: 13px; break-inside: avoid; break-before: avoid; }
         .results .at-risk > b, .results .at-risk p { display: block; margin: 2px 0 0 -52px; overflow-wrap: anywhere; }
         .results .key { display: inline-block; width: 30px; height: 9px; margin-right: 8px; } .results .counts { height: 18px; }
+        .results .keys { display: flex; flex-wrap: wrap; gap: 2px 22px; margin: 6px 0; font-size: 13px; }
+        .results .spot { fill: currentColor; r: 2.5px; }
         .results .panels { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 280px), 1fr)); gap: 12px 28px; }
         .results .panels .frame { max-width: 430px; }
         @media screen and (max-width: 700px) {

@@ -51,27 +51,13 @@ internal static class StudyPage
         page.Heading(2, "Run details");
         page.Definitions("entries", StudyProse.Run(result, facts)
             .Select(entry => (entry.Name, entry.IsCode ? SharedStyle.Code(entry.Text) : Text(entry.Text))));
-        page.Append("</main>\n</body>\n</html>\n");
+        page.End();
         return page;
     }
 
     private static void DrawHead(ResultDocument page, StudyResult result, StudyFacts facts)
     {
-        page.Append($"""
-            <!doctype html>
-            <html lang="en">
-            <head>
-            <meta charset="utf-8">
-            <meta name="viewport" content="width=device-width, initial-scale=1">
-            <link rel="icon" href="data:,">
-            <title>{Text(facts.Run)} - FedActors</title>
-            <style>{StudyStyle.Css}</style>
-            </head>
-            <body>
-            <main class="results">
-
-            """);
-        page.Heading(1, facts.Run);
+        page.Begin(facts.Run, StudyStyle.Css);
         page.Warnings(StudyWarnings.FewerRows(result.Participants) is { } fewer ? [fewer] : []);
         page.Warnings(result.Partial is { } partial ? [partial.Notice()] : []);
         if (!string.IsNullOrEmpty(facts.Purpose))
@@ -104,6 +90,7 @@ internal static class StudyPage
             SummarySection.Draw(page, summary);
         }
 
+        StepSection.Draw(page, analysis.Training);
         TermTable.Draw(page, analysis);
         SurvivalSection.Draw(page, analysis, study);
         foreach (ResultTable table in analysis.Tables ?? [])

@@ -31,6 +31,7 @@ internal static class StudyText
             .. (analysis.Tables ?? []).SelectMany(table => Lines(table, analysis.Title)),
             .. analysis.Training is { } training && TrainingSection.ImportanceOf(training) is { } importance
                 ? Lines(importance, "") : [],
+            .. StepSection.Tabulate(analysis.Training) is { } steps ? Lines(steps, "") : [],
             .. ValidationText.Lines(analysis.Validation ?? [], hasSummary: analysis.TestSummary is not null),
             .. Lines(analysis.TestSummary),
             .. analysis.WarningsBesideSummary.SelectMany(warning => Paragraph($"warning: {warning}")),

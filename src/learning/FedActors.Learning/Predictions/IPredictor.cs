@@ -14,7 +14,7 @@ internal interface IPredictor
     /// <summary>Whether the scores have float64 precision. Otherwise they are written with float32 precision.</summary>
     bool IsFloat64 => false;
 
-    /// <summary>The names of any additional scores that are output after the predicted value.</summary>
+    /// <summary>The names of any additional scores that are output after the predicted value. A missing one is NaN.</summary>
     IReadOnlyList<string> FurtherScores => [];
 
     /// <summary>

@@ -21,6 +21,9 @@ internal sealed record Prediction(long Line, IReadOnlyList<string> Kept)
     /// <summary>Why the row cannot be scored; null if it was scored.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>Why a scored row's prediction is less reliable than usual. Users see it as the row's problem.</summary>
+    public string? Caveat { get; init; }
+
     /// <inheritdoc cref="RowGaps.DescribeUnknown"/>
     public string? Warning { get; init; }
 

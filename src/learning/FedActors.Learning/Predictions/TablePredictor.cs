@@ -38,7 +38,7 @@ internal class TablePredictor : IPredictor
 
     public bool IsFloat64 => _model.IsFloat64;
 
-    public IReadOnlyList<string> FurtherScores => _model.FurtherScores;
+    public virtual IReadOnlyList<string> FurtherScores => _model.FurtherScores;
 
     public ExplanationNames? Explains => _explainer?.Names;
 
@@ -96,7 +96,7 @@ internal class TablePredictor : IPredictor
     /// <summary>Scores a block. A forecast first adds its future rows to both arguments.</summary>
     protected virtual double[] Score(InputBlock block, List<EncodedRow> read) => _model.Score(block);
 
-    private Prediction Answer(EncodedRow read, InputBlock block, int row, double[] scores)
+    protected virtual Prediction Answer(EncodedRow read, InputBlock block, int row, double[] scores)
     {
         Rows++;
         if (block.Problems[row] is { } problem)
