@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Features;
 
-/// <summary>The parts of dates and times. A time that was written with an offset has the parts of its UTC time.</summary>
+/// <summary>The parts of dates and times.</summary>
 internal static class CalendarParts
 {
     /// <summary>Returns the parts that can be learnt from dates with this spread.</summary>
@@ -22,6 +22,9 @@ internal static class CalendarParts
         ];
         return parts.Where(part => part.Applies).Select(part => new PlannedFeature(part.Kind, column) { Levels = part.Levels });
     }
+
+    public static double[] Compute(PlannedFeature feature, double[] cells, SeriesPlan? series) =>
+        Array.ConvertAll(cells, cell => Compute(feature.Kind, feature.Column == series?.Time ? series.FindStart(cell) : cell));
 
     public static double Compute(FeatureKind kind, double days)
     {

@@ -23,7 +23,7 @@ internal sealed record PlannedRows(
             double[] cells = rows.ArrayOf(feature.Column);
             return feature.Kind == FeatureKind.Value
                 ? cells
-                : Array.ConvertAll(cells, cell => CalendarParts.Compute(feature.Kind, cell));
+                : CalendarParts.Compute(feature, cells, plan.Series);
         }
 
         Dictionary<string, string[]> texts = plan.Inputs.Where(column => column.IsText)

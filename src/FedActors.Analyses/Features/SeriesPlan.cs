@@ -14,6 +14,10 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
     /// <summary>The column that tells the series of one table apart; null if a table is one series.</summary>
     public string? Key { get; init; }
 
+    /// <summary>How the training tables wrote their times; null for plain numbers, and in plans of earlier releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeKind? Calendar { get; init; }
+
     /// <summary>The main season; 0 if there is none.</summary>
     public int Season { get; init; }
 
@@ -27,15 +31,34 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
     public static DateTime? ToDate(double days) =>
         days is >= DayMin and <= DayMax ? DateTime.UnixEpoch.AddSeconds(Math.Round(days * SecondsPerDay)) : null;
 
+    public static double ToCell(DateTime date) => (date - DateTime.UnixEpoch).TotalDays;
+
     /// <summary>Converts a cell of the time column to steps.</summary>
     public double ToSteps(double cell) => Clock switch
     {
         SeriesClock.Seconds => Math.Round(cell * SecondsPerDay) / Step,
-        SeriesClock.Months => ToDate(cell) is { } date ? ((12.0 * date.Year) + date.Month) / MonthsPerStep : double.NaN,
+        SeriesClock.Months => ToDate(cell) is { } date ? CountMonthSteps(date) : double.NaN,
         _ => cell / Step,
     };
 
-    /// <summary>Returns the cell of the time column that is some steps later.</summary>
+    /// <summary>Returns the start of a cell's week, month, quarter or year, which sites may name by any of its days.</summary>
+    public double FindStart(double cell)
+    {
+        if (Calendar is null || ToDate(cell) is not { Year: > 1 } date)
+        {
+            return cell;
+        }
+
+        DateTime start = ForecastSpan.FindUnit(Step) switch
+        {
+            TimeKind.Week => date.Date.AddDays(-CalendarParts.Compute(FeatureKind.Weekday, cell)),
+            _ when Clock == SeriesClock.Months => new DateTime(date.Year, date.Month - ((date.Month - 1) % MonthsPerStep), 1),
+            _ => date,
+        };
+        return ToCell(start);
+    }
+
+    /// <summary>Returns the cell of the time column that is some steps later; NaN for a month outside the calendar.</summary>
     public double Advance(double cell, int steps)
     {
         if (Clock != SeriesClock.Months)
@@ -45,9 +68,14 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
 
         DateTime date = ToDate(cell) ?? DateTime.UnixEpoch;
         int months = steps * MonthsPerStep;
+        if (date.Year == DateTime.MaxValue.Year || date.Year + (months / 12.0) is < 2 or > 9997)
+        {
+            return double.NaN;
+        }
+
         bool endsMonth = date.AddDays(1).Day == 1;
         DateTime later = endsMonth ? date.AddDays(1).AddMonths(months).AddDays(-1) : date.AddMonths(months);
-        return (later - DateTime.UnixEpoch).TotalDays;
+        return ToCell(later);
     }
 
     /// <param name="format">A result of <see cref="FindFormat"/>; null for ISO 8601 with a space.</param>
@@ -72,12 +100,20 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
     /// <summary>Returns a length in words, such as "7 days".</summary>
     public string Describe(double steps) => Clock switch
     {
+        _ when Calendar is not null && ForecastSpan.FindUnit(Step) is >= TimeKind.Week and var unit && steps >= 1 =>
+            ForecastSpan.Count(steps * Step / ForecastSpan.MeasurePeriod(unit)!.Value, PeriodFinder.Name(unit)),
         SeriesClock.Seconds => ForecastSpan.Describe(steps * Step),
         SeriesClock.Months => ForecastSpan.Count(steps * MonthsPerStep, "month"),
         _ => $"{steps * Step:G6} in {Time}",
     };
 
     private int MonthsPerStep => Math.Max(1, (int)Math.Round(Step / SecondsPerMonth));
+
+    private double CountMonthSteps(DateTime date)
+    {
+        double months = (12.0 * date.Year) + date.Month;
+        return Calendar is null ? months / MonthsPerStep : Math.Floor((months - 1) / MonthsPerStep);
+    }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<SeriesClock>))]

@@ -75,6 +75,9 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// <summary>The column that tells a table's series apart; null to use the groups. It is no feature.</summary>
     internal string? SeriesColumn { get; init; }
 
+    /// <inheritdoc cref="DataOptions.HorizonUnit"/>
+    internal TimeKind? HorizonUnit { get; init; }
+
     /// <summary>The expressions that need a permission. A row is complete only if none of them is missing.</summary>
     internal IReadOnlyList<Expression> Expressions { get; init; } = [];
 

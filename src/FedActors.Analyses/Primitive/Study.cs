@@ -211,6 +211,10 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool IsLocalTime { get; init; }
 
+    /// <inheritdoc cref="ValueColumn.Calendar"/>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal TimeKind? Calendar { get; init; }
+
     /// <inheritdoc cref="SchemaColumn.Slot"/>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal VectorSlot? Slot { get; init; }
@@ -223,10 +227,14 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     public bool IsAuxiliary { get; init; }
 
     /// <summary>
-    /// Whether the column is numeric in the tables, and has levels only because an analysis uses it as a category.
+    /// Whether the column is numeric in the tables, although the run uses it as a category or as a calendar.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsNumbers { get; init; }
+
+    /// <summary>Returns the column as a run without <see cref="Study.ForecastsFromOrigin"/> reads it.</summary>
+    internal StudyColumn DropCalendar() =>
+        Calendar is null ? this : this with { Calendar = null, IsLocalTime = false, IsDate = !HoldsNumbers, HoldsNumbers = false };
 
     /// <summary>
     /// Returns this column after checking that it is suitable for grouping rows. A column with many distinct numbers is

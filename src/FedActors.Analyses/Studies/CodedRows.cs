@@ -122,8 +122,8 @@ internal sealed class CodedRows
         if (agreed.Levels is null && own.Words is null)
         {
             own = agreed.IsLocalTime ? own with { Values = own.LocalTimes ?? own.Values } : own;
-            isUnlisted = agreed.IsDate != (own.Profile.Kind == ColumnKind.Date)
-                && complete.Any(row => !double.IsNaN(own.Values[row]));
+            bool isDate = own.Profile.Kind == ColumnKind.Date || (agreed.IsLocalTime && own.Calendar is not null);
+            isUnlisted = agreed.IsDate != isDate && complete.Any(row => !double.IsNaN(own.Values[row]));
             return agreed.Unit == SchemaColumn.Percent && own.Profile.IsPercent
                 ? Array.ConvertAll(own.Values, share => 100 * share) : own.Values;
         }

@@ -37,6 +37,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
             SharesHoldOut = state.SharesHoldOut,
             StaggersTrees = state.StaggersTrees,
             ForecastsFromOrigin = state.ForecastsFromOrigin,
+            Columns = state.ForecastsFromOrigin ? study.Columns : [.. study.Columns.Select(column => column.DropCalendar())],
             Split = state.SharesHoldOut == study.SharesHoldOut ? study.Split : null,
             ScarceClasses = state.ScarceClasses,
             Restarts = state.Attendance?.Restarts ?? 0,

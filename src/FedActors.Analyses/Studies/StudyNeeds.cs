@@ -27,6 +27,7 @@ internal static class StudyNeeds
             GrowsTrees = all.Any(needs => needs.GrowsTrees),
             PlansFeatures = all.Any(needs => needs.PlansFeatures),
             SeriesColumn = all.Select(needs => needs.SeriesColumn).OfType<string>().FirstOrDefault(),
+            HorizonUnit = all.Select(needs => needs.HorizonUnit).FirstOrDefault(unit => unit is not null),
             FollowsOtherAnalyses = all.Any(needs => needs.FollowsOtherAnalyses)
                 && all.All(needs => needs.FollowsOtherAnalyses || needs is { Columns: [], UsesAllColumns: false }),
             Outcome = all.Select(needs => needs.Outcome).OfType<string>().FirstOrDefault(),
@@ -58,6 +59,10 @@ internal static class StudyNeeds
     /// </summary>
     public static T? For<T>(IReadOnlyDictionary<string, T>? byColumn, string column)
         where T : class => byColumn?.FirstOrDefault(entry => Wording.Key(entry.Key) == Wording.Key(column)).Value;
+
+    /// <summary>Returns a site's data options with what the study states about its columns.</summary>
+    public static DataOptions Prepare(DataOptions data, StudyPlan plan, AnalysisNeeds needs) =>
+        data.WithFactors(Factors(plan, needs)) with { HorizonUnit = needs.HorizonUnit };
 
     /// <summary>
     /// Returns the columns whose levels are read as written. The outcome is not among them, because an outcome of "unknown"

@@ -108,8 +108,8 @@ internal sealed class StudyTable
         var choice = new ColumnChoice(table, plan, needs, key);
         (ColumnProfile Column, bool IsRequired)[] chosen = choice.Run();
         int[]? groups = table.Options.Group is null ? null : [.. table.Lines.Select((_, row) => rows.People[row])];
-        var reader =
-            new ValueReader(table, [.. chosen.Select(each => (each.Column, StudyNeeds.For(plan.Levels, each.Column.Name)))]);
+        ValueColumn[] values =
+            rows.ReadColumns([.. chosen.Select(each => (each.Column, StudyNeeds.For(plan.Levels, each.Column.Name)))]);
         bool IsCategory(string name) =>
             StudyNeeds.IsSite(name) || DataRequest.Names(needs.Categorical, name)
                 || StudyNeeds.For(plan.References, name) is not null;
@@ -117,7 +117,7 @@ internal sealed class StudyTable
         // Only a feature plan has hours and weekdays. The column that orders the rows must not jump with summer time.
         bool MayBeLocal(ValueColumn column) => needs.PlansFeatures && column.Profile.Kind == ColumnKind.Date
             && !DataRequest.Names([rows.TimeColumn ?? ""], column.Name);
-        ValueColumn[] columns = [.. reader.Run()
+        ValueColumn[] columns = [.. values
             .Select(each => MayBeLocal(each) ? each with { HasOffsets = table.FindSupplied(each.Name)?.HasOffsets } : each)
             .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
         (ValueColumn[] texts, IReadOnlyList<(string Name, string Reason)> skipped) =

@@ -84,7 +84,7 @@ internal static class InitTables
         DataRequest request = run.Data.RequestForSites;
         using SiteRows rows = needs is null ? SiteRows.Open(data, request)
             : SiteRows.OpenForStudy(
-                data.WithFactors(StudyNeeds.Factors(run.Study!, needs)), request, needs.Columns, needs.UsesFeatures);
+                StudyNeeds.Prepare(data, run.Study!, needs), request, needs.Columns, needs.UsesFeatures);
         ErrorLine.Warn(rows.Table.Profile.EncodingNote is { } encoding ? [$"{data.Csv.File}: {encoding}."] : []);
         RequireKindOfLabel(request, rows.Table, data);
         ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);

@@ -105,7 +105,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
 
     private InitTable Describe(InitSite site, NodeOptions node, FederationOptions run, AnalysisNeeds needs)
     {
-        DataOptions data = node.Federation.Data.WithFactors(StudyNeeds.Factors(run.Study!, needs));
+        DataOptions data = StudyNeeds.Prepare(node.Federation.Data, run.Study!, needs);
         using SiteRows rows = SiteRows.OpenForStudy(data, run.Data.RequestForSites, needs.Columns, needs.UsesFeatures);
         InitTables.RequireKindOfLabel(run.Data.RequestForSites, rows.Table, data);
         foreach (ColumnProfile person in rows.Table.Profile.Columns

@@ -69,7 +69,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
 
     private RunData Read(DataRequest request, bool selectsNone)
     {
-        DataOptions data = options.Federation.Data.WithFactors(StudyNeeds.Factors(_plan, Needs));
+        DataOptions data = StudyNeeds.Prepare(options.Federation.Data, _plan, Needs);
         SiteRows rows = SiteRows.OpenForStudy(data, request, Needs.Columns, Needs.UsesFeatures, site.Tables);
         RunData? read = null;
         try

@@ -133,7 +133,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         File.WriteAllText(directory["site.csv"], text);
         DataOptions data = run with
         {
-            Source = DataSource.Csv, Request = DataRequest.None,
+            Source = DataSource.Csv, Request = DataRequest.None, HorizonUnit = needs.HorizonUnit,
             Csv = run.Csv with { File = directory["site.csv"], Table = run.Csv.Table with { Group = Group } },
         };
         using SiteRows rows = SiteRows.OpenForStudy(data, run.RequestForSites, needs.Columns, keepsLabel: true);

@@ -1,8 +1,13 @@
+using FedActors.Analyses.Features;
+
 namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>The contest of models that a run file selects with <c>model.kind = auto</c>.</summary>
 internal sealed class AutoMethod : IAnalysisMethod
 {
+    /// <summary>For scoring a saved forecast, a length in the unit of its steps.</summary>
+    public const string StepSetting = "step";
+
     public string Kind => StudyPlan.AutoKind;
 
     int IAnalysisMethod.RoundsMax => int.MaxValue;
@@ -24,6 +29,7 @@ internal sealed class AutoMethod : IAnalysisMethod
             UsesFeatures = true,
             PlansFeatures = true,
             SeriesColumn = options.Series,
+            HorizonUnit = ForecastSpan.Parse(options.Horizon ?? settings.Text(StepSetting, ""))?.Unit,
         };
         return options.Label is "" ? needs : needs.WithLabel(options.Label, options.IsRegression || !settings.Has("regression"));
     }

@@ -5,6 +5,8 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>Chooses the clock of a series, and counts the horizon in its steps.</summary>
 internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
 {
+    // A week of minutes and a year of half hours are within this limit.
+    private const int HorizonStepsMax = 20_000;
     private const double Day = SeriesPlan.SecondsPerDay, Month = SeriesPlan.SecondsPerMonth;
 
     /// <summary>Returns a plan without key, season and window, or null if the rows have no usable order in time.</summary>
@@ -24,7 +26,7 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
 
         (SeriesClock clock, double step) = ChooseClock(time);
         int horizon = forecasts ? CountHorizon(time, clock, step) : 0;
-        return new SeriesPlan(time.Name, clock, step, horizon);
+        return new SeriesPlan(time.Name, clock, step, horizon) { Calendar = time.Calendar };
     }
 
     /// <summary>Returns the lengths in steps of the day, the week and the year, as far as they are whole.</summary>
@@ -76,7 +78,8 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
     private int CountHorizon(StudyColumn time, SeriesClock clock, double step)
     {
         ForecastSpan horizon = ForecastSpan.Parse(problem.Options.Horizon!)!;
-        if (time.IsDate != horizon.UnitSeconds is not null)
+        double? unit = horizon.UnitSeconds ?? ForecastSpan.MeasurePeriod(time.Calendar);
+        if (time.IsDate != unit is not null)
         {
             string needed =
                 time.IsDate ? "dates, so the horizon needs a unit, as in 7d" : "numbers, so the horizon must be a bare number";
@@ -84,7 +87,9 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
         }
 
         // Rounding up keeps every feature at least a horizon old. Months differ by a few days.
-        double steps = horizon.Amount * (horizon.UnitSeconds ?? 1) / step;
-        return (int)Math.Clamp(Math.Ceiling(steps - (clock == SeriesClock.Months ? 0.1 : 1e-6)), 1, int.MaxValue / 32);
+        double steps = Math.Ceiling((horizon.Amount * (unit ?? 1) / step) - (clock == SeriesClock.Months ? 0.1 : 1e-6));
+        return steps <= HorizonStepsMax ? Math.Max(1, (int)steps) : throw new AnalysisException(
+            $"{problem.Options.Horizon} is {steps:N0} steps of \"{time.Name}\", but the limit is {HorizonStepsMax:N0}. Shorten "
+            + "model.horizon, or add the rows up to longer steps.") { Setting = "horizon" };
     }
 }

@@ -45,18 +45,26 @@ internal sealed record SeriesSurvey(double Step, double StepSpread, double Perio
         int[] timed = [.. Enumerable.Range(0, data.Rows).Where(row => double.IsFinite(times[row]))];
         double[][] series =
             [.. timed.GroupBy(row => keys[row], row => times[row]).Select(each => each.Distinct().Order().ToArray())];
-        double[] steps = [.. series.SelectMany(each => each.Zip(each.Skip(1), (before, after) => after - before)).Order()];
+        double[] steps = SeriesSpacing.ListGaps(series);
         if (steps.Length >= data.CellMin)
         {
-            // Decimal steps such as 0.1 differ in their last digits.
-            double step = time.IsDate
-                ? steps[steps.Length / 2]
-                : double.Parse($"{steps[steps.Length / 2]:G6}", CultureInfo.InvariantCulture);
+            double step = time switch
+            {
+                { Calendar: not null } => SeriesSpacing.FindStep(series, steps),
+                { IsDate: true } => steps[steps.Length / 2],
+
+                // Decimal steps such as 0.1 differ in their last digits.
+                _ => double.Parse($"{steps[steps.Length / 2]:G6}", CultureInfo.InvariantCulture),
+            };
             double period = series.Sum(each => each.Length * MeasurePeriod(each)) / series.Sum(each => each.Length);
             (sums[0], sums[1], sums[2], sums[3]) = (1, step, step * step, period);
         }
 
-        sums[4] = series.Sum(each => each.Length) < timed.Length ? 1 : 0;
+        // Offsets tell apart the two hours that have the same local time when summer time ends.
+        int different = time.Calendar == TimeKind.Offset && data.Times is { } instants
+            ? timed.DistinctBy(row => (keys[row], instants[row])).Count()
+            : series.Sum(each => each.Length);
+        sums[4] = different < timed.Length ? 1 : 0;
         sums[5] = sums[4] > 0 && Repeats.AreUsual(timed.Select(row => (keys[row], times[row], labels[row]))) ? 1 : 0;
         sums[6] = series.Length > 1 ? 1 : 0;
         sums[7] = timed.Length < data.Rows ? 1 : 0;

@@ -54,7 +54,10 @@ internal sealed class Scoring : IDisposable
     public static TablePredictor CreatePredictor(
         TableModel model, Table table, IReadOnlyList<string> kept, bool explains = false, bool continuesSeries = false) =>
         model.Features is PlanFeatures { Forecast: { } series }
-            ? new ForecastPredictor(model, series, table, kept, explains) { ContinuesSeries = continuesSeries }
+            ? new ForecastPredictor(model, series, ForecastTimes.Prepare(table, series), kept, explains)
+            {
+                ContinuesSeries = continuesSeries,
+            }
             : new TablePredictor(model, table, kept, explains);
 
     /// <exception cref="UsageException">The request asks for something that this kind of model cannot compute.</exception>

@@ -20,7 +20,7 @@ internal sealed class ForecastPredictor : TablePredictor
     {
         (_features, _series) = ((PlanFeatures)model.Features, series);
         (_source, _label) = (table.Profile.Source, model.Schema.Label.Name);
-        _times = new ForecastTimes(_features, series, _source);
+        _times = new ForecastTimes(_features, series, table);
     }
 
     /// <summary>Whether it also predicts times that the table does not have.</summary>

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using FedActors.Analyses.Features;
 
 namespace FedActors.Analyses.SavedModels.Planned;
@@ -8,62 +7,133 @@ namespace FedActors.Analyses.SavedModels.Planned;
 internal sealed record FutureTime(string Key, double Cell, string Text);
 
 /// <summary>Checks the times of a table against a forecast's clock, and continues them.</summary>
-internal sealed partial class ForecastTimes(PlanFeatures features, SeriesPlan series, string source)
+/// <param name="table">A result of <see cref="Prepare"/>.</param>
+internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Table table)
 {
-    private bool _hasOffsets;
+    private const int RecentMonths = 24;
 
-    /// <summary>Returns the times that continue each series.</summary>
+    private readonly TimeWriter _writer = new(series, table);
+    private TimeKind _zone;
+    private int _closedTimes;
+
+    /// <summary>Returns a view of a table that reads times such as 2005Q1.</summary>
+    /// <exception cref="DataRequestException">The times could mean two things.</exception>
+    public static Table Prepare(Table table, SeriesPlan series)
+    {
+        if (series is not { Calendar: not null, Step: >= SeriesPlan.SecondsPerDay } || table.PlaceOf(series.Time) is not { } place)
+        {
+            return table;
+        }
+
+        var finder = new PeriodFinder(table.Profile.Source, series.Time, ForecastSpan.FindUnit(series.Step));
+        return table.WithPeriods(place, finder.Find(FreeText.ReadCells(table, series.Time)));
+    }
+
+    /// <summary>Gives each row at a closed time its problem, and returns the open times that continue each series.</summary>
     /// <param name="written">Each row's time as the table writes it.</param>
     /// <exception cref="MalformedInputException">The rows are not spaced as the training rows were.</exception>
     public FutureTime[] Review(InputBlock block, string[] written)
     {
         (double[] times, double[] keys) = (features.ReadTimes(block), features.NumberSeries(block));
-        int[][] allSeries = [.. Enumerable.Range(0, block.Count).Where(row => double.IsFinite(times[row]))
-            .GroupBy(row => keys[row], (_, rows) => rows.ToArray())];
+        int[][] allSeries = [.. Enumerable.Range(0, block.Count).Where(row => double.IsFinite(series.ToSteps(times[row])))
+            .GroupBy(row => keys[row], (_, rows) => rows.OrderBy(row => times[row]).ToArray())];
         RequireSpacing(allSeries, times);
+        _zone = CalendarColumn.FindZone(series.Calendar is null ? written[^1..] : written);
 
-        _hasOffsets = Offset().IsMatch(written[^1]);
-        string? format = _hasOffsets ? "yyyy-MM-ddTHH:mm:ss'Z'" : series.FindFormat(times[^1], written[^1]);
-        return [.. allSeries.SelectMany(rows => ListFuture(block, rows, times).Select(
-            time => new FutureTime(series.Key is null ? "" : block.Written[rows[0]][^1], time, series.FormatTime(time, format))))];
+        // Models of earlier releases write ISO 8601.
+        string? format = _zone == TimeKind.Offset ? "yyyy-MM-ddTHH:mm:ss'Z'" : series.FindFormat(times[^1], written[^1]);
+        List<FutureTime> all = [];
+        foreach (int[] rows in allSeries)
+        {
+            double[] future = ReviewSeries(block, rows, times);
+            string[] texts = series.Calendar is null || future is []
+                ? Array.ConvertAll(future, time => series.FormatTime(time, format))
+                : _writer.Write(future, Array.ConvertAll(rows, row => (times[row], written[row])));
+            string key = series.Key is null ? "" : block.Written[rows.Min()][^1];
+            all.AddRange(future.Zip(texts, (time, text) => new FutureTime(key, time, text)));
+        }
+
+        return [.. all];
     }
 
     public IEnumerable<string> Describe()
     {
-        if (_hasOffsets)
+        if (DescribeZone() is { } warning)
         {
-            yield return $"warning: the offsets in {series.Time} convert it to UTC. If the training tables had "
-                + "local times without offsets, the forecast is wrong; remove them here too";
+            yield return $"warning: {warning}";
+        }
+
+        if (_closedTimes > 0)
+        {
+            yield return $"there is no forecast for {ForecastSpan.Count(_closedTimes, "closed time")}, "
+                + "at which a series usually has no rows";
         }
     }
 
-    [GeneratedRegex(@":\d\d(\.\d+)? ?[+-]\d\d(:?\d\d)?$")]
-    private static partial Regex Offset();
+    private string? DescribeZone() => (series.Calendar, _zone) switch
+    {
+        (null, TimeKind.Offset) => $"the offsets in {series.Time} convert it to UTC. If the training tables had "
+            + "local times without offsets, the forecast is wrong; remove them here too",
+        _ when series.Step >= SeriesPlan.SecondsPerDay => null,
+        (TimeKind.Clock, TimeKind.Offset) => $"{series.Time} has offsets, unlike in training, and is read on its local clock. If "
+            + "the training tables were in UTC, the forecast is wrong; convert these times to UTC",
+        (TimeKind.Clock or TimeKind.Offset, TimeKind.Utc) => $"{series.Time} is in UTC, but the model has learnt local hours. If "
+            + "they differ, the forecast is wrong; write the times with their local offset",
+        _ => null,
+    };
 
     private void RequireSpacing(int[][] allSeries, double[] times)
     {
-        double[] gaps =
-        [
-            .. allSeries.Select(rows => rows.Select(row => series.ToSteps(times[row])).Distinct().Order().ToArray())
-                .SelectMany(steps => steps.Zip(steps.Skip(1), (before, after) => after - before)).Order(),
-        ];
-        if (gaps is not [] && gaps[gaps.Length / 2] is (< 0.5 or > 1.9) and var spacing && times.Length > series.Window / 4)
+        bool isCalendar = series.Calendar is not null;
+        double Place(int row) => isCalendar ? Math.Round(times[row] * SeriesPlan.SecondsPerDay) : series.ToSteps(times[row]);
+        double[][] places = [.. allSeries.Select(rows => rows.Select(Place).Distinct().ToArray())];
+        double[] gaps = SeriesSpacing.ListGaps(places);
+        if (gaps is [] || times.Length <= series.Window / 4)
         {
-            throw new MalformedInputException(source, $"its rows are {series.Describe(spacing)} apart, but the model has "
-                + $"learnt from rows that are {series.Describe(1)} apart. Give it such rows.");
+            return;
+        }
+
+        double spacing = isCalendar ? SeriesSpacing.FindStep(places, gaps) / series.Step : gaps[gaps.Length / 2];
+        if (spacing is < 0.5 or > 1.9)
+        {
+            throw new MalformedInputException(table.Profile.Source, $"its rows are {series.Describe(spacing)} apart, but the "
+                + $"model has learnt from rows that are {series.Describe(1)} apart. Give it such rows.");
         }
     }
 
-    /// <summary>Returns the times after the last row of a series, until one horizon after its last label.</summary>
-    private IEnumerable<double> ListFuture(InputBlock block, int[] rows, double[] times)
+    private double[] ReviewSeries(InputBlock block, int[] rows, double[] times)
     {
-        if (rows.Where(row => !double.IsNaN(block.Truths[row])).Max(row => (double?)times[row]) is not { } known)
+        double[] known = [.. rows.Where(row => !double.IsNaN(block.Truths[row])).Select(row => times[row])];
+        if (known is [])
         {
             return [];
         }
 
-        double end = series.ToSteps(rows.Max(row => times[row]));
-        return Enumerable.Range(1, series.Horizon).Select(step => series.Advance(known, step))
-            .Where(time => series.ToSteps(time) > end + 0.5);
+        var opening = new OpeningTimes(series, known);
+        foreach (int row in rows.Where(row => double.IsNaN(block.Truths[row]) && opening.IsClosed(times[row])))
+        {
+            block.Problems[row] ??= $"closed: the series usually has no {features.Schema.Label.Name} at such a time";
+            _closedTimes++;
+        }
+
+        double end = series.ToSteps(times[rows[^1]]);
+        ILookup<bool, double> byClosure =
+            ListHorizon(known).Where(time => series.ToSteps(time) > end + 0.5).ToLookup(opening.IsClosed);
+        _closedTimes += byClosure[true].Count();
+        return [.. byClosure[false]];
+    }
+
+    /// <summary>Returns the times until one horizon after the last label.</summary>
+    private IEnumerable<double> ListHorizon(double[] known)
+    {
+        IEnumerable<double> times = Enumerable.Range(1, series.Horizon).Select(step => series.Advance(known[^1], step));
+        if (series is not { Calendar: not null, Clock: SeriesClock.Months })
+        {
+            return times;
+        }
+
+        Func<DateTime, DateTime> rule =
+            MonthDays.FindRule([.. known.TakeLast(RecentMonths).Select(SeriesPlan.ToDate).OfType<DateTime>()]);
+        return times.Select(SeriesPlan.ToDate).OfType<DateTime>().Select(rule).Select(SeriesPlan.ToCell);
     }
 }

@@ -99,6 +99,7 @@ internal sealed record ScoredModel(AnalysisSpec Fit, IReadOnlyList<StudyColumn> 
         {
             fit = fit.With("time-column", series.Time);
             fit = series.Key is { } key ? fit.With("series", key) : fit;
+            fit = series.Calendar is null ? fit : fit.With(AutoMethod.StepSetting, series.Describe(1));
         }
 
         PlannedModel bare = file.Model with { Trees = TreeCodec.Decode(TreeCodec.ForSites(file.Model.Trees)) };

@@ -58,6 +58,10 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? HasOffsets { get; init; }
 
+    /// <inheritdoc cref="ValueColumn.Calendar"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeKind? Calendar { get; init; }
+
     /// <inheritdoc cref="SuppliedColumn.Slot"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public VectorSlot? Slot { get; init; }

@@ -165,6 +165,7 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     {
         List<ColumnMagnitude> found = [.. Columns
             .Where(each => each is { Kind: ColumnKind.Number, Words: null, IsBinary: false, IsPercent: false, PassedOver: null })
+            .Where(each => each.Calendar is null)
             .Select(each => new ColumnMagnitude(each.Name, each.Magnitude, DataRequest.Names([Label], each.Name)))];
         if (Classes is null && Label.Length > 0 && !Columns.Any(each => DataRequest.Names([Label], each.Name)))
         {

@@ -89,7 +89,10 @@ internal static class StudyDescription
         if (column.Words is null)
         {
             return SiteColumn.Of(CapPeople(profile, complete.Values, table.People, cellMin), cellMin)
-                .WithSlot(column.Slot, profile, table.AllPeople.RowsMin(cellMin)) with { HasOffsets = column.HasOffsets };
+                .WithSlot(column.Slot, profile, table.AllPeople.RowsMin(cellMin)) with
+            {
+                HasOffsets = column.HasOffsets, Calendar = profile.Present >= cellMin ? column.Calendar : null,
+            };
         }
 
         SiteColumn described =

@@ -65,7 +65,7 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
             throw new AgreementException(misfit);
         }
 
-        if (agreed.IsLocalTime && own is { Kind: ColumnKind.Date, HasOffsets: null })
+        if (agreed.IsLocalTime && own is { Kind: ColumnKind.Date, HasOffsets: null, Calendar: null })
         {
             throw new AgreementException($"the run reads \"{agreed.Name}\" in local time, but this site has a file, an SQL "
                 + $"source or an earlier release. {NewRun}.");
@@ -91,6 +91,11 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
         if (own.Words is { } words)
         {
             return !own.HasOther && !own.HasNewWords && words.All(word => Cells.Usual.IsMissingNumber(word));
+        }
+
+        if (agreed is { Calendar: not null, IsLocalTime: true })
+        {
+            return own.Calendar is not null;
         }
 
         bool hasSameUnit = own.Unit is null || agreed.Unit is null || own.Unit == agreed.Unit;

@@ -157,6 +157,11 @@ internal sealed class StudyMerge
 
     private SiteColumn ForMerge(SiteColumn column)
     {
+        if (ForecastsFromOrigin && column.Calendar is not null && new CalendarMerge(Found(column.Name)).IsAgreed)
+        {
+            return new SiteColumn(column.Name, ColumnKind.Date);
+        }
+
         // Treat a column as empty if a site has only text such as "not measured" in it, so that it does not conflict with
         // numeric values at other sites.
         bool isBlank = column.Words?.All(word => Cells.Usual.IsMissingNumber(word)) == true && Found(column.Name).Any(found => found.Column.Words is null);
@@ -198,6 +203,11 @@ internal sealed class StudyMerge
         // Use the formula's spelling of the column name, so that term names match the formula.
         string name = Named.FirstOrDefault(named => DataRequest.Names([merged.Name], named)) ?? merged.Name;
         (string Site, SiteColumn Column)[] found = Found(name);
+        if (ForecastsFromOrigin && new CalendarMerge(found) is { IsAgreed: true } calendar)
+        {
+            return calendar.Merge(name, _notes);
+        }
+
         bool isStated = StudyNeeds.For(_plan.Levels, name) is not null || StudyNeeds.For(_plan.References, name) is not null || StudyNeeds.IsSite(name);
         bool isBlank = found.All(each => each.Column is { IsEmpty: true, HasOther: false }) && !isStated && !DataRequest.Names(_needs.Categorical, name);
         var column = new StudyColumn(name) { IsAuxiliary = _plan.Validation?.FoldColumn is { } fold && DataRequest.Names([fold], name) };

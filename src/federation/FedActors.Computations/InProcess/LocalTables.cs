@@ -66,7 +66,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         {
             // Keep the key column available to analyses, because a single process does not need to hide it from other sites.
             CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
-            DataOptions data = (options.Data with { Csv = csv }).WithFactors(StudyNeeds.Factors(options.Study!, needs));
+            DataOptions data = StudyNeeds.Prepare(options.Data with { Csv = csv }, options.Study!, needs);
             return Note(SiteRows.OpenLocalForStudy(data, directory, needs.Columns, needs.UsesFeatures));
         }
 
@@ -83,7 +83,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         {
             return new([.. options.Rehearsed.OrderBy(site => site.Name, StringComparer.Ordinal).Select(site =>
             {
-                DataOptions data = site.Own.Data.WithFactors(StudyNeeds.Factors(options.Study!, needs));
+                DataOptions data = StudyNeeds.Prepare(site.Own.Data, options.Study!, needs);
                 using SiteRows own =
                     Note(SiteRows.OpenForStudy(data, options.Data.RequestForSites, needs.Columns, needs.UsesFeatures));
                 return (site.Name, StudyTable.Read(own, options.Study!, needs, permissions: site.Rules.Permissions));

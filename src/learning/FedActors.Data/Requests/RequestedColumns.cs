@@ -50,14 +50,19 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         };
     }
 
+    /// <param name="isRead">Whether a <c>CalendarColumn</c> has read all cells.</param>
     /// <exception cref="DataRequestException">The column cannot put the rows in order.</exception>
-    public void RequireTimes(string name, string? label)
+    public void RequireTimes(string name, string? label, bool isRead)
     {
         ColumnProfile column = Offered(name, "time-column");
-        string? flaw = DataRequest.Names([label ?? ""], name) ? "is the column to predict"
-            : column.Doubt is not null ? "has a value that cannot be read"
-            : column.Kind is not (ColumnKind.Date or ColumnKind.Number) ? "holds text"
-            : column.IsConstant ? "has fewer than two different values" : null;
+        string? flaw = column switch
+        {
+            _ when DataRequest.Names([label ?? ""], name) => "is the column to predict",
+            { Doubt: not null } when !isRead => "has a value that cannot be read",
+            { Kind: not (ColumnKind.Date or ColumnKind.Number) } when !isRead => "holds text",
+            { IsConstant: true } => "has fewer than two different values",
+            _ => null,
+        };
         if (flaw is not null)
         {
             string problem = $"data.time-column names \"{name}\", which {flaw}; expected dates or numbers that order the rows.";

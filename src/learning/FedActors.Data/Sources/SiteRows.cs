@@ -14,6 +14,7 @@ internal sealed class SiteRows : IDisposable
     // The source with its owner's derived columns. It still has the columns that the run does not use as features.
     private Table? _whole;
     private Lazy<string?>? _series;
+    private CalendarColumn? _calendar;
 
     private SiteRows(SourceRows source, bool ownsSource, Table table, DataOptions data, IReadOnlyList<string> notes)
     {
@@ -135,7 +136,7 @@ internal sealed class SiteRows : IDisposable
             : lines.Length == Table.Lines.Length ? Table : Table.Select(Table.Options, lines, isReadNext: false);
         return new SiteRows(_source, ownsSource: false, table, Data, Notes)
         {
-            TimeColumn = TimeColumn, _whole = _whole, _series = _series,
+            TimeColumn = TimeColumn, _whole = _whole, _series = _series, _calendar = _calendar,
         };
     }
 
@@ -163,8 +164,29 @@ internal sealed class SiteRows : IDisposable
             return null;
         }
 
-        double[] times = new ValueReader(_whole!, [(_whole!.Profile.Find(TimeColumn)!, null)]).Run()[0].Values;
-        return [.. lines.Select(line => times[Array.BinarySearch(_whole.Lines, line)])];
+        double[] times = _calendar?.Days ?? new ValueReader(_whole!, [(_whole!.Profile.Find(TimeColumn)!, null)]).Run()[0].Values;
+        return [.. lines.Select(line => times[Array.BinarySearch(_whole!.Lines, line)])];
+    }
+
+    /// <summary>Reads columns of the selected rows. A forecast's time column comes with its calendar.</summary>
+    public ValueColumn[] ReadColumns(List<(ColumnProfile Column, IReadOnlyList<string>? Levels)> columns)
+    {
+        int at = columns.FindIndex(each => _calendar is not null && DataRequest.Names([TimeColumn!], each.Column.Name));
+        if (at < 0)
+        {
+            return new ValueReader(Table, columns).Run();
+        }
+
+        (ColumnProfile time, double[]? days) = (columns[at].Column, _calendar!.Days is null ? null : TimesOf(Table.Lines));
+        bool isText = days is not null && time is not { Kind: ColumnKind.Number or ColumnKind.Date, Doubt: null };
+        List<ValueColumn> read = [.. new ValueReader(Table, [.. columns.Where((_, place) => !isText || place != at)]).Run()];
+        if (isText)
+        {
+            read.Insert(at, new ValueColumn(time with { Kind = ColumnKind.Date, Doubt = null }, days!, Words: null));
+        }
+
+        read[at] = read[at] with { Calendar = _calendar.Kind, LocalTimes = days ?? read[at].LocalTimes };
+        return [.. read];
     }
 
     /// <summary>Returns the people behind the rows with these ascending line numbers.</summary>
@@ -273,11 +295,14 @@ internal sealed class SiteRows : IDisposable
             _ = source.People;
             CsvOptions csv = data.Csv with { TestShare = request.TestShare ?? data.TestShare };
             string? time = needsLabel ? request.TimeColumn ?? data.Request.TimeColumn : null;
+            CalendarColumn? calendar = null;
             if (time is not null)
             {
                 // A run cannot order rows by its own expressions, which could single out a person.
-                new RequestedColumns(time == data.Request.TimeColumn ? whole : offered, request, isOfRun: true)
-                    .RequireTimes(time, table.Options.Label);
+                var columns = new RequestedColumns(time == data.Request.TimeColumn ? whole : offered, request, isOfRun: true);
+                ColumnProfile times = columns.Offered(time, "time-column");
+                calendar = data.HorizonUnit is { } unit ? CalendarColumn.Read(whole, times, unit) : null;
+                columns.RequireTimes(time, table.Options.Label, isRead: calendar?.Days is not null);
                 notes.Add(NoteOnTimes(whole.Profile.Find(time)!, source.People));
             }
 
@@ -288,7 +313,7 @@ internal sealed class SiteRows : IDisposable
             var rows = new SiteRows(source, ownsSource: true, table,
                 data with { Csv = csv, Split = ChooseSplit(request, data) }, notes)
             {
-                Offered = offered, Derived = derived, TimeColumn = time, _whole = whole,
+                Offered = offered, Derived = derived, TimeColumn = time, _whole = whole, _calendar = calendar,
                 _series = needsLabel && time is null && csv.TestShare > 0 ? new(() => TimeSeries.Find(whole, MayRead)) : null,
             };
             if (time is not null && rows.People.Repeat

@@ -10,11 +10,14 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
     /// <summary>The cells of free text, whose hashes are the values; null for any other column.</summary>
     public string[]? Texts { get; init; }
 
-    /// <summary>The times as their local clocks show them; null if no cell has an offset.</summary>
+    /// <summary>The times on their local clocks, or the first days of periods; null if the values are just that.</summary>
     public double[]? LocalTimes { get; init; }
 
     /// <summary>Whether a program's times have offsets; null if the run cannot choose their local time.</summary>
     public bool? HasOffsets { get; init; }
+
+    /// <summary>Null unless this is a forecast's time column, and follows the calendar.</summary>
+    public TimeKind? Calendar { get; init; }
 
     /// <inheritdoc cref="SuppliedColumn.Slot"/>
     public VectorSlot? Slot { get; init; }

@@ -77,6 +77,12 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
     /// <returns>0, <see cref="Missing"/> or <see cref="Unknown"/>.</returns>
     public int Read(ReadOnlySpan<char> cell, out double number)
     {
+        if (reading.Periods is { } unit && PeriodText.Read(cell.ToString(), unit) is { } start && !cells.IsMissing(cell))
+        {
+            number = (start - DateTime.UnixEpoch).TotalDays;
+            return 0;
+        }
+
         NumberSigns signs = NumberSigns.None;
         DateSigns dates = DateSigns.None;
         cell = column.IsLocalTime ? DateText.RemoveOffset(cell) : cell;

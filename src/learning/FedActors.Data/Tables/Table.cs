@@ -8,10 +8,10 @@ internal sealed class Table
 {
     private readonly TableFile _file;
     private readonly TableLayout _layout;
-    private readonly IReadOnlyList<ColumnReading> _readings;
     private readonly RowSelection? _selection;
     private readonly IReadOnlyList<(NumberSigns Numbers, DateSigns Dates)> _signs;
     private readonly HashSet<string> _dependOnNaming;
+    private IReadOnlyList<ColumnReading> _readings;
     private Dictionary<string, int>? _places;
 
     /// <param name="selection">The rows to read from a table that was already scanned; null for all rows.</param>
@@ -121,6 +121,14 @@ internal sealed class Table
         TakeKept()?.Dispose();
         ScannedTable whole = _selection?.Whole ?? new(Options, _layout, Profile, _readings, _signs);
         return new(Profile.Source, _file, options, isReadNext, new RowSelection(whole, lines));
+    }
+
+    /// <summary>Returns a view in which a column has these <see cref="ColumnReading.Periods"/>.</summary>
+    public Table WithPeriods(int place, TimeKind? unit)
+    {
+        var view = (Table)MemberwiseClone();
+        view._readings = [.. _readings.Select((reading, at) => at == place ? reading with { Periods = unit } : reading)];
+        return view;
     }
 
     /// <summary>Returns a view with computed columns. One that has the name of an existing column replaces it.</summary>

@@ -126,6 +126,8 @@ internal static class DateText
         return colon >= 0 && sign > colon ? text[..sign].TrimEnd() : text;
     }
 
+    public static bool HasOffset(string text) => RemoveOffset(text).Length < text.Length;
+
     /// <summary>Parses a duration with days as .NET prints it, such as 1.02:30:00.</summary>
     private static bool TryReadTimeSpan(ReadOnlySpan<char> text, int colon, out double days)
     {

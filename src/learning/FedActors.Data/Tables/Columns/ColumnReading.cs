@@ -18,6 +18,9 @@ internal sealed record ColumnReading
     /// <summary>Whether the numbers are compact dates, such as 20240201.</summary>
     public bool AreDates { get; init; }
 
+    /// <summary>The unit of cells such as 2005Q1 in a forecast's time column; otherwise null.</summary>
+    public TimeKind? Periods { get; init; }
+
     /// <summary>Whether a tick mark means "yes" and an empty cell means "no"; see <see cref="Ticks"/>.</summary>
     public bool AreTicks { get; init; }
 
