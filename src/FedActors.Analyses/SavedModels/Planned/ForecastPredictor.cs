@@ -24,7 +24,7 @@ internal sealed class ForecastPredictor : TablePredictor
     {
         (_features, _series) = ((PlanFeatures)model.Features, series);
         (_source, _label) = (table.Profile.Source, model.Schema.Label.Name);
-        _times = new ForecastTimes(_features, series, _source);
+        _times = new ForecastTimes(_features, series, table);
         _timePlace = Kept.ToList().FindIndex(column => DataRequest.Names([series.Time], column));
     }
 
