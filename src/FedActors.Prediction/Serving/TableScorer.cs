@@ -27,7 +27,7 @@ internal sealed class TableScorer<TRow>(
     }
 
     /// <summary>Continues each series. The steps end with the rows that cannot be read, so that none is lost unnoticed.</summary>
-    /// <exception cref="InvalidModelException">The rows give no time to forecast.</exception>
+    /// <exception cref="InvalidModelException">There are no rows, or the model needs future rows too.</exception>
     public (ForecastStep[] Steps, ForecastTrace Trace) Forecast(IEnumerable<TRow> rows)
     {
         List<Prediction?> unread = [];
@@ -45,8 +45,8 @@ internal sealed class TableScorer<TRow>(
             Series = point.Series, Time = point.TimeText, Prediction = Translate(point.Answer),
             Date = trace.Plan.Clock == SeriesClock.Plain ? null : SeriesPlan.ToDate(point.Time),
         })];
-        return steps is []
-            ? throw new InvalidModelException($"{cells.Source}: {predictor.DescribeNeed()}.")
+        return steps is [] && predictor.DescribeFutureRows() is { } advice
+            ? throw new InvalidModelException($"{cells.Source}: {advice}.")
             : ([.. steps, .. unread.OfType<Prediction>().Select(answer => new ForecastStep { Prediction = answer })], trace);
     }
 

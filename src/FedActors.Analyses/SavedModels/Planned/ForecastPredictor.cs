@@ -40,9 +40,9 @@ internal sealed class ForecastPredictor : TablePredictor
         .Where(feature => feature.Kind == FeatureKind.Value).Select(feature => feature.Column)
         .Concat(_features.Plan.Words.Select(words => words.Column))];
 
-    /// <summary>Says what a table needs if no time without a label has been predicted.</summary>
-    public string DescribeNeed() => KnownInAdvance is []
-        ? $"there is no forecast. It needs {DescribeHistory(_features.Plan)} of a series"
+    /// <summary>Says which future rows a table must have; null if the model can add them itself.</summary>
+    public string? DescribeFutureRows() => KnownInAdvance is []
+        ? null
         : $"to forecast later times, add rows with {Cells.List([_series.Time, .. KnownInAdvance])} and no label";
 
     protected override IEnumerable<string> DescribeRows() =>
@@ -158,9 +158,19 @@ internal sealed class ForecastPredictor : TablePredictor
             yield return note;
         }
 
-        yield return _forecastRows > 0
-            ? $"{_forecastRows} of the predictions are forecasts for times without a known {_label}"
-            : DescribeNeed();
+        if (_forecastRows > 0)
+        {
+            yield return $"{_forecastRows} of the predictions are forecasts for times without a known {_label}";
+        }
+        else if (DescribeFutureRows() is { } advice)
+        {
+            yield return advice;
+        }
+        else if (Unscored > History)
+        {
+            yield return $"there is no forecast. It needs {DescribeHistory(_features.Plan)} of a series";
+        }
+
         if (_caveats > 0)
         {
             yield return $"warning: the series is too short for {Figures.Count(_caveats, "prediction")}: the column "
