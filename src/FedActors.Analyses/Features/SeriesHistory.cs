@@ -47,7 +47,7 @@ internal sealed class SeriesHistory
 
     /// <summary>Whether the label is known for <see cref="CountNeeded"/> steps up to the row's origin.</summary>
     public bool HasHistory(int row) =>
-        double.IsFinite(OriginOf(row)) && _labels[SeriesOf(row)].Covers(OriginOf(row), _series.Window)
+        double.IsFinite(OriginOf(row)) && _labels[SeriesOf(row)].Covers(OriginOf(row), _series.Window, _plan.StartsAtOrigin)
         && _labels[SeriesOf(row)].CountUntil(OriginOf(row) - CountNeeded(row) + 1.5) > 0;
 
     /// <summary>The shared model needs a window, and is not trusted farther ahead than the series is long.</summary>

@@ -49,8 +49,13 @@ internal sealed class Track
     /// <summary>
     /// Whether the values reach back to the start of the window that ends at this time, and fill a quarter of it.
     /// </summary>
-    public bool Covers(double end, int window) =>
-        CountUntil(end - window + 1.5) > 0 && CountUntil(end) - CountUntil(end - window) >= window / 4.0;
+    /// <param name="mayClose">Whether half as many values as in the window before suffice, as with short opening hours.</param>
+    public bool Covers(double end, int window, bool mayClose)
+    {
+        int before = CountUntil(end - window), count = CountUntil(end) - before;
+        bool IsUsual() => before - CountUntil(end - (2.0 * window)) is > 0 and var usual && 2 * count >= usual;
+        return CountUntil(end - window + 1.5) > 0 && (count >= window / 4.0 || (mayClose && IsUsual()));
+    }
 
     public double Latest(double end) => CountUntil(end) is > 0 and var count ? _values[count - 1] : double.NaN;
 

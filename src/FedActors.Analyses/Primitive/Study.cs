@@ -233,8 +233,9 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     public bool HoldsNumbers { get; init; }
 
     /// <summary>Returns the column as a run without <see cref="Study.ForecastsFromOrigin"/> reads it.</summary>
-    internal StudyColumn DropCalendar() =>
-        Calendar is null ? this : this with { Calendar = null, IsLocalTime = false, IsDate = !HoldsNumbers, HoldsNumbers = false };
+    internal StudyColumn DropCalendar() => Calendar is null
+        ? this
+        : this with { Calendar = null, IsLocalTime = false, IsDate = !HoldsNumbers, HoldsNumbers = false };
 
     /// <summary>
     /// Returns this column after checking that it is suitable for grouping rows. A column with many distinct numbers is

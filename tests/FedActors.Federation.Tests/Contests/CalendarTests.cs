@@ -76,7 +76,8 @@ public sealed class CalendarTests
     [InlineData("3w", "2022-W{1:00}", "line 2: \"2022-W00\" in \"time\" is no valid week")]
     public void An_unclear_time_is_asked_about_by_name(string horizon, string spelling, string question)
     {
-        string[] times = [.. Enumerable.Range(1, 12).Select(at => string.Format(CultureInfo.InvariantCulture, spelling, at, at - 1))];
+        string[] times =
+            [.. Enumerable.Range(1, 12).Select(at => string.Format(CultureInfo.InvariantCulture, spelling, at, at - 1))];
 
         Assert.Contains(question, Assert.Throws<DataRequestException>(() => Train(horizon, times)).Message);
     }
@@ -101,7 +102,8 @@ public sealed class CalendarTests
     [InlineData("12345", 24)]
     public void Closed_times_get_no_forecast(string weekdays, int perDay)
     {
-        DateTime[] all = [.. Enumerable.Range(0, 7 * perDay * (perDay == 1 ? 40 : 9)).Select(at => Monday.AddHours(24 * at / perDay))];
+        DateTime[] all =
+            [.. Enumerable.Range(0, 7 * perDay * (perDay == 1 ? 40 : 9)).Select(at => Monday.AddHours(24 * at / perDay))];
         DateTime[] open = [.. all.Where(time => weekdays.Contains((char)('0' + time.DayOfWeek), StringComparison.Ordinal)
             && (perDay == 1 || time.Hour is >= 9 and < 17 and not 12))];
         string[] times = [.. open.Select(time => $"{time:s}")], past = times[..open.Count(time => time < all[^(7 * perDay)])];

@@ -138,6 +138,7 @@ internal sealed class ForecastPredictor : TablePredictor
         return answer with
         {
             Scores = [.. answer.Scores, .. bounds],
+            Warning = answer.Warning ?? _times.Warning,
             Caveat = _features.FindCaveat(block, row) ?? (bounds.All(double.IsFinite) ? null : NoInterval),
         };
     }

@@ -13,14 +13,17 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
     private const int RecentMonths = 24;
 
     private readonly TimeWriter _writer = new(series, table);
-    private TimeKind _zone;
     private int _closedTimes;
+
+    /// <summary>Set if the table states its zone otherwise than the training tables did.</summary>
+    public string? Warning { get; private set; }
 
     /// <summary>Returns a view of a table that reads times such as 2005Q1.</summary>
     /// <exception cref="DataRequestException">The times could mean two things.</exception>
     public static Table Prepare(Table table, SeriesPlan series)
     {
-        if (series is not { Calendar: not null, Step: >= SeriesPlan.SecondsPerDay } || table.PlaceOf(series.Time) is not { } place)
+        if (series is not { Calendar: not null, Step: >= SeriesPlan.SecondsPerDay }
+            || table.PlaceOf(series.Time) is not { } place)
         {
             return table;
         }
@@ -38,10 +41,11 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
         int[][] allSeries = [.. Enumerable.Range(0, block.Count).Where(row => double.IsFinite(series.ToSteps(times[row])))
             .GroupBy(row => keys[row], (_, rows) => rows.OrderBy(row => times[row]).ToArray())];
         RequireSpacing(allSeries, times);
-        _zone = CalendarColumn.FindZone(series.Calendar is null ? written[^1..] : written);
+        TimeKind zone = CalendarColumn.FindZone(series.Calendar is null ? written[^1..] : written);
+        Warning = DescribeZone(zone);
 
         // Models of earlier releases write ISO 8601.
-        string? format = _zone == TimeKind.Offset ? "yyyy-MM-ddTHH:mm:ss'Z'" : series.FindFormat(times[^1], written[^1]);
+        string? format = zone == TimeKind.Offset ? "yyyy-MM-ddTHH:mm:ss'Z'" : series.FindFormat(times[^1], written[^1]);
         List<FutureTime> all = [];
         foreach (int[] rows in allSeries)
         {
@@ -58,9 +62,9 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
 
     public IEnumerable<string> Describe()
     {
-        if (DescribeZone() is { } warning)
+        if (Warning is not null)
         {
-            yield return $"warning: {warning}";
+            yield return $"warning: {Warning}";
         }
 
         if (_closedTimes > 0)
@@ -70,7 +74,7 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
         }
     }
 
-    private string? DescribeZone() => (series.Calendar, _zone) switch
+    private string? DescribeZone(TimeKind zone) => (series.Calendar, zone) switch
     {
         (null, TimeKind.Offset) => $"the offsets in {series.Time} convert it to UTC. If the training tables had "
             + "local times without offsets, the forecast is wrong; remove them here too",
@@ -96,7 +100,8 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
         double spacing = isCalendar ? SeriesSpacing.FindStep(places, gaps) / series.Step : gaps[gaps.Length / 2];
         if (spacing is < 0.5 or > 1.9)
         {
-            throw new MalformedInputException(table.Profile.Source, $"its rows are {series.Describe(spacing)} apart, but the "
+            double shown = isCalendar && spacing > 1 && series.Clock == SeriesClock.Months ? Math.Round(spacing) : spacing;
+            throw new MalformedInputException(table.Profile.Source, $"its rows are {series.Describe(shown)} apart, but the "
                 + $"model has learnt from rows that are {series.Describe(1)} apart. Give it such rows.");
         }
     }

@@ -13,7 +13,8 @@ internal sealed partial class TimeSpelling
     public TimeSpelling((DateTime Time, string Text)[] examples, TimeKind? unit)
     {
         // Some programs omit the time at midnight, and the fraction of a whole year.
-        _examples = [.. examples.Select(each => (each.Time, Tokens: Token().Matches(each.Text).Select(token => token.Value).ToArray()))
+        _examples = [.. examples
+            .Select(each => (each.Time, Tokens: Token().Matches(each.Text).Select(token => token.Value).ToArray()))
             .GroupBy(each => each.Tokens.Length).MaxBy(same => same.Key)!];
         if (unit == TimeKind.Year && _examples[0].Tokens is [_, "." or ",", _])
         {
@@ -77,7 +78,8 @@ internal sealed partial class TimeSpelling
     private Func<DateTime, string> LearnDecimalYears((DateTime Time, string Text)[] examples)
     {
         const int Whole = 5;
-        int least = Math.Max(0, examples.Min(each => each.Text.Length) - Whole), most = examples.Max(each => each.Text.Length) - Whole;
+        int least = Math.Max(0, examples.Min(each => each.Text.Length) - Whole);
+        int most = examples.Max(each => each.Text.Length) - Whole;
         string format = $"0.{new string('0', least).PadRight(most, '#')}";
         var marks = new NumberFormatInfo { NumberDecimalSeparator = _examples[0].Tokens[1] };
 

@@ -46,7 +46,7 @@ internal sealed class TimeWriter
 
     private DateTime? Read(string text) => _localClock.Read(text, out double days) == 0 ? SeriesPlan.ToDate(days) : null;
 
-    /// <summary>The latest rows show all hours or months, and rows from the whole series show how small numbers are padded.</summary>
+    /// <summary>The latest rows show all hours or months, and earlier ones show how small numbers are padded.</summary>
     private IEnumerable<(DateTime Time, string Text)> ListExamples((double Cell, string Text)[] past)
     {
         for (int back = 1; back <= past.Length; back += back < ExamplesMax ? 1 : past.Length / ExamplesMax)

@@ -122,7 +122,7 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
 
         if (study.ForecastsFromOrigin && !table.ForecastsFromOrigin)
         {
-            throw new AgreementException("its node is of an earlier release, which cannot make this run's forecasts. Upgrade it.");
+            throw new AgreementException("its node is of an earlier release, which cannot make this forecast. Upgrade it.");
         }
 
         if (table.HoldOut is { IsNeeded: true } && run.Study!.HoldsOut && !study.SharesHoldOut)

@@ -107,8 +107,8 @@ internal sealed class StudyMerge
         if (_plan.Forecasts && !ForecastsFromOrigin)
         {
             string[] older = [.. _sites.Where(each => !each.Table.ForecastsFromOrigin).Select(each => each.Site)];
-            _notes.Add($"the forecast uses only rows that are a whole horizon old, because {SchemaMerge.Have(older)} a node of an "
-                + "earlier release. Upgrade all nodes for better forecasts with intervals");
+            _notes.Add($"the forecast uses only rows that are a whole horizon old, because {SchemaMerge.Have(older)} a node "
+                + "of an earlier release. Upgrade all nodes for better forecasts with intervals");
         }
 
         var study = new Study(columns, names)

@@ -55,12 +55,15 @@ internal static partial class PeriodText
         bool isYear = double.TryParse(text.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out double years)
             && years is >= YearMin and <= YearMax;
         int months = (int)Math.Round(12 * years);
-        return isYear && Math.Abs((12 * years) - months) < MonthTolerance ? new DateTime(months / 12, 1 + (months % 12), 1) : null;
+        return isYear && Math.Abs((12 * years) - months) < MonthTolerance
+            ? new DateTime(months / 12, 1 + (months % 12), 1)
+            : null;
     }
 
     private static DateTime? ReadPart(Match match, TimeKind unit)
     {
-        int year = ReadNumber(match, "year") ?? FirstShortYear + ((2000 + ReadNumber(match, "short")!.Value - FirstShortYear) % 100);
+        int year = ReadNumber(match, "year")
+            ?? FirstShortYear + ((2000 + ReadNumber(match, "short")!.Value - FirstShortYear) % 100);
         return (unit, NumberPart(match, unit)) switch
         {
             (TimeKind.Week, > 0 and var week) when week <= ISOWeek.GetWeeksInYear(year) =>
