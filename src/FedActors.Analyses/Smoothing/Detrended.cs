@@ -27,7 +27,7 @@ internal sealed record Detrended(double[] Deviations, double[] Weights)
         return detrended;
     }
 
-    /// <summary>Joins the means of all whole seasons, and extends both ends with the slope of their outer season.</summary>
+    /// <summary>Joins the means of all whole seasons, and extends both ends by at most a season.</summary>
     private static double[] FindTrend(ReadOnlySpan<double> times, ReadOnlySpan<double> values, int period)
     {
         List<(double Time, double Mean)> means = new(times.Length);
@@ -58,7 +58,8 @@ internal sealed record Detrended(double[] Deviations, double[] Weights)
                 _ => (next - 1, next),
             };
             double slope = to > from ? (means[to].Mean - means[from].Mean) / (means[to].Time - means[from].Time) : 0;
-            trend[at] = means[from].Mean + (slope * (times[at] - means[from].Time));
+            double time = Math.Min(times[at], means[last].Time + period);
+            trend[at] = means[from].Mean + (slope * (time - means[from].Time));
         }
 
         return trend;

@@ -11,7 +11,7 @@ internal readonly record struct Smoother(double Gain, double SlopeGain, int Damp
     private const int Brief = 0, Usual = 1, Lasting = 2;
 
     // The first slope is drawn towards zero as if this many flat values had come before.
-    private const double FlatValues = 5;
+    private const double FlatValues = 10;
 
     // Even the quickest smoother keeps this much memory against a value without precision.
     private const double MemoryMin = 0.2;
