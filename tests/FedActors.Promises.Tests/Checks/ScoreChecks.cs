@@ -15,8 +15,14 @@ internal static class ScoreChecks
     public static void ScoreHolds(Kind kind, int seed)
     {
         // These are the runs on awkward tables. That of a rare class is on a cluster, so the ordinary table takes its turn.
-        Shape shape = Draws.TakeInTurn(seed, kind.Shapes[1..]);
-        var trial = Trial.Run(kind, kind.Draw(shape == Shape.RareClass ? Shape.Ordinary : shape, seed));
+        // A forecast's score is for all steps of its horizon.
+        Shape shape = Draws.TakeInTurn(seed, kind.Shapes[1..]) switch
+        {
+            Shape.RareClass => Shape.Ordinary,
+            Shape.RandomWalk => Shape.WholeWalk,
+            var other => other,
+        };
+        var trial = Trial.Run(kind, kind.Draw(shape, seed));
         Dictionary<string, double> fresh = Measure(trial.Problem, trial.Predictions);
         KeyValuePair<string, Score>[] stated =
             [.. trial.Result.Scores.Where(each => fresh.ContainsKey(each.Key) && each.Value.Lower is not null)];

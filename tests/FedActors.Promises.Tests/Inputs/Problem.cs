@@ -84,6 +84,9 @@ internal enum Shape
 
     FiveClasses,
     RandomWalk,
+
+    /// <summary>A random walk whose fresh rows fill the horizon.</summary>
+    WholeWalk,
     FourYears,
     ClosedDays,
 }

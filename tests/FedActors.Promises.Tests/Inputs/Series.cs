@@ -15,13 +15,14 @@ internal sealed class Series(Shape shape, int seed)
     private int Steps => shape switch
     {
         Shape.RandomWalk => 2,
+        Shape.WholeWalk => 28,
         Shape.FourYears => 6,
         _ => 7,
     };
 
     private Forecast Forecast => shape switch
     {
-        Shape.RandomWalk => new("28d", FindPhase: null),
+        Shape.RandomWalk or Shape.WholeWalk => new("28d", FindPhase: null),
         Shape.FourYears => new("6mo", day => day.Month - 1),
         _ => new("7d", day => (int)day.DayOfWeek),
     };
