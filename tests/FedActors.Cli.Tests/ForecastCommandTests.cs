@@ -8,7 +8,7 @@ namespace FedActors.Cli.Tests;
 /// <summary>Three shops forecast next year from the four years of months that their spreadsheets have exported.</summary>
 public sealed class ForecastCommandTests(ForecastCommandTests.Shops shops) : IClassFixture<ForecastCommandTests.Shops>
 {
-    private const string Results = "shops/results/shops", Predict = $"predict --model {Results} --data";
+    private const string Predict = "predict --model shops/results/shops --data";
 
     private static readonly double[] Season = [0.7, 0.75, 0.9, 1, 1.05, 1.1, 1.2, 1.1, 0.95, 1, 1.25, 1.7];
 
@@ -37,13 +37,16 @@ public sealed class ForecastCommandTests(ForecastCommandTests.Shops shops) : ICl
     [Fact]
     public void The_terminal_the_report_and_the_json_have_the_error_by_step()
     {
-        string report = File.ReadAllText(Directory.GetFiles(shops.Folder[$"{Results}/report"], "*.html").Single());
-        JsonElement steps = JsonElement.Parse(File.ReadAllText(shops.Folder[$"{Results}/result.json"]))
+        // A site gives scores only if it has at least five test rows.
+        const string Simulate = "simulate shops --set data.test-share=0.25 --set model.candidates=[linear]";
+
+        string text = shops.Run($"{Simulate} --report report").Output, report = File.ReadAllText(shops.Folder["report/index.html"]);
+        JsonElement steps = JsonElement.Parse(shops.Run($"{Simulate} --json").Output)
             .GetProperty("analysis").GetProperty("training").GetProperty("steps");
 
-        Assert.Matches(@"Test RMSE by steps of 1 month ahead\s+Steps +Forecasts +Model +Last value +Last season", shops.Summary);
+        Assert.Matches(@"Test RMSE by steps of 1 month ahead\s+Steps +Forecasts +Model +Last value +Last season", text);
         Assert.Contains("role=\"img\" aria-label=\"Test RMSE by steps of 1 month ahead\"", report);
-        Assert.Equal(steps.GetArrayLength() + 1, File.ReadAllLines(shops.Folder[$"{Results}/report/steps.csv"]).Length);
+        Assert.Equal(steps.GetArrayLength() + 1, File.ReadAllLines(shops.Folder["report/steps.csv"]).Length);
     }
 
     [Fact]
