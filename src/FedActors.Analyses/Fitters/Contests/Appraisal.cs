@@ -21,12 +21,18 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
     /// <inheritdoc cref="TrainingResult.Steps"/>
     public StepError[]? Steps { get; init; }
 
+    /// <inheritdoc cref="PlannedCopies.Read"/>
+    public ColumnShare? ClosestCopy { get; init; }
+
     /// <summary>Returns the table's columns that have features. The label is among them if its past is.</summary>
     public static string[] ListColumns(FeaturePlan plan) =>
         [.. plan.Features.Select(feature => feature.Column).Concat(plan.Words.Select(words => words.Column)).Distinct()];
 
-    public static SumLayout Layout(FeaturePlan plan) => StepScoring.AddTo(
-        new SumLayout().Fixed(Sizes, 2).Exact(Shuffled, ListColumns(plan).Length).Exact(Baselines, 2), plan);
+    public static SumLayout Layout(FeaturePlan plan)
+    {
+        SumLayout layout = new SumLayout().Fixed(Sizes, 2).Exact(Shuffled, ListColumns(plan).Length).Exact(Baselines, 2);
+        return PlannedCopies.AddTo(StepScoring.AddTo(layout, plan), plan);
+    }
 
     public static void Answer(ContestRows rows, PlannedScorer scorer, SumWriter sum)
     {
@@ -40,6 +46,7 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
         AddRises(rows, scorer, test, sum.Values(Shuffled));
         sum.Integers(Sizes)[1] = TryAddBaselines(rows, test, sum.Values(Baselines)) ? 0 : 1;
         StepScoring.Answer(rows, scorer, test, sum);
+        PlannedCopies.Answer(rows, test, sum);
     }
 
     public static Appraisal Read(FeaturePlan plan, SumReader total)
@@ -51,6 +58,7 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
         {
             HasBaselines = plan.Series is not null && sizes[1] == 0,
             Steps = StepScoring.Read(plan, total),
+            ClosestCopy = PlannedCopies.Read(plan, total, rows),
         };
     }
 

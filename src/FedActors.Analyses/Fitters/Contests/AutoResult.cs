@@ -113,6 +113,12 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
         IEnumerable<string> harmless =
             training.Importance.Select(each => each.Feature).Where(name => !DataRequest.Names(problem.Options.Known, name));
         fit = fit with { Scores = ScoreWithinSeries(training), Source = ColumnSource.KnownInAdvance, Harmless = [.. harmless] };
+        if (Appraisal.ClosestCopy is { } copy && fit.Scores is [var score] && !model.IsSimple)
+        {
+            FitScore copied = score with { Worst = Math.Min(Test!.All.R2!.Estimate, copy.Share) };
+            fit = copied.IsNearlyPerfect ? fit with { Scores = [copied], RankColumns = () => [copy] } : fit;
+        }
+
         return evidence with { Fit = fit };
     }
 
