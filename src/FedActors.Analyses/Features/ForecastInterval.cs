@@ -11,10 +11,10 @@ internal static class ForecastInterval
     private const double Freedom = 5, MeanSize = 0.949;
 
     // The scale without validation rows, and the number of rows for which it counts beside them.
-    private const double UsualScale = 0.9, UsualRows = 30;
+    private const double UsualScale = 0.85, UsualRows = 30;
 
     // A larger error says no more about the middle of the distribution.
-    private const double SizeMax = 4;
+    private const double SizeMax = 3;
 
     /// <summary>Returns a validation row's part of the sum that <see cref="Calibrate"/> takes.</summary>
     public static double MeasureSize(double scaledError, SimpleForecast row) =>

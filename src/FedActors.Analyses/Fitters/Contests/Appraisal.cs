@@ -1,5 +1,4 @@
 using FedActors.Analyses.Features;
-using FedActors.Analyses.Fitters.Contests.Forecasts;
 using FedActors.Analyses.SavedModels.AutoModels;
 
 namespace FedActors.Analyses.Fitters.Contests;

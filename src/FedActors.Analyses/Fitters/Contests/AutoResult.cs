@@ -115,7 +115,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
         fit = fit with { Scores = ScoreWithinSeries(training), Source = ColumnSource.KnownInAdvance, Harmless = [.. harmless] };
         if (Appraisal.ClosestCopy is { } copy && fit.Scores is [var score] && !model.IsSimple)
         {
-            FitScore copied = score with { Worst = Math.Min(Test!.All.R2!.Estimate, copy.Share) };
+            FitScore copied = score with { Worst = copy.Share };
             fit = copied.IsNearlyPerfect ? fit with { Scores = [copied], RankColumns = () => [copy] } : fit;
         }
 

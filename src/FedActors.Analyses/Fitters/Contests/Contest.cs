@@ -1,4 +1,3 @@
-using FedActors.Analyses.Fitters.Contests.Forecasts;
 using FedActors.Analyses.Fitters.Contests.States;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 

@@ -13,6 +13,8 @@ internal sealed class ContestRows
     /// <summary>Stands for all training rows.</summary>
     public const int NoFold = -1;
 
+    private const double TestShareMax = 1.0 / 3;
+
     private readonly TreeProblem _raw;
     private readonly ISiteData _table, _columns;
     private readonly double[] _labels;
@@ -28,6 +30,7 @@ internal sealed class ContestRows
         History = DrawOrigins(Series);
         Sources = basis.Plan.Series is { Horizon: > 0 } ? FindForecastRows(data) : [.. Enumerable.Range(0, data.Rows)];
         Data = Sources.Length == data.Rows ? data : data.Subset(Sources);
+        _raw = basis.Plan.StartsAtOrigin ? WidenTestRows(raw, Data) : raw;
         Outcomes = Sources.Length == data.Rows ? labels : Array.ConvertAll(Sources, row => labels[row]);
     }
 
@@ -117,6 +120,22 @@ internal sealed class ContestRows
         int[] sources = Array.ConvertAll(rows, row => Sources[row]);
         var history = new SeriesHistory(Basis.Plan, Series!, steps, sources);
         return (PlannedRows.Compute(Basis.Plan, _columns, history).Subset(sources), history);
+    }
+
+    /// <summary>Short series hold out enough rows for a score. A forecast still reads them as history.</summary>
+    private static TreeProblem WidenTestRows(TreeProblem raw, ISiteData data)
+    {
+        int wanted = Extremes.ChooseThreshold(data.CellMin);
+        if (raw.Options.TestShare == 0 || data.Times is not { } times || times.Length < wanted)
+        {
+            return raw;
+        }
+
+        double first = times.OrderDescending().ElementAt(wanted - 1);
+        double share = (double)times.Count(time => time >= first) / times.Length;
+        return share > raw.Options.TestShare && share <= TestShareMax
+            ? new TreeProblem(raw.Options with { TestShare = share }, raw.Study)
+            : raw;
     }
 
     /// <summary>Smoothing takes time, so the plans of a contest share it.</summary>

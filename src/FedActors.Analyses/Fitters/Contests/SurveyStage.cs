@@ -1,5 +1,4 @@
 using FedActors.Analyses.Features;
-using FedActors.Analyses.Fitters.Contests.Forecasts;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;

@@ -1,7 +1,7 @@
 using FedActors.Analyses.Features;
 using MathNet.Numerics.Statistics;
 
-namespace FedActors.Analyses.Fitters.Contests.Forecasts;
+namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>
 /// Measures how much of the label's variance within the series each planned number explains by itself. Smoothing predicts most

@@ -5,7 +5,7 @@ using FedActors.Analyses.Pooling;
 using FedActors.Analyses.Smoothing;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
-namespace FedActors.Analyses.Fitters.Contests.Forecasts;
+namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>
 /// Finds the season that the sites' series share, from their rows before the test rows. Odd and even cycles are summed apart,

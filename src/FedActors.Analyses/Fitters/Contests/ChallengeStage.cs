@@ -5,7 +5,7 @@ using FedActors.Analyses.Numerics;
 using FedActors.Analyses.SavedModels.AutoModels;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
-namespace FedActors.Analyses.Fitters.Contests.Forecasts;
+namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>
 /// Scores the simple methods and the best correction on the same validation rows. Exponential smoothing stays, unless another
@@ -14,6 +14,9 @@ namespace FedActors.Analyses.Fitters.Contests.Forecasts;
 internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Challenging>
 {
     private const string Rows = "validation rows", Squares = "squared errors", Sizes = "absolute errors";
+
+    // The best of many candidates gains about the loss of this many rows by chance.
+    private const double ChanceRows = 20;
 
     // In the order of SimpleMethod. The correction comes after them.
     private static readonly CandidateKind[] Simple = [CandidateKind.Smoothing, CandidateKind.LastValue, CandidateKind.LastSeason];
@@ -81,14 +84,15 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
     }
 
     /// <summary>
-    /// Returns the folds' mean gain less its standard error. Few folds can agree by chance, so the rows' number counts too.
+    /// Returns the folds' mean gain, less its standard error and what chance gives. Smoothing improves as a series grows, so the
+    /// gain counts only as far as the latest fold has it.
     /// </summary>
     private static double MeasureLead(double[] challenger, double[] smoothing, long rows)
     {
         double[] gains = [.. challenger.Zip(smoothing, (own, other) => other > 0 ? 1 - (own / other) : 0)];
         double mean = gains.Average();
         double variance = gains.Average(gain => (gain - mean) * (gain - mean)) / Math.Max(1, gains.Length - 1);
-        return mean - Math.Sqrt(variance + (1.0 / rows));
+        return Math.Min(mean, gains[0]) - Math.Sqrt(variance) - (ChanceRows / rows);
     }
 
     private PlannedModel Load(string key) => problem.Load(key, ContestJson.Default.PlannedModel);

@@ -1,7 +1,7 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.SavedModels.AutoModels;
 
-namespace FedActors.Analyses.Fitters.Contests.Forecasts;
+namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>Forecasts the test rows from an origin in each range of steps, with the model and with the simple methods.</summary>
 internal static class StepScoring
