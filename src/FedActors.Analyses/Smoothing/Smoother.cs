@@ -33,7 +33,7 @@ internal readonly record struct Smoother(double Gain, double SlopeGain, int Damp
         // Shocks of which a share fades.
         .. from gain in (double[])[0.3, 0.6, 1]
            from damping in (int[])[Brief, Usual]
-           from share in (double[])[0.6, 0.95]
+           from share in (double[])[0.6, 0.9, 1]
            select new Smoother(gain, share * (1 - (1 / Dampings[damping])), damping),
     ];
 
@@ -62,12 +62,13 @@ internal readonly record struct Smoother(double Gain, double SlopeGain, int Damp
             level += growth[at] * slope;
             slope *= 1 - (growth[at] * fading);
 
-            // The first values are averaged, until the smoother's own memory is shorter.
+            // The first values are averaged, until the smoother's own memory is shorter. So are the first slopes, and the
+            // values to which a shock fades.
             double kept = Math.Min(seen, Math.Max(memory, MemoryMin * (1 - precisions[at])));
             double move = (values[at] - level) * (precisions[at] / (precisions[at] + kept));
-            double slopeGain = SlopeGain > 0 ? Math.Max(SlopeGain, 1 / (at + FlatValues)) : SlopeGain;
+            double averaging = SlopeGain > 0 ? 1 / (at + FlatValues) : (fading / (1 + (at * fading))) - fading;
             level += move;
-            slope += at > 0 ? slopeGain * move : 0;
+            slope += at > 0 ? Math.Max(SlopeGain, averaging) * move : 0;
             (levels[at], slopes[at], seen) = (level, slope, seen + precisions[at]);
         }
     }

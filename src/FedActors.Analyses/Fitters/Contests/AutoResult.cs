@@ -116,7 +116,8 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
         if (Appraisal.ClosestCopy is { } copy && fit.Scores is [var score] && !model.IsSimple)
         {
             FitScore copied = score with { Worst = copy.Share };
-            fit = copied.IsNearlyPerfect ? fit with { Scores = [copied], RankColumns = () => [copy] } : fit;
+            var rest = new ColumnShare(_plan.Label.Column.Name, 1 - copy.Share);
+            fit = copied.IsNearlyPerfect ? fit with { Scores = [copied], RankColumns = () => [copy, rest] } : fit;
         }
 
         return evidence with { Fit = fit };
