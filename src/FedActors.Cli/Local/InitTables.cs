@@ -1,3 +1,5 @@
+using FedActors.Analyses.Fitters.Contests;
+
 namespace FedActors.Cli.Local;
 
 /// <summary>Reads the sites' settings and tables as their nodes would, so that <c>init</c> reports errors early.</summary>
@@ -101,9 +103,27 @@ internal static class InitTables
             throw RefuseTable(rows.Table, table.Skipped, needs.PlansFeatures);
         }
 
+        RequireHorizon(run, table);
         ErrorLine.Warn(table.Skipped.Where(column => column.Reason == PlannedColumns.NoPermission)
             .Select(column => $"{data.Csv.File}: column \"{column.Name}\" is skipped: {column.Reason}. {GrantText}"));
         return InitTable.Inspect(rows.Table, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs);
+    }
+
+    private static void RequireHorizon(FederationOptions run, StudyTable table)
+    {
+        if (!run.Study!.Forecasts)
+        {
+            return;
+        }
+
+        try
+        {
+            ClockPlanner.RequireHorizon(run.Model.Auto.Horizon!, run.Data.TimeColumn!, table);
+        }
+        catch (AnalysisException error)
+        {
+            throw new UsageException($"model.horizon: {error.Message}");
+        }
     }
 
     /// <summary>A column that is constant at one site can still differ between sites.</summary>

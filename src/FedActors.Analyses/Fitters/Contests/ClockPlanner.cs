@@ -24,9 +24,30 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
             return null;
         }
 
-        (SeriesClock clock, double step) = ChooseClock(time);
-        int horizon = forecasts ? CountHorizon(time, clock, step) : 0;
+        (SeriesClock clock, double step) = ChooseClock(time, survey);
+        int horizon = forecasts ? CountHorizon(problem.Options.Horizon!, time, clock, step) : 0;
         return new SeriesPlan(time.Name, clock, step, horizon) { Calendar = time.Calendar };
+    }
+
+    /// <summary>Checks a horizon against one site's table, before there is a run.</summary>
+    /// <exception cref="AnalysisException">The horizon is too long, or its unit does not suit the times.</exception>
+    public static void RequireHorizon(string horizon, string timeColumn, StudyTable table)
+    {
+        ValueColumn own = table.Columns.First(column => DataRequest.Names([timeColumn], column.Name));
+        var time = new StudyColumn(own.Name) { IsDate = own.Calendar is not null, Calendar = own.Calendar };
+        Dictionary<string, double[]> columns = new()
+        {
+            [time.Name] = own.LocalTimes ?? own.Values, [Study.SeriesColumn] = table.Series ?? new double[table.AllRows],
+        };
+        var sums = new double[SeriesSurvey.Length];
+
+        // The step does not depend on the label.
+        SeriesSurvey.Write(new SiteData(table.AllRows, columns) { CellMin = 1 }, time, label: time.Name, sums);
+        if (SeriesSurvey.Read(sums) is { Step: > 0 } survey)
+        {
+            (SeriesClock clock, double step) = ChooseClock(time, survey);
+            _ = CountHorizon(horizon, time, clock, step);
+        }
     }
 
     /// <summary>Returns the lengths in steps of the day, the week and the year, as far as they are whole.</summary>
@@ -63,7 +84,7 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
             + "and daily rows are. Bring the tables to one spacing, or leave the other sites out.";
     }
 
-    private (SeriesClock Clock, double Step) ChooseClock(StudyColumn time)
+    private static (SeriesClock Clock, double Step) ChooseClock(StudyColumn time, SeriesSurvey survey)
     {
         if (!time.IsDate)
         {
@@ -75,9 +96,9 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
         return isMonthly ? (SeriesClock.Months, months * Month) : (SeriesClock.Seconds, Math.Max(1, Math.Round(survey.Step)));
     }
 
-    private int CountHorizon(StudyColumn time, SeriesClock clock, double step)
+    private static int CountHorizon(string stated, StudyColumn time, SeriesClock clock, double step)
     {
-        ForecastSpan horizon = ForecastSpan.Parse(problem.Options.Horizon!)!;
+        ForecastSpan horizon = ForecastSpan.Parse(stated)!;
         double? unit = horizon.UnitSeconds ?? ForecastSpan.MeasurePeriod(time.Calendar);
         if (time.IsDate != unit is not null)
         {
@@ -89,7 +110,7 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
         // Rounding up keeps every feature at least a horizon old. Months differ by a few days.
         double steps = Math.Ceiling((horizon.Amount * (unit ?? 1) / step) - (clock == SeriesClock.Months ? 0.1 : 1e-6));
         return steps <= HorizonStepsMax ? Math.Max(1, (int)steps) : throw new AnalysisException(
-            $"{problem.Options.Horizon} is {steps:N0} steps of \"{time.Name}\", but the limit is {HorizonStepsMax:N0}. Shorten "
+            $"{stated} is {steps:N0} steps of \"{time.Name}\", but the limit is {HorizonStepsMax:N0}. Shorten "
             + "model.horizon, or add the rows up to longer steps.") { Setting = "horizon" };
     }
 }
