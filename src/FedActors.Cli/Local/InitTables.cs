@@ -118,7 +118,8 @@ internal static class InitTables
 
         try
         {
-            ClockPlanner.RequireHorizon(run.Model.Auto.Horizon!, run.Data.TimeColumn!, table);
+            ValueColumn time = table.Columns.First(column => DataRequest.Names([run.Data.TimeColumn!], column.Name));
+            ClockPlanner.RequireHorizon(run.Model.Auto.Horizon!, time, table.Series);
         }
         catch (AnalysisException error)
         {

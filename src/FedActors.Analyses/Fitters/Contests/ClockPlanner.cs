@@ -29,20 +29,19 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
         return new SeriesPlan(time.Name, clock, step, horizon) { Calendar = time.Calendar };
     }
 
-    /// <summary>Checks a horizon against one site's table, before there is a run.</summary>
+    /// <summary>Checks a horizon against one site's time column, before there is a run.</summary>
     /// <exception cref="AnalysisException">The horizon is too long, or its unit does not suit the times.</exception>
-    public static void RequireHorizon(string horizon, string timeColumn, StudyTable table)
+    public static void RequireHorizon(string horizon, ValueColumn own, double[]? series)
     {
-        ValueColumn own = table.Columns.First(column => DataRequest.Names([timeColumn], column.Name));
         var time = new StudyColumn(own.Name) { IsDate = own.Calendar is not null, Calendar = own.Calendar };
         Dictionary<string, double[]> columns = new()
         {
-            [time.Name] = own.LocalTimes ?? own.Values, [Study.SeriesColumn] = table.Series ?? new double[table.AllRows],
+            [time.Name] = own.LocalTimes ?? own.Values, [Study.SeriesColumn] = series ?? new double[own.Values.Length],
         };
         var sums = new double[SeriesSurvey.Length];
 
         // The step does not depend on the label.
-        SeriesSurvey.Write(new SiteData(table.AllRows, columns) { CellMin = 1 }, time, label: time.Name, sums);
+        SeriesSurvey.Write(new SiteData(own.Values.Length, columns) { CellMin = 1 }, time, label: time.Name, sums);
         if (SeriesSurvey.Read(sums) is { Step: > 0 } survey)
         {
             (SeriesClock clock, double step) = ChooseClock(time, survey);
