@@ -11,7 +11,6 @@ internal sealed class PrivateStudy
 {
     private readonly MethodCatalogue _methods;
     private readonly int[] _surveyed;
-    private readonly double _testShare;
 
     /// <exception cref="AnalysisException">The run cannot be computed under the guarantee.</exception>
     public PrivateStudy(StudyPlan plan, DataRequest data, MethodCatalogue methods)
@@ -38,7 +37,7 @@ internal sealed class PrivateStudy
         if (plan.HoldsOut)
         {
             var settings = new AnalysisSettings(plan.Analyses[0].Settings);
-            _testShare = settings.Number("test-share", CsvOptions.TestShareDefault);
+            TestShare = settings.Number("test-share", CsvOptions.TestShareDefault);
             Pictures = FixedFilters.Read(settings);
         }
 
@@ -56,6 +55,8 @@ internal sealed class PrivateStudy
     }
 
     public StudyPlan Plan { get; }
+
+    public double TestShare { get; }
 
     public PersonPrivacy Privacy => Plan.Privacy!;
 
@@ -148,7 +149,7 @@ internal sealed class PrivateStudy
     /// A person's own pseudo-random number decides whether they train or test, so no other person can change it.
     /// </summary>
     public bool IsAmong(AskedPeople people, double[][] person) =>
-        people == AskedPeople.All || (person[0][^1] < _testShare) == (people == AskedPeople.Test);
+        people == AskedPeople.All || (person[0][^1] < TestShare) == (people == AskedPeople.Test);
 
     /// <inheritdoc cref="PrivateQuery.Question"/>
     public string QuestionOf(Study study) =>

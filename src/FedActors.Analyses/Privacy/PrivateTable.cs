@@ -9,6 +9,9 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <summary>The line number of each person's first row.</summary>
     public IReadOnlyList<long> Lines { get; init; } = [];
 
+    /// <summary>Each selected row's line number and its person's draw. A draw below the test share makes a test row.</summary>
+    public IReadOnlyList<(long Line, double Draw)> Draws { get; init; } = [];
+
     /// <summary>How well the rows fit the declarations. This must not leave the site.</summary>
     public string Note { get; init; } = "";
 
@@ -56,6 +59,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         Func<CellRows, double[], (string Key, int Copy)?> personOf = Identify(table);
         var people = new OrderedDictionary<(string Key, int Copy), (long Line, List<double[]> Rows)>();
         (int[] unread, int[] outside, int complete) = (new int[columns.Count], new int[columns.Count], 0);
+        List<(long Line, double Draw)> draws = [];
         bool[] hasBounds = [.. columns.Select(column => DataRequest.Names(study.Privacy.Bounds.Keys, column.Name))];
         foreach (CellRows row in table.EachRow().Where(row => selects(row) == true))
         {
@@ -73,6 +77,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
             {
                 values[^1] = SeededRandom.FirstDouble(
                     RowFingerprints.Hash(person.Key) ^ study.Privacy.Seed, person.Copy, 0, RandomPurpose.Partition);
+                draws.Add((row.Line, values[^1]));
                 people.TryAdd(person, (row.Line, []), out int at);
                 List<double[]> own = people.GetAt(at).Value.Rows;
                 own.AddRange(own.Count == study.Privacy.RowsPerPerson ? [] : [values]);
@@ -94,12 +99,15 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         return new([.. people.Values.Select(person => person.Rows.ToArray())])
         {
             Lines = [.. people.Values.Select(person => person.Line)], Note = string.Join("; ", notes.OfType<string>()),
-            HasDoubts = unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal),
+            HasDoubts = unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal), Draws = draws,
         };
     }
 
     /// <summary>Returns the people whose first row is on one of these lines.</summary>
-    public PrivateTable Only(IReadOnlySet<long> lines) => new([.. People.Where((_, i) => lines.Contains(Lines[i]))]);
+    public PrivateTable Only(IReadOnlySet<long> lines) => new([.. People.Where((_, i) => lines.Contains(Lines[i]))])
+    {
+        Draws = [.. Draws.Where(row => lines.Contains(row.Line))],
+    };
 
     /// <summary>
     /// A row whose group is missing could be anybody's, so it is left out. In a table without groups, a row is identified by its

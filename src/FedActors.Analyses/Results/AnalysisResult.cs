@@ -77,6 +77,10 @@ public sealed record AnalysisResult(string Title)
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal ModelSummary? Summary { get; init; }
 
+    /// <summary>Which model a site should use; null in any result that leaves a site.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal SiteAssessment? Assessment { get; init; }
+
     /// <summary>The summary of a trained or a saved model; null for an analysis.</summary>
     internal ModelSummary? TestSummary => Training?.Summary ?? Summary;
 
