@@ -31,7 +31,9 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         ];
         (string name, RunJob complete) = Compose([.. cues.Select(each => each.Cue)]);
         Runner runner = IsSimulated ? new SimulationRunner(_messages) : new MemoryRunner(_messages);
-        return new Run(name, runner.Start(complete, cancellation), _failure, cues);
+        var handle = (LocalRunHandle)runner.Start(complete, cancellation);
+        handle.ComparesSites = false;
+        return new Run(name, handle, _failure, cues);
     });
 
     /// <summary>Decides between a site's table or images and the network's LoadData, as a node does.</summary>

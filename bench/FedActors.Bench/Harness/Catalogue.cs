@@ -72,6 +72,8 @@ internal static class Catalogue
             AutoQualityBench.Run),
         new("drawn-tables", "60 awkward tables: model.kind = auto beside pooled references, and the intervals of four kinds",
             DrawnTablesBench.Run),
+        new("site-models", "each site's model on public tables with natural sites, beside the site alone and pooled training",
+            SiteModelBench.Run),
         new("auto-time", "the time of model.kind = auto over that of one run of trees", AutoQualityBench.MeasureTimes),
         new("auto-intervals", "how often the test scores' intervals hold on groups and on series", AutoLimitsBench.Intervals),
         new("auto-scale", "the time and memory of model.kind = auto for ten times the rows, with text", AutoLimitsBench.Scale),

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace FedActors.Analyses.Results;
 
 /// <summary>The facts behind a site's answer to "Was it worth joining?". They never leave the site.</summary>
@@ -8,6 +6,9 @@ internal sealed record SiteAssessment(SiteModelKind Recommended)
 {
     /// <summary>Why the site has only the global model; null if it has a combined one.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>Whether the scores are from training rows, because there are too few test rows.</summary>
+    public bool IsCrossValidated { get; init; }
 
     /// <summary>Null if the site had no model before.</summary>
     public EarlierComparison? Earlier { get; init; }

@@ -66,10 +66,22 @@ internal static class OwnModelComparison
                 $"There is no comparison, because {(own.IsUsable ? "the federated" : "the site's own")} model has diverged.");
         }
 
-        var statistics = new Dictionary<string, double> { ["rows"] = federated.Rows };
-        List<IReadOnlyList<string>> rows = [];
-        List<int> signs = [];
-        foreach ((Measure first, Measure second) in Measure.All(federated).Zip(Measure.All(own)))
+        PairedScore[] scores = Pair(federated, own, groups, isSmall);
+        string[] header = ["Score", "Federated", "Own", "Difference (95 % CI)", "Better"], better = ["own", "unclear", "federated"];
+        string[][] rows = [.. scores.Select(score => score.ListCells().Append(better[score.Sign + 1]).ToArray())];
+        return scores is [] ? Without("This site has too few events for a comparison.") : new AnalysisResult(Title)
+        {
+            Method = Verdict([.. scores.Select(score => score.Sign)]), Statistics = ListStatistics(scores, federated.Rows),
+            Tables = [new($"On {federated.Rows} held-out rows", header, rows)],
+        };
+    }
+
+    /// <summary>Returns each score of two models. Except for survival, the last one is a squared error.</summary>
+    /// <inheritdoc cref="Of"/>
+    public static PairedScore[] Pair(HeldOut one, HeldOut other, int[] groups, bool isSmall = true)
+    {
+        List<PairedScore> scores = [];
+        foreach ((Measure first, Measure second) in Measure.All(one).Zip(Measure.All(other)))
         {
             double variance = groups.Index()
                 .AggregateBy(row => row.Item, 0.0, (sum, row) => sum + first.Influence[row.Index] - second.Influence[row.Index])
@@ -81,20 +93,25 @@ internal static class OwnModelComparison
             double most = first.Direction > 0 ? 1 : double.PositiveInfinity;
             Interval difference = ScoreIntervals.Normal(first.Value - second.Value, variance, -most, most);
             int sign = first.Direction * (difference.Lower > 0 ? 1 : difference.Upper < 0 ? -1 : 0);
-            signs.Add(sign);
-            rows.Add([first.Label, ScoreIntervals.Text(first.Value), ScoreIntervals.Text(second.Value),
-                ScoreIntervals.Text(difference), sign > 0 ? "federated" : sign < 0 ? "own" : "unclear"]);
-            (statistics[$"{first.Key}Federated"], statistics[$"{first.Key}Own"]) = (first.Value, second.Value);
-            statistics[$"{first.Key}Difference"] = difference.Estimate;
-            statistics[$"{first.Key}DifferenceLower"] = difference.Lower ?? difference.Estimate;
-            statistics[$"{first.Key}DifferenceUpper"] = difference.Upper ?? difference.Estimate;
+            scores.Add(new(first.Key, first.Label, first.Value, second.Value, difference, sign));
         }
 
-        string[] header = ["Score", "Federated", "Own", "Difference (95 % CI)", "Better"];
-        return rows.Count == 0 ? Without("This site has too few events for a comparison.") : new AnalysisResult(Title)
+        return [.. scores];
+    }
+
+    /// <param name="scores">Those of the federated model and then the own.</param>
+    public static Dictionary<string, double> ListStatistics(PairedScore[] scores, int rows)
+    {
+        var statistics = new Dictionary<string, double> { ["rows"] = rows };
+        foreach ((string key, _, double federated, double own, Interval difference, _) in scores)
         {
-            Method = Verdict(signs), Statistics = statistics, Tables = [new($"On {federated.Rows} held-out rows", header, rows)],
-        };
+            (statistics[$"{key}Federated"], statistics[$"{key}Own"]) = (federated, own);
+            statistics[$"{key}Difference"] = difference.Estimate;
+            statistics[$"{key}DifferenceLower"] = difference.Lower ?? difference.Estimate;
+            statistics[$"{key}DifferenceUpper"] = difference.Upper ?? difference.Estimate;
+        }
+
+        return statistics;
     }
 
     private static string Verdict(List<int> signs) => (signs.Contains(1), signs.Contains(-1)) switch

@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.Scores;
 
-/// <summary>The rules of a <see cref="DeferredComparison"/> that networks and trees share.</summary>
+/// <summary>The rules of a <see cref="DeferredComparison"/> that networks and series share.</summary>
 internal static class TestComparison
 {
     public const string Name = "test-comparison", PendingKind = "pending-comparison";
@@ -37,8 +37,7 @@ internal static class TestComparison
         {
             string found = people < PeopleMin ? $"{people} of the {PeopleMin} {(people < groups.Length ? "people " : "")}needed"
                 : $"two classes need {PeopleOfClassMin} each";
-            return None($"this site has too few test rows ({found}). Hold out more with data.test-share, or compare on all "
-                + "rows of a table with validation.folds = 5");
+            return None($"this site has too few test rows ({found}). Hold out more with data.test-share");
         }
 
         try

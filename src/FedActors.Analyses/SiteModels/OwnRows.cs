@@ -4,8 +4,8 @@ namespace FedActors.Analyses.SiteModels;
 
 /// <summary>A site's rows of a run, with their hold-out.</summary>
 /// <param name="Source">It must stay open while the rows are in use, and may also have other sites' rows.</param>
-/// <param name="Sides">The side of each of the site's rows, by line number.</param>
-internal sealed record OwnRows(string Site, SiteRows Source, IReadOnlyDictionary<long, Side> Sides)
+/// <param name="Lines">The ascending line numbers of the site's rows.</param>
+internal sealed record OwnRows(string Site, SiteRows Source, long[] Lines, Side[] Sides)
 {
     /// <summary>Whether the latest labelled rows are the test rows, whatever <see cref="Sides"/> says.</summary>
     public bool HoldsOutLatest { get; private init; }
@@ -13,14 +13,15 @@ internal sealed record OwnRows(string Site, SiteRows Source, IReadOnlyDictionary
     /// <summary>Returns the rows of trees, a contest or an analysis.</summary>
     /// <param name="table">The site's part of the source, with the sides that the node has settled.</param>
     public static OwnRows FromStudy(string site, SiteRows source, StudyTable table) =>
-        new(site, source, table.Lines.Zip(table.CompleteRows.Select(row => table.Sides?[row] ?? Side.Training)).ToDictionary())
+        new(site, source, table.Lines, Array.ConvertAll(table.CompleteRows, row => table.Sides?[row] ?? Side.Training))
         {
             HoldsOutLatest = table.Times is not null,
         };
 
     /// <summary>Returns the rows of a run with <c>person-privacy</c>, which draws its own test rows.</summary>
     public static OwnRows FromPrivateStudy(string site, SiteRows source, PrivateTable table, PrivateStudy study) =>
-        new(site, source, table.Draws.ToDictionary(row => row.Line, row => row.Draw < study.TestShare ? Side.Test : Side.Training));
+        new(site, source, [.. table.Draws.Select(row => row.Line)],
+            [.. table.Draws.Select(row => row.Draw < study.TestShare ? Side.Test : Side.Training)]);
 
     /// <summary>Returns the rows of a model that is trained in rounds, if the whole source is one site's.</summary>
     /// <param name="seed">The random seed with which the site has loaded its examples.</param>
@@ -36,6 +37,6 @@ internal sealed record OwnRows(string Site, SiteRows Source, IReadOnlyDictionary
             // One further row redraws a shuffled split, so no row is known to be new to the model.
             _ => lines.Select(_ => Side.Training),
         };
-        return new(site, source, lines.Zip(sides).ToDictionary()) { HoldsOutLatest = source.TimeColumn is not null };
+        return new(site, source, lines, [.. sides]) { HoldsOutLatest = source.TimeColumn is not null };
     }
 }

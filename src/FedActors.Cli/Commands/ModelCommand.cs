@@ -1,3 +1,4 @@
+using FedActors.Analyses.SavedModels.Blended;
 using FedActors.Analyses.SavedModels.FormulaModels;
 using FedActors.Analyses.SavedModels.TreeFiles;
 
@@ -39,6 +40,12 @@ internal static class ModelCommand
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException(path, $"the model file cannot be read{(File.Exists(path) ? "" : "; there is no such file")}. {Fix}");
+        }
+
+        if (SavedModel.Open(path).ReadSite() is { } site)
+        {
+            Show(site, model);
+            return;
         }
 
         if (TreeModelFile.Open(path) is { } trees)
@@ -83,6 +90,22 @@ internal static class ModelCommand
         }
 
         CoefficientTable.Print(path, card);
+    }
+
+    private static void Show(SiteModelFile file, Sha256Digest? digest)
+    {
+        (float global, float own, float[] offsets) = file.Blend;
+        string[] lines =
+        [
+            $"model {digest}",
+            file.Blend.IsAlone
+                ? $"the own model of {file.Site}"
+                : $"the combined model of {file.Site}: its margins are {global:0.00} times the global model's and {own:0.00} "
+                    + $"times the own model's, plus {string.Join(", ", offsets.Select(offset => $"{offset:G3}"))}",
+            file.Notice, "", "The own model:",
+        ];
+        Array.ForEach(lines, line => Console.Out.WriteLine(Screen.Printable(line)));
+        AutoModelText.Print(file.Own);
     }
 
     private static void Show(FittedModel model, Sha256Digest? digest)

@@ -17,17 +17,19 @@ internal static class RunCommand
         Option<string?> progress = Options.Text(
             "--progress", "FILE",
             "Write one line of JSON to this file for each committed round or tree, for programs that follow the run.");
+        Option<string?> siteModels = Options.Text("--site-models", "DIR", "Write SITE.safetensors for each site: the run's model "
+            + "combined with what that site's rows add. No privacy guarantee covers these files.");
         var changes = new ChangeOptions("Override the random seed.");
         return new DocumentedCommand("run", "Train a model or compute analyses in real time, with all sites in one process.",
             "fedactors run hocon/scenarios/quickstart.conf --report runs/quickstart-report",
             "fedactors run hocon/scenarios/quickstart.conf --out runs/quickstart --resume")
         {
             file, output, store, resume, progress, changes.Chosen, Options.Json, Options.Report, Options.Contributions,
-            Options.TensorBoard,
+            Options.TensorBoard, siteModels,
         }.Does(parsed =>
         {
             var job = new RunJob { File = ConfigurationFile.Require(parsed.GetValue(file)!), Overrides = changes.Of(parsed) };
-            return Execute(parsed, job, new InProcessOptions
+            return Execute(parsed, job, parsed.GetValue(siteModels), new InProcessOptions
             {
                 OutputDirectory = parsed.GetValue(output),
                 Store = parsed.GetValue(store),
@@ -39,10 +41,21 @@ internal static class RunCommand
         });
     }
 
-    private static int Execute(ParseResult parsed, RunJob job, InProcessOptions options)
+    private static int Execute(ParseResult parsed, RunJob job, string? siteModels, InProcessOptions options)
     {
+        if (siteModels is not null)
+        {
+            OutputPlace.RequireDirectory("--site-models", siteModels);
+        }
+
         var terminal = new Terminal(parsed.WantsJson);
         using LocalRunHandle run = new InProcessRunner(options, terminal.Messages).Start(job);
+        int code = Follow(parsed, terminal, run, job, options);
+        return code == ExitCode.Done && siteModels is not null ? new SiteModelSession(parsed).Execute(run, siteModels) : code;
+    }
+
+    private static int Follow(ParseResult parsed, Terminal terminal, LocalRunHandle run, RunJob job, InProcessOptions options)
+    {
         if (run is InProcessStudy study)
         {
             return new StudySession(parsed).Execute(study, more => Repeat(job, options, study.Directory, [.. more, "--resume"]));

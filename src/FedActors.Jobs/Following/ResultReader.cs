@@ -36,6 +36,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             Findings = [.. listed, .. missing, .. FindUnreachedCues(found)],
             Sites = [.. DescribeSites(found)],
             Analyses = found.Analyses,
+            SiteModels = (handle as LocalRunHandle)?.SiteModels,
         };
     }
 

@@ -1,4 +1,6 @@
 using System.Globalization;
+using FedActors.Analyses.SiteModels;
+using FedActors.Federation.SiteEvaluation;
 
 namespace FedActors;
 
@@ -57,6 +59,32 @@ public sealed class RunResult
 
     /// <summary>The estimates and tables of each analysis; empty if the run trained a network.</summary>
     public IReadOnlyList<AnalysisResult> Analyses { get; init; } = [];
+
+    internal LocalSiteModels? SiteModels { get; init; }
+
+    /// <summary>
+    /// Returns a site's model, which combines the run's model with what the site's own rows add. The first call for a site trains
+    /// on the calling thread, with the rows that the run has read.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The run was on a cluster, or has no built-in model of a table.</exception>
+    /// <exception cref="ArgumentException">The run has no such site.</exception>
+    public SiteModelResult GetSiteModel(string site, CancellationToken cancellationToken = default)
+    {
+        LocalSiteModels models = SiteModels ?? throw new InvalidOperationException($"Run {Name} has no site models. They need "
+            + "a local or simulated run of one built-in model of a table. On a cluster, each node keeps its own.");
+        int number = Array.FindIndex(models.Names, name => name.Equals(site, StringComparison.OrdinalIgnoreCase));
+        if (number < 0)
+        {
+            throw new ArgumentException($"Run {Name} has no site {site}. It has {Cells.List(models.Names)}.", nameof(site));
+        }
+
+        SiteModel built = models.Build(number, cancellationToken);
+        FederatedModel? Load(byte[]? file) => file is null ? null : FederatedModel.FromBytes(file, $"the model of {site}");
+        return new SiteModelResult(Load(built.Combined) ?? Model, built.Result)
+        {
+            Own = Load(built.Own), Recommended = Load(built.Recommended)!, Reason = built.Result.Assessment!.Reason,
+        };
+    }
 
     /// <summary>Returns the round with this number, from 1.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The run has not committed that round.</exception>

@@ -29,6 +29,9 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
     /// <summary>The most folds of validation rows. This property is not a setting.</summary>
     public int FoldsMax { get; init; } = TrainingRows.TrialFolds;
 
+    /// <summary>Decides the link; null to infer it from the labels. This property is not a setting.</summary>
+    public LabelKind? LabelKind { get; init; }
+
     /// <exception cref="AnalysisException">A setting is invalid.</exception>
     public static AutoOptions Read(AnalysisSettings settings)
     {

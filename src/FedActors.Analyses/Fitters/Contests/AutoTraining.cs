@@ -86,7 +86,10 @@ internal sealed class AutoTraining(ContestProblem problem)
             Appraisal.Answer(rows, new PlannedScorer(rows.Basis.Plan, model), sum.Part(AppraisalPart));
         }
 
-        data.Defer?.Invoke(ContestAlone.Compare(problem, data, rows, predicted));
+        if (rows.Basis.Plan.ReadsPast)
+        {
+            data.Defer?.Invoke(ContestAlone.Compare(problem, data, rows, predicted));
+        }
     }
 
     public AutoTrainingState Update(AutoTrainingState state, SumReader total)

@@ -4,7 +4,10 @@ using FedActors.Analyses.SavedModels.AutoModels;
 
 namespace FedActors.Analyses.Fitters.Contests;
 
-/// <summary>Holds the contest that a site could have held without the federation, and compares the two winners.</summary>
+/// <summary>
+/// Holds the contest that a site could have held without the federation, and compares the two winners. It serves the models that
+/// read the past of a series, for which a site builds no combined model.
+/// </summary>
 internal static class ContestAlone
 {
     // Rows times features times outputs.
@@ -44,13 +47,7 @@ internal static class ContestAlone
             CellMin = 1, RowsPerPerson = 0, IsMasked = false, Pages = null, Observe = null, Core = null,
         };
         var problem = new ContestProblem(run.Options with { TestShare = 0, FoldsMax = 1 }, study);
-        ContestState.Decided? last = null;
-        var contest = new Contest(problem, state =>
-        {
-            last = state;
-            return new AnalysisResult(StudyPlan.AutoKind);
-        });
-        LocalComputation.Run(Computation.Of(contest, ContestJson.Default), [rows], cancellation);
-        return (problem.PlanOf(last!.Setup), problem.Load(last.Model, ContestJson.Default.PlannedModel));
+        ContestState.Decided last = LocalContest.Run(problem, rows, cancellation).End;
+        return (problem.PlanOf(last.Setup), problem.Load(last.Model, ContestJson.Default.PlannedModel));
     }
 }

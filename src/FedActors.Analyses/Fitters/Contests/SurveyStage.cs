@@ -65,7 +65,7 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
         long[] counts = total.Integers(Counts), hasTimes = total.Integers(HasTimes);
         long rows = Math.Max(1, counts[(int)Count.Rows]);
         double mean = total.Values(LabelSum)[0] / rows;
-        LabelKind kind = ClassifyLabel(counts, mean);
+        LabelKind kind = problem.Options.LabelKind ?? ClassifyLabel(counts, mean);
         var label = new PlannedLabel(problem.Raw.Label, kind, mean > 0 ? (float)Math.ScaleB(1, Math.ILogB((float)mean)) : 0);
         double[] periods = total.Values(Periods);
         Dictionary<string, DateSpread> spreads = _dates.Index()

@@ -48,7 +48,6 @@ internal sealed class TreeTraining(TreeProblem problem)
         else
         {
             Scorer(query.Model).Answer(query.Scores!, data, sum);
-            data.Defer?.Invoke(TreesAlone.Compare(problem, data, query.Model!.Value.Clone()));
         }
     }
 

@@ -1,4 +1,5 @@
 using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.Blended;
 using FedActors.Analyses.SavedModels.Fitted;
 using FedActors.Analyses.SavedModels.FormulaModels;
 using FedActors.Analyses.SavedModels.Planned;
@@ -38,7 +39,7 @@ internal sealed class SavedModel
     /// <summary>The metadata of the safetensors file.</summary>
     public IReadOnlyDictionary<string, string> Notes { get; }
 
-    /// <summary>Whether the file holds boosted trees or the winner of a contest.</summary>
+    /// <summary>Whether the file holds boosted trees, the winner of a contest or a site's model.</summary>
     public bool HasTrees => Notes.ContainsKey(TreeModelFile.Note);
 
     /// <summary>Reads a model's card, but not yet its tensors.</summary>
@@ -55,11 +56,17 @@ internal sealed class SavedModel
 
     public WeightsFile ReadWeights() => _content is null ? new(Path) : new(TensorFile.Read(_content, Path), Path);
 
-    /// <summary>Loads trees, the winner of a contest or a fitted model. Returns null if the file holds layers.</summary>
+    /// <summary>Loads trees, the winner of a contest, a fitted model or a site's model. Returns null for layers.</summary>
     /// <param name="partial">Set if the model's trees come from a run that was cut short.</param>
     /// <param name="survivalTimes">See <see cref="PredictionRequest.SurvivalTimes"/>.</param>
     public TableModel? LoadStudyModel(out PartialTrees? partial, params IReadOnlyList<double> survivalTimes)
     {
+        if (ReadSite() is { } site)
+        {
+            SavedModel global = FromBytes(site.Global, Path);
+            return site.Load(global.LoadStudyModel(out partial) ?? global.Load(), Path);
+        }
+
         if (ReadTrees() is { } trees)
         {
             partial = trees.Partial;
@@ -88,6 +95,19 @@ internal sealed class SavedModel
         return Card.Schema is { Picture: null } && !NeedsOwnCode()
             ? NetworkModel.Load(ReadDense())
             : throw new MalformedInputException(Path, "it holds no built-in model of a table.");
+    }
+
+    /// <summary>Returns one site's model, or null if the file holds another kind of model.</summary>
+    public SiteModelFile? ReadSite()
+    {
+        if (!Notes.ContainsKey(SiteModelFile.Note))
+        {
+            return null;
+        }
+
+        return _givenCard is null
+            ? SiteModelFile.Read(TensorFile.Read(_content ?? File.ReadAllBytes(Path), Path), Path)
+            : throw new UsageException("--schema does not apply to a site's model, which lists its columns. Remove the option.");
     }
 
     /// <summary>Returns the boosted trees, or null if the file holds another kind of model.</summary>

@@ -25,10 +25,11 @@ internal static class PlannedModels
         return new TableModel(file.Card, features, [new TreeSum(features, trees)], link) { Ranges = SplitRanges.List(trees) };
     }
 
-    public static TableModel Load(AutoModelFile file)
+    /// <param name="schema">How rows are read, if another model decides that.</param>
+    public static TableModel Load(AutoModelFile file, Schema? schema = null)
     {
         (FeaturePlan plan, PlannedModel model) = (file.Plan, file.Model);
-        var features = new PlanFeatures(plan, file.Schema, file.WrittenColumns)
+        var features = new PlanFeatures(plan, schema ?? file.Schema, file.WrittenColumns)
         {
             IsOneBlock = plan.ReadsPast, HasTerms = model.Weights is not [],
         };

@@ -3,6 +3,7 @@ using FedActors.Analyses.Fitters.Contests;
 using FedActors.Analyses.Fitters.PrivateModels;
 using FedActors.Analyses.Fitters.Trees;
 using FedActors.Analyses.SavedModels.AutoModels;
+using FedActors.Analyses.SavedModels.Blended;
 using FedActors.Analyses.SavedModels.FormulaModels;
 using FedActors.Analyses.SavedModels.Inference;
 using FedActors.Analyses.SavedModels.TreeModels;
@@ -29,6 +30,7 @@ internal sealed record ScoredModel(AnalysisSpec Fit, IReadOnlyList<StudyColumn> 
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public static ScoredModel? Read(SavedModel saved)
     {
+        SiteModelFile.RefuseInRun(saved.Notes, saved.Path);
         if (saved.ReadTrees() is { Model: var trees } file)
         {
             AnalysisSpec fit = DescribeFit(StudyPlan.TreesKind, trees.Label);

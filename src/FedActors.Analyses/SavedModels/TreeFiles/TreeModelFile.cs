@@ -115,7 +115,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
             ? new PartialTrees(trees, max)
         : throw new InvalidDataException($"{PartialNote} is \"{Cells.Shorten(note)}\"; expected two counts, such as 5/100");
 
-    private static StudyColumn ColumnOf(SchemaColumn column) =>
+    public static StudyColumn ColumnOf(SchemaColumn column) =>
         new(column.Name, column.HasCategories ? column.Categories : null)
         {
             Unit = column.Unit, IsDate = column.Kind == ColumnKind.Date, Slot = column.Slot,

@@ -1,4 +1,5 @@
 using FedActors.Analyses.Privacy;
+using FedActors.Analyses.SiteModels;
 
 namespace FedActors.Computations.InProcess;
 
@@ -15,6 +16,9 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
     /// </summary>
     public IReadOnlyList<PrivateTable>? People { get; init; }
 
+    /// <summary>Each site's rows in its table; empty for images.</summary>
+    public IReadOnlyList<OwnRows> Rows { get; private init; } = [];
+
     /// <summary>Reads each site's file, or partitions one table among the sites.</summary>
     /// <param name="count">
     /// The number of sites to partition one table into; null for one site per distinct value of the key column.
@@ -23,9 +27,15 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
     /// <exception cref="MalformedInputException">A table is missing or damaged, or does not match the analyses.</exception>
     public static LocalTables Read(FederationOptions options, AnalysisNeeds needs, int? count, string? directory)
     {
+        List<SiteRows> sources = [];
+        SiteRows FindSource(int site) => sources is [var shared] ? shared : sources[site];
         if (options.PrivateStudy() is not { } study)
         {
-            return Read(options, needs, count, directory, opened: null);
+            LocalTables exact = Read(options, needs, count, directory, sources);
+            return exact with
+            {
+                Rows = [.. exact.Sites.Select((each, site) => OwnRows.FromStudy(each.Site, FindSource(site), each.Table))],
+            };
         }
 
         if (study.Pictures is not null)
@@ -33,15 +43,18 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             return ReadImages(options, study);
         }
 
-        List<PrivateTable> files = [];
         DataOptions data = PrivateTable.Source(options.Data) with { Request = DataRequest.None };
         RehearsedSite[] sites = [.. options.Rehearsed
             .Select(site => site with { Own = site.Own with { Data = PrivateTable.Source(site.Own.Data) } })];
         LocalTables read = Read(options with { Study = new([]), Data = data, Rehearsed = sites }, new("", []), count, directory,
-            table => files.Add(PrivateTable.Read(table, study)));
+            sources);
+        PrivateTable[] files = [.. sources.Select(source => PrivateTable.Read(source.Table, study))];
+        PrivateTable[] people =
+            files is [var all] ? [.. read.Sites.Select(site => all.Only(site.Table.Lines.ToHashSet()))] : files;
         return read with
         {
-            People = files is [var all] ? [.. read.Sites.Select(site => all.Only(site.Table.Lines.ToHashSet()))] : files,
+            People = people,
+            Rows = [.. people.Select((own, at) => OwnRows.FromPrivateStudy(read.Sites[at].Site, FindSource(at), own, study))],
             Notes = [.. files.Select(file => $"not private: {file.Note}")],
         };
     }
@@ -59,7 +72,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
     }
 
     private static LocalTables Read(
-        FederationOptions options, AnalysisNeeds needs, int? count, string? directory, Action<Table>? opened)
+        FederationOptions options, AnalysisNeeds needs, int? count, string? directory, List<SiteRows> opened)
     {
         var notes = new List<string>();
         SiteRows Open(string file)
@@ -75,7 +88,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             TableProfile profile = rows.Table.Profile;
             notes.Add($"{Path.GetFileName(profile.Source)}: {profile.Rows} row{(profile.Rows == 1 ? "" : "s")}");
             notes.AddRange(profile.Notes.Concat(rows.Notes).Select(note => $"  {note}"));
-            opened?.Invoke(rows.Table);
+            opened.Add(rows.Retain());
             return rows;
         }
 

@@ -82,6 +82,7 @@ internal static class RehearsalLoader
         {
             Schema = sites[0].Schema,
             Names = names,
+            OwnRows = [.. sites.SelectMany((site, number) => site.OwnRows.Select(rows => rows with { Site = names[number] }))],
             AgreedFindings = draft?.Findings ?? [],
             CopiedTables = [.. names.Where((_, site) => sites[site].CopiedTables.Count > 0)],
             SeriesColumn = sites.Select(site => site.SeriesColumn).FirstOrDefault(column => column is not null),
@@ -99,7 +100,7 @@ internal static class RehearsalLoader
     /// <summary>One site's data, as its node opens them for the run.</summary>
     private sealed class OpenSite(RehearsedSite site, DataOptions asked) : IDisposable
     {
-        private readonly SiteRows? _rows = site.Own.Data.IsTable ? OpenTable(site.Own.Data, asked) : null;
+        private readonly SiteRows? _rows = site.Own.Data.IsTable ? OpenTable(site.Own.Data, asked).Retain() : null;
 
         public string Name => site.Name;
 

@@ -1,3 +1,5 @@
+using FedActors.Analyses.SavedModels.Blended;
+
 namespace FedActors.Configuration.Options;
 
 /// <summary>
@@ -59,7 +61,9 @@ internal sealed record StartingModel(string Name)
 
         try
         {
-            return new WeightsFile(Path);
+            var file = new WeightsFile(Path);
+            SiteModelFile.RefuseInRun(file.Notes, Path);
+            return file;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -23,7 +23,9 @@ internal static class LocalComparisons
     }
 
     /// <summary>Adds the comparisons of a network to its summary. Cross-validation makes its own, on more rows.</summary>
-    public static RunSummary AddTo(RunSummary summary, UnscoredRun run, FederationOptions options, CancellationToken stop)
+    /// <param name="models">Null if the sites have no tables.</param>
+    public static RunSummary AddTo(
+        RunSummary summary, UnscoredRun run, LocalSiteModels? models, FederationOptions options, CancellationToken stop)
     {
         if (run is not { Task: { Comparisons: { } networks, Centres: > 1 } task, Model: { } model, End.CommittedRounds: > 0 }
             || run.End.Reason == RunEndReason.Failed || options.Validation is not null || options.Run.IsEvaluation)
@@ -48,6 +50,7 @@ internal static class LocalComparisons
         return summary with
         {
             Comparisons = Run(
+                models?.Comparisons ??
                 [.. sites.Select(site => (run.NameOf?.Invoke(site) ?? task.Table?.Examples.Names?[site] ?? $"site {site}",
                     networks.Of(site, task.Strategy, model, options.Seed, options.Run.Local.ClassWeights)))],
                 summary.Threads, stop),

@@ -1,3 +1,5 @@
+using FedActors.Analyses.SiteModels;
+
 namespace FedActors.Federation.Tasks;
 
 /// <summary>The inputs of a run: the model, the sites' trainers with their data, the test examples and the strategy.</summary>
@@ -185,6 +187,9 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     /// <summary>The <c>data.csv.key</c> of each example of <see cref="Test"/>, or null.</summary>
     public string[]? TestKeys { get; init; }
+
+    /// <summary>Each site's rows in its table; empty if there is no table.</summary>
+    public IReadOnlyList<OwnRows> OwnRows { get; init; } = [];
 
     /// <summary>The groups of <see cref="Test"/> and of each <see cref="LocalTest"/>; null without groups.</summary>
     public (int[] Pooled, int[][] Local)? HeldOutGroups { get; init; }

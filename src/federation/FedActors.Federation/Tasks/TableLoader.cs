@@ -1,3 +1,5 @@
+using FedActors.Analyses.SiteModels;
+
 namespace FedActors.Federation.Tasks;
 
 internal static class TableLoader
@@ -6,7 +8,7 @@ internal static class TableLoader
     /// <param name="divide">Returns each site's training examples and held-out examples.</param>
     public static SiteExamples Load(FederationOptions options, string? dataDirectory, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
     {
-        using SiteRows? opened = options.Data.Rows is null ? SiteRows.OpenLocal(options.Data, dataDirectory) : null;
+        using SiteRows? opened = options.Data.Rows is null ? SiteRows.OpenLocal(options.Data, dataDirectory).Retain() : null;
         SiteRows selected = options.Data.Rows ?? opened!;
         CsvOptions csv = opened?.Data.Csv ?? options.Data.Csv;
         Schema? given = options.Data.SchemaInForce;
@@ -56,7 +58,7 @@ internal static class TableLoader
 
         int[] GroupsOf(int[] held) => Array.ConvertAll(held, row => rows.Groups![row]);
         bool isTested = csv.TestShare > 0 || options.Partition.TestShare > 0;
-        return new SiteExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
+        var loaded = new SiteExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
         {
             Schema = schema.Deriving(options.Data.Request.Derive),
             Groups = rows.Groups is { } groups ? [.. trained.Select(held => Array.ConvertAll(held, row => groups[row]))] : null,
@@ -76,6 +78,19 @@ internal static class TableLoader
                 .. selected.SeriesColumn is { } series ? [$"warning: {TimeSeries.Warning(series)}"] : (string[])[],
             ],
         };
+
+        // The test rows are those of SiteExamples.OwnTestOf.
+        ILookup<string?, int> pooled = test.Where(_ => loaded.Names is not null).ToLookup(row => rows.Keys?[row]);
+        OwnRows ListRows(int[] training, int site)
+        {
+            IEnumerable<int> part = trained.Length == 1 ? test : pooled[loaded.Names?[site]];
+            HashSet<int> tested = [.. kept[site] is [] ? part : kept[site]];
+            int[] all = [.. training.Union(tested).Order()];
+            return new(loaded.Names?[site] ?? $"site {site}", selected, Array.ConvertAll(all, row => rows.Lines[row]),
+                Array.ConvertAll(all, row => tested.Contains(row) ? Side.Test : Side.Training));
+        }
+
+        return loaded with { OwnRows = [.. trained.Select(ListRows)] };
     }
 
     private static Side[] FindSides(FederationOptions options, SiteRows selected, TableRows rows)

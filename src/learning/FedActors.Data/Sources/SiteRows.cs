@@ -203,6 +203,13 @@ internal sealed class SiteRows : IDisposable
         }
     }
 
+    /// <summary>Keeps the rows readable after <see cref="Dispose"/>. The garbage collector then releases their snapshot.</summary>
+    public SiteRows Retain()
+    {
+        _source.IsRetained = true;
+        return this;
+    }
+
     public void Dispose()
     {
         if (_ownsSource)

@@ -43,6 +43,9 @@ internal sealed class SourceRows : IDisposable
 
     public Table Table { get; }
 
+    /// <summary>See <see cref="SiteRows.Retain"/>.</summary>
+    public bool IsRetained { get; set; }
+
     /// <summary>Whether a row keeps its position when others are added.</summary>
     public bool HasLastingOrder { get; }
 
@@ -137,7 +140,10 @@ internal sealed class SourceRows : IDisposable
     public void Dispose()
     {
         Table.TakeKept()?.Dispose();
-        _snapshot?.Dispose();
+        if (!IsRetained)
+        {
+            _snapshot?.Dispose();
+        }
     }
 
     /// <summary>

@@ -18,6 +18,8 @@ internal sealed class DenseLayers(TrainedModel model) : IModelPart
 
     public string? ExplanationNote => Shap.Note;
 
+    public bool IsLinear => model.Spec.Sizes.Count == 2;
+
     private LayerShap Shap => field ??= new(model, ComputeMargins);
 
     public double[] ComputeMargins(InputBlock rows) => ComputeMargins(rows.Encoded);

@@ -36,7 +36,7 @@ internal sealed class Explainer(TableModel model)
                 _ => null,
             };
             string?[] notes = [$"the SHAP values and the bias add up to {sum}", scaling];
-            return notes.Concat(model.Parts.Select(part => part.ExplanationNote)).OfType<string>();
+            return notes.Concat(model.Parts.Select(part => part.ExplanationNote)).OfType<string>().Distinct();
         }
     }
 

@@ -7,10 +7,10 @@ internal sealed class InputBlock(ModelFeatures features)
 
     private readonly int _columns = features.Schema.Columns.Count;
     private readonly int _width = features.Gaps == GapPolicy.Fill ? features.Schema.FeatureCount : 0;
+    private readonly List<(Delegate Compute, object Features)> _computed = [];
     private double[] _values = [];
     private float[] _encoded = [];
     private int _capacity;
-    private object? _computed;
 
     public int Count => Problems.Count;
 
@@ -76,13 +76,40 @@ internal sealed class InputBlock(ModelFeatures features)
 
     /// <summary>Returns the features of the complete block, which are computed once for all parts of a model.</summary>
     public T GetFeatures<T>(Func<InputBlock, T> compute)
-        where T : class => (T)(_computed ??= compute(this));
+        where T : class
+    {
+        foreach ((Delegate known, object found) in _computed)
+        {
+            if (known.Equals(compute))
+            {
+                return (T)found;
+            }
+        }
+
+        T computed = compute(this);
+        _computed.Add((compute, computed));
+        return computed;
+    }
+
+    public InputBlock Subset(int[] rows)
+    {
+        var copy = new InputBlock(features);
+        foreach (int row in rows)
+        {
+            int at = copy.Add(Written[row], Truths[row]);
+            copy.Problems[at] = Problems[row];
+            GetValues(row).CopyTo(copy.GetValues(at));
+            Encoded.Slice(row * _width, _width).CopyTo(copy.Encoded[(at * _width)..]);
+        }
+
+        return copy;
+    }
 
     public void Clear()
     {
         Problems.Clear();
         Truths.Clear();
         Written.Clear();
-        _computed = null;
+        _computed.Clear();
     }
 }

@@ -79,13 +79,12 @@ internal sealed class RowEncoder
     private bool KeepsMissing => _model.Features.Gaps == GapPolicy.Keep;
 
     /// <summary>Adds the table's next row to a block. Returns null at the end of the table.</summary>
-    public EncodedRow? Read(CellRows rows, InputBlock block)
-    {
-        if (!TableScan.ReadRow(rows, _table.Layout, ref _emptyRows))
-        {
-            return null;
-        }
+    public EncodedRow? Read(CellRows rows, InputBlock block) =>
+        TableScan.ReadRow(rows, _table.Layout, ref _emptyRows) ? Add(rows, block) : null;
 
+    /// <summary>Adds the reader's current row to a block.</summary>
+    public EncodedRow Add(CellRows rows, InputBlock block)
+    {
         string[] written = CopyCells(rows, _written);
         foreach (ref string cell in written.AsSpan())
         {

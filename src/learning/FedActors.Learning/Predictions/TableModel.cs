@@ -36,13 +36,7 @@ internal sealed record TableModel(ModelCard Card, ModelFeatures Features, IModel
     public double[] Score(InputBlock rows)
     {
         Features.Prepare(rows);
-        double[] margins = Parts[0].ComputeMargins(rows);
-        foreach (IModelPart part in Parts.AsSpan(1))
-        {
-            TensorPrimitives.Add(margins, part.ComputeMargins(rows), margins);
-        }
-
-        double[] scores = Link.Apply(margins);
+        double[] scores = Link.Apply(ComputeMargins(rows));
         for (int at = 0; at < scores.Length; at++)
         {
             if (!double.IsFinite(scores[at]))
@@ -55,6 +49,18 @@ internal sealed record TableModel(ModelCard Card, ModelFeatures Features, IModel
         return ScoreOrder is { } order
             ? [.. scores.Chunk(order.Length).SelectMany(row => order.Select(index => row[index]))]
             : scores;
+    }
+
+    /// <inheritdoc cref="IModelPart.ComputeMargins"/>
+    public double[] ComputeMargins(InputBlock rows)
+    {
+        double[] margins = Parts[0].ComputeMargins(rows);
+        foreach (IModelPart part in Parts.AsSpan(1))
+        {
+            TensorPrimitives.Add(margins, part.ComputeMargins(rows), margins);
+        }
+
+        return margins;
     }
 }
 

@@ -11,6 +11,12 @@ internal abstract class LocalRunHandle : RunHandle
 
     public Func<ClientId, string> NameSite { get; set; } = site => $"site {site.Value}";
 
+    /// <summary>Whether the result waits until each site has fitted a model on its own rows, for comparison.</summary>
+    public bool ComparesSites { get; set; } = true;
+
+    /// <summary>Null until the run has ended, and unless it has one built-in model of a table.</summary>
+    public LocalSiteModels? SiteModels { get; protected set; }
+
     /// <summary>The order in which a round lists its sites; null for that of their numbers.</summary>
     protected Func<ClientId, int>? RankSite { get; set; }
 

@@ -9,9 +9,6 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 {
     private LocalStudyResult? _result;
 
-    /// <summary>Whether each site then fits a model on its own rows, for comparison.</summary>
-    public bool ComparesSites { get; init; } = true;
-
     protected MessageSink Messages => messages;
 
     protected abstract StudyHost Host { get; }
@@ -37,13 +34,8 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         return StudyFiles.WriteModel(file, study, _result.Options.Data.Csv.Table.MissingWords);
     }
 
-    public override byte[] ReadModel(CancellationToken cancellation = default)
-    {
-        StoredStudy study = _result?.Study ?? throw RefuseMissingModel();
-        IReadOnlyList<string>? missingWords = _result.Options.Data.Csv.Table.MissingWords;
-        return StudyModels.Find(study.Result, missingWords)?.ToBytes()
-            ?? FittedModelFile.Write(StudyFiles.RequireOneModel(study, missingWords));
-    }
+    public override byte[] ReadModel(CancellationToken cancellation = default) =>
+        WriteModel(_result?.Study ?? throw RefuseMissingModel(), _result.Options);
 
     protected abstract StudyFile LoadTables();
 
@@ -64,6 +56,13 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
     /// <summary>Adds to the facts of a result what only this place knows.</summary>
     protected virtual StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) => facts;
+
+    private static byte[] WriteModel(StoredStudy study, FederationOptions options)
+    {
+        IReadOnlyList<string>? missingWords = options.Data.Csv.Table.MissingWords;
+        return StudyModels.Find(study.Result, missingWords)?.ToBytes()
+            ?? FittedModelFile.Write(StudyFiles.RequireOneModel(study, missingWords));
+    }
 
     private LocalStudyResult Execute(Action<Instant, RunEvent> observe, CancellationToken stop)
     {
@@ -106,10 +105,21 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         }
 
         StudyResult estimates = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
+        var stored = new StoredStudy(estimates, CompleteFacts(CollectFacts(file, outcome.End, bytes), estimates));
+        StudyPlan plan = options.Study;
+        bool hasModel = StudyModels.Find(estimates) is not null || FittedModelFile.Models(plan, estimates, run: null) is [_];
+        SiteModels = hasModel && file.Rows is not [] ? new(options, WriteModel(stored, options), file.Rows) : null;
+
+        // The output of a private run has no figures outside its guarantee, and an analysis has no test rows.
+        bool compares = plan.ComparesOnTestRows() && plan.Privacy is null && options.Data.TestShare > 0;
         return result with
         {
-            Study = new StoredStudy(estimates, CompleteFacts(CollectFacts(file, outcome.End, bytes), estimates)),
-            Comparisons = [.. study!.Kept.Select(each => new SiteComparison(each.Site, each.Result)), .. Compare(study, stop)],
+            Study = stored,
+            Comparisons =
+            [
+                .. study!.Kept.Select(each => new SiteComparison(each.Site, each.Result)),
+                .. compares ? Compare(study, stop) : [],
+            ],
         };
     }
 
@@ -125,7 +135,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
     private SiteComparison[] Compare(LocalStudy study, CancellationToken stop)
     {
-        if (!ComparesSites || study.Deferred.Count == 0)
+        if (!ComparesSites || study.SiteCount == 1 || SiteModels is null)
         {
             return [];
         }
@@ -137,7 +147,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         }
 
         messages.ReportProgress(LocalComparisons.Progress);
-        return LocalComparisons.Run(study.Deferred, study.Threads, stop);
+        return LocalComparisons.Run(study.Deferred is [] ? SiteModels.Comparisons : study.Deferred, study.Threads, stop);
     }
 }
 

@@ -61,6 +61,7 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         Log.Changed += WarnOfSelection;
 
         RunSummary summary = export.Record(options, isSimulated, Log, () => steps.TrainAndScore(stop.Token));
+        SiteModels = steps.SiteModels;
         _result = new LocalTrainingResult(summary);
         return _result;
     }
@@ -106,14 +107,7 @@ internal sealed class LocalTrainingRun : LocalRunHandle
     private RunSummary RequireModel() =>
         _result?.Summary is { CommittedRounds: > 0 } summary ? summary : throw RefuseMissingModel();
 
-    private TensorFile AssembleModel(RunSummary summary)
-    {
-        FederatedTask task = _steps!.Backend.Task;
-        ModelVector model = _steps.Model ?? throw RefuseMissingModel();
-        ModelCard card = task.Card with { Round = summary.Best?.Round ?? summary.CommittedRounds, Partial = summary.Partial };
-        ModelRest untrained = task.Rest ?? new ModelRest(() => []);
-        return untrained.Join(TensorFile.Of(model), card.ToNotes());
-    }
+    private TensorFile AssembleModel(RunSummary summary) => _steps!.AssembleModel(summary) ?? throw RefuseMissingModel();
 
     private TrainingSteps PrepareSteps(CancellationToken stop)
     {
@@ -128,7 +122,7 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         TrainingBackend backend = _load();
         backend.Task.DataLines.ToList().ForEach(_messages.Inform);
         backend.FleetLines.ToList().ForEach(_messages.ReportProgress);
-        return new TrainingSteps(backend, Log, _messages);
+        return new TrainingSteps(backend, Log, _messages) { ComparesSites = ComparesSites };
     }
 }
 

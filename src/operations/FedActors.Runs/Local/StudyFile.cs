@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using FedActors.Analyses.SiteModels;
 using FedActors.Computations.InProcess;
 
 namespace FedActors.Runs.Local;
@@ -50,6 +51,9 @@ internal sealed class StudyFile
 
     /// <summary>The names of the sites, by number.</summary>
     public List<string> SiteNames => [.. _sites.Sites.Select(each => each.Site)];
+
+    /// <inheritdoc cref="LocalTables.Rows"/>
+    public IReadOnlyList<OwnRows> Rows => _sites.Rows;
 
     public int CountRows(int site) => _sites.Sites[site].Table.Rows;
 

@@ -34,8 +34,20 @@ internal sealed class TrainingSteps : IDisposable
 
     public TrainingBackend Backend { get; }
 
-    /// <summary>The final model; null until the run has trained, and if it was interrupted.</summary>
-    public ModelVector? Model => _trained?.Model;
+    /// <inheritdoc cref="LocalRunHandle.ComparesSites"/>
+    public required bool ComparesSites { get; init; }
+
+    /// <inheritdoc cref="LocalRunHandle.SiteModels"/>
+    public LocalSiteModels? SiteModels { get; private set; }
+
+    /// <summary>Returns the final model's file; null until the run has trained, and if it was interrupted.</summary>
+    public TensorFile? AssembleModel(RunSummary summary)
+    {
+        FederatedTask task = Backend.Task;
+        ModelCard card = task.Card with { Round = summary.Best?.Round ?? summary.CommittedRounds, Partial = summary.Partial };
+        ModelRest untrained = task.Rest ?? new ModelRest(() => []);
+        return _trained?.Model is { } model ? untrained.Join(TensorFile.Of(model), card.ToNotes()) : null;
+    }
 
     /// <summary>Performs the steps before training, unless they are done.</summary>
     public void Validate(CancellationToken stop)
@@ -88,10 +100,27 @@ internal sealed class TrainingSteps : IDisposable
                 _trained = Backend.Train(_log, stop);
                 break;
             case RunStep.Score:
-                _scored = LocalComparisons.AddTo(_trained!.Score(), _trained, Backend.Options, stop);
+                RunSummary scored = _trained!.Score();
+                SiteModels = PrepareSiteModels(scored);
+                _scored = ComparesSites ? LocalComparisons.AddTo(scored, _trained, SiteModels, Backend.Options, stop) : scored;
                 break;
         }
 
         return _trained?.End;
+    }
+
+    private LocalSiteModels? PrepareSiteModels(RunSummary summary)
+    {
+        if (Backend.Task is not { Table.Examples.OwnRows: [_, ..] rows, Processes: null, Strategy.HasGlobalModel: true }
+            || summary.CommittedRounds == 0 || AssembleModel(summary) is not { } model)
+        {
+            return null;
+        }
+
+        using var content = new MemoryStream();
+        model.Write(content.Write);
+        return new LocalSiteModels(
+            Backend.Options, content.ToArray(),
+            [.. rows.Select((own, site) => own with { Site = _trained!.NameOf?.Invoke(site) ?? own.Site })]);
     }
 }

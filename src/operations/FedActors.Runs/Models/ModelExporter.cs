@@ -54,6 +54,12 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             return new ExportedModel(Identify(adapted), file, Format);
         }
 
+        if (model.ReadSite() is { } site)
+        {
+            messages.Warn($"{site.Notice}.");
+            return WriteSite(model);
+        }
+
         if (model.ReadTrees() is { } trees)
         {
             return WriteTrees(trees, facts: null);
@@ -216,6 +222,26 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
 
         WriteOnnx(FittedModels.Load(model));
         return new ExportedModel(place, destination, Format) { IsOfStudy = true };
+    }
+
+    private ExportedModel WriteSite(SavedModel model)
+    {
+        if (Format == ModelFormat.XGBoost || (stated is null && _extension == ".json"))
+        {
+            throw RefuseXGBoost();
+        }
+
+        TableModel loaded = model.Load();
+        if (Format == ModelFormat.Onnx)
+        {
+            WriteOnnx(loaded);
+        }
+        else
+        {
+            StudyFiles.WriteFile(destination, File.ReadAllBytes(model.Path));
+        }
+
+        return new ExportedModel(Identify(model.ReadWeights()), destination, Format) { IsOfStudy = true };
     }
 
     private void WriteOnnx(TableModel model)

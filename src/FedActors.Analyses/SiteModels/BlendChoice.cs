@@ -1,0 +1,120 @@
+using FedActors.Analyses.SavedModels.Blended;
+
+namespace FedActors.Analyses.SiteModels;
+
+/// <summary>
+/// Shifts the global model to the site's level, and chooses the own model's weight. It reads no test row. Decision 76 explains
+/// the rule and the origin of its constants. Squared distances are in units of one person's noise.
+/// </summary>
+internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
+{
+    // A shift of this squared size counts half.
+    private const double ShiftHalf = 6;
+
+    // At a site without a shift, this many people earn the own model half of its weight.
+    private const double PeopleHalf = 200;
+
+    // The weight that stacking assumes, and the squared distance between the models at which the rows count as much.
+    private const double PriorWeight = 0.2, PriorDistance = 20;
+
+    // The own model's error is this multiple of its distance from its folds' models, plus a minimum.
+    private const double FoldFactor = 3, ErrorMin = 5;
+
+    private const int ShiftSteps = 20;
+
+    private readonly MarginKind _kind = rows.Model.Link.Kind;
+    private readonly int _width = Math.Max(1, own.Classes.Length);
+
+    public Blend Choose()
+    {
+        bool hasFolds = own.Validated is not [];
+        int[] scored = hasFolds ? own.Validated : own.Rows;
+        double[] shift = FitShift(), truths = ListTruths(scored), global = Add(rows.CentreMargins(scored, own.Classes), shift);
+        double[] means = Predict(hasFolds ? [.. global.Zip(own.OutOfFold, (one, other) => (one + other) / 2)] : global);
+        double people = split.CountPeople(own.Rows), noise = MeasureDispersion(truths, means) * own.Rows.Length / people;
+        double Measure(double[] change) => SumSquares(change, means) / noise;
+
+        double evidence = Measure(Add(new double[means.Length], shift)) * own.Rows.Length / scored.Length / Math.Max(1, _width - 1);
+        double bySize = people / (people + (PeopleHalf / (1 + evidence))), weight = bySize / 2;
+        if (hasFolds)
+        {
+            double[] step = Subtract(own.OutOfFold, global);
+            double distance = Measure(step), slope = Subtract(truths, Predict(global)).Zip(step, (error, by) => error * by).Sum() / noise;
+
+            // The global model has seen these labels, so stacking favours it, and gives only a lower bound.
+            double stacked = (slope + (PriorWeight * PriorDistance)) / (distance + PriorDistance);
+
+            // This estimate compares no prediction with a label: it is the share of the distance that is not the own model's error.
+            double real = 1 - (((FoldFactor * Measure(Subtract(own.InSample, own.OutOfFold))) + ErrorMin) / distance);
+            weight = Math.Clamp(Math.Max(stacked, bySize * real), 0, 1);
+        }
+
+        double kept = (1 - weight) * evidence / (evidence + ShiftHalf);
+        return double.IsFinite(kept)
+            ? new Blend((float)(1 - weight), (float)weight, Array.ConvertAll(shift, each => (float)(kept * each)))
+            : throw new AnalysisException("the global model's errors on this site's rows are all zero, or are not finite");
+    }
+
+    private static double[] Add(double[] margins, double[] shift) => [.. margins.Select((each, at) => each + shift[at % shift.Length])];
+
+    private static double[] Subtract(double[] left, double[] right) => [.. left.Zip(right, (one, other) => one - other)];
+
+    /// <summary>Returns the offsets with which the mean prediction equals the mean label, by iterative scaling.</summary>
+    private double[] FitShift()
+    {
+        double[] global = rows.CentreMargins(own.Rows, own.Classes), wanted = AverageRows(ListTruths(own.Rows));
+        if (_kind == MarginKind.Value)
+        {
+            return Subtract(wanted, AverageRows(global));
+        }
+
+        var shift = new double[_width];
+        for (int step = 0; step < ShiftSteps; step++)
+        {
+            shift = Add(shift, [.. wanted.Zip(AverageRows(Predict(Add(global, shift))), (goal, mean) => Math.Log(goal / mean))]);
+        }
+
+        // A common offset would move the classes that the site lacks.
+        return _kind == MarginKind.Logits ? Add(shift, [-shift.Average()]) : shift;
+    }
+
+    private double[] AverageRows(double[] values)
+    {
+        var means = new double[_width];
+        for (int at = 0; at < values.Length; at++)
+        {
+            means[at % _width] += values[at] * _width / values.Length;
+        }
+
+        return means;
+    }
+
+    /// <summary>Returns each row's value, or a flag for each class.</summary>
+    private double[] ListTruths(int[] chosen)
+    {
+        double[] labels = Array.ConvertAll(chosen, row => own.Labels[Array.BinarySearch(own.Rows, row)]);
+        IEnumerable<double> Flag(double label) => Enumerable.Range(0, _width).Select(at => at == label ? 1.0 : 0);
+        return _kind == MarginKind.Logits ? [.. labels.SelectMany(Flag)] : labels;
+    }
+
+    private double[] Predict(double[] margins) => _kind switch
+    {
+        MarginKind.Logits => OutputLink.CreateSoftmax(_width).Apply([.. margins]),
+        MarginKind.Logarithm => Array.ConvertAll(margins, Math.Exp),
+        _ => margins,
+    };
+
+    private double Weigh(double mean) => _kind == MarginKind.Value ? 1 : mean;
+
+    private double MeasureDispersion(double[] truths, double[] means) =>
+        _kind == MarginKind.Logits ? 1 : truths.Zip(means, (truth, mean) => (truth - mean) * (truth - mean) / Weigh(mean)).Average();
+
+    /// <summary>Weighs a change of the margins by the curvature of the loss.</summary>
+    private double SumSquares(double[] change, double[] means)
+    {
+        double squares = change.Zip(means, (by, mean) => Weigh(mean) * by * by).Sum();
+        return _kind == MarginKind.Logits
+            ? Math.Max(0, squares - change.Zip(means, (by, mean) => mean * by).Chunk(_width).Sum(row => row.Sum() * row.Sum()))
+            : squares;
+    }
+}

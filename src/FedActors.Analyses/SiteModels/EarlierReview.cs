@@ -1,0 +1,143 @@
+using FedActors.Analyses.SavedModels.Inference;
+
+namespace FedActors.Analyses.SiteModels;
+
+/// <summary>Adds to a site's result how the new model compares with the one that it has, and which columns have drifted.</summary>
+/// <param name="recommended">The new model.</param>
+internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split, TableModel recommended)
+{
+    private readonly SchemaLabel _label = rows.Model.Schema.Label;
+
+    /// <summary>Takes the latest model that predicts the same label from these rows. Without one, it says why.</summary>
+    public AnalysisResult AddTo(AnalysisResult result, IEnumerable<EarlierSiteModel> all, CancellationToken cancellation)
+    {
+        AnalysisResult? declined = null;
+        foreach (EarlierSiteModel earlier in all)
+        {
+            AnalysisResult begun = Record(result, new(earlier.Run, Rows: 0, ShouldSwitch: null, DriftedColumns: []));
+            try
+            {
+                TableModel model = SavedModel.FromBytes(earlier.File, "its file").Load();
+                if (Wording.Key(model.Schema.Label.Name) != Wording.Key(_label.Name))
+                {
+                    declined ??= Decline(begun, $"that one predicts \"{model.Schema.Label.Name}\", and not \"{_label.Name}\"");
+                    continue;
+                }
+
+                var before = new ModelRows(model, Derivation.ForModel(own.Source.Offered, model.Schema), own, cancellation);
+                var record = RowRecord.Read(earlier.RowRecord);
+                return AddDrift(Compare(NoteColumns(begun, model), before, record), before, record);
+            }
+            catch (MalformedInputException error)
+            {
+                declined ??= Decline(begun, $"that one cannot read the present rows ({error.Message.TrimEnd('.')})");
+            }
+        }
+
+        return declined ?? result;
+    }
+
+    private static EarlierComparison Recall(AnalysisResult result) => result.Assessment!.Earlier!;
+
+    private static AnalysisResult Record(AnalysisResult result, EarlierComparison found) =>
+        result with { Assessment = result.Assessment! with { Earlier = found } };
+
+    private static AnalysisResult Warn(AnalysisResult result, string text) => result with { Warnings = [.. result.Warnings ?? [], text] };
+
+    private static AnalysisResult Say(AnalysisResult result, string text) => result with { Method = $"{result.Method} {text}" };
+
+    private static AnalysisResult Decline(AnalysisResult result, string reason) =>
+        Say(result, $"The new model cannot be compared with that of run {Recall(result).Run}: {reason}.");
+
+    private AnalysisResult NoteColumns(AnalysisResult result, TableModel earlier)
+    {
+        static IEnumerable<string> Subtract(TableModel one, TableModel other) =>
+            one.Features.Sources.ExceptBy(other.Features.Sources.Select(Wording.Key), Wording.Key);
+        string[] changes =
+        [
+            .. Subtract(recommended, earlier).Select(name => $"{name} is new"),
+            .. Subtract(earlier, recommended).Select(name => $"{name} is no longer read"),
+        ];
+        return changes is [] ? result : Warn(result, $"The columns differ from run {Recall(result).Run}: {string.Join(", ", changes)}.");
+    }
+
+    private AnalysisResult Compare(AnalysisResult result, ModelRows before, RowRecord? record)
+    {
+        if (SiteModelBuilder.FindObstacle(rows.Model) is not null || SiteModelBuilder.FindObstacle(before.Model) is not null)
+        {
+            return Decline(result, "such a model has no score for a single row. Apply both files to later rows with `fedactors predict`");
+        }
+
+        int[] fresh = Array.FindAll(FindUnseen(before, record), row => double.IsFinite(before.Outcomes[row]));
+        if (before.Target != rows.Target || fresh.Any(row => before.Outcomes[row] != rows.Outcomes[row]))
+        {
+            return Decline(result, $"the classes or the definition of \"{_label.Name}\" have changed");
+        }
+
+        if (split.CountPeople(fresh) is < JoiningReview.PeopleMin and var people)
+        {
+            return Decline(result, $"there are {people} {split.People.Unit} that neither was trained on, and "
+                + $"{JoiningReview.PeopleMin} are needed. Score both files on later rows with `fedactors predict`");
+        }
+
+        PairedScore[] scores =
+            OwnModelComparison.Pair(rows.Predict(recommended, fresh), before.Predict(before.Model, fresh), split.NumberPeople(fresh));
+        string run = Recall(result).Run;
+        var table = new ResultTable(
+            $"Beside the model of run {run}, on {fresh.Length} rows that neither was trained on",
+            ["Score", "New", "Earlier", "Difference (95 % CI)"], [.. scores.Select(score => score.ListCells())]);
+        Dictionary<string, double> statistics = result.Statistics?.ToDictionary() ?? [];
+        foreach (PairedScore score in scores)
+        {
+            (statistics[$"{score.Key}New"], statistics[$"{score.Key}Earlier"]) = (score.First, score.Second);
+        }
+
+        result = Record(result, Recall(result) with { Rows = fresh.Length, ShouldSwitch = scores[^1].Sign >= 0 });
+        return Say(result with { Tables = [.. result.Tables ?? [], table], Statistics = statistics }, scores[^1].Sign switch
+        {
+            > 0 => $"Switch to it: it is clearly better than the model of run {run}.",
+            < 0 => $"But keep the model of run {run} if you use it: it is clearly better than the new one.",
+            _ => $"You can switch to it: the model of run {run} is not clearly better or worse.",
+        });
+    }
+
+    /// <summary>Returns the test rows of the people whom the earlier model has not seen.</summary>
+    private int[] FindUnseen(ModelRows before, RowRecord? record)
+    {
+        // The latest rows and the test rows of a private run can change although the split is the same.
+        bool isLasting = split.Times is null && rows.Model.Card.Privacy is null;
+        if (isLasting && before.Model.Card.Split is { } earlier && rows.Model.Card.Split?.Matches(earlier) == true)
+        {
+            return split.Test;
+        }
+
+        if (record is null)
+        {
+            return [];
+        }
+
+        HashSet<ulong> trained = [.. record.Trained];
+        HashSet<int> seen = [.. before.Fingerprints.Index().Where(row => trained.Contains(row.Item)).Select(row => split.People[row.Index])];
+        return Array.FindAll(split.Test, row => !seen.Contains(split.People[row]));
+    }
+
+    private AnalysisResult AddDrift(AnalysisResult result, ModelRows before, RowRecord? record)
+    {
+        string run = Recall(result).Run;
+        if (record is null)
+        {
+            return Warn(result, $"Drift cannot be measured, because the site has no record of the rows of run {run}.");
+        }
+
+        (int added, (string Column, string Change)[] changes) = record.FindDrift(before, split.People);
+        changes = Array.FindAll(changes, each => !DataRequest.Names([own.Source.TimeColumn ?? ""], each.Column));
+        if (changes is [])
+        {
+            return Say(result, added == 0 ? "The site has no new rows." : "No column has clearly drifted.");
+        }
+
+        result = Record(result, Recall(result) with { DriftedColumns = Array.ConvertAll(changes, each => each.Column) });
+        return changes.Aggregate(
+            result, (all, each) => Warn(all, $"{each.Column} has drifted since run {run}: {each.Change}."));
+    }
+}

@@ -1,0 +1,160 @@
+using FedActors.Analyses.SavedModels.Blended;
+
+namespace FedActors.Analyses.SiteModels;
+
+/// <summary>Answers "Was it worth joining?": scores the own, the global and the combined model, and recommends one.</summary>
+internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, Blend blend)
+{
+    public const int PeopleMin = 10;
+
+    // With fewer people, an interval of skewed losses is too unreliable to overrule the blend.
+    private const int DecidingPeopleMin = 30;
+
+    // Nearly equal models differ clearly by trifles, so the squared error must also fall by this share.
+    private const double GainMin = 0.05;
+
+    private readonly int _classes = rows.Model.Schema.Label.Classes.Count;
+
+    /// <summary>Whether the run has monotone constraints, which only the global model keeps.</summary>
+    public bool IsConstrained { get; init; }
+
+    public static AnalysisResult RecommendGlobal(string reason) =>
+        Create(new(SiteModelKind.Global) { Reason = reason }, $"There is no combined model: {reason.TrimEnd('.')}.");
+
+    public TableModel Load(SiteModelKind kind) => kind switch
+    {
+        SiteModelKind.Combined => BlendedModels.Join(rows.Model, own.File, blend),
+        SiteModelKind.Own => BlendedModels.Join(rows.Model, own.File, Blend.Alone),
+        _ => rows.Model,
+    };
+
+    public AnalysisResult Assess()
+    {
+        Trial? tested = PredictTestRows(), validated = PredictOutOfFold();
+        (SiteModelKind best, string why) = Recommend(tested);
+        AnalysisResult result = Create(new(best), $"{why} {DescribeGlobal(tested, validated)}".TrimEnd());
+        result = result with { Warnings = [.. ListWarnings(tested, validated)] };
+        if ((tested ?? validated) is not { } shown)
+        {
+            return result;
+        }
+
+        Dictionary<string, double> statistics = OwnModelComparison.ListStatistics(shown.Pair(shown.Global, shown.Own), shown.Own.Rows);
+        List<IReadOnlyList<string>> lines = [];
+        foreach (PairedScore score in shown.Pair(shown.Combined, shown.Own))
+        {
+            statistics[$"{score.Key}Combined"] = score.First;
+            double[] values = [score.Second, statistics[$"{score.Key}Federated"], score.First];
+            lines.Add([score.Label, .. values.Select(ScoreIntervals.Text), ScoreIntervals.Text(score.Difference)]);
+        }
+
+        string title = $"On {shown.Own.Rows} {(tested is null ? "training rows, by cross-validation" : "held-out rows")}";
+        return result with
+        {
+            Statistics = statistics, Assessment = result.Assessment! with { IsCrossValidated = tested is null },
+            Tables = [new(title, ["Score", "Own", "Global", "Combined", "Combined - own (95 % CI)"], lines)],
+        };
+    }
+
+    private static AnalysisResult Create(SiteAssessment assessment, string why) => new("Was it worth joining?")
+    {
+        Name = TestComparison.Name, Kind = OwnModelComparison.Kind, Assessment = assessment,
+        Method = $"Use the {$"{assessment.Recommended}".ToLowerInvariant()} model. {why}",
+    };
+
+    /// <summary>The global model has seen the validated rows, so they can show only that it is worse.</summary>
+    private static string DescribeGlobal(Trial? tested, Trial? validated)
+    {
+        static int Rank(Trial? trial) => trial?.Pair(trial.Global, trial.Own)[^1].Sign ?? 0;
+        return (Rank(tested), Rank(validated)) switch
+        {
+            ( > 0, _) => "The global model predicts this site's rows better than the site's own model.",
+            ( < 0, _) or (_, < 0) => "This site's own model predicts its rows better than the global model.",
+            _ => "",
+        };
+    }
+
+    private (SiteModelKind Best, string Why) Recommend(Trial? tested)
+    {
+        const string Wins = "It is clearly better than the combined model on this site's test rows.";
+        if (IsConstrained)
+        {
+            return (SiteModelKind.Global, "It is the only one that keeps the run's monotone constraints.");
+        }
+
+        if (tested is not null && split.CountPeople(split.Test) >= DecidingPeopleMin)
+        {
+            if (tested.BeatsBlend(tested.Global))
+            {
+                return (SiteModelKind.Global, Wins);
+            }
+
+            if (own.Classes.Length == _classes && tested.BeatsBlend(tested.Own))
+            {
+                return (SiteModelKind.Own, Wins);
+            }
+        }
+
+        return (SiteModelKind.Combined, $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %.");
+    }
+
+    private IEnumerable<string> ListWarnings(Trial? tested, Trial? validated)
+    {
+        if (tested is null)
+        {
+            string effect = validated is null
+                ? "there are no scores"
+                : "the scores are from training rows, and flatter the global and the combined model";
+            yield return $"This site has {(split.Test is [] ? "no" : "too few")} test rows, so {effect}. To check a model, give "
+                + "`fedactors predict` new rows with their labels.";
+        }
+
+        if (own.Classes.Length < _classes)
+        {
+            yield return $"The own model knows only {own.Classes.Length} of the {_classes} classes, which is an easier task. The "
+                + "combined model takes the others from the global model.";
+        }
+
+        if (own.IsSampled)
+        {
+            yield return $"To bound the work, the own model learnt from {own.Rows.Length} of {split.Training.Length} training rows.";
+        }
+    }
+
+    private Trial? PredictTestRows()
+    {
+        // Without rows of a second class, the model that never predicts one would win with a narrow interval.
+        int seen = split.Test.GroupBy(row => rows.Outcomes[row]).Count(same => split.CountPeople(same) > 1);
+        if (split.CountPeople(split.Test) < PeopleMin || (_classes > 0 && seen < 2))
+        {
+            return null;
+        }
+
+        HeldOut Predict(SiteModelKind kind) => rows.Predict(Load(kind), split.Test);
+        return new(
+            Predict(SiteModelKind.Own), Predict(SiteModelKind.Global), Predict(SiteModelKind.Combined), split.NumberPeople(split.Test));
+    }
+
+    private Trial? PredictOutOfFold()
+    {
+        if (split.CountPeople(own.Validated) < PeopleMin)
+        {
+            return null;
+        }
+
+        OutputLink link = _classes > 0 ? OutputLink.CreateSoftmax(own.Classes.Length) : rows.Model.Link;
+        double[] global = rows.CentreMargins(own.Validated, own.Classes), outcomes = rows.CodeOutcomes(own.Validated, own.Classes);
+        HeldOut Predict(double[] margins) => ModelRows.Pair(TrainedFolds.TargetOf(own.Classes.Length), link.Apply([.. margins]), outcomes);
+        return new(
+            Predict(own.OutOfFold), Predict(global), Predict(blend.Apply(global, own.OutOfFold)), split.NumberPeople(own.Validated));
+    }
+
+    /// <summary>The three models' predictions for the same rows.</summary>
+    private sealed record Trial(HeldOut Own, HeldOut Global, HeldOut Combined, int[] People)
+    {
+        public PairedScore[] Pair(HeldOut first, HeldOut second) => OwnModelComparison.Pair(first, second, People);
+
+        public bool BeatsBlend(HeldOut other) =>
+            Pair(other, Combined)[^1] is { Sign: > 0 } error && error.First < (1 - GainMin) * error.Second;
+    }
+}

@@ -1,0 +1,78 @@
+using FedActors.Analyses.SavedModels.Blended;
+
+namespace FedActors.Analyses.SiteModels;
+
+/// <summary>A site's rows as one model reads them, in the order of <see cref="OwnRows.Lines"/>.</summary>
+internal sealed class ModelRows
+{
+    private const int BlockRows = 1024;
+
+    private readonly InputBlock _all;
+
+    /// <exception cref="MalformedInputException">The table lacks a column of the model, or has changed.</exception>
+    public ModelRows(TableModel model, Table table, OwnRows own, CancellationToken cancellation)
+    {
+        (Model, _all) = (model, new InputBlock(model.Features));
+        table = table.By(model.Schema, isReadNext: false);
+        if (table.PlaceOf(Study.SiteColumn) is null && model.Schema.Columns.Any(column => StudyNeeds.IsSite(column.Name)))
+        {
+            table = table.With(table.Options, [Study.SiteColumn], (_, _) => own.Site);
+        }
+
+        var encoder = new RowEncoder(table, model, kept: []);
+        foreach (CellRows cells in table.EachRow().Where(cells => Array.BinarySearch(own.Lines, cells.Line) >= 0))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            encoder.Add(cells, _all);
+        }
+
+        if (_all.Count != own.Lines.Length)
+        {
+            throw new MalformedInputException(table.Profile.Source, "the file has changed since the run read it.");
+        }
+    }
+
+    public TableModel Model { get; }
+
+    /// <summary>Each row's class or value; NaN if it has none, or if the model cannot score the row.</summary>
+    public double[] Outcomes => field ??= [.. Divide(Enumerable.Range(0, _all.Count)).SelectMany(block =>
+    {
+        Model.Score(block);
+        return block.Truths.Zip(block.Problems, (truth, problem) => problem is null ? truth : double.NaN);
+    })];
+
+    /// <summary>Identifies each row by its label and the model's columns, so that other columns may come and go.</summary>
+    public ulong[] Fingerprints => field ??= RowFingerprints.Number([.. Enumerable.Range(0, _all.Count).Select(row =>
+        RowFingerprints.Hash(
+            string.Join('\n', _all.Written[row]),
+            RowFingerprints.Hash(MemoryMarshal.Cast<double, char>((ReadOnlySpan<double>)[.. _all.GetValues(row), _all.Truths[row]]))))]);
+
+    public PredictionTarget Target => TrainedFolds.TargetOf(Model.Schema.Label.Classes.Count);
+
+    /// <summary>The schema's columns and the label, with their values.</summary>
+    public IEnumerable<(SchemaColumn Column, double[] Values)> ListColumns()
+    {
+        var inputs = Model.Schema.Columns.Select((column, at) => (column, _all.CopyColumn(at)));
+        return Model.Features.Label is { } label ? inputs.Append((label, [.. _all.Truths])) : inputs;
+    }
+
+    public InputBlock Select(int[] rows) => _all.Subset(rows);
+
+    /// <summary>Returns each row's value, or the position of its class among some classes.</summary>
+    public double[] CodeOutcomes(int[] rows, int[] classes) =>
+        Array.ConvertAll(rows, row => classes is [] ? Outcomes[row] : Array.IndexOf(classes, (int)Outcomes[row]));
+
+    /// <inheritdoc cref="MarginMap.Centre"/>
+    public double[] CentreMargins(int[] rows, int[] classes) =>
+        MarginMap.Centre(Model.Link.Margins, classes).Apply([.. Divide(rows).SelectMany(Model.ComputeMargins)]);
+
+    /// <param name="model">A model that reads rows as <see cref="Model"/> does.</param>
+    public HeldOut Predict(TableModel model, int[] rows) =>
+        Pair(Target, [.. Divide(rows).SelectMany(model.Score)], Array.ConvertAll(rows, row => Outcomes[row]));
+
+    /// <param name="scores">For each row, a number or the probability of every class.</param>
+    public static HeldOut Pair(PredictionTarget target, double[] scores, double[] outcomes) => HeldOut.Of(target,
+        [new Predicted(target.Kind == PredictionKind.Probability ? [.. scores.Where((_, at) => at % 2 == 1)] : scores, outcomes)]);
+
+    private IEnumerable<InputBlock> Divide(IEnumerable<int> rows) => rows.Chunk(BlockRows).Select(Select);
+}

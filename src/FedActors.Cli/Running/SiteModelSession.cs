@@ -1,0 +1,34 @@
+using FedActors.Analyses.SiteModels;
+
+namespace FedActors.Cli.Running;
+
+/// <summary>Writes each site's model after <c>fedactors run</c>.</summary>
+internal sealed class SiteModelSession(ParseResult parsed) : Session(parsed)
+{
+    /// <returns>The exit code.</returns>
+    /// <exception cref="UsageException">The run has no model that sites can adapt.</exception>
+    public int Execute(LocalRunHandle run, string directory) => Interruptible(stop =>
+    {
+        LocalSiteModels models = run.SiteModels ?? throw new UsageException(
+            "--site-models needs a run with one built-in model of a table. The result above is complete.");
+        Directory.CreateDirectory(directory);
+        Say("");
+        foreach ((int site, string name) in models.Names.Index())
+        {
+            SiteModel built = models.Build(site, stop.Token);
+
+            // A site's name is a cell of the table, and may contain a slash.
+            string stem = Path.Combine(directory, Uri.EscapeDataString(name));
+            StudyFiles.WriteFile($"{stem}.safetensors", built.Combined ?? built.Global);
+            Say($"wrote {stem}.safetensors: {built.Result.Method}");
+            if (built.Result.Assessment!.Recommended == SiteModelKind.Own)
+            {
+                StudyFiles.WriteFile($"{stem}+own.safetensors", built.Own!);
+                Say($"wrote {stem}+own.safetensors");
+            }
+        }
+
+        Say("No privacy guarantee covers a combined or own model.");
+        return ExitCode.Done;
+    });
+}
