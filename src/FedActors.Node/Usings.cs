@@ -3,5 +3,6 @@ global using FedActors.Node.Admission;
 global using FedActors.Node.Exit;
 global using FedActors.Node.Hosting;
 global using FedActors.Node.Lanes;
+global using FedActors.Node.Models;
 global using FedActors.Node.Sessions;
 global using FedActors.Node.Training;

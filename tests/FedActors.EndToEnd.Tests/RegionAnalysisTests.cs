@@ -62,6 +62,9 @@ public sealed class RegionAnalysisTests
         JsonElement pooled = OperatorCommand.Ask(
             "run", file, "--set", $"data.csv.files=[{string.Join(", ", tables)}]", "--out", Path.Combine(directory, "pooled"));
         Assert.Equal(pooled.GetProperty("modelDigest").GetString(), trees.GetProperty("modelDigest").GetString());
+        string models = Path.Combine(north.KitOf("node-0"), "state", "models");
+        StandingCluster.Until("the models of a region's site", () =>
+            File.Exists($"{models}/wards/model.safetensors") && File.Exists($"{models}/grown/model.safetensors"));
         Assert.All([top, north, south], cluster =>
         {
             using FederationStore store = cluster.OpenStore();

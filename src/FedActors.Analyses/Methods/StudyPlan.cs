@@ -65,6 +65,13 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>Whether a method is selected by <c>model.kind</c> instead of <c>analysis.kind</c>.</summary>
     public static bool IsModelKind(string? kind) => kind is TreesKind or AutoKind or PrivateModelKind;
 
+    /// <summary>Returns the names of the analyses that end in a model file. A run's only model needs no name.</summary>
+    public string?[] ListModels()
+    {
+        string?[] names = [.. Analyses.Where(each => TrainsModel || each.Kind is "glm" or "cox").Select(each => each.Name)];
+        return names is [_] ? [null] : names;
+    }
+
     /// <summary>Returns the plan with one setting of its only analysis replaced.</summary>
     public StudyPlan With(string setting, string value) => this with { Analyses = [Analyses.Single().With(setting, value)] };
 }

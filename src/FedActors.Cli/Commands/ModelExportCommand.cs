@@ -1,3 +1,5 @@
+using FedActors.Analyses.SavedModels.Inference;
+
 namespace FedActors.Cli.Commands;
 
 /// <summary><c>fedactors model export</c>: exports a model from a running cluster or from a file.</summary>
@@ -16,7 +18,7 @@ internal static class ModelExportCommand
             + "peft model). \"code\" fetches the code that the run brought. Default: inferred from the file extension.");
         format.AcceptOnlyFromAmong(Safetensors, Onnx, XGBoost, Peft, Code);
         return new DocumentedCommand("export", "Export a committed model from a running cluster, or convert a model file. An "
-            + "interrupted download resumes.",
+            + "interrupted download resumes. With a site's kit, it exports the model that the site keeps.",
             "fedactors model export --kit kits/olga --to model.safetensors",
             "fedactors model export --model model.safetensors --to model.onnx",
             "fedactors model export --model runs/loans --to xgboost.json",
@@ -52,6 +54,13 @@ internal static class ModelExportCommand
         }
 
         exporter.RequireFormatFor(round);
+        if (round is null && KitOptions.FindSite(parsed) is { } site)
+        {
+            string file = SiteModelChoice.FindFile(site, parsed.GetValue(Options.Run));
+            Terminal.Errors.Note($"exporting this site's own file {file}");
+            return exporter.Export(SavedModel.Open(file));
+        }
+
         using ClusterConnection cluster = KitOptions.Open(parsed);
         using ClusterRun run = cluster.Attach(parsed);
         return exporter.Export(run, round);

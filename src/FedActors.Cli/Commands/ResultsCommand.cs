@@ -35,8 +35,7 @@ internal static class ResultsCommand
                 OutputPlace.RequireDirectory("--to", directory);
             }
 
-            (StoredStudy? study, ScoredNetwork? network) =
-                ClusterResults.Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
+            (StoredStudy? study, ScoredNetwork? network) = Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
             if (study is null)
             {
                 TrainedResult.Print(parsed, network!, directory, page);
@@ -52,6 +51,25 @@ internal static class ResultsCommand
             ];
             Print(parsed, study, written, summary: network?.Summary);
         }, isForNodes: true);
+    }
+
+    private static (StoredStudy?, ScoredNetwork?) Fetch(ClusterConnection connection, string? run, bool waits)
+    {
+        try
+        {
+            (StoredStudy? study, ScoredNetwork? network) = ClusterResults.Fetch(connection, run, waits);
+            return (study, network);
+        }
+        catch (Exception error) when (error is ProblemException or NoSeedException && connection.Site is { } site)
+        {
+            if (site.Models.List().Where(folder => run is null || folder.Record.Run == run).Select(folder => folder.FindModel())
+                .LastOrDefault(file => file is not null) is { } model)
+            {
+                connection.Messages.Note($"this site keeps the model {model}; `fedactors site results` shows how good it is here");
+            }
+
+            throw;
+        }
     }
 
     /// <param name="written">The files that were written.</param>

@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Local;
 
-/// <summary>Shows whether each site of a local federation has gained from a run. It reads the kits, not the seed node.</summary>
-internal sealed class UpComparisons(LocalFederation federation, CancellationToken stop)
+/// <summary>Shows each local site's model, and whether it has gained from a run. It reads the kits, not the seed node.</summary>
+internal sealed class UpComparisons(LocalFederation federation, LocalProcesses processes, CancellationToken stop)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50), QuietWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(2);
@@ -15,21 +15,17 @@ internal sealed class UpComparisons(LocalFederation federation, CancellationToke
     {
         try
         {
-            (string, SiteResults)[] kits = [.. federation.Sites.Select(site =>
-                (site, new SiteResults(SiteRecords.Read(federation.NodeFileOf(site), []).State)))];
+            Kit[] kits = [.. federation.Sites.Select(site => new Kit(site, SiteRecords.Read(federation.NodeFileOf(site), [])))];
             if (!Await(kits, run, QuietWait) && !isStaying)
             {
-                Console.Out.WriteLine($"Waiting up to {WaitMax.TotalMinutes:0} minutes for the sites to train their own models "
-                    + "for comparison. Ctrl-C skips this.");
+                Console.Out.WriteLine($"Waiting up to {WaitMax.TotalMinutes:0} minutes for the sites to train their own models. "
+                    + "Ctrl-C skips this.");
                 Await(kits, run, WaitMax);
             }
 
-            SiteComparison[] found = [.. Read(kits, run).Select(each => new SiteComparison(each.Site, each.Kept.Result))];
-            if (found is [var first, ..])
+            foreach (string line in ListComparisons(kits, run).Concat(ListModels(kits, run)))
             {
-                string command = CommandText.Of("site", "results", "--kit", federation.KitOf(first.Site));
-                Console.Out.WriteLine(Screen.Printable(
-                    string.Join('\n', SiteComparisons.Lines(found).Append($"Each site keeps its comparison: {command}"))));
+                Console.Out.WriteLine(Screen.Printable(line));
             }
         }
         catch (Exception error) when (error is MalformedInputException or HoconException or IOException)
@@ -38,17 +34,40 @@ internal sealed class UpComparisons(LocalFederation federation, CancellationToke
         }
     }
 
-    private static IEnumerable<(string Site, SiteResult Kept)> Read((string Site, SiteResults Results)[] kits, string run) =>
-        from kit in kits
-        let kept = kit.Results.Find(run, TestComparison.Name)
-        where kept is not null
-        select (kit.Site, kept);
+    private IEnumerable<string> ListComparisons(Kit[] kits, string run)
+    {
+        SiteComparison[] found =
+        [
+            .. from kit in kits
+               let kept = kit.FindComparison(run)
+               where kept is not null
+               select new SiteComparison(kit.Site, kept.Result),
+        ];
+        if (found is not [var first, ..])
+        {
+            return [];
+        }
+
+        string command = CommandText.Of("site", "results", "--kit", federation.KitOf(first.Site));
+        return SiteComparisons.Lines(found).Append($"Each site keeps its comparison: {command}");
+    }
+
+    private static string[] ListModels(Kit[] kits, string run)
+    {
+        string[] lines =
+        [
+            .. from kit in kits
+               from folder in kit.Records.Models.FindLatest(run)
+               select $"  {kit.Site}: {ModelFolderText.DescribeLack(folder) ?? Path.GetRelativePath(".", folder.ModelFile)}",
+        ];
+        return lines is [] ? [] : ["", "Each site's model, which needs no seed node:", .. lines];
+    }
 
     /// <returns>False if a node is still training when the time is up.</returns>
-    private bool Await((string, SiteResults)[] kits, string run, TimeSpan limit)
+    private bool Await(Kit[] kits, string run, TimeSpan limit)
     {
         long began = Stopwatch.GetTimestamp();
-        while (Read(kits, run).Any(each => each.Kept.Result.Kind == TestComparison.PendingKind && each.Kept.Time >= _started)
+        while (kits.ExceptBy(processes.ListExited(), kit => kit.Site).Any(kit => IsWorking(kit, run))
             && !stop.WaitHandle.WaitOne(Interval))
         {
             if (Stopwatch.GetElapsedTime(began) > limit)
@@ -58,5 +77,16 @@ internal sealed class UpComparisons(LocalFederation federation, CancellationToke
         }
 
         return true;
+    }
+
+    private bool IsWorking(Kit kit, string run) => kit.Records.Models.FindLatest(run).Any(folder => folder.IsPending)
+        || (kit.FindDeferred(run) is { Result.Kind: TestComparison.PendingKind } kept && kept.Time >= _started);
+
+    private sealed record Kit(string Site, SiteRecords Records)
+    {
+        public SiteResult? FindDeferred(string run) => new SiteResults(Records.State).Find(run, TestComparison.Name);
+
+        public SiteResult? FindComparison(string run) =>
+            FindDeferred(run) ?? (Records.Models.FindLatest(run) is [var only] ? only.FindResult() : null);
     }
 }

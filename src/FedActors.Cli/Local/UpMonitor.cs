@@ -17,7 +17,7 @@ internal sealed class UpMonitor(
     // A wait is reported only after these delays, because shorter waits are normal while the processes start.
     private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(7), QuietStart = TimeSpan.FromSeconds(30);
 
-    private readonly UpResults _results = new(federation, connection, stop);
+    private readonly UpResults _results = new(federation, connection, processes, stop);
     private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
     private readonly HashSet<string> _seen = [], _finished = [];
     private IReadOnlyList<string> _revoked = [], _dead = [];

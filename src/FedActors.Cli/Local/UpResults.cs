@@ -1,9 +1,10 @@
 namespace FedActors.Cli.Local;
 
 /// <summary>Prints the outcome of a run in a local federation, and saves the run's model, result and report.</summary>
-internal sealed class UpResults(LocalFederation federation, ClusterConnection connection, CancellationToken stop)
+internal sealed class UpResults(
+    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
 {
-    private readonly UpComparisons _comparisons = new(federation, stop);
+    private readonly UpComparisons _comparisons = new(federation, processes, stop);
 
     /// <param name="isStaying">Whether the federation keeps running for further runs.</param>
     public void Show(RunStatus run, bool isStaying)

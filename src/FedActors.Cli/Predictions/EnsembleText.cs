@@ -24,7 +24,7 @@ internal static class EnsembleText
         {
             string type = column.HasCategories ? Figures.Count(column.Categories.Count, "level")
                 : column.Kind == ColumnKind.Date ? "date" : column.Unit is { } unit ? $"number ({unit})" : "number";
-            string share = Figures.Percent(total > 0 ? gains[feature] / total : 0);
+            string share = total > 0 ? Figures.Percent(gains[feature] / total) : "-";
             table.Add([ShownText.Shorten(column.Name, 48, "..."), share, $"{nodes[feature].Count()}", type]);
         }
 

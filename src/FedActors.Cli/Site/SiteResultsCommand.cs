@@ -9,22 +9,41 @@ internal static class SiteResultsCommand
     {
         Option<string?> run = Options.Text("--run", "NAME", "Show only this run.");
         return new DocumentedCommand(
-            "results", "Show the results that are kept only at this site, such as whether the federated model outperforms one "
-                + "trained on this site alone.",
+            "results", "Show this site's model files, and the results that are kept only here: whether it was worth joining, "
+                + "and whether to switch to a new model.",
             "fedactors site results --kit kits/anna", "fedactors site results --kit kits/anna --run heart-study --json")
         {
             run,
-        }.AtSite((site, parsed) =>
-        {
-            string? name = parsed.GetValue(run);
-            IReadOnlyList<SiteResult> all = site.Results();
-            SiteResult[] chosen = [.. all.Where(each => name is null || each.Run == name)];
-            JsonAnswer.Print(
-                parsed,
-                () => new JsonObject().And("results", JsonAnswer.List(chosen, each =>
-                    JsonSerializer.SerializeToNode(each, SiteResults.Json.SiteResult))),
-                chosen.SelectMany(Lines).Skip(1).DefaultIfEmpty(None(name, all)).Select(SafeText.Visible));
-        });
+        }.AtSite((site, parsed) => Print(site, parsed.GetValue(run), parsed));
+    }
+
+    /// <param name="run">Null for all runs.</param>
+    private static void Print(SiteRecords site, string? run, ParseResult parsed)
+    {
+        IReadOnlyList<SiteResult> all = site.Results();
+        SiteResult[] chosen = [.. all.Where(each => run is null || each.Run == run)];
+        ModelFolder[] models = [.. site.Models.List().Where(each => run is null || each.Record.Run == run)];
+        JsonAnswer.Print(
+            parsed,
+            () => new JsonObject()
+                .And("results", JsonAnswer.List(chosen, each => JsonSerializer.SerializeToNode(each, SiteResults.Json.SiteResult)))
+                .And("models", JsonAnswer.List(models, ToJson)),
+            chosen.SelectMany(Lines).Concat(ListModels(models)).Skip(1).DefaultIfEmpty(None(run, all)).Select(SafeText.Visible));
+    }
+
+    private static JsonNode ToJson(ModelFolder folder) => folder.ListChoices().Aggregate(
+        new JsonObject().And("run", folder.Record.Run).And("analysis", folder.Record.Analysis)
+            .And("stage", SettingType.Kebab(folder.Record.Stage)).And("problem", folder.Record.Problem)
+            .And("file", folder.FindModel()),
+        (json, choice) => json.And(SettingType.Kebab(choice.Kind), choice.File));
+
+    private static IEnumerable<string> ListModels(ModelFolder[] models)
+    {
+        IEnumerable<string> lines = models.SelectMany(IEnumerable<string> (folder) =>
+            ["", $"Model of run {folder.Record.Run}:", .. ModelFolderText.ListLines(folder).Select(line => $"  {line}")]);
+        return models.Any(folder => folder.FindModel() is not null)
+            ? [.. lines, "", $"Use a model: {CommandText.Of("predict", "--model", "FILE", "--data", "TABLE")}"]
+            : lines;
     }
 
     /// <summary>

@@ -100,7 +100,7 @@ internal sealed class RunData : IDisposable
     /// Opens the table with the label column named in the run's schema. If the table has no such column, the site's configured
     /// label column is used.
     /// </summary>
-    private static SiteRows OpenTable(DataOptions data, DataRequest request, SchemaLabel? label)
+    public static SiteRows OpenTable(DataOptions data, DataRequest request, SchemaLabel? label)
     {
         if (request.Label is not null || label is null || (data.Label is { } own && Wording.Key(own) == Wording.Key(label.Name)))
         {

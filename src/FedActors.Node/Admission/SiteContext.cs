@@ -21,6 +21,14 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    public void LogResult(string run, AnalysisResult result, ILogger log)
+    {
+        string finding = string.Join(' ', (result.Warnings ?? []).Prepend(result.Method));
+        string text = $"{result.Title}: {finding} This result is not sent to the seed nodes; `fedactors site "
+            + $"results --kit {Path.GetFullPath(Options.Kit)}` shows the details";
+        log.Event(LogLevel.Information, "private-result", SafeText.Line(text), ("run", run));
+    }
+
     /// <summary>Says why a run has no comparison with the site's own model, unless it has one.</summary>
     public void KeepNoComparison(string run, string reason, ILogger log)
     {
@@ -39,10 +47,7 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
         {
             if (new SiteResults(Options.State).Keep(run, result) && result.Kind != TestComparison.PendingKind)
             {
-                string finding = string.Join(' ', (result.Warnings ?? []).Prepend(result.Method));
-                string text = $"{result.Title}: {finding} This result is not sent to the seed nodes; `fedactors site "
-                    + $"results --kit {Path.GetFullPath(Options.Kit)}` shows the details";
-                log.Event(LogLevel.Information, "private-result", SafeText.Line(text), ("run", run));
+                LogResult(run, result, log);
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

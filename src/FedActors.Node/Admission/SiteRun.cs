@@ -39,6 +39,10 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Whether a script loads its own data, so that the node cannot describe the data.</summary>
     public bool HasOwnData => options.Federation.Model.IsOfSiteCode && Data is { IsDescribed: false };
 
+    /// <inheritdoc cref="ModelRecord.IsCombinable"/>
+    public bool IsCombinable => description is not null && Data is { IsDescribed: true } && options.Federation.Data.IsTable
+        && (description.Study is not null || !options.Federation.Model.IsOfProcess);
+
     public DataSetRules Rules => Data?.Rows?.People is { Repeat: true } people
         ? options.Rules with { RowsMin = people.RowsMin(options.Rules.CellMin) } : options.Rules;
 

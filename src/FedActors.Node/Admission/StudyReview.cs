@@ -67,10 +67,12 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         }
     }
 
+    public static SiteRows OpenRows(StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache cache) =>
+        SiteRows.OpenForStudy(data.WithFactors(StudyNeeds.Factors(plan, needs)), request, needs.Columns, needs.UsesFeatures, cache);
+
     private RunData Read(DataRequest request, bool selectsNone)
     {
-        DataOptions data = options.Federation.Data.WithFactors(StudyNeeds.Factors(_plan, Needs));
-        SiteRows rows = SiteRows.OpenForStudy(data, request, Needs.Columns, Needs.UsesFeatures, site.Tables);
+        SiteRows rows = OpenRows(_plan, Needs, options.Federation.Data, request, site.Tables);
         RunData? read = null;
         try
         {

@@ -81,6 +81,17 @@ internal sealed class SiteExit(
         await _seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path, cancellation);
     });
 
+    /// <summary>Logs that the site asks for a run's final model. Returns false if it may not ask.</summary>
+    public bool RecordModelRequest(ModelRecord model) => Record(
+        new(time.GetUtcNow(), SiteLogEvent.Release, "message", "asked the seed nodes for the run's final model")
+        {
+            Run = model.Run, DataSet = model.Data?.Set ?? SiteRequest.DefaultDataSet,
+        });
+
+    /// <inheritdoc cref="SeedClient.FetchFinalModelAsync" path="/exception"/>
+    public Task FetchFinalModelAsync(ModelRecord model, string path, CancellationToken cancellation) =>
+        _seeds.FetchFinalModelAsync(model.Run, model.Analysis, path, cancellation);
+
     /// <summary>Requests the projects that include this site. The request carries no data.</summary>
     public Task<IReadOnlyList<Project>> ProjectsAsync(CancellationToken cancellation) => _seeds.ProjectsAsync(cancellation);
 

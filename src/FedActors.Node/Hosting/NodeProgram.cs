@@ -148,10 +148,12 @@ internal static class NodeProgram
                 Anchors = kit.Anchors,
             };
             var comparisons = new ComparisonQueue((run, result) => site.Keep(run, result, log));
+            using var models = new ModelDelivery(site, exit, log);
+            models.Resume();
             using var lanes = new NodeLanes(new NodeContext(options, new NodeLane("", options.State), log, stop, exit)
             {
                 Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
-                Site = site, Comparisons = comparisons,
+                Site = site, Comparisons = comparisons, Models = models,
                 Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
             });
             started?.Invoke();

@@ -88,6 +88,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
         else if (exits)
         {
             WaitForOthers(exit);
+            Task.WaitAny(node.Models.FinishAsync(), node.Process.Requested);
             Task.WaitAny([node.Comparisons.Idle, node.Process.Requested], ComparisonMax);
             node.Process.Ask(reason, exit);
         }

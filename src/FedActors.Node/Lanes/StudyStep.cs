@@ -65,11 +65,6 @@ internal static class StudyStep
         {
             node.Comparisons.Add(part.Run, comparison);
         }
-        else if (compares && !node.Process.IsRequested)
-        {
-            node.Site.KeepNoComparison(part.Run, "this site has not received the final model. Sites receive it only if the run "
-                + "finishes and holds out test rows (data.test-share)", node.Log);
-        }
 
         return exit;
     }

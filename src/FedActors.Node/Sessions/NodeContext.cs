@@ -17,6 +17,8 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
 
     public required ComparisonQueue Comparisons { get; init; }
 
+    public required ModelDelivery Models { get; init; }
+
     /// <summary>The actor tree that hosts this node's runs.</summary>
     public required ActorTree Tree { get; init; }
 

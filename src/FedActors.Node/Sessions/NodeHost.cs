@@ -28,10 +28,13 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly WorkPool _work = new(1);
     private readonly ManualResetEventSlim _hasLeft = new();
     private readonly TaskCompletionSource _stepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile bool _isLeaving, _hasRunEnded;
+    private volatile bool _isLeaving, _hasRunEnded, _weighsClasses;
 
     // The joined run, if the site compares its model with its own. Cross-validation does that itself, on more rows.
     private volatile string? _comparedRun;
+
+    // The models of the joined run, until the site's part in it is over.
+    private IReadOnlyList<ModelFolder> _expected = [];
 
     private NodeHost(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
@@ -207,6 +210,32 @@ internal sealed class NodeHost : IAsyncDisposable
         }
 
         DisposeAsync().AsTask().GetAwaiter().GetResult();
+        CollectModels();
+    }
+
+    private void ExpectModels(string step)
+    {
+        if (_expected is [var known, ..] && known.Record.Run == step)
+        {
+            return;
+        }
+
+        CollectModels();
+        bool hasModel = _run.Queries is not null || (_run.Trains && !_node.Options.Federation.DrawsUpdates);
+        if (hasModel && _gate.Part is { Description: not { Method.IsEvaluation: true } } part && part.Run == step)
+        {
+            _expected = _node.Models.Expect(part);
+        }
+    }
+
+    private void CollectModels(Task? after = null)
+    {
+        if (!_node.Process.IsRequested)
+        {
+            IEnumerable<ModelFolder> due = Interlocked.Exchange(ref _expected, [])
+                .Select(folder => folder with { Record = folder.Record with { WeighsClasses = _weighsClasses } });
+            _node.Models.Collect(due, after);
+        }
     }
 
     private void OnLink(LinkEvent happened)
@@ -222,9 +251,10 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             case LinkEvent.Connected { Terms.RunId: var step }:
                 _hasRunEnded = false;
-                _comparedRun = _run.Trains && _task?.Compare is not null
+                _comparedRun = _run.Trains && _task?.Compare is not null && _gate.Part is not { IsCombinable: true }
                     && _gate.Part?.Description is null or { Validation: null, Method.IsEvaluation: false } ? step : null;
                 _node.Admission.Join();
+                ExpectModels(step);
                 _training?.Enter(step);
                 _client.Rename(_gate.Part?.Run ?? step);
                 break;
@@ -269,7 +299,11 @@ internal sealed class NodeHost : IAsyncDisposable
         _hasRunEnded = true;
         _run.Ending?.Invoke();
         string? run = _comparedRun;
-        await (_review?.EndAsync() ?? Task.CompletedTask);
+        Task review = _review?.EndAsync() ?? Task.CompletedTask;
+
+        // The run's scores come first.
+        CollectModels(after: review);
+        await review;
         if (run is not null)
         {
             _node.Site.KeepNoComparison(run, _task!.Evaluator is null ? "this site has no test rows (data.test-share)"
@@ -326,6 +360,7 @@ internal sealed class NodeHost : IAsyncDisposable
         if (effect is ClientEffect.Train train)
         {
             _training?.Trainer.Trace.Ask(train.Asked);
+            _weighsClasses = train.Task.Local.ClassWeights is not null;
         }
 
         if (effect is ClientEffect.Stop stop)

@@ -1,5 +1,6 @@
 using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.FormulaModels;
+using FedActors.Analyses.SiteModels;
 using FedActors.Learning.Models;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -13,9 +14,13 @@ internal sealed class ModelFileEndpoint(SeedView view)
 {
     private readonly StoreQuestions _store = new(view);
 
-    public void Map(IEndpointRouteBuilder app) =>
+    public void Map(IEndpointRouteBuilder app)
+    {
         app.MapGet($"{AdminPaths.Runs}/{{run}}/model.safetensors", ProblemAnswers.Handler(Get))
             .RequireAuthorization(Access.To(Operation.FetchModel)).WithMetadata(new RouteShape(RouteBody.Bytes, null, "round"));
+        app.MapGet($"{AdminPaths.Runs}/{{run}}/final-model", ProblemAnswers.Handler(GetFinal))
+            .RequireAuthorization(Access.Nodes).WithMetadata(new RouteShape(RouteBody.Bytes, null, "analysis"));
+    }
 
     private static (Download?, Problem?) Refuse(int status, string reason, string detail) =>
         (null, new Problem(status, reason, detail, Retryable: false));
@@ -37,6 +42,71 @@ internal sealed class ModelFileEndpoint(SeedView view)
             return problem ?? AdminEndpoint.NoSuchRun(run);
         }
 
+        return await Send(context, file);
+    }
+
+    private Task<Problem?> GetFinal(HttpContext context)
+    {
+        (string run, PeerIdentity site) = (AdminEndpoint.RunOf(context), Peer.Of(context).Identity);
+        return view.State.Handovers.TrackAsync(site.Name, run, async () =>
+        {
+            (Download? file, Problem? problem) =
+                await FindFinal(run, context.Request.Query["analysis"], site, context.RequestAborted);
+            return file is null ? problem! with { IsRoutine = true } : await Send(context, file);
+        });
+    }
+
+    private async Task<(Download?, Problem?)> FindFinal(
+        string run, string? analysis, PeerIdentity site, CancellationToken cancellation)
+    {
+        var access = new FinalModelAccess(view.Catalog, view.CallerOf(site));
+        (RunRecord? record, Problem? refusal) =
+            await _store.Ask(() => (view.Catalog.RecordOf(run), access.Validate(run)), cancellation);
+        if (refusal is not null)
+        {
+            return (null, refusal);
+        }
+
+        if (view.Above is { } above)
+        {
+            return await Relay(above.Models, record!, analysis);
+        }
+
+        return await _store.Ask(
+            () => record!.Kind == RunKind.Training ? Find(run, round: null, site) : FindForSite(run, analysis, site), cancellation);
+    }
+
+    private static async Task<(Download?, Problem?)> Relay(ModelsAbove parent, RunRecord run, string? analysis)
+    {
+        try
+        {
+            FileStream file = await parent.OpenAsync(run, analysis);
+            return (new Download(file.Length, file.CopyTo, file), null);
+        }
+        catch (ProblemException error)
+        {
+            return (null, error.Problem with { Leader = null });
+        }
+        catch (Exception error) when (error is NoSeedException || DialFailure.IsExpected(error))
+        {
+            return (null, StoreQuestions.Unavailable("The region cannot fetch the model from its parent now."));
+        }
+    }
+
+    private (Download?, Problem?) FindForSite(string run, string? analysis, PeerIdentity site)
+    {
+        bool seesResults = site.May(Operation.FetchResult, view.SubjectOf(run, site));
+        if (view.Studies.Find(run) is not (var result, { Plan: { } plan })
+            || DeliveredModel.Write(run, plan, result, analysis, site.Name, seesResults) is not { } file)
+        {
+            return (null, FinalModelAccess.RefuseWithoutModel(run));
+        }
+
+        return (new Download(file.Length, stream => stream.Write(file)), null);
+    }
+
+    private static async Task<Problem?> Send(HttpContext context, Download file)
+    {
         using IDisposable? source = file.Source;
         context.Response.ContentType = RouteBody.Bytes.MediaType;
         context.Response.ContentLength = file.Length;

@@ -61,6 +61,9 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
 
     public SeedClient Client => new(_transport, _seeds);
 
+    public ModelsAbove Models => LazyInitializer.EnsureInitialized(
+        ref field, () => new(() => Client, Path.Combine(options.State, "final-models"), stop.Token));
+
     /// <summary>Processes an event of the link to the parent run.</summary>
     public void Hear(LinkEvent happened)
     {

@@ -242,7 +242,7 @@ internal sealed class RunScope
         Term.NotifyChanged();
     });
 
-    /// <summary>Waits briefly for the sites to evaluate the last model, before the process exits.</summary>
+    /// <summary>Waits briefly for the sites to evaluate and fetch the last model, before the process exits.</summary>
     public async Task WaitForEvaluationsAsync()
     {
         long began = TimeProvider.System.GetTimestamp();
@@ -256,6 +256,11 @@ internal sealed class RunScope
         // A node that had no part in the sum of scores learns of the run's end only with its next request.
         await Task.Delay(Progress.Scores.HasAsked ? NextRequestMax : TimeSpan.Zero, Term.Over);
         Term.Seed.Results.SayJudged(Name);
+
+        bool hasModel = End is { CommittedRounds: > 0 } && Record.End!.Delivers && !Options.DrawsUpdates && !Options.Run.IsEvaluation;
+        IEnumerable<string> sites =
+            Term.Seed.Sites.Presence.All.Where(site => site.IsConnected).Select(site => site.Name).Except(Record.Excluded);
+        await Term.Seed.State.Handovers.WaitAsync(Name, hasModel ? Options.Study?.ListModels().Length ?? 1 : 0, sites, Term.Over);
     }
 
     /// <summary>Stops the run's activity because the leadership term is over.</summary>

@@ -48,6 +48,8 @@ internal sealed class SeedState : IDisposable
     /// <summary>Whether this seed node is the leader and has loaded the stored runs.</summary>
     public bool IsLoaded { get => _isLoaded; set => _isLoaded = value; }
 
+    public ModelHandovers Handovers { get; } = new(TimeProvider.System);
+
     public Instant Now => _clock();
 
     public TimeProvider Time { get; }

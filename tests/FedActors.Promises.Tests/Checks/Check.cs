@@ -71,6 +71,7 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
             new("explain", "Explains a prediction", UseChecks.Explains, Exemption.TorchNetwork),
             new("export", "Exports to ONNX", UseChecks.Exports, Exemption.TorchNetwork, Exemption.NeedsHistory),
             new("rescore", "Can be scored at the sites later", UseChecks.IsScoredAtSites),
+            new("take-home", "Reaches every site that trained it", UseChecks.ReachesSites),
         ]),
     ];
 

@@ -97,6 +97,24 @@ internal static class UseChecks
         }
     }
 
+    public static void ReachesSites(Kind kind, int seed)
+    {
+        var trial = ClusterTrial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+        byte[] exported = File.ReadAllBytes(trial.ModelFile);
+        PredictionFile Apply(object? file) => new(kind, $"{file}", trial.Problem);
+        foreach (JsonNode model in trial.ListSiteModels())
+        {
+            Promise.Require($"{model["stage"]}" == "complete", Reason.NoModel, $"A site lacks its model: {model}");
+            if (!File.ReadAllBytes($"{model["global"]}").SequenceEqual(exported))
+            {
+                RequireEqual("a site's copy", Apply(model["global"]).Predictions, Apply(trial.ModelFile).Predictions);
+            }
+
+            bool isCombined = kind is TableKind or PrivateKind or GlmKind;
+            Promise.Require(isCombined == model["combined"] is not null, Reason.WrongOutput, $"A site has these files: {model}");
+        }
+    }
+
     /// <summary>A paid score has new noise.</summary>
     private static void RequireWithinNoise(JsonNode later, double earlier)
     {

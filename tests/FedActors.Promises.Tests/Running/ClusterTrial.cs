@@ -60,6 +60,14 @@ internal sealed class ClusterTrial
             cluster.Ask("results", "--run", "scores", "--wait", "--json").RequireSuccess(Reason.NoScore).Output)!;
     }
 
+    /// <summary>Returns each site's entry in <c>site results</c>. Nodes that were stopped too early start again.</summary>
+    public JsonNode[] ListSiteModels()
+    {
+        Steward[] sites = [.. Problem.Sites.Select(site => new Steward(_folder, site.Name))];
+        using HostedCluster? cluster = sites.All(site => site.FindSettled(RunName) is not null) ? null : Start();
+        return Array.ConvertAll(sites, site => site.AwaitModel(RunName));
+    }
+
     public override string ToString() =>
         $"a cluster on {Problem.Name} ({Results["rounds"]} rounds; {Results["summary"]?.ToJsonString()})";
 

@@ -28,8 +28,7 @@ internal sealed class HostedCluster : IDisposable
             SpinWait.SpinUntil(IsServing, WatchedProcess.Patience), $"The seed node does not serve: {_hosts[0].Ended.Exception}");
         foreach (string site in sites)
         {
-            NodeOptions node = NodeProgram.Read($"{folder}/kits/{site}/node.conf", [], false);
-            Start($"{folder}/{site}.log", node.Log, (log, stop) => NodeProgram.TakePart(node, log, stop));
+            StartNode(site);
         }
 
         // A command that waits for a stuck run fails once the seed node is gone.
@@ -37,6 +36,14 @@ internal sealed class HostedCluster : IDisposable
     }
 
     public string SeedLog => $"{_folder}/seed.jsonl";
+
+    /// <returns>The node's stop request, and its end.</returns>
+    public (StopRequest Stop, Task Ended) StartNode(string site, params string[] settings)
+    {
+        NodeOptions node = NodeProgram.Read($"{_folder}/kits/{site}/node.conf", settings, false);
+        Start($"{_folder}/{site}.log", node.Log, (log, stop) => NodeProgram.TakePart(node, log, stop));
+        return _hosts[^1];
+    }
 
     /// <summary>Runs a command with the operator's kit.</summary>
     public Command Ask(params string[] arguments) => Command.Run([.. arguments, "--kit", $"{_folder}/kits/operator"]);

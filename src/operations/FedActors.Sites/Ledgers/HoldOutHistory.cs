@@ -30,9 +30,17 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
         using Lock.Scope turn = _gate.EnterScope();
         Directory.CreateDirectory(_directory);
         DurableFile.Replace(ColumnsFile, file => file.Write(Encoding.UTF8.GetBytes(string.Join('\n', keys.Columns))));
+        Side[] sides = Peek(rows, keys, drawn, share);
         rows = keys.Translate(rows);
-        string trainingFile = Path.Combine(_directory, $"{share}.training"), testFile = Path.Combine(_directory, $"{share}.test");
-        (ulong[] training, ulong[] test) = (Read(trainingFile), Read(testFile));
+        Extend(LocateTraining(share), Select(rows, sides, Side.Training));
+        Extend(LocateTest(share), Select(rows, sides, Side.Test));
+        return sides;
+    }
+
+    /// <summary>Like <see cref="Recall"/>, but records nothing.</summary>
+    public Side[] Peek(ulong[] rows, RowKeys keys, Side[] drawn, double share)
+    {
+        (ulong[] training, ulong[] test) = _gate.Read(() => (Read(LocateTraining(share)), Read(LocateTest(share))));
         Side Find(ulong row, Side fresh)
         {
             if (Array.BinarySearch(training, row) >= 0)
@@ -43,10 +51,7 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
             return Array.BinarySearch(test, row) >= 0 ? Side.Test : fresh;
         }
 
-        Side[] sides = [.. rows.Zip(drawn, Find)];
-        Extend(trainingFile, training, Select(rows, sides, Side.Training));
-        Extend(testFile, test, Select(rows, sides, Side.Test));
-        return sides;
+        return [.. keys.Translate(rows).Zip(drawn, Find)];
     }
 
     /// <summary>Withholds rows until neither side is within a few people of an earlier one, and records both sides.</summary>
@@ -74,6 +79,10 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
         return [.. rows.Zip(sides, (row, own) => withheld.Contains(row) ? Side.Withheld : own)];
     }
 
+    private string LocateTraining(double share) => Path.Combine(_directory, $"{share}.training");
+
+    private string LocateTest(double share) => Path.Combine(_directory, $"{share}.test");
+
     private static ulong[] Select(ulong[] rows, Side[] sides, Side side) => [.. rows.Where((_, row) => sides[row] == side)];
 
     private static ulong[] Read(string path)
@@ -88,8 +97,9 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
         return MemoryMarshal.Cast<byte, ulong>(bytes.AsSpan()).ToArray();
     }
 
-    private static void Extend(string path, ulong[] known, ulong[] rows)
+    private static void Extend(string path, ulong[] rows)
     {
+        ulong[] known = Read(path);
         ulong[] all = [.. known, .. rows.Where(row => Array.BinarySearch(known, row) < 0)];
         if (all.Length == known.Length)
         {

@@ -163,6 +163,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
                 .DistinctBy(each => each.Digest)
                 .ToDictionary(each => each.Digest, each => site.Review(each.Request!.Code!.Digest, each.Digest == whole)),
             Version = VersionOf(requests), Results = site.Results(), Account = AccountView.Render(site),
+            Models = site.Models.List(),
             More = entries.Length == query.Last && query.Last < EntriesMax ? Math.Min(10 * entries.Length, EntriesMax) : null,
         };
         context.Response.ContentType = "text/html; charset=utf-8";

@@ -17,6 +17,8 @@ internal sealed record SitePageView(
 
     public IReadOnlyList<SiteResult> Results { get; init; } = [];
 
+    public IReadOnlyList<ModelFolder> Models { get; init; } = [];
+
     public Html Account { get; init; }
 
     /// <summary>The code to show, by the digest of its request. A value is null if the site no longer has the files.</summary>
@@ -65,6 +67,7 @@ internal sealed record SitePageView(
             {If(!waits, $"<section><p>No request is waiting for a decision.</p></section>")}
             {current.Select(Current)}
             {Account}
+            {SiteResultsView.ListModels(Models)}
             {SiteResultsView.Section(Results)}
             {If(earlier.Length > 0, $"""<section id="earlier"><h2>Earlier requests</h2>{earlier.Select(Earlier)}</section>""")}
             {Log()}

@@ -13,6 +13,16 @@ internal static class SiteResultsView
         </section>
         """);
 
+    public static Html ListModels(IReadOnlyList<ModelFolder> models) => If(models.Count > 0, $"""
+        <section id="models"><h2>Models at this site</h2>
+          <p class="soft"><code>fedactors predict --model FILE --data TABLE</code> needs no seed node.</p>
+          <dl>{models.Reverse().Select(DescribeModel)}</dl>
+        </section>
+        """);
+
+    private static Html DescribeModel(ModelFolder folder) =>
+        $"<dt>{folder.Record.Run}</dt><dd>{ModelFolderText.ListLines(folder).Select(line => Of($"<div>{line}</div>"))}</dd>";
+
     private static Html Result(SiteResult kept, bool isOpen) => $"""
         <details{If(isOpen, $" open")}><summary><b>{kept.Run}</b>: {kept.Result.Title}
           <span class="soft">{SiteText.Time(kept.Time!.Value)}</span></summary>

@@ -17,6 +17,8 @@ internal sealed class SiteRecords(
 
     public string State => state;
 
+    public ModelFolders Models { get; } = new(state);
+
     public SiteProjects Projects => field ??= new(state, _approvals);
 
     /// <summary>Reads and validates all of the node's settings.</summary>
@@ -55,7 +57,11 @@ internal sealed class SiteRecords(
     }
 
     /// <summary>Returns the results that were kept at the site, oldest first.</summary>
-    public IReadOnlyList<SiteResult> Results() => new SiteResults(state).All();
+    public IReadOnlyList<SiteResult> Results() =>
+    [
+        .. new SiteResults(state).All().Concat(Models.List().Select(folder => folder.FindResult()).OfType<SiteResult>())
+            .OrderBy(each => each.Time),
+    ];
 
     public static SiteRecords Of(NodeOptions node) => new(
         node.State,

@@ -41,7 +41,8 @@ internal sealed class SiteResults(string state)
     private string PathOf(string run, string name) =>
         Path.Combine(_directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes($"{run}\n{name}"))}.json");
 
-    private static SiteResult Read(string path)
+    /// <inheritdoc cref="Find"/>
+    public static SiteResult Read(string path)
     {
         try
         {

@@ -5,7 +5,7 @@ namespace FedActors.Sites.Terms;
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     Converters = [typeof(Kebab<ColumnKind>), typeof(Kebab<RunStage>), typeof(Kebab<ModelKind>), typeof(Kebab<Activation>), typeof(Kebab<Normalisation>), typeof(Kebab<Loss>),
         typeof(Kebab<ReceiptDemand>), typeof(Kebab<PrivacyUnit>), typeof(Kebab<PrivacyMechanism>), typeof(Kebab<ExampleMechanism>), typeof(Kebab<SiteMetrics>),
-        typeof(Kebab<Acceptance>), typeof(Kebab<DeclineCause>), typeof(Kebab<RunOutcome>)])]
+        typeof(Kebab<Acceptance>), typeof(Kebab<DeclineCause>), typeof(Kebab<RunOutcome>), typeof(Kebab<ModelStage>)])]
 [JsonSerializable(typeof(InputShape))]
 [JsonSerializable(typeof(SiteTable))]
 [JsonSerializable(typeof(SiteDecision))]
@@ -18,4 +18,5 @@ namespace FedActors.Sites.Terms;
 [JsonSerializable(typeof(SiteRequest))]
 [JsonSerializable(typeof(StudyPlan))]
 [JsonSerializable(typeof(SignedRequest))]
+[JsonSerializable(typeof(ModelRecord))]
 internal sealed partial class AgreementJson : JsonSerializerContext;

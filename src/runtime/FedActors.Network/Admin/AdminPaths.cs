@@ -49,6 +49,9 @@ internal static class AdminPaths
     /// <param name="counted">Whether to also return the last round in which the calling site's update was counted.</param>
     public static string Model(string run, int? round = null, bool counted = false) => $"{Runs}/{Uri.EscapeDataString(run)}/model{(round is not null ? $"?round={round}" : counted ? "?counted=true" : "")}";
 
+    public static string FinalModel(string run, string? analysis) =>
+        $"{Runs}/{Uri.EscapeDataString(run)}/final-model{(analysis is null ? "" : $"?analysis={Uri.EscapeDataString(analysis)}")}";
+
     public static string StatusOf(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/status";
 
     public static string MembersOf(string? run) => run is null ? Members : $"{Members}?run={Uri.EscapeDataString(run)}";

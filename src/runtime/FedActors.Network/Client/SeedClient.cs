@@ -40,6 +40,8 @@ internal sealed class SeedClient
     /// </summary>
     public Uri? Leader { get; set; }
 
+    private IReadOnlyList<Uri> LeaderFirst => Leader is { } leader ? [.. Seeds.Prepend(leader).Distinct()] : Seeds;
+
     /// <summary>Returns the cluster's status as seen by the first seed node that responds.</summary>
     /// <exception cref="NoSeedException">No seed node responded.</exception>
     /// <exception cref="ProblemException">A seed node refused the request.</exception>
@@ -206,6 +208,17 @@ internal sealed class SeedClient
         return await export.RunAsync(Seeds, cancellation);
     }
 
+    /// <summary>Downloads the final model of a run that this site has trained.</summary>
+    /// <param name="analysis">The model's analysis, if the run fits several.</param>
+    /// <inheritdoc cref="StatusAsync" path="/exception"/>
+    public async Task FetchFinalModelAsync(string run, string? analysis, string path, CancellationToken cancellation)
+    {
+        using HttpResponseMessage response = await AskEachAsync(
+            LeaderFirst, seed => FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.FinalModel(run, analysis)), cancellation),
+            cancellation);
+        await FinalModelFetch.SaveAsync(response, path, cancellation);
+    }
+
     /// <summary>Forwards a request to the first reachable seed node and returns its response unchanged, even a refusal.</summary>
     public Task<SeedAnswer> PassOnAsync(HttpMethod method, string path, byte[]? body, CancellationToken cancellation = default) =>
         AskEachAsync(Seeds, seed => SendAsync(seed, method, path, Json(body), isRefusalPassedOn: true, cancellation), cancellation);
@@ -228,7 +241,7 @@ internal sealed class SeedClient
 
     /// <summary>Sends a request to the leader. If a refusal names the leader, that seed node is tried first next time.</summary>
     private Task<T> AskLeaderAsync<T>(string path, byte[]? body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
-        AskEachAsync(Leader is { } leader ? [.. Seeds.Prepend(leader).Distinct()] : Seeds, async seed =>
+        AskEachAsync(LeaderFirst, async seed =>
         {
             try
             {

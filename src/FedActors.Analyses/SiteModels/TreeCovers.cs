@@ -1,0 +1,85 @@
+using FedActors.Analyses.SavedModels.Inference;
+using FedActors.Analyses.SavedModels.Planned;
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.SiteModels;
+
+/// <summary>
+/// Replaces the covers of trees, which count other sites' rows, by a site's own counts. Explanations and the warnings about new
+/// rows need covers, and then refer to that site's rows.
+/// </summary>
+internal static class TreeCovers
+{
+    private const int RowsMax = 5000;
+
+    // A file's covers must be positive.
+    private const float CoverMin = 0.01f;
+
+    /// <summary>Removes the gains, and gives all leaves the same cover.</summary>
+    public static Tree[] Remove(IEnumerable<Tree> trees) => [.. trees.Select(tree => Count(tree, []))];
+
+    /// <summary>Returns the file unchanged unless its trees have been through <see cref="Remove"/>.</summary>
+    public static byte[] Fill(byte[] file, OwnRows own, CancellationToken cancellation)
+    {
+        var saved = SavedModel.FromBytes(file, "the global model");
+        Tree[] CountOwn(IReadOnlyList<Tree> trees)
+        {
+            float[][] rows = ReadFeatures(saved.Load(), own, cancellation);
+            return [.. trees.Select(tree => Count(tree, rows))];
+        }
+
+        if (saved.ReadTrees() is { } plain && AreBare(plain.Model.Trees))
+        {
+            return (plain with { Model = plain.Model with { Trees = CountOwn(plain.Model.Trees) } }).ToBytes();
+        }
+
+        if (saved.ReadAuto() is { } auto && AreBare(auto.Model.Trees))
+        {
+            return (auto with { Model = auto.Model with { Trees = CountOwn(auto.Model.Trees) } }).ToBytes();
+        }
+
+        return file;
+    }
+
+    private static bool AreBare(IReadOnlyList<Tree> trees) =>
+        trees is not [] && trees.SelectMany(tree => tree.Leaves).All(leaf => leaf.Cover == CoverMin);
+
+    private static float[][] ReadFeatures(TableModel model, OwnRows own, CancellationToken cancellation)
+    {
+        var planned = (PlanFeatures)model.Features;
+        int[] all = [.. Enumerable.Range(0, own.Lines.Length)], features = planned.Plan.SelectForTrees();
+        InputBlock block = new ModelRows(model, own.Source.Table, own, cancellation).Select(all);
+
+        // A fixed stride could pick one weekday or one series.
+        return
+        [
+            .. all.OrderBy(row => RowFingerprints.Mix((ulong)row)).Take(RowsMax)
+                .Select(row => Array.ConvertAll(features, at => TreeModel.FeatureValue(planned.Read(block, row, at)))),
+        ];
+    }
+
+    private static Tree Count(Tree tree, float[][] rows)
+    {
+        TreeNode[] nodes = [.. tree.Nodes];
+        var counts = new int[nodes.Length];
+        foreach (float[] row in rows)
+        {
+            int at = 0;
+            while (nodes[at] is { IsLeaf: false } split)
+            {
+                at = split.GoesLeft(row[split.Feature]) ? split.Left : split.Left + 1;
+            }
+
+            counts[at]++;
+        }
+
+        for (int at = nodes.Length - 1; at >= 0; at--)
+        {
+            TreeNode node = nodes[at];
+            float cover = node.IsLeaf ? Math.Max(counts[at], CoverMin) : nodes[node.Left].Cover + nodes[node.Left + 1].Cover;
+            nodes[at] = node with { Cover = cover, Gain = 0 };
+        }
+
+        return new Tree(nodes);
+    }
+}

@@ -1,0 +1,32 @@
+namespace FedActors.Sites.Records;
+
+/// <summary>Describes a site's models for its commands and its page.</summary>
+internal static class ModelFolderText
+{
+    public static IEnumerable<string> ListLines(ModelFolder folder)
+    {
+        if (folder.FindModel() is { } model)
+        {
+            string kind = SettingType.Kebab(folder.FindResult()?.Result.Assessment?.Recommended ?? SiteModelKind.Global);
+            yield return $"{model} (the {kind} model)";
+        }
+
+        if (folder.ListChoices().Select(choice => Path.GetFileName(choice.File)).ToArray() is [_, _, ..] choices)
+        {
+            yield return $"Beside it: {string.Join(", ", choices)}";
+        }
+
+        if (DescribeLack(folder) is { } lack)
+        {
+            yield return lack;
+        }
+    }
+
+    /// <summary>Says what the folder still lacks, or returns null.</summary>
+    public static string? DescribeLack(ModelFolder folder) => folder.Record.Problem ?? folder.Record.Stage switch
+    {
+        ModelStage.Awaited => "The node fetches the model when the run has ended and a seed node answers.",
+        ModelStage.Received => "The node is building this site's model. If it has been stopped, it continues at its next start.",
+        _ => folder.FindModel() is null ? $"{folder.ModelFile} has been removed." : null,
+    };
+}
