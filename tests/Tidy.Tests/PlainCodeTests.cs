@@ -14,6 +14,7 @@ public sealed class PlainCodeTests
     private static readonly Regex Model = new(
         @"FedActors\.Reports/Views/|Core/Findings/(Finding|LossCheck|Model)"
         + @"|Analyses/(SavedModels/(Fitted|Planned|Inference|AutoModels|Rescoring)|Features|Fitters/(Additive|Contests))/"
+        + @"|Analyses/(SavedModels/Blended|SiteModels)/"
         + @"|src/(\w+/)?FedActors\.(Runs|Jobs|Prediction|Torch\.Jobs)/"
         + @"|/(RunProgress|RunSnapshot|SiteStates|StoredResult|DisclosedScores|UnscoredRun|RunStatusText|SeedStatusText)\.cs");
 

@@ -44,7 +44,8 @@ internal static class SiteModelBench
         WarmCommands.Run("run", $"{task}/run.conf", "--out", $"{task}/out", "--site-models", $"{task}/sites", "--threads", "1");
         foreach (string model in Directory.GetFiles($"{task}/sites", "s?.safetensors").Append($"{task}/out/model.safetensors"))
         {
-            WarmCommands.Run("predict", "--model", model, "--data", $"{task}/fresh.csv", "--to", Path.ChangeExtension(model, "csv"));
+            WarmCommands.Run(
+                "predict", "--model", model, "--data", $"{task}/fresh.csv", "--to", Path.ChangeExtension(model, "csv"));
         }
     }
 

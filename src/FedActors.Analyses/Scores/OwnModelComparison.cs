@@ -67,7 +67,8 @@ internal static class OwnModelComparison
         }
 
         PairedScore[] scores = Pair(federated, own, groups, isSmall);
-        string[] header = ["Score", "Federated", "Own", "Difference (95 % CI)", "Better"], better = ["own", "unclear", "federated"];
+        string[] header = ["Score", "Federated", "Own", "Difference (95 % CI)", "Better"];
+        string[] better = ["own", "unclear", "federated"];
         string[][] rows = [.. scores.Select(score => score.ListCells().Append(better[score.Sign + 1]).ToArray())];
         return scores is [] ? Without("This site has too few events for a comparison.") : new AnalysisResult(Title)
         {

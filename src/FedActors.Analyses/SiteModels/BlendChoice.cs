@@ -34,17 +34,20 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
         double people = split.CountPeople(own.Rows), noise = MeasureDispersion(truths, means) * own.Rows.Length / people;
         double Measure(double[] change) => SumSquares(change, means) / noise;
 
-        double evidence = Measure(Add(new double[means.Length], shift)) * own.Rows.Length / scored.Length / Math.Max(1, _width - 1);
+        double evidence =
+            Measure(Add(new double[means.Length], shift)) * own.Rows.Length / scored.Length / Math.Max(1, _width - 1);
         double bySize = people / (people + (PeopleHalf / (1 + evidence))), weight = bySize / 2;
         if (hasFolds)
         {
             double[] step = Subtract(own.OutOfFold, global);
-            double distance = Measure(step), slope = Subtract(truths, Predict(global)).Zip(step, (error, by) => error * by).Sum() / noise;
+            double distance = Measure(step);
+            double slope = Subtract(truths, Predict(global)).Zip(step, (error, by) => error * by).Sum() / noise;
 
             // The global model has seen these labels, so stacking favours it, and gives only a lower bound.
             double stacked = (slope + (PriorWeight * PriorDistance)) / (distance + PriorDistance);
 
-            // This estimate compares no prediction with a label: it is the share of the distance that is not the own model's error.
+            // This estimate compares no prediction with a label: it is the share of the distance that is not the own model's
+            // error.
             double real = 1 - (((FoldFactor * Measure(Subtract(own.InSample, own.OutOfFold))) + ErrorMin) / distance);
             weight = Math.Clamp(Math.Max(stacked, bySize * real), 0, 1);
         }
@@ -55,7 +58,8 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
             : throw new AnalysisException("the global model's errors on this site's rows are all zero, or are not finite");
     }
 
-    private static double[] Add(double[] margins, double[] shift) => [.. margins.Select((each, at) => each + shift[at % shift.Length])];
+    private static double[] Add(double[] margins, double[] shift) =>
+        [.. margins.Select((each, at) => each + shift[at % shift.Length])];
 
     private static double[] Subtract(double[] left, double[] right) => [.. left.Zip(right, (one, other) => one - other)];
 
@@ -106,8 +110,9 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
 
     private double Weigh(double mean) => _kind == MarginKind.Value ? 1 : mean;
 
-    private double MeasureDispersion(double[] truths, double[] means) =>
-        _kind == MarginKind.Logits ? 1 : truths.Zip(means, (truth, mean) => (truth - mean) * (truth - mean) / Weigh(mean)).Average();
+    private double MeasureDispersion(double[] truths, double[] means) => _kind == MarginKind.Logits
+        ? 1
+        : truths.Zip(means, (truth, mean) => (truth - mean) * (truth - mean) / Weigh(mean)).Average();
 
     /// <summary>Weighs a change of the margins by the curvature of the loss.</summary>
     private double SumSquares(double[] change, double[] means)

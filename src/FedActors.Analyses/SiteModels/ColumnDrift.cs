@@ -16,7 +16,8 @@ internal sealed record ColumnDrift(double[] Edges, int[] Counts, double Mean)
     public static ColumnDrift Measure(SchemaColumn column, double[] values)
     {
         double[] sorted = [.. values.Where(double.IsFinite).Order()];
-        IEnumerable<double> deciles = Enumerable.Range(1, sorted is [] ? 0 : Bins - 1).Select(at => sorted[sorted.Length * (long)at / Bins]);
+        IEnumerable<double> deciles =
+            Enumerable.Range(1, sorted is [] ? 0 : Bins - 1).Select(at => sorted[sorted.Length * (long)at / Bins]);
         return Count(column.HasCategories ? [.. Enumerable.Range(0, column.Categories.Count)] : [.. deciles.Distinct()], values);
     }
 
@@ -26,7 +27,8 @@ internal sealed record ColumnDrift(double[] Edges, int[] Counts, double Mean)
     {
         ColumnDrift later = Count(Edges, values);
         (double rows, double laterRows) = (Counts.Sum(), values.Length);
-        (double Before, double After)[] shares = [.. Counts.Zip(later.Counts, (before, after) => (before / rows, after / laterRows))];
+        (double Before, double After)[] shares =
+            [.. Counts.Zip(later.Counts, (before, after) => (before / rows, after / laterRows))];
 
         // This distance equals the stability index for small changes, and is finite for empty bins (Freeman and Tukey, 1950).
         double index = 4 * shares.Sum(bin => Math.Pow(Math.Sqrt(bin.Before) - Math.Sqrt(bin.After), 2));

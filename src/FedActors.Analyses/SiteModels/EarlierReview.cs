@@ -2,7 +2,9 @@ using FedActors.Analyses.SavedModels.Inference;
 
 namespace FedActors.Analyses.SiteModels;
 
-/// <summary>Adds to a site's result how the new model compares with the one that it has, and which columns have drifted.</summary>
+/// <summary>
+/// Adds to a site's result how the new model compares with the one that it has, and which columns have drifted.
+/// </summary>
 /// <param name="recommended">The new model.</param>
 internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split, TableModel recommended)
 {
@@ -42,7 +44,8 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
     private static AnalysisResult Record(AnalysisResult result, EarlierComparison found) =>
         result with { Assessment = result.Assessment! with { Earlier = found } };
 
-    private static AnalysisResult Warn(AnalysisResult result, string text) => result with { Warnings = [.. result.Warnings ?? [], text] };
+    private static AnalysisResult Warn(AnalysisResult result, string text) =>
+        result with { Warnings = [.. result.Warnings ?? [], text] };
 
     private static AnalysisResult Say(AnalysisResult result, string text) => result with { Method = $"{result.Method} {text}" };
 
@@ -58,14 +61,17 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
             .. Subtract(recommended, earlier).Select(name => $"{name} is new"),
             .. Subtract(earlier, recommended).Select(name => $"{name} is no longer read"),
         ];
-        return changes is [] ? result : Warn(result, $"The columns differ from run {Recall(result).Run}: {string.Join(", ", changes)}.");
+        return changes is []
+            ? result
+            : Warn(result, $"The columns differ from run {Recall(result).Run}: {string.Join(", ", changes)}.");
     }
 
     private AnalysisResult Compare(AnalysisResult result, ModelRows before, RowRecord? record)
     {
         if (SiteModelBuilder.FindObstacle(rows.Model) is not null || SiteModelBuilder.FindObstacle(before.Model) is not null)
         {
-            return Decline(result, "such a model has no score for a single row. Apply both files to later rows with `fedactors predict`");
+            return Decline(
+                result, "such a model has no score for a single row. Apply both files to later rows with `fedactors predict`");
         }
 
         int[] fresh = Array.FindAll(FindUnseen(before, record), row => double.IsFinite(before.Outcomes[row]));
@@ -80,8 +86,8 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
                 + $"{JoiningReview.PeopleMin} are needed. Score both files on later rows with `fedactors predict`");
         }
 
-        PairedScore[] scores =
-            OwnModelComparison.Pair(rows.Predict(recommended, fresh), before.Predict(before.Model, fresh), split.NumberPeople(fresh));
+        PairedScore[] scores = OwnModelComparison.Pair(
+            rows.Predict(recommended, fresh), before.Predict(before.Model, fresh), split.NumberPeople(fresh));
         string run = Recall(result).Run;
         var table = new ResultTable(
             $"Beside the model of run {run}, on {fresh.Length} rows that neither was trained on",
@@ -117,7 +123,8 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
         }
 
         HashSet<ulong> trained = [.. record.Trained];
-        HashSet<int> seen = [.. before.Fingerprints.Index().Where(row => trained.Contains(row.Item)).Select(row => split.People[row.Index])];
+        HashSet<int> seen =
+            [.. before.Fingerprints.Index().Where(row => trained.Contains(row.Item)).Select(row => split.People[row.Index])];
         return Array.FindAll(split.Test, row => !seen.Contains(split.People[row]));
     }
 

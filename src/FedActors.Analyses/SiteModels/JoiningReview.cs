@@ -39,7 +39,8 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
             return result;
         }
 
-        Dictionary<string, double> statistics = OwnModelComparison.ListStatistics(shown.Pair(shown.Global, shown.Own), shown.Own.Rows);
+        Dictionary<string, double> statistics =
+            OwnModelComparison.ListStatistics(shown.Pair(shown.Global, shown.Own), shown.Own.Rows);
         List<IReadOnlyList<string>> lines = [];
         foreach (PairedScore score in shown.Pair(shown.Combined, shown.Own))
         {
@@ -117,7 +118,7 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
 
         if (own.IsSampled)
         {
-            yield return $"To bound the work, the own model learnt from {own.Rows.Length} of {split.Training.Length} training rows.";
+            yield return $"To bound the work, the own model learnt from {own.Rows.Length} of {split.Training.Length} rows.";
         }
     }
 
@@ -132,7 +133,8 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
 
         HeldOut Predict(SiteModelKind kind) => rows.Predict(Load(kind), split.Test);
         return new(
-            Predict(SiteModelKind.Own), Predict(SiteModelKind.Global), Predict(SiteModelKind.Combined), split.NumberPeople(split.Test));
+            Predict(SiteModelKind.Own), Predict(SiteModelKind.Global), Predict(SiteModelKind.Combined),
+            split.NumberPeople(split.Test));
     }
 
     private Trial? PredictOutOfFold()
@@ -143,10 +145,13 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
         }
 
         OutputLink link = _classes > 0 ? OutputLink.CreateSoftmax(own.Classes.Length) : rows.Model.Link;
-        double[] global = rows.CentreMargins(own.Validated, own.Classes), outcomes = rows.CodeOutcomes(own.Validated, own.Classes);
-        HeldOut Predict(double[] margins) => ModelRows.Pair(TrainedFolds.TargetOf(own.Classes.Length), link.Apply([.. margins]), outcomes);
+        double[] global = rows.CentreMargins(own.Validated, own.Classes);
+        double[] outcomes = rows.CodeOutcomes(own.Validated, own.Classes);
+        HeldOut Predict(double[] margins) =>
+            ModelRows.Pair(TrainedFolds.TargetOf(own.Classes.Length), link.Apply([.. margins]), outcomes);
         return new(
-            Predict(own.OutOfFold), Predict(global), Predict(blend.Apply(global, own.OutOfFold)), split.NumberPeople(own.Validated));
+            Predict(own.OutOfFold), Predict(global), Predict(blend.Apply(global, own.OutOfFold)),
+            split.NumberPeople(own.Validated));
     }
 
     /// <summary>The three models' predictions for the same rows.</summary>

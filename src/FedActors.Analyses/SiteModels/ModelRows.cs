@@ -42,10 +42,7 @@ internal sealed class ModelRows
     })];
 
     /// <summary>Identifies each row by its label and the model's columns, so that other columns may come and go.</summary>
-    public ulong[] Fingerprints => field ??= RowFingerprints.Number([.. Enumerable.Range(0, _all.Count).Select(row =>
-        RowFingerprints.Hash(
-            string.Join('\n', _all.Written[row]),
-            RowFingerprints.Hash(MemoryMarshal.Cast<double, char>((ReadOnlySpan<double>)[.. _all.GetValues(row), _all.Truths[row]]))))]);
+    public ulong[] Fingerprints => field ??= RowFingerprints.Number([.. Enumerable.Range(0, _all.Count).Select(HashRow)]);
 
     public PredictionTarget Target => TrainedFolds.TargetOf(Model.Schema.Label.Classes.Count);
 
@@ -71,8 +68,19 @@ internal sealed class ModelRows
         Pair(Target, [.. Divide(rows).SelectMany(model.Score)], Array.ConvertAll(rows, row => Outcomes[row]));
 
     /// <param name="scores">For each row, a number or the probability of every class.</param>
-    public static HeldOut Pair(PredictionTarget target, double[] scores, double[] outcomes) => HeldOut.Of(target,
-        [new Predicted(target.Kind == PredictionKind.Probability ? [.. scores.Where((_, at) => at % 2 == 1)] : scores, outcomes)]);
+    public static HeldOut Pair(PredictionTarget target, double[] scores, double[] outcomes)
+    {
+        double[] values = target.Kind == PredictionKind.Probability ? [.. scores.Where((_, at) => at % 2 == 1)] : scores;
+        return HeldOut.Of(target, [new Predicted(values, outcomes)]);
+    }
+
+    /// <summary>Sites store these hashes, so the function must not change.</summary>
+    private ulong HashRow(int row)
+    {
+        ReadOnlySpan<double> values = [.. _all.GetValues(row), _all.Truths[row]];
+        ulong ofTexts = RowFingerprints.Hash(string.Join('\n', _all.Written[row]));
+        return RowFingerprints.Hash(MemoryMarshal.Cast<double, char>(values), ofTexts);
+    }
 
     private IEnumerable<InputBlock> Divide(IEnumerable<int> rows) => rows.Chunk(BlockRows).Select(Select);
 }

@@ -18,7 +18,9 @@ internal sealed record OwnFit(AutoModelFile File, int[] Rows, int[] Classes, int
     /// <summary>The centred margins of <see cref="Validated"/> from the final model.</summary>
     public required double[] InSample { get; init; }
 
-    /// <summary>What the model has learnt for each of <see cref="Rows"/>: a capped number, or a position in its classes.</summary>
+    /// <summary>
+    /// What the model has learnt for each of <see cref="Rows"/>: a capped number, or a position in its classes.
+    /// </summary>
     public required double[] Labels { get; init; }
 
     public required bool IsSampled { get; init; }
@@ -28,7 +30,7 @@ internal sealed record OwnFit(AutoModelFile File, int[] Rows, int[] Classes, int
 /// <param name="growsTrees">False for a linear global model, so that the combination stays additive.</param>
 internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees)
 {
-    private const int PeopleMin = 20, PeopleOfClassMin = 3, FenceRanges = 10;
+    private const int PeopleMin = 20, PeopleOfClassMin = 3;
 
     // The work is rows times columns times outputs. A text counts as this many columns.
     private const int WorkMax = 1_000_000, TextColumns = 20, SampleMin = 1000;
@@ -46,7 +48,7 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
         var file = new AutoModelFile(problem.PlanOf(end.Setup), problem.Load(end.Model, ContestJson.Default.PlannedModel), []);
 
         (List<int> validated, List<double> margins) = ([], []);
-        ContestRows folds = problem.ReadRows(file.Plan, data);
+        ContestRows folds = problem.RowsOf(problem.AskWithPlan(end.Stage, end.Setup), data);
         foreach (int fold in end.Setup.Folds.Select(each => each.Fold))
         {
             int[] held = [.. folds.SelectValidation(fold).Select(row => used[row]).Except(validated)];
@@ -58,18 +60,9 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
         return new(file, used, classes, [.. validated], centre.Apply([.. margins]))
         {
             InSample = validated is [] ? [] : centre.Apply(ComputeMargins(file, [.. validated])),
-            Labels = data.ArrayOf(_label.Name),
+            Labels = folds.Labels,
             IsSampled = sample.Length < split.Training.Length,
         };
-    }
-
-    /// <summary>One mistyped label must not move every prediction. The fence is so wide that a long tail stays inside.</summary>
-    private static double[] CapLabels(double[] labels)
-    {
-        double[] sorted = [.. labels.Order()];
-        (double low, double high) = (sorted[PeopleOfClassMin - 1], sorted[^PeopleOfClassMin]);
-        double reach = high > low ? FenceRanges * (high - low) : double.PositiveInfinity;
-        return Array.ConvertAll(labels, label => label < low - reach || label > high + reach ? Math.Clamp(label, low, high) : label);
     }
 
     private double[] ComputeMargins(AutoModelFile file, int[] chosen) =>
@@ -87,7 +80,8 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
     {
         if (split.CountPeople(sample) is < PeopleMin and var people)
         {
-            throw new AnalysisException($"this site has too few training rows ({people} of the {PeopleMin} {split.People.Unit} needed)");
+            throw new AnalysisException(
+                $"this site has too few training rows ({people} of the {PeopleMin} {split.People.Unit} needed)");
         }
 
         if (sample.All(row => rows.Outcomes[row] == rows.Outcomes[sample[0]]))
@@ -103,7 +97,7 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
         int[] classes = [.. sample.GroupBy(row => (int)rows.Outcomes[row])
             .Where(same => split.CountPeople(same) >= PeopleOfClassMin).Select(same => same.Key).Order()];
         return classes.Length > 1 ? classes : throw new AnalysisException(
-            $"this site has too few training rows of a second class (two classes need {PeopleOfClassMin} {split.People.Unit} each)");
+            $"this site has too few training rows of a second class (it needs {PeopleOfClassMin} {split.People.Unit})");
     }
 
     private ContestProblem CreateProblem(int[] classes)
@@ -124,7 +118,7 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
                 _ => LabelKind.Number,
             },
         };
-        return new ContestProblem(options, new Study(columns, Sites: [""]) { SharesHoldOut = true });
+        return new ContestProblem(options, new Study(columns, Sites: [""]) { SharesHoldOut = true, ProtectsEdges = true });
     }
 
     private SiteData CreateData(int[] used, int[] classes)
@@ -134,7 +128,7 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
             .ToDictionary(column => column.Item, column => block.Written.Select(cells => cells[column.Index]).ToArray());
         Dictionary<string, double[]> columns = _global.Schema.Columns.Select((column, at) => (column.Name, block.CopyColumn(at)))
             .Concat(texts.Select(text => (text.Key, FreeText.NumberKeys(text.Value)))).ToDictionary();
-        columns[_label.Name] = CapLabels(rows.CodeOutcomes(used, classes));
+        columns[_label.Name] = rows.CodeOutcomes(used, classes);
         columns[Study.GroupColumn] = [.. split.NumberPeople(used)];
         return new SiteData(used.Length, columns)
         {

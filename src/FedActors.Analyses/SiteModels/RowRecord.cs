@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.SiteModels;
 
-/// <summary>What a site remembers of a run's rows. It is kept apart from the model, whose file is handed to applications.</summary>
+/// <summary>
+/// What a site remembers of a run's rows. It is kept apart from the model, whose file is handed to applications.
+/// </summary>
 /// <param name="Trained">The <see cref="ModelRows.Fingerprints"/> of the rows that a model may have learnt from.</param>
 /// <param name="Unused">Those of the other rows.</param>
 /// <param name="Columns">One for each of <see cref="ModelRows.ListColumns"/>.</param>
@@ -43,7 +45,8 @@ internal sealed record RowRecord(ulong[] Trained, ulong[] Unused, ColumnDrift[] 
             from each in rows.ListColumns().Zip(Columns)
             let column = each.First.Column
             where column.Kind != ColumnKind.Date
-            let change = each.Second.FindChange(column, Array.ConvertAll(later, row => each.First.Values[row]), people.RowsTypical)
+            let change =
+                each.Second.FindChange(column, Array.ConvertAll(later, row => each.First.Values[row]), people.RowsTypical)
             where change is not null
             select (column.Name, change);
         return (added.Length, [.. changes]);

@@ -39,7 +39,8 @@ internal sealed class SiteModelBuilder
     {
         try
         {
-            var rows = new ModelRows(SavedModel.FromBytes(global, "the global model").Load(), own.Source.Table, own, cancellation);
+            var rows =
+                new ModelRows(SavedModel.FromBytes(global, "the global model").Load(), own.Source.Table, own, cancellation);
             RowSplit split = FindObstacle(rows.Model) is null
                 ? RowSplit.Create(own, rows)
                 : new(Training: [], Test: [], own.Source.PeopleOf(own.Lines), Times: null);
@@ -70,7 +71,8 @@ internal sealed class SiteModelBuilder
             bool isLinear = rows.Model.Parts is [FormulaTerms or DenseLayers { IsLinear: true }];
             OwnFit fit = new OwnContest(rows, split, growsTrees: !isLinear).Fit(cancellation);
             var file = new SiteModelFile(own.Site, global, fit.File, new BlendChoice(rows, split, fit).Choose());
-            var review = new JoiningReview(rows, split, fit, file.Blend) { IsConstrained = Sets("increasing") || Sets("decreasing") };
+            var review =
+                new JoiningReview(rows, split, fit, file.Blend) { IsConstrained = Sets("increasing") || Sets("decreasing") };
             AnalysisResult result = review.Assess();
             string[] warnings = [.. result.Warnings!, .. ListWarnings()];
             var made = new SiteModel(global, result with { Warnings = warnings is [] ? null : warnings })

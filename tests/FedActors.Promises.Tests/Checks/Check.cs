@@ -72,6 +72,8 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
             new("export", "Exports to ONNX", UseChecks.Exports, Exemption.TorchNetwork, Exemption.NeedsHistory),
             new("rescore", "Can be scored at the sites later", UseChecks.IsScoredAtSites),
             new("take-home", "Reaches every site that trained it", UseChecks.ReachesSites),
+            new("site-model", "Combines with a site's own model, and keeps these uses", UseChecks.AdaptsToSite,
+                Exemption.TorchNetwork, Exemption.NoSiteLevel),
         ]),
     ];
 

@@ -12,6 +12,10 @@ internal sealed record Exemption(Predicate<Kind> Covers, string Reason)
     public static readonly Exemption NoTestRows = new(
         kind => kind is FormulaKind, "An analysis must equal R on all stated rows, so it holds none out.");
 
+    public static readonly Exemption NoSiteLevel = new(
+        kind => kind is ForecastKind or CoxKind,
+        "A forecast starts from the site's own series, and a site's level of risk cancels out of a relative hazard.");
+
     public static readonly Exemption NoLoop = new(kind => kind is not LoopKind, "The model has no TorchSharp loop of yours.");
 
     public static readonly Exemption OwnSplit = new(

@@ -12,11 +12,10 @@ internal static class UseChecks
 
     private static readonly Memo<PredictionFile> Predicted = new();
 
-    public static void PredictsAlike(Kind kind, int seed)
-    {
-        Trial trial = Train(kind, seed);
+    public static void PredictsAlike(Kind kind, int seed) => PredictsAlike(kind, Train(kind, seed));
+
+    public static void PredictsAlike(Kind kind, Trial trial) =>
         RequireEqual("predict", Predict(kind, trial).Predictions, trial.Predictions);
-    }
 
     public static void ScoresItsOwnType(Kind kind, int seed)
     {
@@ -35,9 +34,10 @@ internal static class UseChecks
         }
     }
 
-    public static void WarnsOfShift(Kind kind, int seed)
+    public static void WarnsOfShift(Kind kind, int seed) => WarnsOfShift(kind, Train(kind, seed));
+
+    public static void WarnsOfShift(Kind kind, Trial trial)
     {
-        Trial trial = Train(kind, seed);
         Problem shifted =
             trial.Problem.ChangeSites("shifted", site => site.Change(row => FindingChecks.ConvertUnit(trial.Problem, row)));
         string column = FindingChecks.NameConverted(shifted);
@@ -49,15 +49,37 @@ internal static class UseChecks
     }
 
     /// <summary>The parts of an explanation add up to the prediction, or to its log odds.</summary>
-    public static void Explains(Kind kind, int seed)
+    public static void Explains(Kind kind, int seed) => Explains(kind, Train(kind, seed));
+
+    public static void Explains(Kind kind, Trial trial)
     {
-        Trial trial = Train(kind, seed);
         var file = new PredictionFile(kind, trial.ModelFile, trial.Problem, "--explain");
         double[][] parts =
             file.Read(file.Header.Where(name => name == "bias" || name.StartsWith("SHAP(", StringComparison.Ordinal)));
         double[] Link(double sum) =>
             trial.Problem.Target == Target.Class ? [1 / (1 + Math.Exp(sum)), 1 / (1 + Math.Exp(-sum))] : [sum];
         RequireEqual("the explanation", [.. parts.Select(row => Link(row.Sum()))], trial.Predictions);
+    }
+
+    public static void AdaptsToSite(Kind kind, int seed)
+    {
+        Trial Adapt(Shape shape)
+        {
+            var global = Trial.Run(kind, kind.Draw(shape, seed));
+            SiteModelResult site = global.Result.GetSiteModel(global.Problem.Sites[0].Name);
+            Promise.Require(site.Reason is null, Reason.NoModel, $"{global}: {site.Reason}");
+            return new Trial($"a site's {global}", kind, global.Problem, new RunResult("site", site.Model));
+        }
+
+        Trial ordinary = Adapt(Shape.Ordinary), amounts = Adapt(Shape.LongTail);
+        PredictsAlike(kind, ordinary);
+        WarnsOfShift(kind, ordinary);
+        Explains(kind, ordinary);
+        Explains(kind, amounts);
+        RequireSameInOnnx(amounts);
+        RequireSameInOnnx(kind is FormulaKind ? ordinary : Adapt(Shape.UnlikeSites));
+        string shown = Command.Run("model", "show", ordinary.ModelFile).RequireSuccess(Reason.Refused).Output;
+        Promise.Require(shown.Contains("No privacy guarantee", StringComparison.Ordinal), Reason.NotNamed, shown);
     }
 
     public static void Exports(Kind kind, int seed) => RequireSameInOnnx(Train(kind, seed));

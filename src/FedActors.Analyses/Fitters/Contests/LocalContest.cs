@@ -21,7 +21,8 @@ internal static class LocalContest
             {
                 Comparing finalists => finalists,
                 RefittingLinear refit =>
-                    new Comparing(refit.Setup, refit.Paths[0].Link, new(refit.Ranking, refit.FoldWeights, Weights: ""), Trees: []),
+                    new Comparing(
+                        refit.Setup, refit.Paths[0].Link, new(refit.Ranking, refit.FoldWeights, Weights: ""), Trees: []),
                 _ => folds,
             };
             SumLayout layout = contest.Layout(query);

@@ -15,15 +15,16 @@ internal static class BlendedModels
         MarginMap restore = MarginMap.Restore(margins, classes), replaced = MarginMap.Centre(margins, classes).Append(restore);
         MarginMap added = MarginMap.Centre(own.Link.Margins, [.. Enumerable.Range(0, classes.Length)]).Append(restore);
         var ofOwn = MarginMap.Create(added.Inputs, margins, (from, to) => blend.OwnWeight * added[from, to]);
-        var ofGlobal =
-            MarginMap.Create(margins, margins, (from, to) => (from == to ? 1 : 0) + ((blend.GlobalWeight - 1.0) * replaced[from, to]));
+        var ofGlobal = MarginMap.Create(
+            margins, margins, (from, to) => (from == to ? 1 : 0) + ((blend.GlobalWeight - 1.0) * replaced[from, to]));
         double RuleOut(int margin) => margins == 1 || classes.Contains(margin) ? 0 : Math.Log(LabelCensus.EmptyClassShare);
         IModelPart[] parts = blend.IsAlone
             ? [new Member(own, ofOwn, [.. Enumerable.Range(0, margins).Select(RuleOut)])]
             : [new Member(own, ofOwn, restore.Apply([.. blend.Offsets])), new Member(global, ofGlobal, new double[margins])];
         return global with
         {
-            Card = global.Card with { Privacy = null }, Features = new SharedFeatures(global.Features, own.Features), Parts = parts,
+            Card = global.Card with { Privacy = null },
+            Features = new SharedFeatures(global.Features, own.Features), Parts = parts,
         };
     }
 

@@ -3,7 +3,9 @@ using FedActors.Analyses.SavedModels.TreeFiles;
 
 namespace FedActors.Analyses.SavedModels.Blended;
 
-/// <summary>A site's model as a safetensors file: the tensors and notes of two model files under prefixes, and their blend.</summary>
+/// <summary>
+/// A site's model as a safetensors file: the tensors and notes of two model files under prefixes, and their blend.
+/// </summary>
 /// <param name="Global">The federation's model file.</param>
 internal sealed record SiteModelFile(string Site, byte[] Global, AutoModelFile Own, Blend Blend)
 {
@@ -35,7 +37,8 @@ internal sealed record SiteModelFile(string Site, byte[] Global, AutoModelFile O
     {
         if (file.Notes!.GetValueOrDefault(TreeModelFile.Note) != Version)
         {
-            throw new MalformedInputException(source, $"this release reads site models of format {Version} only. Upgrade FedActors.");
+            throw new MalformedInputException(
+                source, $"this release reads site models of format {Version} only. Upgrade FedActors.");
         }
 
         using var content = new MemoryStream(Extract(file, OwnPrefix));
@@ -70,7 +73,8 @@ internal sealed record SiteModelFile(string Site, byte[] Global, AutoModelFile O
     public byte[] ToBytes(ModelCard card)
     {
         float[] blend = [Blend.GlobalWeight, Blend.OwnWeight, .. Blend.Offsets];
-        List<StoredTensor> tensors = [.. TensorFile.Of(new ModelVector(ModelShape.Flat(blend.Length, BlendTensor), blend)).Tensors];
+        List<StoredTensor> tensors =
+            [.. TensorFile.Of(new ModelVector(ModelShape.Flat(blend.Length, BlendTensor), blend)).Tensors];
         Dictionary<string, string> notes =
             new((card with { Privacy = null, Architecture = null }).ToNotes().Concat(Marks)) { [TreeModelFile.Note] = Version };
         foreach ((string prefix, byte[] content) in new[] { (GlobalPrefix, Global), (OwnPrefix, Own.ToBytes()) })

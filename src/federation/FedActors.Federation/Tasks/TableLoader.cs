@@ -58,7 +58,8 @@ internal static class TableLoader
 
         int[] GroupsOf(int[] held) => Array.ConvertAll(held, row => rows.Groups![row]);
         bool isTested = csv.TestShare > 0 || options.Partition.TestShare > 0;
-        var loaded = new SiteExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
+        var loaded = new SiteExamples([.. trained.Select(RowsOf)],
+            RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
         {
             Schema = schema.Deriving(options.Data.Request.Derive),
             Groups = rows.Groups is { } groups ? [.. trained.Select(held => Array.ConvertAll(held, row => groups[row]))] : null,

@@ -203,7 +203,9 @@ internal sealed class SiteRows : IDisposable
         }
     }
 
-    /// <summary>Keeps the rows readable after <see cref="Dispose"/>. The garbage collector then releases their snapshot.</summary>
+    /// <summary>
+    /// Keeps the rows readable after <see cref="Dispose"/>. The garbage collector then releases their snapshot.
+    /// </summary>
     public SiteRows Retain()
     {
         _source.IsRetained = true;

@@ -1,0 +1,171 @@
+using FedActors.Analyses.Results;
+using FedActors.Analyses.SiteModels;
+using FedActors.Data.Sources;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FedActors.Promises.Tests;
+
+/// <summary>What a site's own rows add to the global model. The common check <c>site-model</c> covers the file's uses.</summary>
+public sealed class SiteModelTests
+{
+    private static readonly Job Stays = Job.Regress("Days", ModelType.Auto).With("model.candidates", (string[])["linear"]);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(300, 4, 1)]
+    [InlineData(300, 0, -1)]
+    [InlineData(40, 4, 1)]
+    public void An_unlike_site_comes_close_to_the_truth_and_is_told_that_the_global_model_is_worse(int rows, int level, int slope)
+    {
+        SiteModelResult site = Train(Stays, Draw(1, rows, level, slope)).GetSiteModel("own", Token);
+
+        Assert.InRange(Measure(site.Model, Draw(2, 2000, level, slope)), 0.9, 1 + (8.0 / rows) + 0.02);
+        Assert.Matches("^Use the combined model.*own model predicts its rows better", site.Assessment.Method);
+    }
+
+    [Fact]
+    public void Small_alike_sites_stay_close_to_the_federation()
+    {
+        Site[] sites = [.. Enumerable.Range(0, 12).Select(at => Site.From($"s{at}", Draw(at, 23 + (5 * at))))];
+        RunResult result = Run(Stays, sites);
+
+        Stay[] fresh = Draw(99, 1000);
+        double combined = sites.Average(site => Measure(result.GetSiteModel(site.Name, Token).Model, fresh));
+        Assert.InRange(combined / Measure(result.Model, fresh), 0.99, 1.01);
+    }
+
+    [Fact]
+    public void Test_labels_do_not_change_the_combined_model()
+    {
+        Stay[] rows = Draw(1, 300, level: 2);
+        byte[] global = Save(Train(Stays, rows).Model);
+        bool[] isTest = TestSplit.ByPosition(rows.Length, 0.1, seed: 1);
+
+        SiteModel first = Build(global, rows);
+        SiteModel second = Build(global, [.. rows.Select((row, at) => isTest[at] ? row with { Days = -50 } : row)]);
+
+        Assert.Equal(Assert.IsType<byte[]>(first.Combined), second.Combined);
+        Assert.True(second.Result.Statistics!["squaredErrorCombined"] > 100 * first.Result.Statistics!["squaredErrorCombined"]);
+    }
+
+    [Fact]
+    public void One_mistyped_label_does_not_ruin_a_sites_model()
+    {
+        Stay[] rows = Draw(1, 300);
+        rows[0] = rows[0] with { Days = 1e6 };
+
+        Assert.InRange(Measure(Train(Stays, rows).GetSiteModel("own", Token).Model, Draw(2, 1000)), 0.9, 1.1);
+    }
+
+    [Fact]
+    public void A_site_keeps_a_class_that_it_lacks_or_is_told_why_it_has_the_global_model()
+    {
+        static Graded[] Grade(int seed, int rows, string kept = "abc") =>
+        [
+            .. Draw(seed, rows).Select(row => new Graded(row.Days + row.Dose, $"{"abc"[(int)Math.Clamp(row.Days + 1.5, 0, 2)]}"))
+                .Where(row => kept.Contains(row.Grade, StringComparison.Ordinal)),
+        ];
+        RunResult result = Run(
+            Job.Classify("Grade", ModelType.Auto).With("model.candidates", (string[])["linear"]), Site.From("all", Grade(1, 900)),
+            Site.From("two", Grade(2, 400, "bc")), Site.From("one", Grade(3, 200, "c")), Site.From("few", Grade(4, 15)));
+
+        int Find(FederatedModel model) => model.PredictAll(Grade(5, 900, "a")).Count(answer => answer.Class == "a");
+        SiteModelResult lacking = result.GetSiteModel("two", Token);
+        Assert.Equal(0, Find(lacking.Own!));
+        Assert.InRange((double)Find(lacking.Recommended) / Find(result.Model), 0.9, 1.1);
+        Assert.Contains("one class", result.GetSiteModel("one", Token).Reason, StringComparison.Ordinal);
+        Assert.Contains("too few training rows", result.GetSiteModel("few", Token).Reason, StringComparison.Ordinal);
+        Assert.Same(result.Model, result.GetSiteModel("few", Token).Model);
+        Assert.Throws<ArgumentException>(() => result.GetSiteModel("none", Token));
+    }
+
+    [Fact]
+    public void A_later_model_is_compared_on_rows_that_neither_has_seen_and_drift_is_named()
+    {
+        Stay[] rows = Draw(1, 400);
+        byte[] global = Save(Train(Stays, rows).Model);
+        SiteModel first = Build(global, rows);
+        var earlier = new EarlierSiteModel("march", first.Recommended, first.RowRecord);
+        EarlierComparison Compare(Stay[] added) => Build(global, [.. rows, .. added], earlier).Result.Assessment!.Earlier!;
+
+        Assert.All([3, 10, 30, 100, 400], count => Assert.Empty(Compare(Draw(count, count)).DriftedColumns));
+        Assert.Equal(["Dose"], Compare([.. Draw(2, 50).Select(row => row with { Dose = row.Dose + 1.5 })]).DriftedColumns);
+        Assert.True(Compare(Draw(2, 800, level: 3)) is { Rows: 120, ShouldSwitch: true, DriftedColumns: ["Days"] });
+
+        // Most of a larger share of test rows have trained the earlier model.
+        int unseen = TestSplit.ByPosition(400, 0.1, 1).Zip(TestSplit.ByPosition(400, 0.5, 1)).Count(row => row is (true, true));
+        byte[] redrawn = Save(Train(Stays.With("data.test-share", 0.5), rows).Model);
+        Assert.Equal(unseen, Build(redrawn, rows, earlier, 0.5).Result.Assessment!.Earlier!.Rows);
+        Assert.Matches(
+            "there are 0 rows that neither", Build(redrawn, rows, earlier with { RowRecord = null }, 0.5).Result.Method);
+
+        AnalysisResult Follow(string formula) =>
+            Build(Save(Train(Job.Glm(formula, GlmFamily.Gaussian), rows).Model), rows, earlier).Result;
+        Assert.Matches("that one predicts \"Days\"", Follow("Dose ~ Age + site").Method);
+        Assert.Contains("The columns differ from run march: Dose is no longer read.", Follow("Days ~ Age").Warnings!);
+    }
+
+    [Theory]
+    [InlineData("model.kind = trees, model.trees.count = 3")]
+    [InlineData("model.kind = linear, run { rounds = 2, cohort = 2 }")]
+    public void Run_writes_the_same_files_on_any_number_of_threads_and_no_run_takes_them(string model)
+    {
+        string file = Scratch.CreatePath("run.conf"), folder = Path.GetDirectoryName(file)!;
+        File.WriteAllLines($"{folder}/rows.csv",
+            Draw(1, 200).Select((row, at) => $"{(at % 2 == 0 ? "a" : "../b")},{row.Age},{row.Days}").Prepend("ward,age,days"));
+        File.WriteAllText(file, $$"""
+            {{model}}, partition.kind = natural
+            data { source = csv, centres = 2, label = days, regression = true, csv { file = rows.csv, key = ward } }
+            """);
+        Command Start(params string[] more) => Command.Run(["run", file, "--out", Scratch.CreatePath("out"), .. more]);
+
+        Start("--threads", "1", "--site-models", $"{folder}/1").RequireSuccess(Reason.Refused);
+        Start("--threads", "3", "--site-models", $"{folder}/3").RequireSuccess(Reason.Refused);
+
+        Assert.Equal(File.ReadAllBytes($"{folder}/1/..%2Fb.safetensors"), File.ReadAllBytes($"{folder}/3/..%2Fb.safetensors"));
+        Assert.All(["run.rounds=0", "name=next"], setting => Assert.Matches(
+            @"must\s+not\s+leave", Start("--set", $"model.from={folder}/1/a.safetensors", "--set", setting).Errors));
+    }
+
+    /// <summary>The best possible RMSE is 1.</summary>
+    private static Stay[] Draw(int seed, int rows, int level = 0, int slope = 1)
+    {
+        Random random = Draws.Start(seed, "stays");
+        double Normal() => Math.Round(Enumerable.Range(0, 12).Sum(_ => random.NextDouble()) - 6, 2);
+        return [.. Enumerable.Range(0, rows)
+            .Select(_ => Normal()).Select(age => new Stay(age, Normal(), level + (slope * age) + Normal()))];
+    }
+
+    private static double Measure(FederatedModel model, Stay[] rows) =>
+        Math.Sqrt(model.PredictAll(rows).Zip(rows, (answer, row) => Math.Pow(answer.Scores[0] - row.Days, 2)).Average());
+
+    private static RunResult Train(Job job, Stay[] own) => Run(job, Site.From("own", own), Site.From("other", Draw(77, 900)));
+
+    private static RunResult Run(Job job, params Site[] sites) =>
+        new LocalFederation(sites) { Logger = NullLogger.Instance }.RunAsync(job, Token).GetAwaiter().GetResult();
+
+    private static byte[] Save(FederatedModel model)
+    {
+        using var file = new MemoryStream();
+        model.Save(file);
+        return file.ToArray();
+    }
+
+    private static SiteModel Build(byte[] global, Stay[] rows, EarlierSiteModel? earlier = null, double testShare = 0.1)
+    {
+        string file = Scratch.CreatePath("rows.csv");
+        File.WriteAllLines(file, rows.Select(row => $"{row.Age},{row.Dose},{row.Days}").Prepend("Age,Dose,Days"));
+        var data = new DataOptions
+        {
+            Source = DataSource.Csv, Split = SplitKind.Shared, Csv = new() { File = file, TestShare = testShare },
+        };
+        using var source = Data.Sources.SiteRows.OpenLocalForStudy(data, directory: null, columns: []);
+        var builder = new SiteModelBuilder { Earlier = earlier is null ? [] : [earlier] };
+        return builder.Build(global, OwnRows.FromRounds("own", source, seed: 1), Token);
+    }
+
+    private sealed record Stay(double Age, double Dose, double Days);
+
+    private sealed record Graded(double Marker, string Grade);
+}
