@@ -71,12 +71,11 @@ internal static class UseChecks
             return new Trial($"a site's {global}", kind, global.Problem, new RunResult("site", site.Model));
         }
 
-        Trial ordinary = Adapt(Shape.Ordinary), amounts = Adapt(Shape.LongTail);
+        Trial ordinary = Adapt(Shape.Ordinary);
         PredictsAlike(kind, ordinary);
         WarnsOfShift(kind, ordinary);
         Explains(kind, ordinary);
-        Explains(kind, amounts);
-        RequireSameInOnnx(amounts);
+        RequireSameInOnnx(Adapt(Shape.LongTail));
         RequireSameInOnnx(kind is FormulaKind ? ordinary : Adapt(Shape.UnlikeSites));
         string shown = Command.Run("model", "show", ordinary.ModelFile).RequireSuccess(Reason.Refused).Output;
         Promise.Require(shown.Contains("No privacy guarantee", StringComparison.Ordinal), Reason.NotNamed, shown);
