@@ -32,7 +32,7 @@ public sealed class TakeHomeTests
         Func<double[], double> alone = FitLeastSquares(own);
         Assert.InRange(fresh.Sum(row => Math.Pow(Predict(row) - row[^1], 2)), 0, fresh.Sum(row => Math.Pow(alone(row) - row[^1], 2)));
         Assert.Contains("(the combined model)", east.Ask("site", "results").Output, StringComparison.Ordinal);
-        Assert.Contains("final model", east.Ask("site", "log").Output, StringComparison.Ordinal);
+        Assert.Contains("final model", File.ReadAllText($"{east.Models}/../site-log.jsonl"), StringComparison.Ordinal);
         east.Ask("model", "export", "--to", $"{_folder}/east.onnx").RequireSuccess(Reason.Refused);
 
         byte[] before = File.ReadAllBytes($"{east.Models}/first/model.safetensors");

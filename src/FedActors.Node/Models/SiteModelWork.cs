@@ -24,7 +24,7 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
         using SiteRows source = OpenRows(card);
         OwnRows rows = FindSides(source, card);
         byte[] global = TreeCovers.Fill(DurableFile.ReadAllBytes(folder.GlobalFile), rows, cancellation);
-        var builder = new SiteModelBuilder { Study = _record.Study, Earlier = ListEarlier() };
+        var builder = new SiteModelBuilder { Study = _record.Study, WeighsClasses = _record.WeighsClasses, Earlier = ListEarlier() };
         SiteModel built = builder.Build(global, rows, cancellation);
         cancellation.ThrowIfCancellationRequested();
         return folder.Complete(built with { Result = built.Result with { Name = NameResult() } });
