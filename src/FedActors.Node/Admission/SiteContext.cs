@@ -24,7 +24,8 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
     public void LogResult(string run, AnalysisResult result, ILogger log)
     {
         string finding = string.Join(' ', (result.Warnings ?? []).Prepend(result.Method));
-        string text = $"{result.Title}: {finding} This result is not sent to the seed nodes; `fedactors site "
+        string heading = result.Title.EndsWith('?') ? result.Title : $"{result.Title}:";
+        string text = $"{heading} {finding} This result is not sent to the seed nodes; `fedactors site "
             + $"results --kit {Path.GetFullPath(Options.Kit)}` shows the details";
         log.Event(LogLevel.Information, "private-result", SafeText.Line(text), ("run", run));
     }
