@@ -49,6 +49,20 @@ public sealed class SiteModelTests
         Assert.True(second.Result.Statistics!["squaredErrorCombined"] > 100 * first.Result.Statistics!["squaredErrorCombined"]);
     }
 
+    [Theory]
+    [InlineData(ModelType.Trees, "data.split", "stable")]
+    [InlineData(ModelType.Trees, "data.split", "shared")]
+    [InlineData(ModelType.Trees, "data.time-column", "Dose")]
+    [InlineData(ModelType.Linear, "data.split", "stable")]
+    public void A_site_is_assessed_on_the_test_rows_of_its_run(ModelType model, string setting, string value)
+    {
+        Job job = Job.Regress("Days", model).With(setting, value) with { Rounds = 2 };
+        RunResult result = Run(job, Site.From("own", Draw(1, 300)));
+
+        double squaredError = result.GetSiteModel("own", Token).Assessment.Statistics!["squaredErrorFederated"];
+        Assert.Equal(result.Scores["rmse"].Value, Math.Sqrt(squaredError), tolerance: 1e-3);
+    }
+
     [Fact]
     public void One_mistyped_label_does_not_ruin_a_sites_model()
     {

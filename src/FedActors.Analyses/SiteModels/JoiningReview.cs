@@ -96,7 +96,8 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
             }
         }
 
-        return (SiteModelKind.Combined, $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %.");
+        return (SiteModelKind.Combined,
+            $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %, after shifting it to this site's level.");
     }
 
     private IEnumerable<string> ListWarnings(Trial? tested, Trial? validated)

@@ -1,4 +1,6 @@
+using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.Privacy;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.SiteModels;
 
@@ -38,5 +40,28 @@ internal sealed record OwnRows(string Site, SiteRows Source, long[] Lines, Side[
             _ => lines.Select(_ => Side.Training),
         };
         return new(site, source, lines, [.. sides]) { HoldsOutLatest = source.TimeColumn is not null };
+    }
+
+    /// <summary>Without <see cref="Study.SharesHoldOut"/>, trees and contests draw test rows from the agreed columns.</summary>
+    /// <param name="table">The table of <see cref="FromStudy"/>.</param>
+    public OwnRows FollowSplit(StudyTable table, Study study)
+    {
+        if (table.Sides is null || study is not { SharesHoldOut: false, Label: { } label })
+        {
+            return this;
+        }
+
+        try
+        {
+            var coded = new CodedRows(table, study, new StudySite(Site));
+            var options = new TreeOptions(label, study.Column(label).Levels is null) { TestShare = table.TestShare };
+            HashSet<int> test = [.. TrainingRows.Of(new(options, study), coded.Data).HeldOut.Select(row => coded.Positions[row])];
+            return this with { Sides = [.. table.CompleteRows.Select(row => test.Contains(row) ? Side.Test : Side.Training)] };
+        }
+        catch (DisclosureException)
+        {
+            // The run has refused a site whose columns do not fit, so the model has seen none of its rows.
+            return this;
+        }
     }
 }

@@ -46,7 +46,7 @@ internal sealed class CodedRows
         }
 
         HasErrors = study.Columns.Where((column, i) => IsUnlisted[i] && !ToleratesUnlisted(study, column)).Any();
-        int[] rows = StudyTable.CompleteAmong(required.Distinct().Concat(table.Terms), table.AllRows);
+        int[] rows = Positions = StudyTable.CompleteAmong(required.Distinct().Concat(table.Terms), table.AllRows);
         Dictionary<string, double[]> columns = study.Columns.Index().ToDictionary(
             each => each.Item.Name, each =>
                 rows.Length == table.AllRows ? coded[each.Index] : Array.ConvertAll(rows, row => coded[each.Index][row]));
@@ -75,6 +75,9 @@ internal sealed class CodedRows
 
     /// <summary>The rows that have a value in every required column.</summary>
     public SiteData Data { get; }
+
+    /// <summary>The positions of those rows in the table.</summary>
+    public int[] Positions { get; }
 
     public long Incomplete { get; }
 

@@ -108,7 +108,10 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         var stored = new StoredStudy(estimates, CompleteFacts(CollectFacts(file, outcome.End, bytes), estimates));
         StudyPlan plan = options.Study;
         bool hasModel = StudyModels.Find(estimates) is not null || FittedModelFile.Models(plan, estimates, run: null) is [_];
-        SiteModels = hasModel && file.Rows is not [] ? new(options, WriteModel(stored, options), file.Rows) : null;
+        if (hasModel && file.ListRows(estimates.Study) is [_, ..] rows)
+        {
+            SiteModels = new LocalSiteModels(options, WriteModel(stored, options), rows);
+        }
 
         // The output of a private run has no figures outside its guarantee, and an analysis has no test rows.
         bool compares = plan.ComparesOnTestRows() && plan.Privacy is null && options.Data.TestShare > 0;

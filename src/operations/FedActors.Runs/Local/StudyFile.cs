@@ -53,7 +53,8 @@ internal sealed class StudyFile
     public List<string> SiteNames => [.. _sites.Sites.Select(each => each.Site)];
 
     /// <inheritdoc cref="LocalTables.Rows"/>
-    public IReadOnlyList<OwnRows> Rows => _sites.Rows;
+    public IReadOnlyList<OwnRows> ListRows(Study study) =>
+        [.. _sites.Rows.Zip(_sites.Sites, (rows, site) => rows.FollowSplit(site.Table, study))];
 
     public int CountRows(int site) => _sites.Sites[site].Table.Rows;
 
