@@ -24,7 +24,7 @@ class OwnModelTests(InFolder):
         found = self.check("model.kind = softmax, training.automatic = true", LogisticRegression(), 1.03)
         idle = self.compare("model.kind = softmax, run.rounds = 1, training { steps-max = 1, learning-rate = 1e-6 }", "idle")
 
-        self.assertIn("The federated model predicts this site's rows better", found["small"]["method"])
+        self.assertIn("The global model predicts this site's rows better", found["small"]["method"])
         self.assertIn("own model predicts its rows better", found["other"]["method"])
         self.assertEqual(found["large"]["statistics"]["brierOwn"], idle["large"]["statistics"]["brierOwn"])
 
