@@ -17,8 +17,8 @@ internal static class AutoSettings
         .Set("candidates", Texts, o => o.Candidates,
             "The families that compete: linear, trees or both. One family alone still gets the planned features.")
         .Set("horizon", TextOrNull, o => o.Horizon,
-            "How far ahead the model forecasts, such as 6h or 7d, or a number if data.time-column holds numbers. Its features "
-            + "are then at least that old. Null predicts each row from its own cells.")
+            "How far ahead the model forecasts, such as 6h or 7d, or a number if data.time-column holds numbers. Each step "
+            + "uses the latest known rows. Null predicts each row from its own cells.")
         .Set("series", TextOrNull, o => o.Series,
             "The column that tells a table's series apart, such as the machine. It is no feature. "
             + "Null uses each site's data.csv.group, or else takes its table as one series.")

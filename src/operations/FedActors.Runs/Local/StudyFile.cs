@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using FedActors.Analyses.SiteModels;
 using FedActors.Computations.InProcess;
 
 namespace FedActors.Runs.Local;
@@ -50,6 +51,10 @@ internal sealed class StudyFile
 
     /// <summary>The names of the sites, by number.</summary>
     public List<string> SiteNames => [.. _sites.Sites.Select(each => each.Site)];
+
+    /// <inheritdoc cref="LocalTables.Rows"/>
+    public IReadOnlyList<OwnRows> ListRows(Study study) =>
+        [.. _sites.Rows.Zip(_sites.Sites, (rows, site) => rows.FollowSplit(site.Table, study))];
 
     public int CountRows(int site) => _sites.Sites[site].Table.Rows;
 

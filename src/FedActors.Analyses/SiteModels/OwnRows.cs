@@ -1,0 +1,67 @@
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Privacy;
+using FedActors.Analyses.SavedModels.TreeModels;
+
+namespace FedActors.Analyses.SiteModels;
+
+/// <summary>A site's rows of a run, with their hold-out.</summary>
+/// <param name="Source">It must stay open while the rows are in use, and may also have other sites' rows.</param>
+/// <param name="Lines">The ascending line numbers of the site's rows.</param>
+internal sealed record OwnRows(string Site, SiteRows Source, long[] Lines, Side[] Sides)
+{
+    /// <summary>Whether the latest labelled rows are the test rows, whatever <see cref="Sides"/> says.</summary>
+    public bool HoldsOutLatest { get; private init; }
+
+    /// <summary>Returns the rows of trees, a contest or an analysis.</summary>
+    /// <param name="table">The site's part of the source, with the sides that the node has settled.</param>
+    public static OwnRows FromStudy(string site, SiteRows source, StudyTable table) =>
+        new(site, source, table.Lines, Array.ConvertAll(table.CompleteRows, row => table.Sides?[row] ?? Side.Training))
+        {
+            HoldsOutLatest = table.Times is not null,
+        };
+
+    /// <summary>Returns the rows of a run with <c>person-privacy</c>, which draws its own test rows.</summary>
+    public static OwnRows FromPrivateStudy(string site, SiteRows source, PrivateTable table, PrivateStudy study) =>
+        new(site, source, [.. table.Draws.Select(row => row.Line)],
+            [.. table.Draws.Select(row => row.Draw < study.TestShare ? Side.Test : Side.Training)]);
+
+    /// <summary>Returns the rows of a model that is trained in rounds, if the whole source is one site's.</summary>
+    /// <param name="seed">The random seed with which the site has loaded its examples.</param>
+    public static OwnRows FromRounds(string site, SiteRows source, ulong seed)
+    {
+        long[] lines = source.Table.Lines;
+        IEnumerable<Side> sides = source.Data.Split switch
+        {
+            SplitKind.Shared => source.SettledSides ?? source.DrawSides(),
+            SplitKind.Stable =>
+                source.AreTestRows(lines, source.Data.TestShare, seed).Select(isTest => isTest ? Side.Test : Side.Training),
+
+            // One further row redraws a shuffled split, so no row is known to be new to the model.
+            _ => lines.Select(_ => Side.Training),
+        };
+        return new(site, source, lines, [.. sides]) { HoldsOutLatest = source.TimeColumn is not null };
+    }
+
+    /// <summary>Without <see cref="Study.SharesHoldOut"/>, trees and contests draw test rows from the agreed columns.</summary>
+    /// <param name="table">The table of <see cref="FromStudy"/>.</param>
+    public OwnRows FollowSplit(StudyTable table, Study study)
+    {
+        if (table.Sides is null || study is not { SharesHoldOut: false, Label: { } label })
+        {
+            return this;
+        }
+
+        try
+        {
+            var coded = new CodedRows(table, study, new StudySite(Site));
+            var options = new TreeOptions(label, study.Column(label).Levels is null) { TestShare = table.TestShare };
+            HashSet<int> test = [.. TrainingRows.Of(new(options, study), coded.Data).HeldOut.Select(row => coded.Positions[row])];
+            return this with { Sides = [.. table.CompleteRows.Select(row => test.Contains(row) ? Side.Test : Side.Training)] };
+        }
+        catch (DisclosureException)
+        {
+            // The run has refused a site whose columns do not fit, so the model has seen none of its rows.
+            return this;
+        }
+    }
+}
