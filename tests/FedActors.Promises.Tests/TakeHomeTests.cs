@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using FedActors.Analyses.SavedModels.TreeFiles;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace FedActors.Promises.Tests;
@@ -30,7 +31,8 @@ public sealed class TakeHomeTests
         double Predict(double[] row) => served.Predict(row[..Inputs].Index().ToDictionary(
             cell => $"x{cell.Index}", object? (cell) => cell.Item)).Value!.Value;
         Func<double[], double> alone = FitLeastSquares(own);
-        Assert.InRange(fresh.Sum(row => Math.Pow(Predict(row) - row[^1], 2)), 0, fresh.Sum(row => Math.Pow(alone(row) - row[^1], 2)));
+        Assert.InRange(
+            fresh.Sum(row => Math.Pow(Predict(row) - row[^1], 2)), 0, fresh.Sum(row => Math.Pow(alone(row) - row[^1], 2)));
         Assert.Contains("(the combined model)", east.Ask("site", "results").Output, StringComparison.Ordinal);
         Assert.Contains("final model", File.ReadAllText($"{east.Models}/../site-log.jsonl"), StringComparison.Ordinal);
         east.Ask("model", "export", "--to", $"{_folder}/east.onnx").RequireSuccess(Reason.Refused);
@@ -40,7 +42,8 @@ public sealed class TakeHomeTests
         using (var cluster = new HostedCluster(_folder, ["north", "south", "east"]))
         {
             cluster.Ask("start", $"{_folder}/run.conf", "--set", "name=\"../next month\"").RequireSuccess(Reason.Refused);
-            Assert.StartsWith($"{east.Models}/___next_month-", $"{east.AwaitModel("../next month")["file"]}", StringComparison.Ordinal);
+            Assert.StartsWith(
+                $"{east.Models}/___next_month-", $"{east.AwaitModel("../next month")["file"]}", StringComparison.Ordinal);
         }
 
         JsonNode earlier = east.ReadResults("../next month")["results"]![0]!["result"]!["assessment"]!["earlier"]!;
@@ -75,7 +78,8 @@ public sealed class TakeHomeTests
         }
 
         // A folder in the place of a temporary file makes its write fail.
-        foreach ((string blocked, string stage) in (ValueTuple<string, string>[])[("download", "awaited"), ("result.json", "received")])
+        foreach ((string blocked, string stage) in
+            (ValueTuple<string, string>[])[("download", "awaited"), ("result.json", "received")])
         {
             DirectoryInfo obstacle = Directory.CreateDirectory($"{offline.Models}/first/{blocked}.tmp");
             JsonNode failed = Visit(offline);
@@ -105,7 +109,7 @@ public sealed class TakeHomeTests
             "--model", "trees", "--set", "model.trees.count=3");
         using var cluster = new HostedCluster(_folder, ["north", "south", "east"]);
 
-        var file = Analyses.SavedModels.TreeFiles.TreeModelFile.Open($"{new Steward(_folder, "east").AwaitModel("first")["global"]}");
+        var file = TreeModelFile.Open($"{new Steward(_folder, "east").AwaitModel("first")["global"]}");
 
         Assert.Equal([60, 60, 60], file!.Model.Trees.Select(tree => (int)tree.Nodes[0].Cover));
         Assert.All(file.Model.Trees.SelectMany(tree => tree.Nodes), node => Assert.Equal(0, node.Gain));
@@ -114,11 +118,13 @@ public sealed class TakeHomeTests
     [Fact]
     public void Each_regression_of_a_run_predicts_a_sites_rows_without_the_other_sites_effects()
     {
-        Init([("north", Draw(200, 0)), ("south", Draw(200, 1)), ("east", Draw(200, 3))], "--analysis", "glm", "--family", "gaussian",
+        Init([("north", Draw(200, 0)), ("south", Draw(200, 1)), ("east", Draw(200, 3))],
+            "--analysis", "glm", "--family", "gaussian",
             "--formula", "days ~ x0", "--set", "node.policy.permissions=[event-times]");
         foreach (string table in ((string[])["north", "south", "east"]).Select(LocateTable))
         {
-            File.WriteAllLines(table, File.ReadAllLines(table).Select((line, at) => at == 0 ? $"{line},left" : $"{line},{at % 2}"));
+            File.WriteAllLines(
+                table, File.ReadAllLines(table).Select((line, at) => at == 0 ? $"{line},left" : $"{line},{at % 2}"));
         }
 
         File.WriteAllText($"{_folder}/several.conf", """
@@ -143,7 +149,8 @@ public sealed class TakeHomeTests
 
             string own = $"{south.Models}/several-{name}/global.safetensors";
             Steward.Await(() => File.Exists(own), () => $"{south.ReadResults("several")}");
-            Assert.Equal(Predict($"{_folder}/all/model-{name}.safetensors"), Predict(own), (one, other) => Math.Abs(one - other) < 1e-9);
+            Assert.Equal(
+                Predict($"{_folder}/all/model-{name}.safetensors"), Predict(own), (one, other) => Math.Abs(one - other) < 1e-9);
             Assert.DoesNotMatch("north|east", Command.Run("model", "show", own).RequireSuccess(Reason.Refused).Output);
         }
     }
@@ -159,7 +166,8 @@ public sealed class TakeHomeTests
         for (int step = 0; step < 100 * weights.Length; step++)
         {
             int at = step % weights.Length;
-            weights[at] += rows.Sum(row => Read(row, at) * (row[^1] - Predict(row))) / rows.Sum(row => Math.Pow(Read(row, at), 2));
+            weights[at] +=
+                rows.Sum(row => Read(row, at) * (row[^1] - Predict(row))) / rows.Sum(row => Math.Pow(Read(row, at), 2));
         }
 
         return Predict;

@@ -32,6 +32,10 @@ internal static class KitOptions
         return isOfNode ? SiteRecords.Read(file, parsed.Settings) : null;
     }
 
+    /// <summary>Another kit's file can include a <c>node</c> section too, so this goes by the file's name.</summary>
+    public static bool NamesNodeKit(ParseResult parsed) =>
+        Path.GetFileName(FindFile(parsed, isForNodes: true, defaultKit: null)) == KitDirectory.ConfigurationFile(PeerRole.Node);
+
     /// <summary>Returns the run that <c>--run</c> names, or else the cluster's current run.</summary>
     public static ClusterRun Attach(this ClusterConnection cluster, ParseResult parsed) =>
         new ClusterRunner(cluster).Attach(parsed.GetValue(Options.Run));

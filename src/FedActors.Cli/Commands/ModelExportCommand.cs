@@ -54,7 +54,7 @@ internal static class ModelExportCommand
         }
 
         exporter.RequireFormatFor(round);
-        if (round is null && KitOptions.FindSite(parsed) is { } site)
+        if (round is null && KitOptions.NamesNodeKit(parsed) && KitOptions.FindSite(parsed) is { } site)
         {
             string file = SiteModelChoice.FindFile(site, parsed.GetValue(Options.Run));
             Terminal.Errors.Note($"exporting this site's own file {file}");

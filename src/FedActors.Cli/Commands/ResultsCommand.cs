@@ -65,7 +65,8 @@ internal static class ResultsCommand
             if (site.Models.List().Where(folder => run is null || folder.Record.Run == run).Select(folder => folder.FindModel())
                 .LastOrDefault(file => file is not null) is { } model)
             {
-                connection.Messages.Note($"this site keeps the model {model}; `fedactors site results` shows how good it is here");
+                connection.Messages.Note(
+                    $"this site keeps the model {model}; `fedactors site results` shows how good it is here");
             }
 
             throw;

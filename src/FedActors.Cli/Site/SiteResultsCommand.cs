@@ -26,7 +26,8 @@ internal static class SiteResultsCommand
         JsonAnswer.Print(
             parsed,
             () => new JsonObject()
-                .And("results", JsonAnswer.List(chosen, each => JsonSerializer.SerializeToNode(each, SiteResults.Json.SiteResult)))
+                .And("results", JsonAnswer.List(chosen, each =>
+                    JsonSerializer.SerializeToNode(each, SiteResults.Json.SiteResult)))
                 .And("models", JsonAnswer.List(models, ToJson)),
             chosen.SelectMany(Lines).Concat(ListModels(models)).Skip(1).DefaultIfEmpty(None(run, all)).Select(SafeText.Visible));
     }

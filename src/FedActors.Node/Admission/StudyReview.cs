@@ -67,8 +67,10 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         }
     }
 
-    public static SiteRows OpenRows(StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache cache) =>
-        SiteRows.OpenForStudy(data.WithFactors(StudyNeeds.Factors(plan, needs)), request, needs.Columns, needs.UsesFeatures, cache);
+    public static SiteRows OpenRows(
+        StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache cache) =>
+        SiteRows.OpenForStudy(
+            data.WithFactors(StudyNeeds.Factors(plan, needs)), request, needs.Columns, needs.UsesFeatures, cache);
 
     private RunData Read(DataRequest request, bool selectsNone)
     {

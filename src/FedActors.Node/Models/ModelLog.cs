@@ -1,6 +1,6 @@
 namespace FedActors.Node.Models;
 
-/// <summary>Reports what became of a run's model, in the node's log and in the model's folder. No failure affects a run.</summary>
+/// <summary>Reports what became of a run's model, in the node's log and the model's folder. No failure affects a run.</summary>
 internal sealed class ModelLog(SiteContext site, ILogger log)
 {
     public const string Event = "site-model";

@@ -24,7 +24,8 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
         using SiteRows source = OpenRows(card);
         OwnRows rows = FindSides(source, card);
         byte[] global = TreeCovers.Fill(DurableFile.ReadAllBytes(folder.GlobalFile), rows, cancellation);
-        var builder = new SiteModelBuilder { Study = _record.Study, WeighsClasses = _record.WeighsClasses, Earlier = ListEarlier() };
+        var builder =
+            new SiteModelBuilder { Study = _record.Study, WeighsClasses = _record.WeighsClasses, Earlier = ListEarlier() };
         SiteModel built = builder.Build(global, rows, cancellation);
         cancellation.ThrowIfCancellationRequested();
         return folder.Complete(built with { Result = built.Result with { Name = NameResult() } });
@@ -57,7 +58,8 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
             return OwnRows.FromPrivateStudy(name, source, PrivateTable.Read(source.Table, study), study);
         }
 
-        var table = StudyTable.Read(source, plan, StudyNeeds.Of(plan, Federation.Methods), permissions: _options.Rules.Permissions);
+        var table =
+            StudyTable.Read(source, plan, StudyNeeds.Of(plan, Federation.Methods), permissions: _options.Rules.Permissions);
         if (table.Sides is not null)
         {
             bool isShared = card.Split is not null && card.Split != SplitRecord.Unknown;

@@ -34,7 +34,8 @@ internal sealed class FinalModelAccess(RunCatalog runs, Caller site)
             : Refuse(403, Reasons.NotInCohort, $"Run {run} has used no update or sum of {site.Identity.Name}."));
     }
 
-    public static Problem RefuseWithoutModel(string run) => Refuse(410, Reasons.RunEnded, $"Run {run} has ended without a model.");
+    public static Problem RefuseWithoutModel(string run) =>
+        Refuse(410, Reasons.RunEnded, $"Run {run} has ended without a model.");
 
     private static Problem Refuse(int status, string reason, string detail) => new(status, reason, detail, Retryable: false);
 

@@ -73,7 +73,8 @@ internal sealed class ModelFileEndpoint(SeedView view)
         }
 
         return await _store.Ask(
-            () => record!.Kind == RunKind.Training ? Find(run, round: null, site) : FindForSite(run, analysis, site), cancellation);
+            () => record!.Kind == RunKind.Training ? Find(run, round: null, site) : FindForSite(run, analysis, site),
+            cancellation);
     }
 
     private static async Task<(Download?, Problem?)> Relay(ModelsAbove parent, RunRecord run, string? analysis)

@@ -257,7 +257,8 @@ internal sealed class RunScope
         await Task.Delay(Progress.Scores.HasAsked ? NextRequestMax : TimeSpan.Zero, Term.Over);
         Term.Seed.Results.SayJudged(Name);
 
-        bool hasModel = End is { CommittedRounds: > 0 } && Record.End!.Delivers && !Options.DrawsUpdates && !Options.Run.IsEvaluation;
+        bool hasModel =
+            End is { CommittedRounds: > 0 } && Record.End!.Delivers && !Options.DrawsUpdates && !Options.Run.IsEvaluation;
         IEnumerable<string> sites =
             Term.Seed.Sites.Presence.All.Where(site => site.IsConnected).Select(site => site.Name).Except(Record.Excluded);
         await Term.Seed.State.Handovers.WaitAsync(Name, hasModel ? Options.Study?.ListModels().Length ?? 1 : 0, sites, Term.Over);

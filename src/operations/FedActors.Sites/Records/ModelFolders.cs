@@ -18,7 +18,7 @@ internal sealed partial class ModelFolders(string state)
     public ModelFolder[] FindLatest(string run) =>
         [.. List().Where(folder => folder.Record.Run == run).GroupBy(folder => folder.Record.Analysis, (_, same) => same.Last())];
 
-    /// <summary>Chooses the folder for a model, without writing it. If a name already has a model, the folder gets a number.</summary>
+    /// <summary>Chooses the folder for a model, without writing it. A name that is taken gets a number.</summary>
     public ModelFolder Choose(ModelRecord record)
     {
         string name = record.Analysis is null ? record.Run : $"{record.Run}-{record.Analysis}";

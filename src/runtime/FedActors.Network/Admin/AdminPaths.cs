@@ -50,7 +50,8 @@ internal static class AdminPaths
     public static string Model(string run, int? round = null, bool counted = false) => $"{Runs}/{Uri.EscapeDataString(run)}/model{(round is not null ? $"?round={round}" : counted ? "?counted=true" : "")}";
 
     public static string FinalModel(string run, string? analysis) =>
-        $"{Runs}/{Uri.EscapeDataString(run)}/final-model{(analysis is null ? "" : $"?analysis={Uri.EscapeDataString(analysis)}")}";
+        $"{Runs}/{Uri.EscapeDataString(run)}/final-model"
+        + (analysis is null ? "" : $"?analysis={Uri.EscapeDataString(analysis)}");
 
     public static string StatusOf(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/status";
 

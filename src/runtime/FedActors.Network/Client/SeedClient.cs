@@ -214,7 +214,8 @@ internal sealed class SeedClient
     public async Task FetchFinalModelAsync(string run, string? analysis, string path, CancellationToken cancellation)
     {
         using HttpResponseMessage response = await AskEachAsync(
-            LeaderFirst, seed => FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.FinalModel(run, analysis)), cancellation),
+            LeaderFirst,
+            seed => FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.FinalModel(run, analysis)), cancellation),
             cancellation);
         await FinalModelFetch.SaveAsync(response, path, cancellation);
     }

@@ -1,0 +1,37 @@
+namespace FedActors.Node.Tests;
+
+public sealed class ModelFolderTests : IDisposable
+{
+    private readonly DirectoryInfo _state = Directory.CreateTempSubdirectory("fedactors-models-");
+
+    public void Dispose() => _state.Delete(recursive: true);
+
+    [Fact]
+    public void Every_model_gets_its_own_folder_whatever_its_run_is_called()
+    {
+        string[] runs = ["a", "a", "a.2", "A", "..", "../a", "/a", "con", "a.", new('x', 300)];
+        var folders = new ModelFolders(_state.FullName);
+        foreach ((int day, string run) in runs.Index())
+        {
+            var record = new ModelRecord(run, ModelStage.Awaited, DateTimeOffset.UnixEpoch.AddDays(day));
+            ModelFolder joined = folders.Choose(record).Save(record);
+
+            Assert.Equal(joined.Root, folders.Choose(record).Root);
+            joined.Save(record with { Stage = ModelStage.Complete });
+        }
+
+        Assert.Equal(runs, folders.List().Select(folder => folder.Record.Run));
+        Assert.Equal("a.2", Path.GetFileName(Assert.Single(folders.FindLatest("a")).Root));
+    }
+
+    [Fact]
+    public void A_folder_with_a_damaged_record_is_named_and_never_overwritten()
+    {
+        string root = _state.CreateSubdirectory(Path.Combine("models", "a")).FullName;
+        File.WriteAllText(Path.Combine(root, "record.json"), "");
+        var folders = new ModelFolders(_state.FullName);
+
+        Assert.Contains("damaged", ModelFolderText.DescribeLack(Assert.Single(folders.List())), StringComparison.Ordinal);
+        Assert.NotEqual(root, folders.Choose(new("a", ModelStage.Awaited, default)).Root);
+    }
+}
