@@ -30,7 +30,7 @@ public sealed class OwnModelTests : IDisposable
         Assert.Contains(Verdict, Run("site results --kit study/kits/b"), StringComparison.Ordinal);
         Assert.Contains(Verdict, File.ReadAllText(_directory["study/logs/b.log"]), StringComparison.Ordinal);
         Assert.Equal(
-            "abc".Select(site => _directory[$"study/kits/{site}/state/results"]),
+            "abc".Select(site => _directory[$"study/kits/{site}/state/models/study"]),
             Directory.GetFiles(_directory["study"], "*", SearchOption.AllDirectories)
                 .Where(file => File.ReadAllText(file).Contains("squaredErrorOwn", StringComparison.Ordinal))
                 .Select(Path.GetDirectoryName).Order());
