@@ -1,4 +1,4 @@
-namespace FedActors.Cli.Site;
+namespace FedActors.Cli.Predictions;
 
 /// <summary>Finds the model that a command with a site's kit means.</summary>
 internal static class SiteModelChoice
