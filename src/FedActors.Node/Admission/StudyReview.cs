@@ -67,7 +67,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         }
     }
 
-    public static SiteRows OpenRows(StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache cache) =>
+    public static SiteRows OpenRows(
+        StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache cache) =>
         SiteRows.OpenForStudy(StudyNeeds.Prepare(data, plan, needs), request, needs.Columns, needs.UsesFeatures, cache);
 
     private RunData Read(DataRequest request, bool selectsNone)
