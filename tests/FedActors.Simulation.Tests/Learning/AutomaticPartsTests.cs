@@ -109,7 +109,8 @@ public sealed class AutomaticPartsTests
     public void Validation_rows_count_towards_the_weight_of_a_site_that_skips_its_last_batch(int skipped)
     {
         float[] values = [.. Enumerable.Range(0, 400).Select(row => (float)row)];
-        var trainer = new AutomaticTrainer(ExampleSet.Regression(values, 1, values, 1), null, false,
+        var trainer = new AutomaticTrainer(
+            ModelSpec.LinearRegression(1).Shape, ExampleSet.Regression(values, 1, values, 1), null, false,
             rows => new Skipping(rows.Count, skipped),
             rows => TrainedSites.EvaluatorOn(ModelSpec.LinearRegression(1), null, rows, threadsMax: 1)!);
         var task = new TrainingTask(1, new(1), new(0), new() { BatchSize = 10, Automatic = new(true, false) });

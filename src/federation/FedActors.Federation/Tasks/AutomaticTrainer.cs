@@ -7,7 +7,7 @@ namespace FedActors.Federation.Tasks;
 /// </summary>
 /// <param name="groups">Each example's person; null if each example is a person.</param>
 internal sealed class AutomaticTrainer(
-    ExampleSet examples, int[]? groups, bool isInTimeOrder, Func<ExampleSet, ITrainer> trainerOn,
+    ModelShape shape, ExampleSet examples, int[]? groups, bool isInTimeOrder, Func<ExampleSet, ITrainer> trainerOn,
     Func<ExampleSet, IEvaluator> evaluatorOn) : ITrainer
 {
     private const int RetriesMax = 6;
@@ -19,6 +19,7 @@ internal sealed class AutomaticTrainer(
     private const double ChangeMax = 100, LossMax = 1e12;
 
     private readonly ITrainer _whole = trainerOn(examples);
+    private readonly SiteProtection _protection = new(examples, shape);
     private Divided? _divided;
     private bool? _hasRareClass;
 
@@ -39,14 +40,14 @@ internal sealed class AutomaticTrainer(
         }
 
         Divided? divided = asked.Validates ? DividedFor(task) : null;
-        double? loss = divided?.LossOf(model.ToArray());
-        (ITrainer trainer, string? notice) = (new ProtectingTrainer(divided?.Trainer ?? _whole, examples), divided?.Notice);
-        TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
+        (task, float[] start, double? loss) = _protection.Apply(task, model.ToArray(), scored => divided?.LossOf(scored));
+        (ITrainer trainer, string? notice) = (divided?.Trainer ?? _whole, divided?.Notice);
+        TrainingOutcome outcome = trainer.Train(task, start, update, cancellation);
         for (int retry = 0; retry < RetriesMax && asked.MayLowerRate && HasDiverged(outcome, update); retry++)
         {
             task = task with { Local = task.Local with { LearningRate = task.Local.LearningRate / 10 } };
             notice = "a task diverged, and was repeated at a lower learning rate; check the data for extreme values";
-            outcome = trainer.Train(task, model, update, cancellation);
+            outcome = trainer.Train(task, start, update, cancellation);
         }
 
         if (outcome is not TrainingOutcome.Trained trained)

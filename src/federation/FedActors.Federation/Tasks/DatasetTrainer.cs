@@ -45,7 +45,7 @@ internal sealed class DatasetTrainer : ITrainer
             return outcome is TrainingOutcome.Trained trained ? trained with { Notice = NoValidation } : outcome;
         }
 
-        _automatic ??= new AutomaticTrainer(index, groups: null, isInTimeOrder: false, CreateTrainer, CreateEvaluator);
+        _automatic ??= new(_processes.Shape, index, groups: null, isInTimeOrder: false, CreateTrainer, CreateEvaluator);
         return _automatic.Train(task, model, update, cancellation);
     }
 

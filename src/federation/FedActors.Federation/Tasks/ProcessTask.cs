@@ -308,8 +308,8 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
     public ITrainer TrainerOf(ClientId client) => _trainers.GetOrAdd(client.Value, site => examples is null
         ? new DatasetTrainer(processes, site, secrets)
         : new AutomaticTrainer(
-            examples.Train[site], examples.Groups?[site], IsInTimeOrder, set => new ProcessTrainer(processes, site, set, secrets),
-            set => new ProcessEvaluator(processes, site, set)));
+            processes.Shape, examples.Train[site], examples.Groups?[site], IsInTimeOrder,
+            set => new ProcessTrainer(processes, site, set, secrets), set => new ProcessEvaluator(processes, site, set)));
 
     public IEvaluator? EvaluatorOf(ClientId client) => Part(client, examples?.LocalTest[client.Value], isTraining: false);
 

@@ -63,8 +63,8 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
         }
 
         // Two threads may each create a trainer. Both then use whichever trainer was stored first.
-        var created =
-            new AutomaticTrainer(examples[client.Value], Groups?[client.Value], IsInTimeOrder, TrainerOn, set => On(set)!);
+        var created = new AutomaticTrainer(
+            part?.Shape ?? spec.Shape, examples[client.Value], Groups?[client.Value], IsInTimeOrder, TrainerOn, set => On(set)!);
         Interlocked.CompareExchange(ref trainer, created, null);
         return trainer!;
     }
