@@ -12,7 +12,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
     // With fewer rounds than these, local training must do more of the work.
     private const int LinearRoundsMin = 30, DenseRoundsMin = 50, NetworkRoundsMin = 100;
 
-    private const int AnnealRoundsMin = 100;
+    private const int AnnealRoundsMin = 100, ImagesMin = 2000;
 
     // With fewer rows to validate a network, or for each of its inputs, chance can pass for a gain.
     private const int ValidationRowsMin = 50, RowsPerInputMin = 30;
@@ -101,7 +101,7 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         double work = SumsGradients ? GradientStep : Local.LearningRate * LocalWork.Of(Steps, options.Local);
 
         // Weight decay would erase the weights that only the absent classes need.
-        double decay = _may.ChoosesDecay && Protection?.Classes is null ? control.Decay * PriorOf(shape) / control.Rows : 0;
+        double decay = _may.ChoosesDecay && Protection?.Classes is null ? control.Decay * PriorOf(shape) / CountRows(shape) : 0;
         if (SumsGradients && _may.IsLinear)
         {
             return new(shape, Age, work, 0.97, 0.001, inputs => WarmUp(10) * Math.Min(1, 6 / Math.Sqrt(inputs)), Gain: 0, decay);
@@ -175,17 +175,13 @@ internal sealed class AutomaticRound(RunOptions options, TrainingControl control
         };
     }
 
-    /// <summary>
-    /// Without enough validation rows, only the prior prevents overfitting. On few images it would erase a network's filters,
-    /// whose weights are shared among all positions and so have far more examples.
-    /// </summary>
-    private bool NeedsStrongPrior(ModelShape shape)
-    {
-        if (control.Rows >= ValidationRowsMin * AutomaticTask.Folds)
-        {
-            return control.AnnealsAfter is not null;
-        }
+    /// <summary>Without enough validation rows, only the prior prevents overfitting.</summary>
+    private bool NeedsStrongPrior(ModelShape shape) =>
+        control.AnnealsAfter is not null || CountRows(shape) < ValidationRowsMin * AutomaticTask.Folds;
 
-        return shape.Tensors.All(tensor => tensor.Dimensions.Count <= 2);
-    }
+    /// <summary>
+    /// Returns the rows among which the prior is divided. Among few images, it would erase the filters that a small class needs.
+    /// </summary>
+    private long CountRows(ModelShape shape) =>
+        shape.Tensors.Any(tensor => tensor.Dimensions.Count > 2) ? Math.Max(ImagesMin, control.Rows) : control.Rows;
 }
