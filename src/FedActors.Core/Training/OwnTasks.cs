@@ -10,26 +10,19 @@ internal static class OwnTasks
 
     public static bool AreAdapted(RunOptions options) => options.Automatic is { Family: ModelFamily.Own, ChoosesOptimizer: true };
 
-    /// <summary>Compares the sites' classes, and chooses the length of the round's tasks.</summary>
+    /// <summary>Chooses the length of the round's tasks.</summary>
     /// <param name="classes">The classes of each site in the round; null for a site that has listed none.</param>
     public static TrainingControl Plan(RunOptions options, TrainingControl control, IEnumerable<IReadOnlyList<int>?> classes)
     {
-        if (!AreAdapted(options))
-        {
-            return control;
-        }
-
-        IReadOnlyList<int>?[] lists = [.. classes];
-        int all = lists.SelectMany(own => own ?? []).Union(control.Classes ?? []).Count();
-        if (!control.AreSitesUnlike && !lists.Any(own => own?.Count < all))
+        if (!AreAdapted(options) || !control.AreSitesUnlike)
         {
             return control;
         }
 
         // A node of an earlier release lists no classes of a script's own data, and can decline a limit on that script's steps.
         AutomaticTraining may = options.Automatic!;
-        bool shortens = may.ShortensTasks && !(may.IsScript && lists.Contains(null));
-        return control with { AreSitesUnlike = true, OwnSteps = shortens ? CountSteps(options, control) : null };
+        bool shortens = may.ShortensTasks && !(may.IsScript && classes.Contains(null));
+        return control with { OwnSteps = shortens ? CountSteps(options, control) : null };
     }
 
     public static LocalTraining Adapt(RunOptions options, TrainingControl control, LocalTraining local)

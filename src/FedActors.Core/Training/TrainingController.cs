@@ -39,7 +39,8 @@ internal sealed class TrainingController
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = _steps.For(control).Plan(control, plan.Round.Value, _attendance.AsksAll(control));
         control = _attendance.AsksAll(control) ? _recall.Plan(control, plan) : control;
-        control = OwnTasks.Plan(_options, control, plan.Slots.Select(slot => _capabilitiesOf(slot.Client)?.Classes));
+        IReadOnlyList<int>?[] classes = [.. plan.Slots.Select(slot => _capabilitiesOf(slot.Client)?.Classes)];
+        control = OwnTasks.Plan(_options, CompareClasses(control, classes), classes);
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {
@@ -87,6 +88,14 @@ internal sealed class TrainingController
 
         string kept = record.Best is { } best ? $"; the model of round {best.Round} is the best" : "";
         return _steps.For(control).EndAfter(control, record.Round.Value, kept + StepKinds.Describe(control));
+    }
+
+    /// <summary>Updates for different classes largely cancel. A built-in network's own rates make up for that.</summary>
+    private TrainingControl CompareClasses(TrainingControl control, IReadOnlyList<int>?[] classes)
+    {
+        bool needsGain = OwnTasks.AreAdapted(_options) || _may is { IsLinear: true, ChoosesLocalRate: true };
+        int all = classes.SelectMany(own => own ?? []).Union(control.Classes ?? []).Count();
+        return needsGain && classes.Any(own => own?.Count < all) ? control with { AreSitesUnlike = true } : control;
     }
 
     private State Validate(State state, RoundPlan plan, ValidationSum[] parts, CloseResult result)

@@ -37,7 +37,7 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UpdateHistory? Updates { get; init; }
 
-    /// <summary>Whether the sites of a user's network have shown different classes or updates.</summary>
+    /// <summary>Whether the sites of a user's network or a linear model have shown different classes or updates.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AreSitesUnlike { get; init; }
 
