@@ -54,11 +54,7 @@ internal sealed class ConvexSteps(RunOptions options) : StepKind(options)
 
         bool isPartial = plan.Notes.Any(note => IsCutShort(note, plan.Local))
             || record.Accepted.Any(update => update.Key.Round != record.Round);
-
-        // The step cannot tell two sites of the same size apart.
-        bool swapsSites = stepped.Interruptions == control.Convex!.Interruptions
-            && plan.Control!.MissingSites.Except(control.MissingSites).Any();
-        control = control with { Convex = isPartial || swapsSites ? Interrupt(stepped) : stepped };
+        control = control with { Convex = isPartial ? Interrupt(stepped) : stepped };
         return FindObstacle(control) is { } cause ? FallBack(control, record.Round.Value, cause) : control;
     }
 

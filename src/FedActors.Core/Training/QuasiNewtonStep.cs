@@ -29,10 +29,15 @@ internal sealed class QuasiNewtonStep(TrainingControl control, AveragedAdam.Term
         : LossUnknown;
 
     /// <summary>Writes the next model, and returns the fit's new state.</summary>
-    public ConvexFit Take(IClosedSum sum, ReadOnlySpan<float> model, Span<float> next, CurvatureMemory memory)
+    public ConvexFit Take(
+        IClosedSum sum, IEnumerable<ClientId> sites, ReadOnlySpan<float> model, Span<float> next, CurvatureMemory memory)
     {
         ConvexFit fit = control.Convex!;
-        var source = new GradientSource(sum.Count, sum.TotalWeight, Validates: control.AnnealsAfter is null, model.Length);
+        int[] absent = [.. control.Seen.Except(sites.Select(site => site.Value)).Order()];
+        var source = new GradientSource(sum.Count, sum.TotalWeight, Validates: control.AnnealsAfter is null, model.Length)
+        {
+            Absent = absent is [] ? null : InvariantText.Join(" ", absent),
+        };
         float[] gradient = ReadGradient(sum);
         bool mayLackClass = sum.Count < control.CoastsBelow;
         if (mayLackClass || fit.Obstacle is not null || (!HasSameSites(fit, source) && ConvexSteps.IsOnTrial(control)))

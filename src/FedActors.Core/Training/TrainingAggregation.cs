@@ -169,7 +169,7 @@ internal sealed class TrainingAggregation : IAggregation
         CurvatureMemory memory = AveragedAdam.OpenMemory(own, before.Length);
 
         bool holdsHugeUpdate = UpdateWatch.ComputeDamping(plan, sum) is not null;
-        ConvexFit fit = holdsHugeUpdate ? step.Retreat(before, next, memory) : step.Take(sum, before, next, memory);
+        ConvexFit fit = holdsHugeUpdate ? step.Retreat(before, next, memory) : step.Take(sum, plan.Counted, before, next, memory);
         return new ServerStep(Math.Sqrt(Reductions.ChangeSquared(before, next)), Convex: fit);
     }
 

@@ -42,8 +42,8 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         return Encoding.Plan(UpdateWatch.Plan(Controller?.Plan(plan, control, IsShift()) ?? plan, options), _lastEncoding);
     }
 
-    public override RoundPlan BeforeClose(RoundPlan plan, IEnumerable<UpdateNote> notes) =>
-        Encoding.BeforeClose(plan.Control is null ? plan : plan with { Notes = [.. notes] });
+    public override RoundPlan BeforeClose(RoundPlan plan, IEnumerable<UpdateNote> notes, IEnumerable<ClientId> sites) =>
+        Encoding.BeforeClose(plan.Control is null ? plan : plan with { Notes = [.. notes], Counted = [.. sites] });
 
     public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)
     {

@@ -106,6 +106,7 @@ internal sealed class ContributionMeter(
             Invariant.Require(sum.Fold(values, order.Weight, ranges).IsFolded);
         }
 
+        plan = plan with { Counted = [.. _updates.Select(update => update.Order.Client)] };
         _sum = sum.Digest();
         _own ??= SharedLayout.InitialServer(SharedLayout.ModelLength(current.Dimension, strategy), strategy);
         var without = new float[current.Dimension];

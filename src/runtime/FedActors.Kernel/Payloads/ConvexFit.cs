@@ -41,7 +41,12 @@ internal sealed record ConvexFit
 /// <param name="Weight">Their total weight.</param>
 /// <param name="Validates">Whether the sites held rows out.</param>
 /// <param name="Dimension">The size of the model, which can grow.</param>
-internal sealed record GradientSource(int Sites, long Weight, bool Validates, int Dimension);
+internal sealed record GradientSource(int Sites, long Weight, bool Validates, int Dimension)
+{
+    /// <summary>The numbers of the run's other sites, which tell sums of the same size apart; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Absent { get; init; }
+}
 
 /// <param name="After">The last round with a quasi-Newton step.</param>
 internal sealed record ConvexFallback(int After, FallbackCause Cause);

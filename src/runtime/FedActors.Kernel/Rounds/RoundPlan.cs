@@ -87,6 +87,9 @@ public sealed record RoundPlan
     /// <summary>The metadata of the updates in the sum. It is set when a round of automatic training closes.</summary>
     internal IReadOnlyList<UpdateNote> Notes { get; init; } = [];
 
+    /// <summary>The sites whose updates of this round are in the sum. It is set with <see cref="Notes"/>.</summary>
+    internal IReadOnlyList<ClientId> Counted { get; init; } = [];
+
     /// <summary>Whether a further site would have been selected too.</summary>
     internal bool HasRoom { get; init; }
 

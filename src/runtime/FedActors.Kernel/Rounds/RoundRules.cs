@@ -42,7 +42,7 @@ internal class RoundRules(RoundOptions options)
     public virtual RoundPlan Adapt(RoundPlan plan, RoundSetting setting) => plan;
 
     /// <summary>Adapts a plan to what the round itself has shown, just before the next model is computed.</summary>
-    public virtual RoundPlan BeforeClose(RoundPlan plan, IEnumerable<UpdateNote> notes) => plan;
+    public virtual RoundPlan BeforeClose(RoundPlan plan, IEnumerable<UpdateNote> notes, IEnumerable<ClientId> sites) => plan;
 
     /// <summary>Records the task duration of each slot in an attempt that has ended.</summary>
     public virtual void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)
