@@ -157,7 +157,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
 
     private RehearsedSite ReadSite(Site site)
     {
-        NodeOptions node = SiteNodes.Read(site, job, _failure);
+        NodeOptions node = SiteNodes.Read(site, job, _failure, _messages.WarnOnce);
         _messages.WarnAll(node.Ineffective.Select(setting => $"{site.Name}: {setting}"));
         FederationOptions own = node.Federation;
         CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, _failure, _messages);

@@ -26,7 +26,7 @@ internal static class SiteNodes
             + "cell-min-scope, cohort-min and permissions of node.policy. For LoadData, it also takes trainer.settings.";
 
     /// <exception cref="HoconException">A setting of the site is invalid.</exception>
-    public static NodeOptions Read(Site site, Job job, UserFailure failure)
+    public static NodeOptions Read(Site site, Job job, UserFailure failure, Action<string> warn)
     {
         string[] source = site.Content switch
         {
@@ -49,7 +49,10 @@ internal static class SiteNodes
         DataOptions data = node.Federation.Data;
         void Report(Exception error) =>
             failure.Report(error is UnusableRowException ? new InvalidJobException([$"{site.Name}: {error.Message}"]) : error);
-        rows = rows with { Name = site.Name, StaysInMemory = true, Failed = Report, Cancellation = failure.Reading.Token };
+        rows = rows with
+        {
+            Name = site.Name, StaysInMemory = true, Failed = Report, Warned = warn, Cancellation = failure.Reading.Token,
+        };
         return node with { Federation = node.Federation with { Data = data with { Sql = data.Sql with { Rows = rows } } } };
     }
 }

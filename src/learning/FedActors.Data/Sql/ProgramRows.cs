@@ -17,6 +17,9 @@ internal sealed record ProgramRows(string Name, Action<RowWriter, CancellationTo
     /// <summary>Receives an exception of the program's code, which a run sees only as a table that cannot be read.</summary>
     public Action<Exception>? Failed { get; init; }
 
+    /// <summary>Receives a warning about the values, if there is no node to log the table's notes.</summary>
+    public Action<string>? Warned { get; init; }
+
     /// <summary>Ends the reading between two rows.</summary>
     public CancellationToken Cancellation { get; init; }
 
@@ -33,6 +36,10 @@ internal sealed record ProgramRows(string Name, Action<RowWriter, CancellationTo
             StoredType[] types =
                 WriteRows(writer) ?? throw new MalformedInputException(Name, "there are no rows; expected at least one.");
             options = SqlSource.AsWritten(options, types) with { Supplied = writer.Columns };
+            if (SuppliedColumn.DescribeInfinities(writer.Columns, writer.Names) is { } warning)
+            {
+                Warned?.Invoke($"{Name}: {warning}. Replace them with a finite number, or with null.");
+            }
         }
     }
 

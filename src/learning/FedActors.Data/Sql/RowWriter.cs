@@ -20,6 +20,8 @@ internal sealed class RowWriter(Stream file)
 
     public IReadOnlyList<SuppliedColumn> Columns => _columns;
 
+    public IReadOnlyList<string> Names { get; private set; } = [];
+
     /// <summary>Returns a value as a cell that parses unambiguously.</summary>
     public static string FormatCell(object? value, bool keepsOffset = false) => value switch
     {
@@ -39,6 +41,7 @@ internal sealed class RowWriter(Stream file)
     public void WriteHeader(IReadOnlyList<string> names, IReadOnlyList<VectorSlot?>? slots = null)
     {
         _columns = [.. names.Select((_, column) => new SuppliedColumn(slots?[column], HasOffsets: false))];
+        Names = names;
         _types = new StoredType?[names.Count];
         _text.Write($"{string.Join(',', names.Select(Quote))}\n");
         _text.Flush();
@@ -102,6 +105,11 @@ internal sealed class RowWriter(Stream file)
         if (value is DateTimeOffset { Offset.Ticks: not 0 } && !_columns[column].HasOffsets)
         {
             _columns[column] = _columns[column] with { HasOffsets = true };
+        }
+
+        if (value is double.PositiveInfinity or double.NegativeInfinity or float.PositiveInfinity or float.NegativeInfinity)
+        {
+            _columns[column] = _columns[column] with { HasInfinity = true };
         }
 
         StoredType type = value switch

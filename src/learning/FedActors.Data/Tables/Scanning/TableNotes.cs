@@ -34,6 +34,8 @@ internal static class TableNotes
             .Select(label => Dashes.AmongClasses(label, options)).OfType<string>());
         Say((signs & NumberSigns.Brackets) != 0, "numbers in brackets are negative: (12) is -12");
         Say((signs & NumberSigns.Percent) != 0, "percentages are read as fractions: 12 % is 0.12");
+        string? infinities = SuppliedColumn.DescribeInfinities(options.Supplied ?? [], layout.Names);
+        Say(infinities is not null, infinities!);
         return notes;
     }
 
