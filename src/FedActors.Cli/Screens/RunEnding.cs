@@ -40,7 +40,8 @@ internal static class RunEnding
             Say($"note: {approximate}");
         }
 
-        Say($"{Figures.Count(summary.ClientUpdates, "update")} counted, {Figures.Count(summary.Stragglers, "straggler")}, {Figures.Count(summary.Dropouts, "dropout")}, " +
+        Say($"{Figures.Count(summary.ClientUpdates, "update")} counted, {Figures.Count(summary.Stragglers, "overdue task")}, " +
+            $"{Figures.Count(summary.Dropouts, "abandoned task")}, " +
             $"{Figures.Count(summary.Joins, "join")}, {Figures.Count(summary.LateUpdates, "late update")}, {summary.Refused} refused, {Figures.Count(summary.FailedAttempts, "failed attempt")}");
         if (summary.Centres is { } centres)
         {

@@ -187,7 +187,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     private string FixFor(Cause cause, SiteShare share, bool isBack) => cause switch
     {
         Cause.Absence when isBack && !IsStudy => "It has returned since, so more rounds raise its share.",
-        Cause.Absence when isBack || SteerCommand is null => "To give it its full share, repeat the run while it is connected.",
+        Cause.Absence when isBack || SteerCommand is null => "To include it in every round, repeat the run while it is connected.",
         Cause.Absence => "Start its node, and check that it accepts the run.",
         Cause.Outage => isBack ? "Its node kept running, so check the site's network."
             : "Check the site's network, and that its machine is running.",
