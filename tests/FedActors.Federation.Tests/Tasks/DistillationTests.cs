@@ -40,5 +40,23 @@ public sealed class DistillationTests
 
         double[] targets = [0.75 * (1 - target), 0.25 * (1 - target), target];
         Assert.All(targets.Zip(update[biases..]), each => Assert.Equal(each.First - (1.0 / 3), each.Second, 1e-5));
+        Assert.Equal(1, OutputLayer.Find(site.Shape, 3)!.ShiftLogits(student, [2], 1)[biases + 2]);
+    }
+
+    [Fact]
+    public void Forgetting_a_class_lowers_the_plain_loss_but_raises_the_validation_loss()
+    {
+        float[] features = [.. Enumerable.Range(0, 40).Select(row => MathF.Sin(row) + (row % 2) - 0.5f)];
+        var rows = ExampleSet.Classification(features, 1, [.. Enumerable.Range(0, 40).Select(row => row % 2)], 3);
+        FederatedTask site = FederatedTaskFactory.FromExamples(
+            Texts.Options("data { source = blobs, centres = 1 }, run.cohort = 1, model.kind = softmax"),
+            new SiteSets([rows], [rows]));
+        OutputLayer output = OutputLayer.Find(site.Shape, 3)!;
+        double LossOf(float[] model) => site.Evaluator!.Evaluate(model).Loss;
+        var teacher = new Teacher([-1, 1, 0, 0, 0, -1], [2], output, LossOf);
+
+        float[] forgetful = output.ShiftLogits(teacher.Model, [2], -2);
+
+        Assert.InRange(teacher.Validate(teacher.Model), LossOf(forgetful) + 0.01, teacher.Validate(forgetful) - 0.01);
     }
 }

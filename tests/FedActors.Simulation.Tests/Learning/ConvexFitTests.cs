@@ -1,9 +1,11 @@
 using Contracts;
 using FedActors.Core;
 using FedActors.Core.Randomness;
+using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 using FedActors.Reports.Summaries;
+using FedActors.Simulation.Faults;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Learning;
@@ -102,6 +104,22 @@ public sealed class ConvexFitTests : IDisposable
         RunSummary run = Play([.. settings, $"fleet.sites=[{{ name = s4, {machine} }}]"]).Summary;
 
         Assert.Equal(Play(settings).Summary.ModelDigest, run.ModelDigest);
+    }
+
+    [Fact]
+    public void A_step_is_not_checked_with_the_gradient_of_another_site_of_the_same_size()
+    {
+        Write(Table.Noisy, seed: 8);
+        Cue[] swap = [new Cue(CueKind.DropOut, 3).InRound(3), new Cue(CueKind.Join, 4).InRound(3)];
+        var overrides = new ScenarioOverrides { Settings = ["run.members-min=4"], Cues = swap };
+        var log = new RunLog(() => 0);
+        List<RoundRecord> records = [];
+        log.Heard += (_, happened) => records.AddRange(happened is RunEvent.RoundCommitted done ? [done.Record] : []);
+
+        ScenarioRun.Run(Scenario.Load(_directory["run.conf"], overrides), log, CancellationToken.None);
+
+        Assert.Single(records.DistinctBy(record => record.Accepted.Sum(update => update.Weight)));
+        Assert.True(records[2].Control!.Convex!.HasRetreated);
     }
 
     [Fact]

@@ -31,7 +31,9 @@ public sealed class DepartureTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Theory]
+    [InlineData(2, Linear)]
     [InlineData(6, Linear)]
+    [InlineData(6, Linear, "run.rounds=20")]
     [InlineData(14, Linear)]
     [InlineData(70, Linear, "run.rounds=160")]
     [InlineData(6, Network)]
