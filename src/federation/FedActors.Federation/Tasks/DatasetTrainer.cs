@@ -99,7 +99,7 @@ internal sealed class DatasetTrainer : ITrainer
         }
         catch (TrainerException error)
         {
-            _processes.WarnOnce(_processes.Tell("No validation rows are held out", error));
+            _processes.WarnOfValidation(_processes.Tell("No validation rows are held out", error));
             return null;
         }
     }

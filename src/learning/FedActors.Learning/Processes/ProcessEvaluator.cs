@@ -110,6 +110,12 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
             };
         }
 
+        if (Rows is not null && measured is { MeasuredLoss: null, Problem: { } problem })
+        {
+            processes.WarnOfValidation($"The validation rows give no loss. {problem}");
+            return (measured, scores);
+        }
+
         processes.WarnOnce(measured.Problem);
         return (measured, scores);
     }

@@ -134,6 +134,9 @@ internal sealed class TrainerProcesses : IDisposable
     /// </summary>
     public Action<string>? Troubled { get; set; }
 
+    /// <summary>Receives the reason why a site cannot validate, if there is no node to log it.</summary>
+    internal Action<string>? ValidationFailed { get; set; }
+
     /// <summary>
     /// Transfers ownership of the initial model to the caller; later calls return an empty array. The pool does not keep the
     /// model, because it may take gigabytes.
@@ -181,14 +184,18 @@ internal sealed class TrainerProcesses : IDisposable
     /// Whether to write the problem to the trainer's output if there is no node to log it. Pass true if the problem will not
     /// appear in any task result.
     /// </param>
-    internal void WarnOnce(string? problem, bool toOutput = false)
+    internal void WarnOnce(string? problem, bool toOutput = false) => WarnOnce(problem, toOutput ? Output.Heard : null);
+
+    internal void WarnOfValidation(string problem) => WarnOnce(problem, ValidationFailed);
+
+    private void WarnOnce(string? problem, Action<string>? withoutNode)
     {
         const int WarningsMax = 100;
         lock (_warned)
         {
             if (problem is not null && _warned.Count < WarningsMax && _warned.Add(problem))
             {
-                (Troubled ?? (toOutput ? Output.Heard : null))?.Invoke(problem);
+                (Troubled ?? withoutNode)?.Invoke(problem);
             }
         }
     }

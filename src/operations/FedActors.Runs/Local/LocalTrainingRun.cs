@@ -59,6 +59,7 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         _progress?.Follow(Log, options.Run.RoundsMax);
         Log.Heard += (_, happened) => ReportRound(happened, onRound);
         Log.Changed += WarnOfSelection;
+        steps.Backend.Task.Processes?.ValidationFailed = _messages.Warn;
 
         RunSummary summary = export.Record(options, isSimulated, Log, () => steps.TrainAndScore(stop.Token));
         _result = new LocalTrainingResult(summary);
