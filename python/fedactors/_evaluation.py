@@ -31,8 +31,6 @@ class Evaluator:
             raise ValueError(f"evaluate= is a {type(evaluate).__name__}. Pass the function itself: evaluate=my_function")
         if outputs is not None and outputs not in OUTPUTS:
             raise ValueError(f"outputs= is {outputs!r}. Use one of {', '.join(OUTPUTS)}, or pass evaluate= instead")
-        if outputs is not None and evaluate is not None:
-            raise ValueError("outputs= describes the model for the built-in evaluation, which evaluate= replaces. Remove one")
         torch, model = sys.modules.get("torch"), getattr(trained, "model", None)
         if evaluate is not None and _takes_model(evaluate):
             evaluate = functools.partial(evaluate, model)
@@ -46,28 +44,36 @@ class Evaluator:
         """Returns the JSON fields and the payload of the `evaluated` frame. `data` is None if the site has no test data."""
         if data is None and self._evaluate is None:
             return {"examples": 0, "metrics": []}, b""
-        return self._measure(self.make_batches(data, centre), wants_answers)
+        return self._measure(self.make_batches(data, centre), data, centre, wants_answers)
 
     def try_on(self, data: Any, centre: int) -> dict[str, Any]:
         """Returns the JSON fields; none if the script's function evaluates other data than it is given, such as its test set."""
         batches = self.make_batches(data, centre)
-        fields, _ = self._measure(batches, wants_answers=True)
+        fields, _ = self._measure(batches, data, centre, wants_answers=True)
         return fields if batches.examples else {}
 
     def make_batches(self, data: Any, centre: int) -> TestBatches:
         first = None if self._module is None else next(self._module.parameters(), None)
         return TestBatches(data, centre, None if first is None else first.device, self._progress)
 
-    def _measure(self, batches: TestBatches, wants_answers: bool) -> tuple[dict[str, Any], bytes]:
+    def _measure(self, batches: TestBatches, data: Any, centre: int, wants_answers: bool) -> tuple[dict[str, Any], bytes]:
         # Random test transforms must not depend on what this process did before.
         seed_all(session.start.get("seed", 0))
         with self._evaluating():
-            if self._evaluate is not None:
-                return {**self._own(self._evaluate, batches), "is_custom": True}, b""
-            if self._module is not None:
-                scores = score_module(self._module, batches, self._outputs, wants_answers)
-            else:
-                scores = score_rows(self._trained, batches, self._outputs, wants_answers)
+            if self._evaluate is None:
+                return self._score(batches, wants_answers)
+            own = self._own(self._evaluate, batches)
+            # Only outputs= says that the model can score the batches as they are.
+            if self._outputs is None or data is None:
+                return {**own, "is_custom": True}, b""
+            built_in, answers = self._score(self.make_batches(data, centre), wants_answers)
+        return _combine(own, built_in), answers
+
+    def _score(self, batches: TestBatches, wants_answers: bool) -> tuple[dict[str, Any], bytes]:
+        if self._module is not None:
+            scores = score_module(self._module, batches, self._outputs, wants_answers)
+        else:
+            scores = score_rows(self._trained, batches, self._outputs, wants_answers)
         return self._built_in(scores, batches.examples)
 
     def describe(self, data: Any) -> str:
@@ -143,6 +149,14 @@ def _answer(found: MetricSet, examples: int) -> dict[str, Any]:
         "accuracy": accuracy.value if accuracy is not None and 0 <= accuracy.value <= 1 else None,
         **found.answer(),
     }
+
+
+def _combine(own: dict[str, Any], built_in: dict[str, Any]) -> dict[str, Any]:
+    """Returns the script's metrics, and the built-in scores that it has not replaced."""
+    names = {metric["name"] for metric in own["metrics"]}
+    metrics = [*own["metrics"], *(metric for metric in built_in["metrics"] if metric["name"] not in names)]
+    stated = {key: value for key, value in own.items() if value is not None and key != "examples"}
+    return {**built_in, **stated, "metrics": metrics, "is_custom": own["loss"] is not None}
 
 
 def _takes_model(function: Callable[..., Any]) -> bool:
