@@ -72,7 +72,7 @@ class Task:
         return self._model.torch.tensor(value) if is_tensor else value
 
     def batches(self) -> Batches:
-        """Returns the batches of all epochs, in a new order for each call; use it instead of a data loader.
+        """Returns the batches of all epochs, in a new order for each call of an automatic run; use it instead of a data loader.
 
         Iteration ends early if the run limits the number of steps or cancels the task.
         """
@@ -139,13 +139,15 @@ class Task:
         options, single = self._options, SingleRows(self._model)
         if self._start is None and isinstance(self._model, TorchModel):
             self._start = checksums(tensor for _, tensor in self._model.tensors)
+        continues = options.get("continues_loops")
         # A straggler's later loops get one batch each, because the script may divide by their number.
-        if 0 < options["steps_max"] <= self._batches and not options.get("is_cut_short"):
+        if continues and 0 < options["steps_max"] <= self._batches and not options.get("is_cut_short"):
             return
         last = self._batches + options.get("batches_max", sys.maxsize)
-        for _ in range(self._epochs()):
+        for epoch in range(self._epochs()):
+            seed = options["seed"] + (self._passes if continues else epoch)
             self._passes += 1
-            for batch, rows, share in self._data.one_pass(self._model, options["batch_size"], options["seed"] + self._passes - 1):
+            for batch, rows, share in self._data.one_pass(self._model, options["batch_size"], seed):
                 self._training.rows, self._share = rows, share
                 if rows and rows < 2 * session.rank_count and single.would_fail():
                     self._rows_skipped += rows if self._passes == 1 else 0

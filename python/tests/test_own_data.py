@@ -45,7 +45,7 @@ def list_loops(data: Any, **options: Any) -> list[list[int]]:
     def body(task: Any) -> None:
         loops.extend([int(row) for x, _ in task.batches() for row in x] for _ in range(3))
 
-    run(torch.nn.Linear(1, 3), data, body, **options)
+    run(torch.nn.Linear(1, 3), data, body, **{"continues_loops": True, **options})
     return loops
 
 
@@ -78,6 +78,16 @@ class OwnRowTests(unittest.TestCase):
             ({"steps_max": 5}, [40, 10, 0]),
         ]:
             self.assertEqual(sizes, [len(loop) for loop in list_loops(self.arrays, **options)])
+
+    def test_the_loops_of_a_manual_run_start_again(self) -> None:
+        first, *later = list_loops(self.arrays, steps_max=5, continues_loops=False)
+        self.assertEqual([first[:10]] * 2, later)
+
+    def test_stated_outputs_keep_the_built_in_scores_beside_an_own_metric(self) -> None:
+        plain, answers = Evaluator(self.model).measure(self.table, wants_answers=True)
+        both, same = Evaluator(self.model, lambda: {"extra": 7}, "logits").measure(self.table, wants_answers=True)
+        self.assertEqual((plain["loss"], plain["accuracy"], answers), (both["loss"], both["accuracy"], same))
+        self.assertEqual(["extra", *(each["name"] for each in plain["metrics"])], [each["name"] for each in both["metrics"]])
 
     def test_a_padded_batch_with_lengths_has_the_rows_of_its_labels(self) -> None:
         self.assertEqual(5, rows_of((torch.zeros(9, 5, 2), torch.zeros(5), torch.zeros(5))))

@@ -37,8 +37,8 @@ public abstract class SiteTask
     public abstract utils.data.Dataset Data { get; }
 
     /// <summary>
-    /// Returns the batches of all the task's epochs, in a new order for each loop. They end early if the site is a
-    /// straggler or the sites are unlike. The tensors of one iteration are disposed before the next.
+    /// Returns the batches of all the task's epochs, in a new order for each loop of an automatic run. They end early if
+    /// the site is a straggler or the sites are unlike. The tensors of one iteration are disposed before the next.
     /// </summary>
     public abstract IEnumerable<Dictionary<string, Tensor>> Batches();
 

@@ -118,12 +118,13 @@ internal sealed class LoopTraining(
     /// <param name="draw">Returns the batches, given the number of earlier loops in this task.</param>
     private IEnumerable<TBatch> Loop<TBatch>(Func<int, IEnumerable<TBatch>> draw)
     {
-        if (task is { StepsMax: > 0, IsCutShort: false } && turn.Steps >= task.StepsMax)
+        if (task is { ContinuesLoops: true, StepsMax: > 0, IsCutShort: false } && turn.Steps >= task.StepsMax)
         {
             yield break;
         }
 
-        foreach (TBatch batch in Provide(draw(_loops++).Take(task.BatchesMax ?? int.MaxValue), FinishStep))
+        int earlier = task.ContinuesLoops ? _loops++ : 0;
+        foreach (TBatch batch in Provide(draw(earlier).Take(task.BatchesMax ?? int.MaxValue), FinishStep))
         {
             yield return batch;
         }

@@ -78,6 +78,18 @@ public sealed class OwnTaskTests : LibraryTest
 
         Assert.Equal([null, null], result.Rounds.Select(round => round.ValidationLoss));
         Assert.Equal(7, result.Scores["loss"].Value);
+        Assert.Single(Log.Warnings, line => line.Contains("These are no test items", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Each_loop_of_a_manual_run_starts_again_and_gets_a_batch()
+    {
+        Job job = InPairs.With("training.automatic", false).With("training.steps-max", 3) with { Rounds = 1, Deadline = Long };
+
+        await RunAsync(job, CreateSites(Rows, 2, 2));
+
+        long[][] loops = [.. Loops.Where(loop => loop is { Site: "s0", Round: 1 }).Select(loop => loop.Rows)];
+        Assert.Equal([loops[0][..6], loops[0][..2], loops[0][..2]], loops);
     }
 
     [Fact]

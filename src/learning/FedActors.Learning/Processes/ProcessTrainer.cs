@@ -126,6 +126,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             Beta2 = local.AdamBeta2,
             Epsilon = local.AdamEpsilon,
             StepsMax = isLimitChosen ? 0 : local.StepsMax,
+            ContinuesLoops = local.Automatic is not null,
             BatchesMax = local.Automatic?.BatchesMax,
             HeldOut = HeldOut,
             Reweights = local is { GradientOnly: false, Automatic.MustReweight: true },

@@ -293,6 +293,10 @@ public static class TrainerMessage
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsCutShort { get; init; }
 
+        /// <summary>Whether a further loop over the batches continues the task. Otherwise it starts again, as in 0.6.0.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool ContinuesLoops { get; init; }
+
         /// <summary>The maximum number of batches in each loop over the task's batches; null for no limit.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public int? BatchesMax { get; init; }
