@@ -494,7 +494,8 @@ public sealed class RoundMachine
     {
         IEnumerable<UpdateNote> notes = Carried.Counted.Select(update => Carried.NoteOf(update.Key))
             .Concat(Slots.Where(outcome => outcome == SlotOutcome.Counted).Select(slot => Slots.NoteOf(slot)!));
-        IEnumerable<ClientId> sites = Slots.Where(outcome => outcome == SlotOutcome.Counted).Select(slot => Plan.Slots[slot].Client);
+        IEnumerable<ClientId> sites =
+            Slots.Where(outcome => outcome == SlotOutcome.Counted).Select(slot => Plan.Slots[slot].Client);
         (Phase, Plan) = (RoundPhase.Closing, _setting.Rules.BeforeClose(Plan, notes, sites));
         Emit(Plan.Ending?.Close(this) ?? new RoundEffect.Close(Plan));
     }
