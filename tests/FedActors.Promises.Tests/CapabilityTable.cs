@@ -22,7 +22,8 @@ internal static class CapabilityTable
 
         text.Append("\nA number gives the reason why a promise does not apply:\n\n");
         text.AppendJoin("", Exemptions.Select((exemption, index) => $"{index + 1}. {exemption.Reason}\n"));
-        text.Append("\n## Known gaps\n\n| Check | Kinds | What goes wrong |\n|---|---|---|\n");
+        text.Append("\n## Known gaps\n\n");
+        text.Append(ListGaps().Any() ? "| Check | Kinds | What goes wrong |\n|---|---|---|\n" : "The common checks have none.\n");
         return text.AppendJoin("", ListGaps()).ToString();
     }
 

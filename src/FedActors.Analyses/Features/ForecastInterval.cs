@@ -8,6 +8,9 @@ namespace FedActors.Analyses.Features;
 /// </summary>
 internal static class ForecastInterval
 {
+    /// <summary>Fewer values give a series fewer errors than the degrees of freedom assume.</summary>
+    public const int ValuesMin = 7;
+
     private const double Freedom = 5, MeanSize = 0.949;
 
     // The scale without validation rows, and the number of rows for which it counts beside them.

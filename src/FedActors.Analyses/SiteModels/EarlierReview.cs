@@ -101,9 +101,9 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
         result = Record(result, Recall(result) with { Rows = fresh.Length, ShouldSwitch = scores[^1].Sign >= 0 });
         return Say(result with { Tables = [.. result.Tables ?? [], table], Statistics = statistics }, scores[^1].Sign switch
         {
-            > 0 => $"Switch to it: it is clearly better than the model of run {run}.",
+            > 0 => $"Switch to the recommended model: it is clearly better than the model of run {run}.",
             < 0 => $"But keep the model of run {run} if you use it: it is clearly better than the new one.",
-            _ => $"You can switch to it: the model of run {run} is not clearly better or worse.",
+            _ => $"You can switch to the recommended model: the model of run {run} is not clearly better or worse.",
         });
     }
 

@@ -101,6 +101,19 @@ public sealed class ForecastOriginTests
         Assert.All(trained.Predict(ToMonths([40]))[^12..], row => Assert.Equal(40, row.Scores[0], tolerance: 1e-3));
     }
 
+    [Theory]
+    [InlineData(999_999, "y is 999999 in line 42, over 20 times")]
+    [InlineData(-190, "y is -190 in line 42, but")]
+    public void A_value_that_spoils_the_forecast_is_named(double value, string warning)
+    {
+        double[] sales = Sell(site: 5, 48);
+        Assert.Null(OfShops.Value.Predict(ToMonths(sales))[^1].Warning);
+
+        sales[40] = value;
+
+        Assert.StartsWith(warning, OfShops.Value.Predict(ToMonths(sales))[^1].Warning);
+    }
+
     [Fact]
     public void With_an_older_node_every_step_is_a_horizon_old()
     {

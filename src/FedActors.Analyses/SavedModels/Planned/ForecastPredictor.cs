@@ -6,6 +6,7 @@ namespace FedActors.Analyses.SavedModels.Planned;
 internal sealed class ForecastPredictor : TablePredictor
 {
     private const string NoInterval = "the series is too short for an interval";
+    private const int DoubtsMax = 5;
 
     private readonly PlanFeatures _features;
     private readonly SeriesPlan _series;
@@ -13,6 +14,9 @@ internal sealed class ForecastPredictor : TablePredictor
     private readonly string _source, _label;
     private readonly int _timePlace;
     private ForecastTracer? _tracer;
+
+    // For each row, the warning about its series' values, if there is one.
+    private string?[] _doubts = [];
 
     // The rows without a label that have been predicted, and the predictions that have a caveat.
     private long _forecastRows, _caveats;
@@ -60,6 +64,7 @@ internal sealed class ForecastPredictor : TablePredictor
         }
 
         double[] scores = base.Score(block, read);
+        _doubts = FindDoubts(block, read, labelled);
         History += labelled.Count(row => block.Problems[row] is not null);
         _forecastRows += Enumerable.Range(0, block.Count).Count(row => block.Problems[row] is null && !HasLabel(block, row));
         _tracer = Request.IsTraced ? new ForecastTracer(_features, block, Request.Coverages) : null;
@@ -113,6 +118,19 @@ internal sealed class ForecastPredictor : TablePredictor
         }
     }
 
+    private string?[] FindDoubts(InputBlock block, List<EncodedRow> read, int[] labelled)
+    {
+        if (_features.Plan.Smoothing is not { } rules)
+        {
+            return new string?[block.Count];
+        }
+
+        double[] keys = _features.NumberSeries(block);
+        Dictionary<double, string?> doubts = labelled.GroupBy(row => keys[row], row => (read[row].Line, block.Truths[row]))
+            .ToDictionary(series => series.Key, series => HistoryDoubts.Find([.. series], _label, rules.IsAmount));
+        return Array.ConvertAll(keys, key => doubts.GetValueOrDefault(key));
+    }
+
     private EncodedRow AddRow(InputBlock block, FutureTime time)
     {
         string FormatCell(string column)
@@ -138,7 +156,7 @@ internal sealed class ForecastPredictor : TablePredictor
         return answer with
         {
             Scores = [.. answer.Scores, .. bounds],
-            Warning = answer.Warning ?? _times.Warning,
+            Warning = answer.Warning ?? _times.Warning ?? _doubts[row],
             Caveat = _features.FindCaveat(block, row) ?? (bounds.All(double.IsFinite) ? null : NoInterval),
         };
     }
@@ -157,6 +175,17 @@ internal sealed class ForecastPredictor : TablePredictor
         foreach (string note in _times.Describe())
         {
             yield return note;
+        }
+
+        string[] doubts = [.. _doubts.OfType<string>().Distinct()];
+        foreach (string doubt in doubts.Take(DoubtsMax))
+        {
+            yield return $"warning: {doubt}";
+        }
+
+        if (doubts.Length > DoubtsMax)
+        {
+            yield return $"warning: {doubts.Length} series have such values";
         }
 
         if (_forecastRows > 0)

@@ -62,6 +62,12 @@ internal sealed class PlanFeatures : ModelFeatures
     /// <summary>Returns the range that holds a share of the outcomes, or NaN if the series is too short for one.</summary>
     public (double Lower, double Upper) FindInterval(InputBlock rows, int row, double prediction, double coverage)
     {
+        SeriesHistory history = Compute(rows).History!;
+        if (history.TrackOf(Schema.Label.Name, row).CountUntil(history.OriginOf(row)) < ForecastInterval.ValuesMin)
+        {
+            return (double.NaN, double.NaN);
+        }
+
         double reach = _quantiles.GetOrAdd(coverage, ForecastInterval.FindQuantile)
             * ForecastInterval.FindScale(Compute(rows).Simple![row], ErrorScale);
         return (Plan.IsNonNegative ? Math.Max(0, prediction - reach) : prediction - reach, prediction + reach);
