@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.SavedModels.Planned;
 
-/// <summary>Names the values in a series that would silently spoil its forecast. Only the user can know if they are wrong.</summary>
+/// <summary>Names the values in a series that would spoil its forecast. Only the user can know if they are wrong.</summary>
 internal static class HistoryDoubts
 {
     // A value is doubtful if it is this many times the size that this share of the series' values stay within, zeros aside.
@@ -12,8 +12,8 @@ internal static class HistoryDoubts
     {
         if (isNonNegative && known.MinBy(row => row.Value) is { Value: < 0 } lowest)
         {
-            return $"{label} is {lowest.Value:G7} in line {lowest.Line}, but the model has learnt from no negative value and never "
-                + "forecasts one. Correct the value, or train on such series";
+            return $"{label} is {lowest.Value:G7} in line {lowest.Line}, but the model has learnt from no negative value and "
+                + "never forecasts one. Correct the value, or train on such series";
         }
 
         double[] sizes = [.. known.Select(row => Math.Abs(row.Value)).Where(size => size > 0).Order()];
