@@ -43,7 +43,8 @@ public sealed class ForecastOriginTests
     [Fact]
     public void The_last_value_wins_on_long_random_walks_and_the_run_says_so()
     {
-        ContestTrial.Trained trained = (Stocks with { Tables = AtSites(site => ToDays(Walk(site, 2000))) }).Run();
+        ContestTrial.Trained trained =
+            new ContestTrial($"{Linear}, model.horizon = 60d", AtSites(site => ToDays(Walk(site, 4000)))).Run();
         double[] stock = Walk(site: 9, 100);
 
         Assert.Equal(CandidateKind.LastValue, trained.Contest.Winner.Kind);
