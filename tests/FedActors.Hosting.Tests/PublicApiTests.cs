@@ -21,7 +21,8 @@ public sealed class PublicApiTests
         using var all = ReducedAssemblies.Read([.. Packed
             .SelectMany(project => Directory.GetFiles(Path.Combine(own.FullName, "../..", project, own.Name), "FedActors.*.dll"))
             .DistinctBy(Path.GetFileName)]);
-        string file = Path.Combine(Checkout.Root, "packages", "Hosting", ReducedAssemblies.ListFile), present = all.ListAll();
+        string file = Path.Combine(Checkout.Root, "packages", "Hosting", ReducedAssemblies.ListFile);
+        string present = KeepGetters(all.ListAll(), File.ReadAllText(file));
         if (Environment.GetEnvironmentVariable("FEDACTORS_WRITE_API") == "1")
         {
             File.WriteAllText(file, present);
@@ -90,5 +91,26 @@ public sealed class PublicApiTests
         }
 
         Assert.Empty(missing);
+    }
+
+    /// <summary>A property that gains a setter keeps its earlier line too, so that only a break removes a line.</summary>
+    private static string KeepGetters(string present, string listed)
+    {
+        HashSet<(string Type, string Line)> earlier = [.. AddTypes(listed)];
+        return string.Join('\n', AddTypes(present).SelectMany(each =>
+        {
+            string getter = each.Line.Replace("{ get; set; }", "{ get; }", StringComparison.Ordinal);
+            return getter != each.Line && earlier.Contains((each.Type, getter)) ? [getter, each.Line] : new[] { each.Line };
+        }));
+    }
+
+    private static IEnumerable<(string Type, string Line)> AddTypes(string list)
+    {
+        string type = "";
+        foreach (string line in list.Split('\n'))
+        {
+            type = line.StartsWith(' ') ? type : line;
+            yield return (type, line);
+        }
     }
 }
