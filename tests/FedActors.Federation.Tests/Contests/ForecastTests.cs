@@ -59,7 +59,7 @@ public sealed class ForecastTests
     }
 
     [Fact]
-    public void Daily_rows_and_a_mistyped_year_give_no_forecast()
+    public void Daily_rows_are_refused_and_a_mistyped_year_is_named()
     {
         string[] rows = CountHours(2, Weeks);
 
@@ -68,7 +68,7 @@ public sealed class ForecastTests
 
         Assert.Contains("1 day apart", daily.Message);
         Assert.All(
-            Usual.Value.Predict(ToTable([.. rows, "2052-04-20 23:00,5"]))[^168..], row => Assert.Contains("2052", row.Problem));
+            Usual.Value.Predict(ToTable([.. rows, "2052-04-20 23:00,5"]))[^168..], row => Assert.Contains("2052", row.Caveat));
     }
 
     [Fact]
