@@ -1,6 +1,6 @@
 namespace FedActors.Bench.Quality;
 
-/// <summary>The set-ups of <c>bench forecasts</c>. No source is in both halves.</summary>
+/// <summary>The set-ups of <c>bench forecasts</c>. No source is in both groups.</summary>
 internal static class ForecastSetups
 {
     /// <summary>The rules were chosen on these.</summary>
@@ -19,10 +19,6 @@ internal static class ForecastSetups
         Create("growth", "fpp3/us_change", 120, "12 months", season: 4, apart: 7),
         Create("population", "tsibbledata/global_economy", 40, "5 years", season: 1, apart: 2),
         Create("employment", "plm/Produc", 10, "2 years", season: 1, apart: 1),
-    ];
-
-    public static QualityTask[] SetAside { get; } =
-    [
         Create("electricity", "tsibbledata/vic_elec", 1300, "48 hours", season: 24, apart: 77),
         Create("calls", "fpp3/bank_calls", 450, "168 hours", season: 15, apart: 37),
         Create("climate", "mosaicData/Weather", 500, "14 days", season: 7, apart: 37),
@@ -36,6 +32,24 @@ internal static class ForecastSetups
         Create("hotels", "fpp3/aus_accommodation", 24, "12 months", season: 4, apart: 1),
         Create("production", "tsibbledata/aus_production", 80, "24 months", season: 4, apart: 3),
         Create("cigarettes", "Ecdat/Cigar", 22, "3 years", season: 1, apart: 1),
+    ];
+
+    public static QualityTask[] SetAside { get; } =
+    [
+        Create("grid", "forecast/taylor", 480, "24 hours", season: 24, apart: 29),
+        Create("exhaust", "robustbase/ambientNOxCH", 240, "7 days", season: 7, apart: 23),
+        Create("indices", "datasets/EuStockMarkets", 500, "14 days", season: 1, apart: 23),
+        Create("petrol", "fpp3/us_gasoline", 156, "13 weeks", season: 52, apart: 9) with { SharesSeason = true },
+        Create("farms", "agridat/minnesota.barley.weather", 36, "12 months", season: 12, apart: 2) with { SharesSeason = true },
+        Create("bridge", "Stat2Data/PeaceBridge2003", 36, "6 months", season: 12, apart: 1) with { SharesSeason = true },
+        Create("drugs", "fpp2/h02", 36, "12 months", season: 12, apart: 2) with { SharesSeason = true },
+        Create("drinks", "modeldata/drinks", 48, "12 months", season: 12, apart: 2) with { SharesSeason = true },
+        Create("gas", "timeSeriesDataSets/USgas_ts", 48, "12 months", season: 12, apart: 2) with { SharesSeason = true },
+        Create("departures", "fpp3/aus_outbound", 48, "12 months", season: 12, apart: 2),
+        Create("offences", "fpp3/nsw_offences", 120, "12 months", season: 12, apart: 5),
+        Create("migration", "fpp3/aus_migration", 24, "12 months", season: 4, apart: 1),
+        Create("tobacco", "fpp3/aus_tobacco", 60, "24 months", season: 4, apart: 3),
+        Create("fertility", "fpp3/aus_fertility", 30, "3 years", season: 1, apart: 2),
     ];
 
     /// <param name="rows">The training rows of each series.</param>

@@ -32,9 +32,13 @@ def read_hours(cells: Series) -> Series:
     return pandas.to_datetime(cells).dt.tz_localize(None).dt.floor("h")
 
 
-def cut_in_three(values: Series, weeks: int) -> DataFrame:
-    """Makes three series of one, from periods that lie some weeks apart."""
-    return DataFrame({f"period {part}": values.shift(freq=pandas.Timedelta(weeks=part * weeks)) for part in range(3)}).dropna()
+def add_times(rows: Series | DataFrame, first: str, step: str) -> Series | DataFrame:
+    return rows.set_axis(pandas.date_range(first, periods=len(rows), freq=step))
+
+
+def cut_in_three(values: Series, **apart: int) -> DataFrame:
+    """Makes three series of one, from periods that lie some weeks or years apart."""
+    return DataFrame({f"period {part}": values.shift(part, freq=pandas.DateOffset(**apart)) for part in range(3)}).dropna()
 
 
 def read_housing(table: DataFrame) -> DataFrame:
@@ -51,7 +55,11 @@ def read_flights(table: DataFrame) -> DataFrame:
 
 
 def read_casualties(table: DataFrame) -> DataFrame:
-    return table[["drivers", "front", "rear"]].set_axis(pandas.date_range("1969", periods=len(table), freq="MS"))[:"1982"]
+    return add_times(table[["drivers", "front", "rear"]], "1969", "MS")[:"1982"]
+
+
+def read_farms(table: DataFrame) -> DataFrame:
+    return spread(table, pandas.to_datetime(table[["year"]].assign(month=table.mo, day=1)), "site", "max")
 
 
 def read_rates(table: DataFrame) -> DataFrame:
@@ -83,6 +91,20 @@ READERS: dict[str, Callable[[DataFrame], DataFrame]] = {
     "Seatbelts": read_casualties,
     "aus_production": lambda table: table.iloc[:, 2:].set_axis(read_quarters(table.Quarter)).dropna(),
     "Cigar": lambda table: spread(table, read_years(table.year + 1900), "state", "sales"),
+    "taylor": lambda table: cut_in_three(add_times(table.x, "2000-06-05", "30min").resample("h").mean(), weeks=4),
+    "ambientNOxCH": lambda table: table.iloc[:, 2:].set_axis(pandas.to_datetime(table.date)),
+    "EuStockMarkets": lambda table: add_times(table.iloc[:, 1:], "1991-07-01", "B"),
+    "us_gasoline": lambda table: cut_in_three(table.Barrels.set_axis(read_weeks(table.Week)), weeks=313),
+    "minnesota.barley.weather": read_farms,
+    "PeaceBridge2003": lambda table: cut_in_three(add_times(table.Traffic, "2003", "MS"), years=4),
+    "h02": lambda table: cut_in_three(add_times(table.value, "1991-07", "MS"), years=5),
+    "drinks": lambda table: cut_in_three(add_times(table.iloc[:, 2], "1992", "MS"), years=6),
+    "USgas_ts": lambda table: cut_in_three(add_times(table.value, "2000", "MS"), years=6),
+    "aus_outbound": lambda table: spread(table, read_months(table.Month), "Country", "Count"),
+    "nsw_offences": lambda table: spread(table, read_months(table.Month), "Type", "Count")[:"2019"],
+    "aus_migration": lambda table: spread(table, read_quarters(table.Quarter), "State", "NOM")[:"2019"],
+    "aus_tobacco": lambda table: spread(table, read_quarters(table.Quarter), "State", "Expenditure")[:"2019"],
+    "aus_fertility": lambda table: spread(table, read_years(table.Year), "Region", "Rate"),
 }
 
 
