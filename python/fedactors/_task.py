@@ -160,10 +160,11 @@ class Task:
                 self.progress(self._batches)
                 if self._batches == 1:
                     self._warmed_up = time.monotonic()
-                if "keep" in self._turn:
-                    self._stopped = {"stopped": True, "seconds_left": self._seconds_left()}
                 self._late_batches += self._is_over
                 self._is_over = self._must_stop()
+                # The request to stop arrives on another thread, so it is recorded only after the decision has read it.
+                if "keep" in self._turn:
+                    self._stopped = {"stopped": True, "seconds_left": self._seconds_left()}
                 if self._is_over or self._batches >= last:
                     return
 
