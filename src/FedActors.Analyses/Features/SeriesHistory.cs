@@ -45,6 +45,9 @@ internal sealed class SeriesHistory
     /// <summary>Returns the known values of a column in a row's series.</summary>
     public Track TrackOf(string column, int row) => _table.FindTracks(column)[SeriesOf(row)];
 
+    /// <summary>Returns the outlying labels of a row's series.</summary>
+    public Outlier[] FindOutliers(int row) => _table.Smooth(_plan.Label.Column.Name)[SeriesOf(row)].FindOutliers();
+
     /// <summary>Whether the label is known for <see cref="CountNeeded"/> steps up to the row's origin.</summary>
     public bool HasHistory(int row) =>
         double.IsFinite(OriginOf(row)) && _labels[SeriesOf(row)].Covers(OriginOf(row), _series.Window, _plan.StartsAtOrigin)

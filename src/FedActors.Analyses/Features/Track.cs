@@ -107,8 +107,12 @@ internal sealed class Track
 
     public SmoothedSeries Smooth(SmoothingRules rules, int horizon) => new(_times, _values, rules, horizon);
 
-    public Detrended? Detrend(double end, SmoothingRules rules) =>
-        Detrended.Compute(_times.AsSpan(..CountUntil(end)), _values.AsSpan(..CountUntil(end)), rules);
+    public Detrended? Detrend(double end, SmoothingRules rules)
+    {
+        (double[] times, double[] values) = (_times[..CountUntil(end)], _values[..CountUntil(end)]);
+        OutlierSearch.Replace(times, values, rules);
+        return Detrended.Compute(times, values, rules);
+    }
 
     public int CountUntil(double end)
     {

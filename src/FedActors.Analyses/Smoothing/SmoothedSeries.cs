@@ -55,11 +55,15 @@ internal sealed class SmoothedSeries
         return (Math.Max(0, level) * factor, error * fit.Units[origin] * Math.Sqrt(Math.Max(Adjusted.FactorMin, factor)));
     }
 
+    /// <summary>Returns the outliers among the values that a forecast from the last one reads.</summary>
+    public Outlier[] FindOutliers() => _times is [] ? [] : (_fits[^1] ??= CreateFit(_fits.Length - 1)).Outliers;
+
     private Fit CreateFit(int place)
     {
         int first = Math.Max(0, _counts[place] - _window), fitted = _counts[place] - first;
         int end = place + 1 < _counts.Count ? _counts[place + 1] - 1 : _times.Length;
         (double[] times, double[] values) = (_times[first..end], _values[first..end]);
+        Outlier[] outliers = OutlierSearch.Replace(times[..fitted], values.AsSpan(..fitted), _rules);
         var season = new SeasonProfile(times[..fitted], values.AsSpan(..fitted), _rules);
         double[] effects =
         [
@@ -68,8 +72,8 @@ internal sealed class SmoothedSeries
         Adjusted adjusted = _rules.IsAmount
             ? Adjusted.Divide(times, values, effects, values[..fitted].Average())
             : Adjusted.Subtract(times, values, effects);
-        return new Fit(new SmootherBank(adjusted, fitted, _horizon), season.Effects, adjusted.Units[(fitted - 1)..]);
+        return new Fit(new SmootherBank(adjusted, fitted, _horizon), season.Effects, adjusted.Units[(fitted - 1)..], outliers);
     }
 
-    private sealed record Fit(SmootherBank Bank, double[] Effects, double[] Units);
+    private sealed record Fit(SmootherBank Bank, double[] Effects, double[] Units, Outlier[] Outliers);
 }

@@ -13,6 +13,9 @@ internal sealed record SmoothingRules(bool IsAmount, int[] Seasons)
     /// <summary>The deviation from the trend that the sites share, at each point of the main season; null if unknown.</summary>
     public float[]? SharedSeason { get; init; }
 
+    /// <summary>Whether <see cref="OutlierSearch"/> applies. It must not if a known column could explain a spike.</summary>
+    public bool ReplacesOutliers { get; init; }
+
     /// <summary>The length of the main season; 1 if there is none.</summary>
     [JsonIgnore]
     public int Period => Seasons is [.., var main] ? main : 1;

@@ -53,7 +53,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
 
         int[] seasons = [.. ClockPlanner.ListSeasons(series.Clock, series.Step)
             .Where(season => season <= series.Season && series.Season % season == 0)];
-        var rules = new SmoothingRules(label.IsNonNegative, seasons);
+        var rules = new SmoothingRules(label.IsNonNegative, seasons) { ReplacesOutliers = !plan.Inputs.Any(IsKnown) };
         return plan with
         {
             Label = new PlannedLabel(label.Column, LabelKind.Number, Size: 0),

@@ -64,7 +64,7 @@ internal sealed class ForecastPredictor : TablePredictor
         }
 
         double[] scores = base.Score(block, read);
-        _doubts = FindDoubts(block, read, labelled);
+        _doubts = FindDoubts(block, read);
         History += labelled.Count(row => block.Problems[row] is not null);
         _forecastRows += Enumerable.Range(0, block.Count).Count(row => block.Problems[row] is null && !HasLabel(block, row));
         _tracer = Request.IsTraced ? new ForecastTracer(_features, block, Request.Coverages) : null;
@@ -118,17 +118,20 @@ internal sealed class ForecastPredictor : TablePredictor
         }
     }
 
-    private string?[] FindDoubts(InputBlock block, List<EncodedRow> read, int[] labelled)
+    private string?[] FindDoubts(InputBlock block, List<EncodedRow> read)
     {
         if (_features.Plan.Smoothing is not { } rules)
         {
             return new string?[block.Count];
         }
 
-        double[] keys = _features.NumberSeries(block);
-        Dictionary<double, string?> doubts = labelled.GroupBy(row => keys[row], row => (read[row].Line, block.Truths[row]))
-            .ToDictionary(series => series.Key, series => HistoryDoubts.Find([.. series], _label, rules.IsAmount));
-        return Array.ConvertAll(keys, key => doubts.GetValueOrDefault(key));
+        SeriesHistory history = _features.Compute(block).History!;
+        HistoryDoubts Review(IEnumerable<int> rows) => new(
+            [.. rows.Select(row => (read[row].Line, history.Times[row], block.Truths[row]))], history.FindOutliers(rows.First()),
+            _label);
+        Dictionary<int, string?> doubts = Enumerable.Range(0, block.Count).Where(row => HasLabel(block, row))
+            .GroupBy(history.SeriesOf).ToDictionary(series => series.Key, series => Review(series).Describe(rules.IsAmount));
+        return [.. Enumerable.Range(0, block.Count).Select(row => doubts.GetValueOrDefault(history.SeriesOf(row)))];
     }
 
     private EncodedRow AddRow(InputBlock block, FutureTime time)
