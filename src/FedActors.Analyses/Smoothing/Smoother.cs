@@ -13,6 +13,9 @@ internal readonly record struct Smoother(double Gain, double SlopeGain, int Damp
     // The first slope is drawn towards zero as if this many flat values had come before.
     private const double FlatValues = 10;
 
+    // A steady drift begins as a least-squares line, whose level has a quarter of a mean's memory, and whose slope moves faster.
+    private const double SteadyGain = 0.02, LineMemory = 0.25, LineSlope = 1.5;
+
     // Even the quickest smoother keeps this much memory against a value without precision.
     private const double MemoryMin = 0.2;
 
@@ -23,7 +26,7 @@ internal readonly record struct Smoother(double Gain, double SlopeGain, int Damp
     [
         // A level alone, and with a steady drift.
         .. from gain in (double[])[0.02, 0.06, 0.15, 0.3, 0.5, 0.75, 1]
-           from slopeGain in (double[])[0, 0.02]
+           from slopeGain in (double[])[0, SteadyGain]
            select new Smoother(gain, slopeGain, Lasting),
 
         // Trends that change.
@@ -41,6 +44,7 @@ internal readonly record struct Smoother(double Gain, double SlopeGain, int Damp
     public double Prior => SlopeGain switch
     {
         0 => 3,
+        SteadyGain => 2,
         >= 0.5 => 0.1,
         _ => 1,
     };
@@ -64,9 +68,11 @@ internal readonly record struct Smoother(double Gain, double SlopeGain, int Damp
 
             // The first values are averaged, until the smoother's own memory is shorter. So are the first slopes, and the
             // values to which a shock fades.
-            double kept = Math.Min(seen, Math.Max(memory, MemoryMin * (1 - precisions[at])));
+            double start = SlopeGain == SteadyGain ? seen * (seen + FlatValues) / ((seen / LineMemory) + FlatValues) : seen;
+            double kept = Math.Min(start, Math.Max(memory, MemoryMin * (1 - precisions[at])));
             double move = (values[at] - level) * (precisions[at] / (precisions[at] + kept));
-            double averaging = SlopeGain > 0 ? 1 / (at + FlatValues) : (fading / (1 + (at * fading))) - fading;
+            double pace = SlopeGain == SteadyGain && kept < memory ? LineSlope : 1;
+            double averaging = SlopeGain > 0 ? pace / (at + FlatValues) : (fading / (1 + (at * fading))) - fading;
             level += move;
             slope += at > 0 ? Math.Max(SlopeGain, averaging) * move : 0;
             (levels[at], slopes[at], seen) = (level, slope, seen + precisions[at]);

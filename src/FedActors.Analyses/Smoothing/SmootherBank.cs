@@ -10,7 +10,7 @@ internal sealed class SmootherBank
     private const int Spacing = 4, ReachesMin = 4;
 
     // A weight is a tempered likelihood: the error to the power of minus the factor times the values to the exponent.
-    private const double EvidenceFactor = 0.5, EvidenceExponent = 0.75;
+    private const double EvidenceFactor = 0.7, EvidenceExponent = 0.75;
 
     // A far average also heeds the first step, whose errors are less correlated.
     private const double FirstShare = 0.25;
