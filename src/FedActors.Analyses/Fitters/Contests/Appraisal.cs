@@ -17,6 +17,9 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
     /// <summary>Whether every site could repeat an earlier label for all its test rows.</summary>
     public bool HasBaselines { get; init; }
 
+    /// <summary>The mean squared error of each series' mean until the origin; null unless the plan smooths its label.</summary>
+    public double? EarlierMean { get; init; }
+
     /// <inheritdoc cref="TrainingResult.Steps"/>
     public StepError[]? Steps { get; init; }
 
@@ -29,7 +32,8 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
 
     public static SumLayout Layout(FeaturePlan plan)
     {
-        SumLayout layout = new SumLayout().Fixed(Sizes, 2).Exact(Shuffled, ListColumns(plan).Length).Exact(Baselines, 2);
+        SumLayout layout = new SumLayout().Fixed(Sizes, 2).Exact(Shuffled, ListColumns(plan).Length)
+            .Exact(Baselines, plan.Smoothing is null ? 2 : 3);
         return PlannedCopies.AddTo(StepScoring.AddTo(layout, plan), plan);
     }
 
@@ -56,6 +60,7 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
             sizes[0], [.. total.Values(Shuffled).Select(rise => rise / rows)], baselines[0] / rows, baselines[1] / rows)
         {
             HasBaselines = plan.Series is not null && sizes[1] == 0,
+            EarlierMean = baselines is [_, _, var ofMean] ? ofMean / rows : null,
             Steps = StepScoring.Read(plan, total),
             ClosestCopy = PlannedCopies.Read(plan, total, rows),
         };
@@ -100,7 +105,7 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
         }
 
         double trainedUntil = rows.Training.Select(row => history.Times[rows.Sources[row]]).DefaultIfEmpty(double.NaN).Max();
-        List<double> lastValue = [], lastSeason = [];
+        List<double> lastValue = [], lastSeason = [], mean = [];
         foreach (int row in test)
         {
             int source = rows.Sources[row];
@@ -110,10 +115,12 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
                 StepScoring.MeasureMiss(plan.Label, double.IsNaN(guess) ? plan.Label.Mean : guess, rows.Outcomes[row]);
             lastValue.Add(Miss(labels.Latest(origin)));
             lastSeason.Add(Miss(labels.RepeatSeason(history.Times[source], origin, plan.Series.Season)));
+            mean.Add(Miss(labels.Mean(origin, int.MaxValue)));
         }
 
         // Sorted terms have the same sum in any order of the rows.
-        (errors[0], errors[1]) = (lastValue.Order().Sum(), lastSeason.Order().Sum());
+        double[] sums = [lastValue.Order().Sum(), lastSeason.Order().Sum(), mean.Order().Sum()];
+        sums.AsSpan(..errors.Length).CopyTo(errors);
         return true;
     }
 }

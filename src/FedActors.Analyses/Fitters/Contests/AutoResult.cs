@@ -91,7 +91,25 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
             baselines.Add(new Baseline(series.Describe(series.Season), metric, Score(Appraisal.LastSeason)));
         }
 
-        return summary with { Baselines = baselines };
+        return RemoveHindsight(summary, score) with { Baselines = baselines };
+    }
+
+    /// <summary>No forecaster knows the test rows' mean, so the constant guess is at best the mean of each series' past.</summary>
+    private ModelSummary RemoveHindsight(ModelSummary summary, SummaryScore score)
+    {
+        double earlier = Math.Sqrt(Appraisal!.EarlierMean ?? 0);
+        if (score.Constant is not { } hindsight || earlier <= hindsight)
+        {
+            return summary;
+        }
+
+        ConstantComparison doubt = score.Estimate < earlier ? ConstantComparison.Unclear : ConstantComparison.NoBetter;
+        bool isBetter = summary.AgainstConstant == ConstantComparison.Better || score.Upper < earlier;
+        return summary with
+        {
+            Scores = [.. summary.Scores.Select(each => each == score ? each with { Constant = earlier } : each)],
+            AgainstConstant = isBetter ? ConstantComparison.Better : doubt,
+        };
     }
 
     /// <summary>Returns null unless the model is a forecast.</summary>
