@@ -3,6 +3,7 @@ namespace FedActors.Analyses.Features;
 /// <summary>
 /// Learns from one series at which times of the week, or in which months, it has no rows. Each such slot is a hidden Markov
 /// chain that is open or closed, so a holiday changes nothing, and a new schedule takes over after two or three weeks.
+/// Shorter steps than months also close during a long break that recurs each year.
 /// </summary>
 internal sealed class OpeningTimes
 {
@@ -14,8 +15,11 @@ internal sealed class OpeningTimes
     // The chance that a slot is closed, before its rows are seen. One empty weekend suffices, but one other day does not.
     private const double Prior = 0.05, WeekendPrior = 0.25;
 
+    // A long break lasts over a week and this many usual distances. It is a closure if this many years have had it.
+    private const int BreakDistances = 8, YearsMin = 2;
+
     private readonly SeriesPlan _series;
-    private readonly double _last, _gap;
+    private readonly double _last, _gap, _breakMin;
 
     // In steps after the last row, in ascending order.
     private readonly long[] _known;
@@ -31,16 +35,38 @@ internal sealed class OpeningTimes
         _cycles = [.. ListCycles().Select(seconds => seconds / series.Step)
             .Where(steps => steps >= 2 && double.IsInteger(steps)).Select(steps => (int)steps)];
 
+        long[] distances = [.. _known.Zip(_known.Skip(1), (before, after) => after - before).Order().DefaultIfEmpty(1)];
+        _breakMin = Math.Max((7 * SeriesPlan.SecondsPerDay / series.Step) + 1, BreakDistances * distances[distances.Length / 2]);
+        GapShare = _cycles is [var cycle, ..] ? MeasureGaps(cycle) : distances.Average(distance => distance > 1 ? 1 : 0);
+
         // The root overstates the share of gaps, because a lost forecast is worse than a needless one.
-        _gap = _cycles is [var cycle, ..] ? Math.Clamp(Math.Sqrt(MeasureGaps(cycle)), GapMin, 1 - GapMin) : GapMin;
+        _gap = Math.Clamp(Math.Sqrt(GapShare), GapMin, 1 - GapMin);
     }
+
+    /// <summary>The share of the open times that have no row.</summary>
+    public double GapShare { get; }
 
     public bool IsClosed(double cell)
     {
         DayOfWeek? day = _series.Clock == SeriesClock.Seconds ? SeriesPlan.ToDate(cell)?.DayOfWeek : null;
         double prior = day is DayOfWeek.Saturday or DayOfWeek.Sunday && !_weekdays.Contains(day) ? WeekendPrior : Prior;
-        return _cycles.Any(cycle => EstimateClosure(Place(cell), cycle, prior) > 0.5);
+        return _cycles.Any(cycle => EstimateClosure(Place(cell), cycle, prior) > 0.5) || IsInYearlyBreak(Place(cell));
     }
+
+    private bool IsInYearlyBreak(long place)
+    {
+        if (_series is not { Calendar: not null, Clock: SeriesClock.Seconds })
+        {
+            return false;
+        }
+
+        double year = 12 * SeriesPlan.SecondsPerMonth / _series.Step, latest = Math.Max(1, Math.Ceiling(place / year));
+        return Enumerable.Range(0, YearsMin).All(back => IsInBreak(place - (long)Math.Round((latest + back) * year)));
+    }
+
+    private bool IsInBreak(long place) =>
+        ~Array.BinarySearch(_known, place) is > 0 and var next && next < _known.Length
+        && _known[next] - _known[next - 1] >= _breakMin;
 
     private long Place(double cell) => (long)Math.Round(_series.ToSteps(cell) - _last);
 
