@@ -68,9 +68,9 @@ internal static class FederationReader
         FederationOptions options = Read(root, StudyRun.Usual(root, isLocal: true), isNode: false) with { Rehearsed = sites };
         StudyReader.RequireInstalled(root, options);
         return options.Data.IsTable || options.ReadsSiteData ? options : throw root.Error("data",
-            "found no table. To run in one process, list each site's file in data.csv.files, or specify one file in "
-            + "data.csv.file and its site column in data.csv.key. To use the tables on the sites' nodes instead, run fedactors "
-            + "start.");
+            "found no table. To run in one process, set data.source = csv and list each site's file in data.csv.files, or "
+            + "specify one file in data.csv.file and its site column in data.csv.key. To use the tables on the sites' nodes "
+            + "instead, run fedactors start.");
     }
 
     /// <summary>Reads a seed node's run settings with the defaults of earlier releases.</summary>
