@@ -27,7 +27,7 @@ internal sealed record FeaturePlan(
     public int HistoryMin => StartsAtOrigin ? Series!.Window : Series!.Horizon + Series.Window;
 
     [JsonIgnore]
-    public bool IsNonNegative => Smoothing?.IsAmount ?? Label.IsNonNegative;
+    public bool IsNonNegative => Smoothing is { IsAmount: true, HasSignedSeries: false } || Label.IsNonNegative;
 
     [JsonIgnore]
     public bool ReadsPast => Features.Any(feature => feature.ReadsPast);

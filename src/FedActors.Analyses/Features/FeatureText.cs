@@ -42,6 +42,11 @@ internal static class FeatureText
         {
             yield return $"It never predicts below zero, because no site has a negative value in {label}.";
         }
+
+        if (plan.Smoothing is { HasSignedSeries: true })
+        {
+            yield return "A few negative values in a series count as zero; only a series with many is forecast below zero.";
+        }
     }
 
     private static string? Name(string what, IEnumerable<string> columns) =>

@@ -108,7 +108,10 @@ internal sealed class SeriesHistory
             (Track labels, double origin) = (_labels[SeriesOf(row)], OriginOf(row));
             (double value, double error) = smoothed[SeriesOf(row)].Forecast(labels.CountUntil(origin), Times[row]);
             double repeated = labels.RepeatSeason(Times[row], origin, _series.Season);
-            forecasts[row] = new(value, labels.Latest(origin), repeated, error, error > 0 && HasHistory(row) ? error : 0);
+            forecasts[row] = new(value, labels.Latest(origin), repeated, error, error > 0 && HasHistory(row) ? error : 0)
+            {
+                IsAmount = smoothed[SeriesOf(row)].IsAmount(labels.CountUntil(origin)),
+            };
         }
 
         return forecasts;
@@ -133,7 +136,7 @@ internal sealed class SeriesHistory
     }
 
     private double MeasureSteadiness(int row) =>
-        SimpleForecasts![row] is { Unit: > 0 } simple ? Math.Min(SteadinessMax, simple.Smoothed / simple.Unit) : 0;
+        SimpleForecasts![row] is { Unit: > 0 } simple ? Math.Clamp(simple.Smoothed / simple.Unit, 0, SteadinessMax) : 0;
 
     private double MeasureLastError(string column, Track track, int row)
     {

@@ -8,6 +8,9 @@ internal readonly record struct SimpleForecast(double Smoothed, double LastValue
     /// <summary>Bounds a scaled error, so that one outlier neither decides the model nor shows in it.</summary>
     public const double UnitsMax = 10;
 
+    /// <summary>Whether the series is never forecast below zero.</summary>
+    public bool IsAmount { get; init; }
+
     /// <summary>Divides a difference by a typical error. Without one, the difference counts as none.</summary>
     public static double Scale(double difference, double unit) =>
         unit > 0 ? Math.Clamp(difference / unit, -UnitsMax, UnitsMax) : 0;
@@ -15,7 +18,12 @@ internal readonly record struct SimpleForecast(double Smoothed, double LastValue
     /// <summary>Returns the correction that would give a value.</summary>
     public double ToCorrection(double value) => Scale(value - Smoothed, Unit);
 
-    public double Select(SimpleMethod method) => method switch
+    /// <summary>Returns a simple method's forecast with a correction.</summary>
+    public double Correct(SimpleMethod method, double correction) => Bound(Select(method) + (Unit * correction));
+
+    public double Bound(double value) => IsAmount ? Math.Max(0, value) : value;
+
+    private double Select(SimpleMethod method) => method switch
     {
         SimpleMethod.LastValue => LastValue,
         SimpleMethod.LastSeason => LastSeason,

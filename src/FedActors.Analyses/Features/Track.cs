@@ -107,9 +107,16 @@ internal sealed class Track
 
     public SmoothedSeries Smooth(SmoothingRules rules, int horizon) => new(_times, _values, rules, horizon);
 
+    /// <summary>Returns null for a short series, and for a signed one among amounts, whose season is in another unit.</summary>
     public Detrended? Detrend(double end, SmoothingRules rules)
     {
         (double[] times, double[] values) = (_times[..CountUntil(end)], _values[..CountUntil(end)]);
+        if (rules.AdaptTo(values).IsAmount != rules.IsAmount)
+        {
+            return null;
+        }
+
+        values = rules.Bound(values);
         OutlierSearch.Replace(times, values, rules);
         return Detrended.Compute(times, values, rules);
     }

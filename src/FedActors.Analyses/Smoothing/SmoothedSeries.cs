@@ -21,8 +21,7 @@ internal sealed class SmoothedSeries
     /// <param name="times">Ascending and distinct, in steps.</param>
     public SmoothedSeries(double[] times, double[] values, SmoothingRules rules, int horizon)
     {
-        (_times, _rules, _horizon) = (times, rules, horizon);
-        _values = rules.IsAmount ? Array.ConvertAll(values, value => Math.Max(0, value)) : values;
+        (_times, _values, _rules, _horizon) = (times, values, rules, horizon);
         _window = Math.Max(ValuesMin, Seasons * rules.Period);
         for (int count = 1; count < times.Length; count += Math.Max(1, Math.Min(count, _window) / Parts))
         {
@@ -42,11 +41,11 @@ internal sealed class SmoothedSeries
             return (double.NaN, double.NaN);
         }
 
-        int found = _counts.BinarySearch(known), place = found >= 0 ? found : ~found - 1, origin = known - _counts[place];
-        Fit fit = _fits[place] ??= CreateFit(place);
+        Fit fit = FindFit(known);
+        int origin = known - fit.Count;
         (double level, double error) = fit.Bank.Forecast(origin, time - _times[known - 1]);
         double effect = fit.Effects[SmoothingRules.FindPhase(time, _rules.Period)];
-        if (!_rules.IsAmount)
+        if (!fit.IsAmount)
         {
             return (level + effect, error);
         }
@@ -56,24 +55,35 @@ internal sealed class SmoothedSeries
     }
 
     /// <summary>Returns the outliers among the values that a forecast from the last one reads.</summary>
-    public Outlier[] FindOutliers() => _times is [] ? [] : (_fits[^1] ??= CreateFit(_fits.Length - 1)).Outliers;
+    public Outlier[] FindOutliers() => _times is [] ? [] : FindFit(_times.Length).Outliers;
+
+    /// <summary>Whether a forecast from so many values cannot be negative.</summary>
+    public bool IsAmount(int known) => known < 1 ? _rules.IsAmount : FindFit(known).IsAmount;
+
+    private Fit FindFit(int known)
+    {
+        int found = _counts.BinarySearch(known), place = found >= 0 ? found : ~found - 1;
+        return _fits[place] ??= CreateFit(place);
+    }
 
     private Fit CreateFit(int place)
     {
         int first = Math.Max(0, _counts[place] - _window), fitted = _counts[place] - first;
         int end = place + 1 < _counts.Count ? _counts[place + 1] - 1 : _times.Length;
-        (double[] times, double[] values) = (_times[first..end], _values[first..end]);
-        Outlier[] outliers = OutlierSearch.Replace(times[..fitted], values.AsSpan(..fitted), _rules);
-        var season = new SeasonProfile(times[..fitted], values.AsSpan(..fitted), _rules);
+        SmoothingRules rules = _rules.AdaptTo(_values.Skip(first).Take(fitted));
+        (double[] times, double[] values) = (_times[first..end], rules.Bound(_values[first..end]));
+        Outlier[] outliers = OutlierSearch.Replace(times[..fitted], values.AsSpan(..fitted), rules);
+        var season = new SeasonProfile(times[..fitted], values.AsSpan(..fitted), rules);
         double[] effects =
         [
             .. season.HeldOut, .. times[fitted..].Select(time => season.Effects[SmoothingRules.FindPhase(time, _rules.Period)]),
         ];
-        Adjusted adjusted = _rules.IsAmount
+        Adjusted adjusted = rules.IsAmount
             ? Adjusted.Divide(times, values, effects, values[..fitted].Average())
             : Adjusted.Subtract(times, values, effects);
-        return new Fit(new SmootherBank(adjusted, fitted, _horizon), season.Effects, adjusted.Units[(fitted - 1)..], outliers);
+        var bank = new SmootherBank(adjusted, fitted, _horizon);
+        return new Fit(_counts[place], rules.IsAmount, bank, season.Effects, adjusted.Units[(fitted - 1)..], outliers);
     }
 
-    private sealed record Fit(SmootherBank Bank, double[] Effects, double[] Units, Outlier[] Outliers);
+    private sealed record Fit(int Count, bool IsAmount, SmootherBank Bank, double[] Effects, double[] Units, Outlier[] Outliers);
 }

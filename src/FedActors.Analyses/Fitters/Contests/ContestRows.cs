@@ -142,12 +142,14 @@ internal sealed class ContestRows
     private SeriesTable? FindSeries()
     {
         FeaturePlan plan = Basis.Plan;
-        if (plan.Smoothing is not { SharedSeason: var season, ReplacesOutliers: var replaces })
+        if (plan.Smoothing is not { } rules)
         {
             return plan.Series is null ? null : new SeriesTable(plan, _columns);
         }
 
-        object key = (_labels, plan.Series, plan.IsNonNegative, replaces, Sha256Digest.Of(PackedFloats.Pack(season ?? [])));
+        object key = (
+            _labels, plan.Series, rules.IsAmount, rules.HasSignedSeries, rules.ReplacesOutliers,
+            Sha256Digest.Of(PackedFloats.Pack(rules.SharedSeason ?? [])));
         return _table.Cached(key, () => new SeriesTable(plan, _columns));
     }
 

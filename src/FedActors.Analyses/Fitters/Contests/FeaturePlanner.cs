@@ -14,6 +14,9 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
     private const int WindowedMax = 40;
     private const int ShortWindow = 4;
 
+    /// <summary>Whether most series at each site are amounts, even if the label has negative values.</summary>
+    public bool HasAmounts { get; init; }
+
     public FeaturePlan Plan(PlannedLabel label, SeriesPlan? series)
     {
         bool forecasts = series is { Horizon: > 0 };
@@ -53,7 +56,10 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
 
         int[] seasons = [.. ClockPlanner.ListSeasons(series.Clock, series.Step)
             .Where(season => season <= series.Season && series.Season % season == 0)];
-        var rules = new SmoothingRules(label.IsNonNegative, seasons) { ReplacesOutliers = !plan.Inputs.Any(IsKnown) };
+        var rules = new SmoothingRules(label.IsNonNegative || HasAmounts, seasons)
+        {
+            HasSignedSeries = HasAmounts && !label.IsNonNegative, ReplacesOutliers = !plan.Inputs.Any(IsKnown),
+        };
         return plan with
         {
             Label = new PlannedLabel(label.Column, LabelKind.Number, Size: 0),

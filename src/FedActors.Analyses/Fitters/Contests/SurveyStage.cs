@@ -1,6 +1,7 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
+using FedActors.Analyses.Smoothing;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Fitters.Contests;
@@ -9,7 +10,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Surveying>
 {
     private const string Counts = "counts", LabelSum = "label sum", Periods = "periods", HasTimes = "has times",
-    Series = "series";
+    Series = "series", SignedSites = "sites with signed series";
 
     // A whole label counts as a count if at least this share of its values is zero.
     private const double ZerosMin = 0.05;
@@ -27,6 +28,8 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
         Length,
     }
 
+    private bool Smooths => problem is { Study.ForecastsFromOrigin: true, Raw.Classes: 0, Time: not null };
+
     /// <summary>A site that has missed the survey may need another plan. Returns null if there is no such site.</summary>
     public static ContestState? RepeatForNewcomer(ContestProblem problem, SiteSurvey survey) =>
         problem.ListPresent().Except(survey.Roll!.Sites).Any() ? new Surveying(survey.LabelRange) : null;
@@ -35,8 +38,12 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
 
     public ContestQuery Ask(Surveying state) => new(state.Stage) { LabelRange = state.LabelRange };
 
-    public SumLayout Layout(ContestQuery query) => new SumLayout().Fixed(Counts, (int)Count.Length).Exact(LabelSum)
-        .Exact(Periods, _dates.Length).Fixed(HasTimes, _dates.Length).Exact(Series, SeriesSurvey.Length);
+    public SumLayout Layout(ContestQuery query)
+    {
+        SumLayout layout = new SumLayout().Fixed(Counts, (int)Count.Length).Exact(LabelSum)
+            .Exact(Periods, _dates.Length).Fixed(HasTimes, _dates.Length).Exact(Series, SeriesSurvey.Length);
+        return Smooths ? layout.Fixed(SignedSites) : layout;
+    }
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {
@@ -62,6 +69,11 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
         {
             SeriesSurvey.Write(data, time, problem.Raw.Label.Name, sum.Values(Series));
         }
+
+        if (Smooths)
+        {
+            sum.Integers(SignedSites)[0] = HasMostlyAmounts(data, labels) ? 0 : 1;
+        }
     }
 
     public ContestState Update(Surveying state, SumReader total)
@@ -77,9 +89,18 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
         var series = SeriesSurvey.Read(total.Values(Series));
         var survey = new SiteSurvey(
             counts[(int)Count.HidingSites], counts[(int)Count.SitesAgainstTrees], series.RepeatsTimes, series.HasEvents);
-        FeaturePlan plan = new FeaturePlanner(problem, spreads).Plan(label, new SeriesPlanner(problem, series).Plan());
+        var planner = new FeaturePlanner(problem, spreads) { HasAmounts = Smooths && total.Integers(SignedSites)[0] == 0 };
+        FeaturePlan plan = planner.Plan(label, new SeriesPlanner(problem, series).Plan());
         SiteRoll? roll = problem.HasFixedSites ? null : new SiteRoll(problem.ListPresent(), Rows: 0, Classes: []);
         return SeasonStage.Begin(problem, survey with { LabelRange = state.LabelRange, Roll = roll }, plan);
+    }
+
+    private bool HasMostlyAmounts(ISiteData data, double[] labels)
+    {
+        (double[] keys, double[] times) = (data.ArrayOf(Study.SeriesColumn), data.ArrayOf(problem.Time!.Name));
+        int inAmounts = Enumerable.Range(0, data.Rows).OrderBy(row => (times[row], labels[row]))
+            .GroupBy(row => keys[row], row => labels[row]).Where(Signs.IsAmount).Sum(series => series.Count());
+        return 2 * inAmounts >= data.Rows;
     }
 
     private LabelKind ClassifyLabel(long[] counts, double mean)

@@ -16,13 +16,7 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
     public double[] Predict(PlannedRows rows)
     {
         double[] values = PredictTargets(rows);
-        if (rows.Simple is not { } simple)
-        {
-            return values;
-        }
-
-        double least = plan.IsNonNegative ? 0 : double.NegativeInfinity;
-        return [.. simple.Zip(values, (row, correction) => Math.Max(least, row.Select(model.Start) + (row.Unit * correction)))];
+        return rows.Simple?.Zip(values, (row, correction) => row.Correct(model.Start, correction)).ToArray() ?? values;
     }
 
     /// <summary>Returns the values of <see cref="ModelLoss.Predict"/>, row by row. For a forecast they are corrections.</summary>

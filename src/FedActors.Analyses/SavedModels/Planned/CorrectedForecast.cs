@@ -12,7 +12,7 @@ internal sealed class CorrectedForecast(PlanFeatures planned, SimpleMethod metho
     {
         double[][] parts = Array.ConvertAll(corrections, part => part.ComputeMargins(rows));
         SimpleForecast[] simple = planned.Compute(rows).Simple!;
-        return [.. simple.Select((own, row) => own.Select(method) + (own.Unit * parts.Sum(margins => margins[row])))];
+        return [.. simple.Select((own, row) => own.Correct(method, parts.Sum(margins => margins[row])))];
     }
 
     public void AddContributions(InputBlock rows, int row, double[][] sums)
@@ -25,7 +25,8 @@ internal sealed class CorrectedForecast(PlanFeatures planned, SimpleMethod metho
             sums[0][column] += simple.Unit * scaled[column];
         }
 
-        sums[0][^1] += simple.Select(method);
+        // The bias also takes what the bound at zero adds.
+        sums[0][^1] += simple.Correct(method, scaled.Sum()) - (simple.Unit * scaled.Sum());
     }
 
     public string Export(OnnxGraph graph, string[] features) => throw new NotSupportedException();

@@ -18,7 +18,7 @@ internal sealed class ForecastPredictor : TablePredictor
     // For each row, the warning about its series' values, if there is one.
     private string?[] _doubts = [];
 
-    // The rows without a label that have been predicted, and the predictions that have a caveat.
+    // The rows without a label that have been predicted, and those of them that have a caveat.
     private long _forecastRows, _caveats;
 
     /// <param name="kept">The columns whose cells are copied to the output, after the series and the time.</param>
@@ -65,7 +65,7 @@ internal sealed class ForecastPredictor : TablePredictor
 
         double[] scores = base.Score(block, read);
         _doubts = FindDoubts(block, read);
-        History += labelled.Count(row => block.Problems[row] is not null);
+        History += labelled.Count(row => block.Problems[row] is not null) + _times.ClosedRows;
         _forecastRows += Enumerable.Range(0, block.Count).Count(row => block.Problems[row] is null && !HasLabel(block, row));
         _tracer = Request.IsTraced ? new ForecastTracer(_features, block, Request.Coverages) : null;
         return scores;
@@ -79,7 +79,7 @@ internal sealed class ForecastPredictor : TablePredictor
             answer = AddUncertainty(answer, block, row);
         }
 
-        _caveats += answer.Caveat is null ? 0 : 1;
+        _caveats += answer.Caveat is null || HasLabel(block, row) ? 0 : 1;
         _tracer?.Record(row, read.Kept[_timePlace], answer);
         return answer;
     }
@@ -120,17 +120,19 @@ internal sealed class ForecastPredictor : TablePredictor
 
     private string?[] FindDoubts(InputBlock block, List<EncodedRow> read)
     {
-        if (_features.Plan.Smoothing is not { } rules)
+        if (_features.Plan.Smoothing is null)
         {
             return new string?[block.Count];
         }
 
         SeriesHistory history = _features.Compute(block).History!;
-        HistoryDoubts Review(IEnumerable<int> rows) => new(
-            [.. rows.Select(row => (read[row].Line, history.Times[row], block.Truths[row]))], history.FindOutliers(rows.First()),
-            _label);
-        Dictionary<int, string?> doubts = Enumerable.Range(0, block.Count).Where(row => HasLabel(block, row))
-            .GroupBy(history.SeriesOf).ToDictionary(series => series.Key, series => Review(series).Describe(rules.IsAmount));
+        double[] cells = _features.ReadTimes(block);
+        KnownValue Read(int row) => new(read[row].Line, cells[row], history.Times[row], block.Truths[row]);
+        Dictionary<int, string?> doubts = Enumerable.Range(0, block.Count)
+            .Where(row => double.IsFinite(block.Truths[row] + history.Times[row])).OrderBy(row => history.Times[row])
+            .GroupBy(history.SeriesOf).ToDictionary(
+                rows => rows.Key,
+                rows => new HistoryDoubts([.. rows.Select(Read)], history.FindOutliers(rows.First()), _features.Plan).Describe());
         return [.. Enumerable.Range(0, block.Count).Select(row => doubts.GetValueOrDefault(history.SeriesOf(row)))];
     }
 
@@ -170,9 +172,9 @@ internal sealed class ForecastPredictor : TablePredictor
         yield return _features.Plan.StartsAtOrigin
             ? $"forecasts start from the last known {_label} of their series; each earlier row uses {known}"
             : $"each prediction uses {known}";
-        if (History > 0)
+        if (History - _times.ClosedRows is > 0 and var early)
         {
-            yield return $"{History} early rows serve only as history";
+            yield return $"{early} early rows serve only as history";
         }
 
         foreach (string note in _times.Describe())
@@ -188,7 +190,7 @@ internal sealed class ForecastPredictor : TablePredictor
 
         if (doubts.Length > DoubtsMax)
         {
-            yield return $"warning: {doubts.Length} series have such values";
+            yield return $"warning: {doubts.Length} series have doubtful rows";
         }
 
         if (_forecastRows > 0)

@@ -18,6 +18,9 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
     /// <summary>Set if the table states its zone otherwise than the training tables did.</summary>
     public string? Warning { get; private set; }
 
+    /// <summary>The table's rows at closed times, for which nobody expects a prediction.</summary>
+    public int ClosedRows { get; private set; }
+
     /// <summary>Returns a view of a table that reads times such as 2005Q1.</summary>
     /// <exception cref="DataRequestException">The times could mean two things.</exception>
     public static Table Prepare(Table table, SeriesPlan series)
@@ -119,6 +122,7 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
         {
             block.Problems[row] ??= $"closed: the series usually has no {features.Schema.Label.Name} at such a time";
             _closedTimes++;
+            ClosedRows++;
         }
 
         double end = series.ToSteps(times[rows[^1]]);

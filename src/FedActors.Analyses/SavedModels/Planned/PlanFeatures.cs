@@ -70,7 +70,7 @@ internal sealed class PlanFeatures : ModelFeatures
 
         double reach = _quantiles.GetOrAdd(coverage, ForecastInterval.FindQuantile)
             * ForecastInterval.FindScale(Compute(rows).Simple![row], ErrorScale);
-        return (Plan.IsNonNegative ? Math.Max(0, prediction - reach) : prediction - reach, prediction + reach);
+        return (Compute(rows).Simple![row].Bound(prediction - reach), prediction + reach);
     }
 
     /// <summary>Says that a row gets only a simple forecast; null if it gets the whole model.</summary>

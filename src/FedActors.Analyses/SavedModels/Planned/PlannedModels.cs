@@ -41,10 +41,9 @@ internal static class PlannedModels
         ];
         IModelPart[] summands = [.. parts.OfType<IModelPart>()];
         OutputLink link = CreateLink(plan.Label, model.Link);
-        if (plan.Smoothing is { } rules)
+        if (plan.Smoothing is not null)
         {
             summands = [new CorrectedForecast(features, model.Start, summands)];
-            link = CreateLink(plan.Label with { Kind = rules.IsAmount ? LabelKind.Amount : LabelKind.Number }, model.Link);
         }
 
         return new TableModel(file.Card, features, summands, link)
