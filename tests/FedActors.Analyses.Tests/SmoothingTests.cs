@@ -59,6 +59,19 @@ public sealed class SmoothingTests
     }
 
     [Fact]
+    public void Slow_growth_under_noise_is_continued()
+    {
+        var random = new Random(1);
+        double Forecast(int trial)
+        {
+            double[] values = Array.ConvertAll(Days[..48], month => (100 + month) * random.Next(90, 111) / 100);
+            return new SmoothedSeries(Days[..48], values, new(true, [12]), horizon: 12).Forecast(48, 59).Value;
+        }
+
+        Assert.Equal(159, Enumerable.Range(0, 100).Average(Forecast), tolerance: 5);
+    }
+
+    [Fact]
     public void The_ranges_of_any_horizon_hold_each_step_once() => Assert.All(Enumerable.Range(1, 500), horizon => Assert.Equal(
         Enumerable.Range(1, horizon),
         StepRange.Divide(horizon).Take(12).SelectMany(range => Enumerable.Range(range.First, range.Last - range.First + 1))));

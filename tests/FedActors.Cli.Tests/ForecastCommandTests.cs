@@ -55,6 +55,7 @@ public sealed class ForecastCommandTests(ForecastCommandTests.Shops shops) : ICl
         CliOutcome outcome = shops.Run($"{Predict} south.csv --chart south.html");
 
         Assert.StartsWith("month,prediction,problem\n", outcome.Output);
+        Assert.DoesNotContain("warning", outcome.Errors);
         Assert.Contains("95 % interval", File.ReadAllText(shops.Folder["south.html"]));
     }
 
@@ -72,6 +73,19 @@ public sealed class ForecastCommandTests(ForecastCommandTests.Shops shops) : ICl
         Assert.Equal(
             [JsonValueKind.Number, JsonValueKind.Null, JsonValueKind.String],
             ((string[])["prediction", "lower80", "problem"]).Select(name => last.GetProperty(name).ValueKind));
+    }
+
+    [Fact]
+    public void Empty_cells_of_closed_months_are_no_failed_predictions()
+    {
+        File.WriteAllLines(shops.Folder["closed.csv"], File.ReadLines(shops.Folder["north.csv"])
+            .Select(line => line.Contains("-02-01,") ? line[..11] : line));
+
+        CliOutcome outcome = shops.Run($"{Predict} closed.csv");
+
+        Assert.DoesNotContain("2025-02-01", outcome.Output);
+        Assert.Contains("closed times", outcome.Errors);
+        Assert.DoesNotContain("could not be predicted", outcome.Errors);
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Features;
 /// </summary>
 internal sealed class OpeningTimes
 {
-    private const int CyclesMax = 26;
+    private const int CyclesMax = 26, CyclesAfter = 2;
 
     // The chances that a slot changes its state in a cycle, that a closed one has a row, and that an open one has none.
     private const double Change = 0.005, Exception = 0.03, GapMin = 0.1;
@@ -101,7 +101,8 @@ internal sealed class OpeningTimes
 
     private double EstimateClosure(long place, int cycle, double closed)
     {
-        long latest = place - (cycle * Math.Max(1, (place + cycle - 1) / cycle));
+        // A past time is judged by the cycles on both sides of it, because an early one has none before it.
+        long ahead = (long)Math.Ceiling((double)place / cycle), latest = place - (cycle * Math.Max(-CyclesAfter, ahead));
         for (long back = CyclesMax - 1; back >= 0; back--)
         {
             if (HasRow(latest - (back * cycle), cycle) is { } hasRow)

@@ -19,6 +19,10 @@ internal sealed record Candidate(CandidateKind Kind, double? Loss)
 
     /// <summary>Why its trees stopped growing; null unless it has one kind of trees.</summary>
     public GrowthEnd? End { get; init; }
+
+    /// <summary>The part of a forecast's correction that is applied; null for all. The loss is that of the whole.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? Share { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<CandidateKind>))]

@@ -59,6 +59,13 @@ internal partial record Finding
     /// <param name="Season">The length of the repeated season; null for the last value.</param>
     public sealed record BaselineUnbeaten(string? Season, bool HasHorizon) : Finding
     {
+        // The 95 % point of the likelihood-ratio test that also compares a model with a constant.
+        private const double ChiSquared95 = 3.84;
+
+        /// <summary>Whether the model leads, but by no more than chance.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool IsUnclear { get; init; }
+
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
             if (evidence.Summary is not { Baselines: [var first, ..] baselines } summary)
@@ -72,11 +79,16 @@ internal partial record Finding
 
             // A forecast can be the baseline itself, whose errors were summed in another order.
             bool isUnbeaten = sign * (model.Estimate - best.Score) >= -1e-6 * best.Score;
-            return isUnbeaten ? [new BaselineUnbeaten(best.Season, evidence.HasHorizon)] : [];
+            bool isUnclear = !isUnbeaten && model.Metric == SummaryMetric.Rmse
+                && 2 * summary.Rows * Math.Log(best.Score / model.Estimate) <= ChiSquared95;
+            return isUnbeaten || isUnclear
+                ? [new BaselineUnbeaten(best.Season, evidence.HasHorizon) { IsUnclear = isUnclear }]
+                : [];
         }
 
         public override string Describe() =>
-            $"on the test rows, the model is no better than repeating the last {Season ?? "known value"}. "
+            $"on the test rows, the model is {(IsUnclear ? "not clearly" : "no")} better than repeating the last "
+            + $"{Season ?? "known value"}. "
             + (HasHorizon ? "A shorter horizon or more history may help." : "To let it read recent values, set model.horizon.");
     }
 }

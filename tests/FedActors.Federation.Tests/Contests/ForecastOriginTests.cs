@@ -3,6 +3,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
 using FedActors.Core.Findings;
 using FedActors.Learning.Predictions;
+using static FedActors.Federation.Tests.Contests.MadeUpSeries;
 using static FedActors.Federation.Tests.Contests.MadeUpTables;
 
 namespace FedActors.Federation.Tests.Contests;
@@ -11,7 +12,6 @@ public sealed class ForecastOriginTests
 {
     private const string Linear = "data { regression = true, time-column = time }, model.candidates = [linear]";
 
-    private static readonly double[] Year = [0.7, 0.8, 1, 1.1, 0.9, 1.3, 1.2, 0.6, 0.8, 1, 1.1, 1.5];
     private static readonly ContestTrial Stocks = new($"{Linear}, model.horizon = 12d", AtSites(site => ToDays(Walk(site, 200))));
     private static readonly ContestTrial Shops = new($"{Linear}, model.horizon = 12mo", AtSites(site => ToMonths(Sell(site, 48))));
     private static readonly Lazy<ContestTrial.Trained> OfStocks = new(Stocks.Run), OfShops = new(Shops.Run);
@@ -102,17 +102,45 @@ public sealed class ForecastOriginTests
         Assert.All(trained.Predict(ToMonths([40]))[^12..], row => Assert.Equal(40, row.Scores[0], tolerance: 1e-3));
     }
 
-    [Theory]
-    [InlineData(999_999, "y is 999999 in line 42, over 20 times")]
-    [InlineData(-190, "y is -190 in line 42, but")]
-    public void A_value_that_spoils_the_forecast_is_named(double value, string warning)
+    [Fact]
+    public void A_growing_series_is_compared_with_the_mean_of_its_past()
     {
-        double[] sales = Sell(site: 5, 48);
-        Assert.Null(OfShops.Value.Predict(ToMonths(sales))[^1].Warning);
+        static double[] Grow(int site) => [.. Walk(site, 100).Select((value, day) => value + (20 * day))];
 
-        sales[40] = value;
+        ModelSummary summary = (Stocks with { Tables = AtSites(site => ToDays(Grow(site))) }).Run().Summary;
 
-        Assert.StartsWith(warning, OfShops.Value.Predict(ToMonths(sales))[^1].Warning);
+        Assert.InRange(summary.Find(SummaryMetric.Rmse)!.Constant!.Value, 900, 1150);
+        Assert.Equal(ConstantComparison.Better, summary.AgainstConstant);
+    }
+
+    [Fact]
+    public void A_correction_with_few_validation_rows_is_applied_in_part()
+    {
+        static double[] Grow(int site) => [.. Sell(site, 48).Select((value, month) => value * (1 + (month / 100.0)))];
+
+        ContestTrial.Trained trained = (Shops with { Tables = AtSites(site => ToMonths(Grow(site))) }).Run();
+
+        Assert.InRange(trained.Contest.Winner.Share ?? 1, 0.1, 0.3);
+        Assert.Contains(trained.Contest.Winner, trained.Contest.Candidates);
+        Assert.Contains("% of its correction is applied", trained.Result.Method);
+    }
+
+    [Theory]
+    [InlineData(15, 101, "is no better")]
+    [InlineData(15, 95, "is not clearly better")]
+    [InlineData(15, 80, null)]
+    [InlineData(500, 95, null)]
+    public void A_lead_over_repeating_counts_only_beyond_chance(int rows, double error, string? warning)
+    {
+        ModelSummary summary = OfShops.Value.Summary with
+        {
+            Rows = rows, Scores = [new(SummaryMetric.Rmse, error)], Baselines = [new(null, SummaryMetric.Rmse, 100)],
+        };
+
+        Finding[] found = [.. Finding.BaselineUnbeaten.Find(new ModelEvidence { Summary = summary })];
+
+        Assert.Equal(warning is null ? 0 : 1, found.Length);
+        Assert.All(found, finding => Assert.Contains(warning!, finding.Describe()));
     }
 
     [Fact]
@@ -150,22 +178,4 @@ public sealed class ForecastOriginTests
             Assert.NotEqual(before[0], Observe().Seen[0]);
         }
     }
-
-    private static double[] Walk(int site, int days)
-    {
-        (Random random, double stock) = (new Random(site), 1000);
-        return [.. Enumerable.Range(0, days).Select(_ => stock += random.Next(-10, 11))];
-    }
-
-    private static double[] Sell(int site, int months)
-    {
-        var random = new Random(site);
-        return [.. Enumerable.Range(0, months).Select(month => Math.Round(site * Year[month % 12] * random.Next(92, 109)))];
-    }
-
-    private static string ToDays(double[] values) =>
-        ContestTrial.Table("time,y", values.Select((value, day) => $"{Monday.AddDays(day):yyyy-MM-dd},{value}"));
-
-    private static string ToMonths(double[] values) =>
-        ContestTrial.Table("time,y", values.Select((value, month) => $"{new DateOnly(2020, 1, 1).AddMonths(month):O},{value}"));
 }

@@ -53,6 +53,21 @@ public sealed class OpeningTimesTests
         Assert.Equal(0, CountWrong(2, IsOpen, IsOpen));
     }
 
+    [Theory]
+    [InlineData(1, 2021, true)]
+    [InlineData(7, 2021, true)]
+    [InlineData(1, 2024, false)]
+    public void A_winter_break_is_a_closure_if_it_has_recurred(int daysPerStep, int firstYear, bool isClosed)
+    {
+        IEnumerable<DateTime> open = Enumerable.Range(0, 1400 / daysPerStep).Select(back => Monday.AddDays(-daysPerStep * back))
+            .Where(day => day.Month > 3 || day.Year < firstYear);
+        var opening = new OpeningTimes(Hours with { Step = 86_400 * daysPerStep }, [.. open.Select(SeriesPlan.ToCell)]);
+        bool IsClosedAfter(int weeks) => opening.IsClosed(SeriesPlan.ToCell(Monday.AddDays(7 * weeks)));
+
+        Assert.All(Enumerable.Range(18, 10), weeks => Assert.Equal(isClosed, IsClosedAfter(weeks)));
+        Assert.DoesNotContain(Enumerable.Range(1, 15).Concat(Enumerable.Range(31, 20)), IsClosedAfter);
+    }
+
     private static int CountDays(DateTime time) => (time - Monday).Days;
 
     private static bool IsShopOpen(DateTime time) => time.DayOfWeek switch

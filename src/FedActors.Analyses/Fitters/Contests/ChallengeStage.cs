@@ -8,15 +8,18 @@ using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>
-/// Scores the simple methods and the best correction on the same validation rows. Exponential smoothing stays, unless another
-/// beats it by more than chance. The winner's errors also set the width of its intervals.
+/// Scores the simple methods and the best correction on the same validation rows. One that beats exponential smoothing by more
+/// than chance wins. A correction with a smaller lead is applied in part. The winner's errors set the width of its intervals.
 /// </summary>
 internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Challenging>
 {
     private const string Rows = "validation rows", Squares = "squared errors", Sizes = "absolute errors";
 
-    // The best of many candidates gains about the loss of this many rows by chance.
-    private const double ChanceRows = 20;
+    // A candidate gains about the loss of this many rows by chance, and more if no known column gives a reason to correct.
+    private const double ChanceRows = 20, SearchedChanceRows = 40;
+
+    // With this many validation rows, half of a doubtful correction is applied.
+    private const double HalfShareRows = 200;
 
     // In the order of SimpleMethod. The correction comes after them.
     private static readonly CandidateKind[] Simple = [CandidateKind.Smoothing, CandidateKind.LastValue, CandidateKind.LastSeason];
@@ -72,27 +75,44 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
         var loss = new ModelLoss(plan.Label, Link.Identity);
         double[] losses = Array.ConvertAll(squares, folds => loss.Standardise(folds.Sum() / rows));
         Ranking learnt = state.Ranking.Rescore(losses[^1]);
-        Candidate[] entrants = [.. Simple.Zip(losses, (kind, own) => new Candidate(kind, own)), learnt.Winner];
-        int best = Enumerable.Range(0, Entrants).MaxBy(at => at == 0 ? 0 : MeasureLead(squares[at], squares[0], rows));
+        (int best, double? share) = Choose(squares, rows);
+        Candidate correction = learnt.Winner with { Share = share };
+        Candidate[] entrants = [.. Simple.Zip(losses, (kind, own) => new Candidate(kind, own)), correction];
 
-        PlannedModel model = best < Simple.Length ? PlannedModel.CreateSimple((SimpleMethod)best) : Load(state.Model);
-        model = model with { ErrorScale = ForecastInterval.Calibrate(total.Values(Sizes)[best], rows) };
-        IEnumerable<Candidate> simple = entrants[..^1]
-            .Where(each => each.Kind != CandidateKind.LastSeason || plan.Series!.Season > 0);
-        var ranking = new Ranking([.. simple, .. learnt.Candidates], entrants[best]);
+        PlannedModel model =
+            best < Simple.Length ? PlannedModel.CreateSimple((SimpleMethod)best) : Load(state.Model).Scale((float)(share ?? 1));
+        double sizes = double.Lerp(total.Values(Sizes)[0], total.Values(Sizes)[best], share ?? 1);
+        model = model with { ErrorScale = ForecastInterval.Calibrate(sizes, rows) };
+        IEnumerable<Candidate> all = entrants[..^1].Where(each => each.Kind != CandidateKind.LastSeason || plan.Series!.Season > 0)
+            .Concat(learnt.Candidates.Select(each => each == learnt.Winner ? correction : each));
+        var ranking = new Ranking([.. all], entrants[best]);
         return new Decided(state.Setup, ranking, problem.Store(model, ContestJson.Default.PlannedModel));
     }
 
+    /// <summary>Returns the winner's place among the entrants, and its <see cref="Candidate.Share"/>.</summary>
+    private (int Best, double? Share) Choose(double[][] squares, long rows)
+    {
+        int correction = Entrants - 1;
+        double FindChance(int at) => (at == correction && problem.Options.Known is [] ? SearchedChanceRows : ChanceRows) / rows;
+        int best = Enumerable.Range(0, Entrants).MaxBy(at => at == 0 ? 0 : MeasureLead(squares[at], squares[0]) - FindChance(at));
+        if (best == 0 && squares[correction].Sum() < squares[0].Sum())
+        {
+            return (correction, Math.Round(rows / (rows + HalfShareRows), 3));
+        }
+
+        return (best, null);
+    }
+
     /// <summary>
-    /// Returns the folds' mean gain, less its standard error and what chance gives. Smoothing improves as a series grows, so the
-    /// gain counts only as far as the latest fold has it.
+    /// Returns the folds' mean gain, less its standard error. Smoothing improves as a series grows, so the gain counts only as
+    /// far as the latest fold has it.
     /// </summary>
-    private static double MeasureLead(double[] challenger, double[] smoothing, long rows)
+    private static double MeasureLead(double[] challenger, double[] smoothing)
     {
         double[] gains = [.. challenger.Zip(smoothing, (own, other) => other > 0 ? 1 - (own / other) : 0)];
         double mean = gains.Average();
         double variance = gains.Average(gain => (gain - mean) * (gain - mean)) / Math.Max(1, gains.Length - 1);
-        return Math.Min(mean, gains[0]) - Math.Sqrt(variance) - (ChanceRows / rows);
+        return Math.Min(mean, gains[0]) - Math.Sqrt(variance);
     }
 
     private PlannedModel Load(string key) => problem.Load(key, ContestJson.Default.PlannedModel);

@@ -10,8 +10,11 @@ internal static class ContestText
             return $"The run chose {Name(contest.Winner)}, which is computed from the series at hand.";
         }
 
+        string doubt = contest.Winner.Share is { } share
+            ? $" Its lead over exponential smoothing is uncertain, so {100 * share:0} % of its correction is applied."
+            : "";
         return $"The run chose {NameWinner(contest)}, and trained that on "
-            + (study.HasAbsences ? "each site's training rows while the site was present." : "all training rows.");
+            + (study.HasAbsences ? "each site's training rows while the site was present." : "all training rows.") + doubt;
     }
 
     public static string DescribeLeader(ContestResult contest) =>
@@ -40,7 +43,7 @@ internal static class ContestText
         {
             [_] => null,
             [{ Kind: CandidateKind.Smoothing }, ..] =>
-                "Lower is better, but a lead counts only if it is steady over time. No test row influenced the choice.",
+                "Lower is better, but a lead counts in full only if it is steady. No test row influenced the choice.",
             _ => "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
         },
     };

@@ -39,6 +39,14 @@ internal sealed record PlannedModel(
         };
     }
 
+    /// <summary>Returns the model whose margins are a multiple of this one's.</summary>
+    public PlannedModel Scale(float factor) => this with
+    {
+        BaseMargins = Array.ConvertAll(BaseMargins, margin => factor * margin),
+        Weights = Array.ConvertAll(Weights, weight => factor * weight),
+        Trees = [.. Trees.Select(tree => tree.MapLeaves(value => factor * value))],
+    };
+
     /// <summary>Removes the nodes' statistics, which would disclose other sites' rows.</summary>
     public PlannedModel ForSites() => this with { Trees = TreeCodec.Decode(TreeCodec.ForSites(Trees)) };
 

@@ -8,7 +8,7 @@ internal interface IPredictor
 
     long Unscored { get; }
 
-    /// <summary>The unscored rows that a forecast has used as history, so that they need no attention.</summary>
+    /// <summary>The unscored rows that need no attention: a forecast's early history and its closed times.</summary>
     long History => 0;
 
     /// <summary>Whether the scores have float64 precision. Otherwise they are written with float32 precision.</summary>

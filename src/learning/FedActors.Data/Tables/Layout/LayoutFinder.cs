@@ -83,7 +83,12 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
             && (_width > 2 || rows[0].BeginsQuoted) && !NamesColumnsBelow(below);
         bool hasDecimalPoints = below.Any(row => row.Cells.Any(cell => cell.Contains('.') && double.TryParse(cell, NumberStyles.Float, NumberFormatInfo.InvariantInfo, out _)));
         return (hasNamesOnly && (delimiter != ',' || below.All(row => row.BeginsQuoted) || (hasDecimalPoints && areNumbers && names.Length >= RowNamesMin)))
-            || (names.Length > 1 && (areNumbers ? names.Zip(names.Skip(1)).All(pair => Number(pair.Second) == Number(pair.First) + 1) : names.All(name => Number(name) is null)));
+            || (names.Length > 1 && (areNumbers ? AreConsecutive() : AreWords()));
+
+        bool AreConsecutive() => names.Zip(names.Skip(1)).All(pair => Number(pair.Second) == Number(pair.First) + 1);
+
+        // A title has one field fewer than a table of two columns, such as "Dec 2022" and its sales.
+        bool AreWords() => names.All(name => Number(name) is null) && !(_width == 2 && NamesColumnsBelow(below));
     }
 
     /// <summary>
