@@ -37,7 +37,7 @@ internal sealed class OpeningTimes
 
         long[] distances = [.. _known.Zip(_known.Skip(1), (before, after) => after - before).Order().DefaultIfEmpty(1)];
         _breakMin = Math.Max((7 * SeriesPlan.SecondsPerDay / series.Step) + 1, BreakDistances * distances[distances.Length / 2]);
-        GapShare = _cycles is [var cycle, ..] ? MeasureGaps(cycle) : distances.Average(distance => distance > 1 ? 1 : 0);
+        GapShare = _cycles is [var cycle, ..] ? MeasureGaps(cycle) : distances.Average(distance => Math.Sign(distance - 1));
 
         // The root overstates the share of gaps, because a lost forecast is worse than a needless one.
         _gap = Math.Clamp(Math.Sqrt(GapShare), GapMin, 1 - GapMin);
@@ -61,12 +61,13 @@ internal sealed class OpeningTimes
         }
 
         double year = 12 * SeriesPlan.SecondsPerMonth / _series.Step, latest = Math.Max(1, Math.Ceiling(place / year));
-        return Enumerable.Range(0, YearsMin).All(back => IsInBreak(place - (long)Math.Round((latest + back) * year)));
+        return Enumerable.Range(0, YearsMin).Select(back => MeasureBreak(place - (long)Math.Round((latest + back) * year)))
+            .All(length => length >= _breakMin && length < year);
     }
 
-    private bool IsInBreak(long place) =>
-        ~Array.BinarySearch(_known, place) is > 0 and var next && next < _known.Length
-        && _known[next] - _known[next - 1] >= _breakMin;
+    /// <summary>Returns the distance between the rows around a place; 0 at a row, and outside the series.</summary>
+    private long MeasureBreak(long place) =>
+        ~Array.BinarySearch(_known, place) is > 0 and var next && next < _known.Length ? _known[next] - _known[next - 1] : 0;
 
     private long Place(double cell) => (long)Math.Round(_series.ToSteps(cell) - _last);
 

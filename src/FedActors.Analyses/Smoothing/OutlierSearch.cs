@@ -50,18 +50,19 @@ internal sealed class OutlierSearch
         }
 
         double limit = ChangesMin * changes.Order().ElementAt((int)(UsualShare * (changes.Length - 1)));
-        double typical = _values.Where(value => value > 0).Median();
+        double typical = _values.Select(Math.Abs).Where(size => size > 0).Median();
         double[] distances = Array.ConvertAll(all, at => MeasureSpike(at) > limit / LeadMin ? MeasureDistance(at, typical) : 0);
         double frequent = distances.OrderDescending().ElementAt((int)Math.Max(RareCount, RareShare * all.Length));
         return [.. all.Where(at => distances[at] > Math.Max(limit, LeadMin * frequent))
             .Select(at => new Outlier(_times[at], Expect(at), IsLast: at == all[^1]))];
     }
 
-    /// <summary>Returns the size of the change before a value, as far as the previous cycle does not explain it.</summary>
+    /// <summary>Returns the size of the change before a value, as far as an adjacent cycle does not explain it.</summary>
     private double MeasureChange(int at)
     {
         double change = _values[at] - _values[at - 1];
-        double seasonal = FindInCycle(at, -1) is > 0 and var earlier ? _values[earlier] - _values[earlier - 1] : 0;
+        int other = FindInCycle(at, -1) is > 0 and var earlier ? earlier : FindInCycle(at, 1);
+        double seasonal = other > 0 ? _values[other] - _values[other - 1] : 0;
         return Math.Min(Math.Abs(change), Math.Abs(change - seasonal));
     }
 
@@ -83,8 +84,8 @@ internal sealed class OutlierSearch
         double[] suggestions = [Expect(at), .. ListNeighbours(at).Concat(counterparts).Select(other => _values[other])];
         double nearest = Math.Clamp(_values[at], suggestions.Min(), suggestions.Max());
 
-        // Large amounts vary more.
-        return Math.Abs(_values[at] - nearest) / (_rules.IsAmount ? Math.Max(1, nearest / typical) : 1);
+        // Large values vary more.
+        return Math.Abs(_values[at] - nearest) / Math.Max(1, Math.Abs(nearest) / typical);
     }
 
     private double Expect(int at) => ListCounterparts(at) is [_, ..] counterparts

@@ -12,6 +12,9 @@ internal sealed class SmootherBank
     // A weight is a tempered likelihood: the error to the power of minus the factor times the values to the exponent.
     private const double EvidenceFactor = 0.7, EvidenceExponent = 0.75;
 
+    // The backtests give the first values no weight, so they are no evidence.
+    private const int Unscored = 2;
+
     // A far average also heeds the first step, whose errors are less correlated.
     private const double FirstShare = 0.25;
 
@@ -20,9 +23,13 @@ internal sealed class SmootherBank
 
     private readonly Average[] _averages;
 
+    // A trend is continued for no more steps than it has been observed.
+    private readonly double _span;
+
     /// <param name="fitted">How many values decide the weights. The last of them is origin 0.</param>
     public SmootherBank(Adjusted series, int fitted, int horizon)
     {
+        _span = series.Times[fitted - 1] - series.Times[0];
         Backtest[] tests = [.. ListLags(fitted, horizon).Select(lag => new Backtest(series, fitted, lag))];
         (double[] levels, double[] slopes) = (new double[series.Times.Length], new double[series.Times.Length]);
         Trial[] trials = Array.ConvertAll(Smoother.All, smoother =>
@@ -44,16 +51,17 @@ internal sealed class SmootherBank
         }
 
         Average after = _averages[far];
+        double reach = Math.Min(steps, _span);
         if (far == 0)
         {
-            return (after.Extend(origin, steps), after.Error * Math.Sqrt(Math.Max(1, steps / after.Steps)));
+            return (after.Extend(origin, reach), after.Error * Math.Sqrt(Math.Max(1, steps / after.Steps)));
         }
 
         Average before = _averages[far - 1];
         double distance = Math.Log(after.Steps / before.Steps), share = Math.Log(steps / before.Steps) / distance;
         double growth = after.Error > before.Error ? Math.Log(after.Error / before.Error) : 0;
         double error = Math.Max(before.Error, after.Error) * Math.Exp(Math.Min(growth, GrowthMax * distance) * (share - 1));
-        return (double.Lerp(before.Extend(origin, steps), after.Extend(origin, steps), Math.Min(1, share)), error);
+        return (double.Lerp(before.Extend(origin, reach), after.Extend(origin, reach), Math.Min(1, share)), error);
     }
 
     private static IEnumerable<int> ListLags(int values, int horizon)
@@ -70,7 +78,7 @@ internal sealed class SmootherBank
     private static double[] Weigh(Trial[] trials, int test, int lag, int values)
     {
         static double Log(double error) => Math.Log(error > 0 ? error : double.Epsilon);
-        double evidence = EvidenceFactor * Math.Pow(values, EvidenceExponent);
+        double evidence = EvidenceFactor * Math.Pow(Math.Max(0, values - Unscored), EvidenceExponent);
         double[] costs = Array.ConvertAll(
             trials, each => evidence * double.Lerp(Log(each.Errors[test]) / Math.Sqrt(lag), Log(each.Errors[0]), FirstShare));
         double least = costs.Min();

@@ -94,7 +94,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
         return RemoveHindsight(summary, score) with { Baselines = baselines };
     }
 
-    /// <summary>No forecaster knows the test rows' mean, so the constant guess is at best the mean of each series' past.</summary>
+    /// <summary>No forecaster knows the test rows' mean, so a constant is at best the mean of each series' past.</summary>
     private ModelSummary RemoveHindsight(ModelSummary summary, SummaryScore score)
     {
         double earlier = Math.Sqrt(Appraisal!.EarlierMean ?? 0);

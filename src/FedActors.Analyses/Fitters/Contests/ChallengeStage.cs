@@ -83,7 +83,8 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
             best < Simple.Length ? PlannedModel.CreateSimple((SimpleMethod)best) : Load(state.Model).Scale((float)(share ?? 1));
         double sizes = double.Lerp(total.Values(Sizes)[0], total.Values(Sizes)[best], share ?? 1);
         model = model with { ErrorScale = ForecastInterval.Calibrate(sizes, rows) };
-        IEnumerable<Candidate> all = entrants[..^1].Where(each => each.Kind != CandidateKind.LastSeason || plan.Series!.Season > 0)
+        IEnumerable<Candidate> all = entrants[..^1]
+            .Where(each => each.Kind != CandidateKind.LastSeason || plan.Series!.Season > 0)
             .Concat(learnt.Candidates.Select(each => each == learnt.Winner ? correction : each));
         var ranking = new Ranking([.. all], entrants[best]);
         return new Decided(state.Setup, ranking, problem.Store(model, ContestJson.Default.PlannedModel));

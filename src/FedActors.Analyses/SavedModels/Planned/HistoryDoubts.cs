@@ -35,8 +35,8 @@ internal sealed class HistoryDoubts(KnownValue[] known, Outlier[] outliers, Feat
         : null;
 
     private string? DescribeReplaced() => Array.FindAll(outliers, each => !each.IsLast) is [_, ..] replaced
-        ? $"{_label} is {string.Join(", and ", replaced.Select(Locate))}. Exponential smoothing reads the expected value instead. "
-            + "If such events recur, mark them in a column of model.known"
+        ? $"{_label} is {string.Join(", and ", replaced.Select(Locate))}. Exponential smoothing reads the expected value "
+            + "instead. If such events recur, mark them in a column of model.known"
         : null;
 
     private string? DescribeHuge()

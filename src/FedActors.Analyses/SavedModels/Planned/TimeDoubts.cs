@@ -20,7 +20,8 @@ internal sealed class TimeDoubts(KnownValue[] known, SeriesPlan series)
             return null;
         }
 
-        return known.Zip(known.Skip(1)).Where(pair => pair.First.Time == pair.Second.Time && pair.First.Value != pair.Second.Value)
+        return known.Zip(known.Skip(1))
+            .Where(pair => pair.First.Time == pair.Second.Time && pair.First.Value != pair.Second.Value)
             .Select(pair => $"lines {pair.First.Line} and {pair.Second.Line} have the same {series.Time}, so the forecast reads "
                 + "the mean of their values. Correct the time, or add the rows up")
             .LastOrDefault();
