@@ -39,13 +39,17 @@ public sealed class OutlierSearchTests
     }
 
     [Fact]
+    public void A_peak_that_moves_by_a_step_is_no_outlier() => Assert.Empty(
+        Smooth([.. Sell(seed: 1).Select((value, month) => month is 3 or 15 or 26 or 39 ? 3 * value : value)]).FindOutliers());
+
+    [Fact]
     public void A_doubtful_last_value_is_reported_but_kept()
     {
-        double[] sales = [.. Sell(seed: 1)[..^1], 5];
+        double[] sales = [.. Sell(seed: 1)[..^1], 110];
 
         Outlier[] found = OutlierSearch.Replace(Months, sales, new(true, [12]) { ReplacesOutliers = true });
 
-        Assert.Equal((true, 5), (Assert.Single(found).IsLast, sales[^1]));
+        Assert.Equal((true, 110), (Assert.Single(found).IsLast, sales[^1]));
     }
 
     private static double[] Sell(int seed)

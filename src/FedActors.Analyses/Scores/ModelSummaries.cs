@@ -178,7 +178,7 @@ internal static class ModelSummaries
     /// A likelihood-ratio test. The model is not fitted to the test rows, so a useless one passes about 1 time in 40 at most.
     /// </summary>
     /// <param name="gain">The model's log likelihood minus that of the best constant.</param>
-    private static ConstantComparison Compare(double gain, IEnumerable<SummaryScore> scores) =>
+    public static ConstantComparison Compare(double gain, IEnumerable<SummaryScore> scores) =>
         gain <= 0 ? ConstantComparison.NoBetter
         : Math.Sqrt(2 * gain) > Distributions.Normal95 || SeparatesClasses(scores) ? ConstantComparison.Better
         : ConstantComparison.Unclear;

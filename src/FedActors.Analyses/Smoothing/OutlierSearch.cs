@@ -51,7 +51,8 @@ internal sealed class OutlierSearch
 
         double limit = ChangesMin * changes.Order().ElementAt((int)(UsualShare * (changes.Length - 1)));
         double typical = _values.Select(Math.Abs).Where(size => size > 0).Median();
-        double[] distances = Array.ConvertAll(all, at => MeasureSpike(at) > limit / LeadMin ? MeasureDistance(at, typical) : 0);
+        bool IsSuspect(int at) => at == all[^1] || MeasureSpike(at) > limit / LeadMin;
+        double[] distances = Array.ConvertAll(all, at => IsSuspect(at) ? MeasureDistance(at, typical) : 0);
         double frequent = distances.OrderDescending().ElementAt((int)Math.Max(RareCount, RareShare * all.Length));
         return [.. all.Where(at => distances[at] > Math.Max(limit, LeadMin * frequent))
             .Select(at => new Outlier(_times[at], Expect(at), IsLast: at == all[^1]))];
@@ -81,7 +82,9 @@ internal sealed class OutlierSearch
             return 0;
         }
 
-        double[] suggestions = [Expect(at), .. ListNeighbours(at).Concat(counterparts).Select(other => _values[other])];
+        // A peak such as Easter's can move by a step. The last value is only named, so nothing nearby excuses it.
+        IEnumerable<int> nearby = Exists(at + 1) ? counterparts.Append(at).SelectMany(ListNeighbours) : [];
+        double[] suggestions = [Expect(at), .. counterparts.Concat(nearby).Select(other => _values[other])];
         double nearest = Math.Clamp(_values[at], suggestions.Min(), suggestions.Max());
 
         // Large values vary more.

@@ -6,7 +6,7 @@ internal static class Signs
     private const double ShareMax = 0.05;
     private const int RunMax = 2;
 
-    /// <summary>Whether a series' negative values are few and scattered.</summary>
+    /// <summary>Whether a series' negative values are few and scattered, and it does not end in a run of them.</summary>
     /// <param name="values">In time order.</param>
     public static bool IsAmount(IEnumerable<double> values)
     {
@@ -21,6 +21,6 @@ internal static class Signs
             }
         }
 
-        return negatives <= Math.Round(ShareMax * count);
+        return run < RunMax && negatives <= Math.Round(ShareMax * count);
     }
 }

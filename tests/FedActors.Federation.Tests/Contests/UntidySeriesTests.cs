@@ -33,8 +33,21 @@ public sealed class UntidySeriesTests
     }
 
     [Fact]
-    public void A_huge_value_that_no_other_cycle_can_replace_is_named() => Assert.StartsWith(
-        "y is 999999 in line 6, over 20 times", Clean.Value.Predict(ToMonths(Change(Sales[..12], 4, 999_999)))[^1].Warning);
+    public void A_huge_value_that_is_not_replaced_is_named_unless_it_recurs_with_the_season()
+    {
+        static string? Warn(double[] sales) => Clean.Value.Predict(ToMonths(sales))[^1].Warning;
+
+        Assert.StartsWith("y is 5000 in line 6, over 4 times", Warn(Change(Sales[..12], 4, 5000)));
+        Assert.StartsWith("y is 5000 in line 6, over 4 times", Warn(Change(Change(Sales, 5, 4990), 4, 5000)));
+        Assert.Null(Warn([.. Sales.Select((value, month) => month % 12 == 4 ? 10 * value : value)]));
+    }
+
+    [Fact]
+    public void A_first_loss_is_named_and_a_second_is_followed()
+    {
+        Assert.Contains("which counts as zero", WithReturn.Value.Predict(ToMonths([.. Sales, -800]))[^1].Warning);
+        Assert.InRange(Forecast(WithReturn.Value, [.. Sales, -800, -900])[0], -1200, -100);
+    }
 
     [Theory]
     [InlineData("2024-01-01,20", "the last y is 20 in line 50, where about 3")]

@@ -91,24 +91,22 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
             baselines.Add(new Baseline(series.Describe(series.Season), metric, Score(Appraisal.LastSeason)));
         }
 
-        return RemoveHindsight(summary, score) with { Baselines = baselines };
+        return CompareWithEarlierMean(summary, score) with { Baselines = baselines };
     }
 
-    /// <summary>No forecaster knows the test rows' mean, so a constant is at best the mean of each series' past.</summary>
-    private ModelSummary RemoveHindsight(ModelSummary summary, SummaryScore score)
+    /// <summary>No forecaster knows the test rows' mean, or would guess one mean for series of unlike sizes.</summary>
+    private ModelSummary CompareWithEarlierMean(ModelSummary summary, SummaryScore score)
     {
-        double earlier = Math.Sqrt(Appraisal!.EarlierMean ?? 0);
-        if (score.Constant is not { } hindsight || earlier <= hindsight)
+        if (Appraisal!.EarlierMean is not { } square || square == 0 || score.Constant is null)
         {
             return summary;
         }
 
-        ConstantComparison doubt = score.Estimate < earlier ? ConstantComparison.Unclear : ConstantComparison.NoBetter;
-        bool isBetter = summary.AgainstConstant == ConstantComparison.Better || score.Upper < earlier;
+        double constant = Math.Sqrt(square);
         return summary with
         {
-            Scores = [.. summary.Scores.Select(each => each == score ? each with { Constant = earlier } : each)],
-            AgainstConstant = isBetter ? ConstantComparison.Better : doubt,
+            Scores = [.. summary.Scores.Select(each => each == score ? each with { Constant = constant } : each)],
+            AgainstConstant = ModelSummaries.Compare(Appraisal.Rows * Math.Log(constant / score.Estimate), []),
         };
     }
 
