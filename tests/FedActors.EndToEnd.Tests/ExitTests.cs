@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using FedActors.Computations.Agreement;
+using FedActors.Computations.Scoring;
 using FedActors.Configuration.Options;
 using FedActors.Core.Metrics;
 using FedActors.Core.Policy;

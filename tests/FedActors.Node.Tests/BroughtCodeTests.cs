@@ -22,6 +22,7 @@ public sealed class BroughtCodeTests : IDisposable
     private readonly Dictionary<string, byte[]> _served = [];
     private int _runs, _downloads;
     private SiteContext _site = null!;
+    private TrustAnchors _anchors = null!;
     private bool _hasTrainer;
     private string[]? _columns;
 
@@ -111,7 +112,7 @@ public sealed class BroughtCodeTests : IDisposable
         Assert.True(running.IsAccepted);
         _authority.Revoke("anna", "left");
         File.Copy(_directory["ca/revoked.crl"], _directory["bruno/revoked.crl"], overwrite: true);
-        _site.Anchors!.LookNow();
+        _anchors.LookNow();
         Assert.False(running.IsAccepted);
         Assert.Equal(Acceptance.Waiting, DecisionOn(running.Description!));
         Assert.True(Steward.Requests().Single(request => request.Run == running.Run).IsPending);
@@ -288,7 +289,7 @@ public sealed class BroughtCodeTests : IDisposable
         SiteContext site = _site = new(
             NodeProgram.Read(_directory["node.conf"], settings), "", _record, new(NullLogger.Instance), _hasTrainer)
         {
-            Anchors = SiteKit.Load(_directory["bruno"]).Anchors,
+            VerifySigner = (_anchors = SiteKit.Load(_directory["bruno"]).Anchors).VerifySigner,
         };
         var fetch = new CodeFetch(site, Path.Combine(site.Options.State, "download"), (digest, path) =>
         {

@@ -141,7 +141,10 @@ internal sealed class MaskedSites : IDisposable
 
     private SiteContext Open(string name, params string[] settings) => new(
         NodeProgram.Read(_directory[$"{name}.conf"], settings) with { SiteName = name }, "", _record, new(NullLogger.Instance),
-        HasTrainer: false) { Time = Time, Anchors = Kit is null ? null : SiteKit.Load(Kit).Anchors };
+        HasTrainer: false)
+    {
+        Time = Time, VerifySigner = Kit is null ? (_, _) => null : SiteKit.Load(Kit).Anchors.VerifySigner,
+    };
 
     private (SiteRun, StudyAnswerer) Join(string name, FederationOptions run)
     {

@@ -5,6 +5,8 @@ global using FedActors.Core.Rounds;
 global using FedActors.Data.Requests;
 global using FedActors.Node.Admission;
 global using FedActors.Node.Hosting;
+global using FedActors.Sites.Admission;
+global using FedActors.Sites.Disclosures;
 global using FedActors.Sites.Ledgers;
 global using FedActors.Sites.Records;
 global using FedActors.Sites.State;

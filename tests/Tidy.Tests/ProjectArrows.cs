@@ -21,7 +21,7 @@ public static class ProjectArrows
         ["Reports"] = ["Hocon", "Data", "Learning", "Configuration", "Analyses"],
         ["Federation"] = ["Core", "Hocon", "Data", "Learning", "Actors", "Configuration", "Reports", "Analyses"],
         ["Computations"] = ["Data", "Configuration", "Federation", "Analyses"],
-        ["Sites"] = ["Hocon", "Data", "Learning", "Configuration", "Reports", "Federation", "Computations", "Analyses"],
+        ["Sites"] = ["Hocon", "Data", "Learning", "Configuration", "Reports", "Federation", "Computations", "Analyses", "Daemon"],
         ["Daemon"] = ["Hocon", "Configuration", "Reports"],
         ["Export"] = ["Configuration", "Reports", "Daemon"],
         ["Simulation"] = ["Core", "Learning", "Federation", "Data", "Configuration", "Reports"],

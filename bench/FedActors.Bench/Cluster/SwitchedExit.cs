@@ -5,7 +5,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Daemon.Logging;
 using FedActors.Network.Client;
-using FedActors.Node.Admission;
+using FedActors.Sites.Admission;
 using FedActors.Node.Exit;
 using FedActors.Sites.Records;
 

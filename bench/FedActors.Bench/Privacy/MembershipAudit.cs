@@ -7,7 +7,7 @@ using FedActors.Configuration.Options;
 using FedActors.Core.Queries;
 using FedActors.Core.Randomness;
 using FedActors.Node;
-using FedActors.Node.Admission;
+using FedActors.Sites.Admission;
 using FedActors.Node.Hosting;
 using FedActors.Sites.Records;
 using FedActors.Sites.Terms;

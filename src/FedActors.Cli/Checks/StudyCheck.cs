@@ -1,7 +1,4 @@
-extern alias programs;
-
 using System.Text.Json.Nodes;
-using programs::FedActors.Node.Admission;
 
 namespace FedActors.Cli.Checks;
 

@@ -8,9 +8,10 @@ namespace FedActors.Node.Admission;
 /// </summary>
 /// <param name="lane">The run's name if it has a named address; empty for the default address.</param>
 internal sealed class RunAdmission(
-    SiteContext site, RunInbox<SiteInput> lifecycle, string lane, CodeFetch code, ILogger log, TimeProvider time) : IDisposable
+    SiteContext site, DecisionWatch decisions, RunInbox<SiteInput> lifecycle, string lane, CodeFetch code, ILogger log,
+    TimeProvider time) : IDisposable
 {
-    private readonly ChangeWatch _changes = new(site.Decisions.Changed);
+    private readonly ChangeWatch _changes = new(decisions.Changed);
     private volatile SiteRun? _present;
     private (string Run, Sha256Digest? Digest)? _requested;
     private (SiteDecision Decision, string? Why)? _decided;
@@ -56,7 +57,7 @@ internal sealed class RunAdmission(
     public void Release()
     {
         lifecycle.Tell(new SiteInput.RunEnded(lane));
-        site.Decisions.Changed.Raise();
+        decisions.Changed.Raise();
     }
 
     /// <summary>Waits until the decision on the present run may have changed.</summary>
@@ -64,7 +65,7 @@ internal sealed class RunAdmission(
     {
         if (_present is { Approval: not null } or { Project: not null })
         {
-            site.Decisions.WatchApprovals(log);
+            decisions.WatchApprovals(log);
         }
 
         return _changes.WaitAsync(timeMax, cancellation);

@@ -145,7 +145,7 @@ internal static class NodeProgram
             var exit = new SiteExit(transport, options.Seeds, record, log, TimeProvider.System);
             var site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), own is not null)
             {
-                Anchors = kit.Anchors,
+                VerifySigner = kit.Anchors.VerifySigner,
             };
             var comparisons = new ComparisonQueue((run, result) => site.Keep(run, result, log));
             using var models = new ModelDelivery(site, exit, log);
@@ -153,7 +153,7 @@ internal static class NodeProgram
             using var lanes = new NodeLanes(new NodeContext(options, new NodeLane("", options.State), log, stop, exit)
             {
                 Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
-                Site = site, Comparisons = comparisons, Models = models,
+                Site = site, Decisions = new DecisionWatch(site.Approvals), Comparisons = comparisons, Models = models,
                 Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
             });
             started?.Invoke();

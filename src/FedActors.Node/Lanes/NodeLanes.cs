@@ -52,7 +52,7 @@ internal sealed class NodeLanes(NodeContext node) : IDisposable
     public void Dispose()
     {
         _prepared?.Processes?.Dispose();
-        node.Site.Decisions.Dispose();
+        node.Decisions.Dispose();
         _closing.Dispose();
     }
 

@@ -63,7 +63,7 @@ internal sealed class RunListWatch(NodeContext node, RunInbox<SiteInput> site, C
                 site.Tell(listed);
             }
 
-            node.Site.Decisions.Changed.Raise();
+            node.Decisions.Changed.Raise();
             return list;
         }
         catch (Exception error)

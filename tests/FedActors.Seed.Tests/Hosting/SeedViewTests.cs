@@ -1,4 +1,5 @@
 using Contracts;
+using FedActors.Computations.Scoring;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Core.Edges;

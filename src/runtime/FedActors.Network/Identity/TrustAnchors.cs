@@ -58,6 +58,10 @@ internal sealed class TrustAnchors
     /// </summary>
     public ExaminedCertificate? Examine(ReadOnlySpan<byte> der) => der.Length is 0 or > WireLimits.CertificateBytesMax ? null : _files.Current.Examine(der);
 
+    /// <summary>Returns the name in a certificate that was valid at the given time and is not revoked; otherwise null.</summary>
+    public string? VerifySigner(byte[]? certificate, DateTimeOffset at) =>
+        Examine(certificate)?.Judge(null, at) is { IsTrusted: true, Identity.Name: var name } ? name : null;
+
     /// <summary>
     /// Returns a clause that explains why a TLS handshake must be rejected (untrusted signer, wrong purpose or weak key), or
     /// null if it may proceed. The validity period, revocation and role are checked later by <see cref="Check"/>, so that the

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>The reason why a site declines a run.</summary>
 /// <param name="ForOperator">A clause that is sent to the seed node. It discloses nothing about the site's rows.</param>

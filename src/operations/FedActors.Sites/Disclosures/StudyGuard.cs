@@ -1,6 +1,6 @@
 using FedActors.Analyses.StatisticalMethods.Preparation;
 
-namespace FedActors.Node.Exit;
+namespace FedActors.Sites.Disclosures;
 
 /// <summary>
 /// Validates each query of a study against the accepted run description and the site's earlier answers. The study is recorded

@@ -1,7 +1,7 @@
 using FedActors.Analyses.StatisticalMethods.Preparation;
 using FedActors.Core.Projects;
 
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>
 /// Reviews a run for a site. It checks, in this order: the data set, the project, the policy, the code, the run limit, the data,

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>
 /// The ledgers that protect a site across all its runs. Active runs share one instance of each ledger per data set, so that

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>
 /// The steps of a <see cref="RunReview"/> that are specific to a run of analyses. <c>fedactors check</c> also uses them.

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.State;
+namespace FedActors.Computations.Scoring;
 
 /// <summary>One model's metrics, pooled over the test rows of several sites.</summary>
 /// <param name="Round">The round that produced the model.</param>

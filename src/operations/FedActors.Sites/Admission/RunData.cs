@@ -1,6 +1,6 @@
 using FedActors.Analyses.Privacy;
 
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>A site's table or images as used by one run. Every run gets the present contents of the source.</summary>
 internal sealed class RunData : IDisposable

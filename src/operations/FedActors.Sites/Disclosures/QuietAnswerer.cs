@@ -1,4 +1,4 @@
-namespace FedActors.Node.Exit;
+namespace FedActors.Sites.Disclosures;
 
 /// <summary>
 /// Wraps a query answerer and logs its failures locally. Refusal messages are sent to the seed node, but exception messages are

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Exit;
+namespace FedActors.Sites.Disclosures;
 
 /// <summary>Compares a site's classes and categories with the schema of a run that has begun.</summary>
 internal static class NewWords

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>One run at this site: the data that it uses and whether the site has accepted it.</summary>
 /// <param name="description">Null if the seed nodes are of an earlier release and send only the run's name.</param>

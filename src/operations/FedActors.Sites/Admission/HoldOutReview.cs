@@ -1,4 +1,4 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>
 /// Applies the site's <see cref="HoldOutHistory"/> to the rows of a run, for training in rounds and for studies.

@@ -1,4 +1,4 @@
-namespace FedActors.Sites.Terms;
+namespace FedActors.Computations.Scoring;
 
 /// <summary>
 /// A node's report that it has evaluated the final model of a run whose scores are summed. It contains only the dimensions of

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Exit;
+namespace FedActors.Sites.Disclosures;
 
 /// <summary>
 /// Withholds the evaluation of a round's model if the evaluation is based on too few test rows, overall or in any class.

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using FedActors.Core.Projects;
 
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>The steps of a <see cref="RunReview"/> for a run whose request a researcher of its project has signed.</summary>
 internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDescription run, SignedRequest request)
@@ -13,8 +13,8 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
     public string By => request.By;
 
     /// <summary>Null once the signer's certificate is revoked. A run may outlast that certificate's expiry.</summary>
-    public CodeSigner? Signer => site.Anchors?.Examine(request.Certificate)?.Judge(null, _signer.Since)
-        is { IsTrusted: true, Identity.Name: var name } && name == By ? new(Terms.Name, _signer.Person) : null;
+    public CodeSigner? Signer =>
+        site.VerifySigner(request.Certificate, _signer.Since) == By ? new(Terms.Name, _signer.Person) : null;
 
     /// <summary>Whether close questions are flagged or put to the steward, instead of losing rows.</summary>
     public bool IsExact => Terms.CloseQuestions != CloseQuestionRule.HoldBack;
@@ -90,13 +90,13 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
     /// <summary>Returns null while an approval is in force.</summary>
     public SiteDecision? Objection() => Verdict switch
     {
-        Sites.Records.Verdict.Approved => null,
+        Records.Verdict.Approved => null,
         null => new() { Decision = Acceptance.Waiting, Flaw = $"the project {Terms.Name} requires approval at the site" },
         var refused => new()
         {
             Decision = Acceptance.Declined, Cause = DeclineCause.Rejected,
             Flaw = $"the project {Terms.Name} " + (Terms.HasEnded(site.Time.GetUtcNow()) ? "has ended"
-                : refused == Sites.Records.Verdict.Rejected ? "was rejected at the site" : "is no longer approved at the site")
+                : refused == Records.Verdict.Rejected ? "was rejected at the site" : "is no longer approved at the site")
                 + (Terms.IsOptional ? $"; to ask without it, set project = {Project.None}" : ""),
         },
     };

@@ -1,6 +1,6 @@
 using FedActors.Analyses.Privacy;
 
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>
 /// Reviews a run with <c>person-privacy</c>. The decision follows from the run, the site's settings, its ledger and the table's

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Steps;
+namespace FedActors.Computations.Scoring;
 
 /// <summary>Chooses the sites whose test scores are summed under masks.</summary>
 internal static class ScoreCohort

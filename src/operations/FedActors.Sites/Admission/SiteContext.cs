@@ -1,12 +1,10 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>The site state that is shared by the admission checks of all of a node's runs.</summary>
 /// <param name="HasTrainer">Whether the default data set is read by the host program's own trainer.</param>
 internal sealed record SiteContext(NodeOptions Options, string Federation, SiteLog Record, SiteLedgers Ledgers, bool HasTrainer)
 {
     public Approvals Approvals { get; } = new(Options.State);
-
-    public DecisionWatch Decisions => LazyInitializer.EnsureInitialized(ref field, () => new(Approvals));
 
     public CodeCache Code { get; } = new(Options.State);
 
@@ -16,8 +14,10 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public SiteProjects Projects => field ??= new(Options.State, Approvals);
 
-    /// <summary>The roots and revocations against which signers are checked. Without them, no signature counts.</summary>
-    public TrustAnchors? Anchors { get; init; }
+    /// <summary>
+    /// Returns the name in a signer's certificate if it was trusted at the given time and is not revoked; otherwise null.
+    /// </summary>
+    public Func<byte[]?, DateTimeOffset, string?> VerifySigner { get; init; } = (_, _) => null;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

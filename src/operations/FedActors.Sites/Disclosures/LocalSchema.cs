@@ -1,6 +1,6 @@
 using FedActors.Learning.Processes;
 
-namespace FedActors.Node.Lanes;
+namespace FedActors.Sites.Disclosures;
 
 /// <summary>Applies the schema and model from the seed node's <c>RunBrief</c> to this site's data.</summary>
 internal static class LocalSchema

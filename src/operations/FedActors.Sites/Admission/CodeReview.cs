@@ -1,4 +1,4 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>Compares a site's script or assembly with the code that a run names.</summary>
 internal static class CodeReview

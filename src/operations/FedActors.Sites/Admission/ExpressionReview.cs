@@ -1,6 +1,6 @@
 using FedActors.Analyses.StatisticalMethods.Preparation;
 
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>
 /// Checks that a run's conditions and derived columns single out nobody, whether alone, together or beside earlier runs.

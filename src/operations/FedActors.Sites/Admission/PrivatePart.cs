@@ -1,6 +1,6 @@
 using FedActors.Analyses.Privacy;
 
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>A site's part in an accepted run with <c>person-privacy</c>.</summary>
 internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, PrivateLedger ledger, PaidRun run, SitePrivacy terms)

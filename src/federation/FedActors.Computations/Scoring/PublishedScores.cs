@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Tables;
+namespace FedActors.Computations.Scoring;
 
 /// <summary>The publishable part of the scores that sites summed with secure aggregation.</summary>
 /// <param name="Metrics">The metrics, or null if every metric would be based on too few rows.</param>

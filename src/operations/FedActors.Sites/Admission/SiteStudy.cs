@@ -1,4 +1,4 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>The rows that a run of analyses uses at this site, and the run's entry in the study history.</summary>
 internal sealed record SiteStudy(StudyTable Table, AnsweredStudy Entry)

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operations;
+namespace FedActors.Computations.Scoring;
 
 /// <summary>
 /// Combines the scores that a run's sites have sent, singly or in a masked sum, and withholds what the combination would give

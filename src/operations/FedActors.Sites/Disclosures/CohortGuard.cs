@@ -1,4 +1,4 @@
-namespace FedActors.Node.Exit;
+namespace FedActors.Sites.Disclosures;
 
 /// <summary>
 /// Decides with which sites a study's answers may be summed. Under masks it believes only the certified list of keys, in which a

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>Gets a run's code from the site's cache or the seed nodes. Only verified archives enter the cache.</summary>
 /// <param name="path">Where this lane keeps its download.</param>

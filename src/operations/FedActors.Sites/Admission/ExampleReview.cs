@@ -1,6 +1,6 @@
 using FedActors.Core.Privacy.Accounting;
 
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>
 /// Reviews a run with <c>training.example-privacy</c> against the site's ledger. A site that could pay for no task declines the

@@ -1,6 +1,6 @@
 using FedActors.Core.Projects;
 
-namespace FedActors.Node.Admission;
+namespace FedActors.Sites.Admission;
 
 /// <summary>Code that a run has brought, verified and found runnable at this site. It may not be admitted yet.</summary>
 internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Requirements)
