@@ -83,7 +83,9 @@ public sealed class AutomaticTreeTests
         var table = BoostTable.Untidy(3, rows, 2);
 
         BoostOutcome outcome =
-            table.Train(Automatic(table), table.Study with { CellMin = 5, LacksTrial = hasOlderNode }, Sites(table, scoring));
+            table.Train(
+                Automatic(table), table.Study.With(Capability.TreeTrial, !hasOlderNode) with { CellMin = 5 },
+                Sites(table, scoring));
 
         Assert.Null(outcome.Choice!.Losses);
         Assert.Contains(Warnings(table, Automatic(table), outcome),

@@ -35,7 +35,8 @@ public sealed class ChangingTreesTests
         ChangingTrees run = Untidy(2);
         run = run with { Options = run.Options with { Depth = 3 } };
 
-        Assert.Equal(Describe(run with { Study = run.Study with { StaggersTrees = false, Core = null } }), Describe(run));
+        Study earlier = run.Study.With(Capability.StaggeredTrees, isUsed: false) with { Core = null };
+        Assert.Equal(Describe(run with { Study = earlier }), Describe(run));
     }
 
     [Fact]
@@ -43,7 +44,8 @@ public sealed class ChangingTreesTests
     {
         ChangingTrees run = Clusters(2, (_, random) => random.Next(2));
 
-        Assert.InRange(run.Train().Sums, 1, 0.25 * (run with { Study = run.Study with { StaggersTrees = false } }).Train().Sums);
+        Study earlier = run.Study.With(Capability.StaggeredTrees, isUsed: false);
+        Assert.InRange(run.Train().Sums, 1, 0.25 * (run with { Study = earlier }).Train().Sums);
     }
 
     [Theory]

@@ -42,7 +42,8 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "CellMin ChecksEvents ChecksOutcomes Classes Columns Consent ForecastsFromOrigin GivesSums GroupName GroupSize GrowsTrial "
+            "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent ForecastsFromOrigin GivesSums GroupName "
+            + "GroupSize GrowsTrial "
             + "HasDependentRows HasRareClass HoldOut IsSmall Label Lacks Magnitude MissingWords Parts Picture Privacy RowsMagnitude "
             + "RowsPerPerson SeriesColumn SitesMin StaggersTrees WithholdsNewWords",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",

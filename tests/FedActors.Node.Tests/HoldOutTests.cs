@@ -117,12 +117,13 @@ public sealed class HoldOutTests : IDisposable
         bool asks, bool needs, bool hasEarlierNode, bool shares)
     {
         var table = new SiteTable("died", []) { HoldOut = new(needs, HasCopies: false) };
-        var sites = new SplitAgreement([("north", table), ("south", hasEarlierNode ? table with { HoldOut = null } : table)]);
+        (string, SiteTable)[] sites = [("north", table), ("south", hasEarlierNode ? table with { HoldOut = null } : table)];
         var trees = new AnalysisSpec("trees", "trees", new Dictionary<string, IReadOnlyList<string>>());
+        var plan = new StudyPlan([trees]) { SharesHoldOut = asks };
 
-        Study study = sites.Apply(new StudyPlan([trees]) { SharesHoldOut = asks }, new Study([], ["north", "south"]));
+        Study study = new SplitAgreement(sites).Apply(plan, new Study([], ["north", "south"]));
 
-        Assert.Equal(shares, study.SharesHoldOut);
+        Assert.Equal(shares, new EditionAgreement(plan, sites).Agree().Has(Capability.SharedHoldOut));
         Assert.Equal(needs && hasEarlierNode, study.Findings is [Finding.EarlierSplit { Sites: ["south"] }]);
     }
 

@@ -138,7 +138,7 @@ public sealed class PrivateOutcomeTests : IDisposable
         Assert.True(first.Analyses[0].Findings is [Finding.EarlierRecipe { Sites: ["d"] }]);
         Assert.True(repeated.Analyses[0].Findings is [Finding.EarlierRecipe { Sites: [] }]);
         Assert.Equal(StudyModels.Find(first)!.Digest, StudyModels.Find(repeated)!.Digest);
-        Assert.Equal(PrivateRecipe.Reviewed, sites.Ask(PrivateSites.Run($"{AtSites}, seed = 2", "next")).Study.Recipe);
+        Assert.Equal(PrivateRecipe.Reviewed, sites.Ask(PrivateSites.Run($"{AtSites}, seed = 2", "next")).Study.Edition.Recipe);
     }
 
     [Theory]

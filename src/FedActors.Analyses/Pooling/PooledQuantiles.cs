@@ -14,7 +14,7 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
     private readonly int _threshold = keepsExtremes ? 1 : Extremes.ChooseThreshold(study.CellMin);
 
     // Nodes of earlier releases count only rows here.
-    private readonly bool _countsPeople = study is { CountsPeople: true, ProtectsEdges: true };
+    private readonly bool _countsPeople = study.CountsPeople && study.Uses(Capability.ProtectedEdges);
 
     /// <summary>
     /// Whether a straggler counts only its share of the rows after the first round. That round has fixed the ranks, and the later

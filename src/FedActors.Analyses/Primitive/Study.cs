@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Primitive;
 /// <param name="Sites">
 /// The names of the sites, in ordinal order. Each of them answers every query of an analysis. A model's run appends newcomers.
 /// </param>
-public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<string> Sites)
+public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<string> Sites)
 {
     /// <summary>
     /// The name of the implicit column that holds each row's site. A table column with the same name takes precedence.
@@ -54,48 +54,19 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal int RowsPerPerson { get; init; }
 
-    /// <summary>Whether a node of an earlier release keeps automatic trees from growing their trial model.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal bool LacksTrial { get; init; }
-
-    /// <summary>Whether all nodes know the queries that advance several trees at once.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal bool StaggersTrees { get; init; }
-
-    /// <summary>Whether the run has a horizon, and all nodes can forecast every step from the latest rows.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal bool ForecastsFromOrigin { get; init; }
-
-    /// <summary>Whether the run asks for bin edges without extremes, and all nodes know the queries that find them.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal bool ProtectsEdges { get; init; }
-
-    /// <summary>Whether test scores allow for groups and time. That needs such rows, and nodes that can count them.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal bool CountsUnits { get; init; }
+    /// <summary>What the releases of the sites' nodes, and that of a stored run, allow.</summary>
+    internal Edition Edition { get; init; } = Edition.Unmarked;
 
     /// <summary>The name of <c>data.csv.group</c>, if a model reads each group's past; otherwise null.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AmongSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? GroupName { get; init; }
 
-    /// <summary>Whether all nodes can say if a logistic regression is worse than guessing at their site.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal bool ChecksOutcomes { get; init; }
-
-    /// <summary>The same for a Cox model.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal bool ChecksEvents { get; init; }
-
-    /// <summary>Whether the test rows are those of <see cref="HoldOut"/>, and not those of earlier releases.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal bool SharesHoldOut { get; init; }
-
     /// <summary>The label's classes whose rows the sites leave out, because too few people have them; null for none.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? ScarceClasses { get; init; }
 
     /// <summary>The sites that do their full work in every sum, if the others may change; null if none may.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Core { get; init; }
 
     /// <summary>At the seed node, the sites that answer the next query; null if the study has fixed sites.</summary>
@@ -108,22 +79,22 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     internal int MaskedSitesMin => SecAggSetting.CountSitesMin(Core?.Count);
 
     /// <summary>How often the fit has begun again. A site drops what it has cached whenever the study changes.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal int Restarts { get; init; }
 
     /// <summary>At the seed node, returns a study with what the named newcomer adds to its columns and thresholds.</summary>
     internal Func<Study, string, Study>? Widen { get; init; }
 
     /// <summary>Whether a site holds out whole groups.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool HasGroups { get; init; }
 
     /// <summary>What the model's file records of its test rows; null for nothing.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal SplitRecord? Split { get; init; }
 
     /// <summary>The findings on the sites' columns; null if there are none, and in queries.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Finding>? Findings { get; init; }
 
     /// <summary>Whether people have several rows, so that answers have a <see cref="PeopleField"/>.</summary>
@@ -138,23 +109,19 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>
     /// The site-specific markers for missing values, which are recorded in a trained model's file; null if there are none.
     /// </summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? MissingWords { get; init; }
 
     /// <summary>The run's <c>data.derive</c>, which model files record; null if it has none.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyDictionary<string, string>? Derived { get; init; }
 
     /// <summary>For one model, the pooled constants of each <c>scale</c> and <c>ns</c> term; null until they are known.</summary>
     internal IReadOnlyDictionary<string, double[]>? Constants { get; init; }
 
     /// <summary>The guarantee of a run with <c>person-privacy</c>; null if results are exact.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal StudyGuarantee? Privacy { get; init; }
-
-    /// <summary>The rules of a private study. They are fixed with its sites, so a resumed run keeps them.</summary>
-    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    internal PrivateRecipe Recipe { get; init; }
 
     /// <summary>In a private study, this site's place in <see cref="Sites"/>; null if it gives no figures by site.</summary>
     internal int? OwnPlace { get; init; }
@@ -177,6 +144,12 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// </summary>
     public StudyColumn? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
         ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
+
+    internal bool Uses(Capability capability) => Edition.Has(capability);
+
+    internal Study With(Capability capability, bool isUsed = true) => this with { Edition = Edition.With(capability, isUsed) };
+
+    internal Study WithRecipe(PrivateRecipe recipe) => this with { Edition = Edition with { Recipe = recipe } };
 
     internal Study AddFindings(Finding[] more) => more is [] ? this : this with { Findings = [.. Findings ?? [], .. more] };
 
@@ -232,7 +205,7 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsNumbers { get; init; }
 
-    /// <summary>Returns the column as a run without <see cref="Study.ForecastsFromOrigin"/> reads it.</summary>
+    /// <summary>Returns the column as a run without <see cref="Capability.OriginForecasts"/> reads it.</summary>
     internal StudyColumn DropCalendar() => Calendar is null
         ? this
         : this with { Calendar = null, IsLocalTime = false, IsDate = !HoldsNumbers, HoldsNumbers = false };

@@ -56,7 +56,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     /// </summary>
     public bool PoolsSmallSites { get; init; }
 
-    private bool CountsUnits => study.CountsUnits && target.Kind != PredictionKind.Risk;
+    private bool CountsUnits => study.Uses(Capability.UnitCounts) && target.Kind != PredictionKind.Risk;
 
     private int PresentCount => study.Cohort?.Count ?? study.Sites.Count;
 

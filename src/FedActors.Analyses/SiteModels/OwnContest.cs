@@ -118,7 +118,8 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
                 _ => LabelKind.Number,
             },
         };
-        return new ContestProblem(options, new Study(columns, Sites: [""]) { SharesHoldOut = true, ProtectsEdges = true });
+        Study study = new Study(columns, Sites: [""]).With(Capability.SharedHoldOut).With(Capability.ProtectedEdges);
+        return new ContestProblem(options, study);
     }
 
     private SiteData CreateData(int[] used, int[] classes)

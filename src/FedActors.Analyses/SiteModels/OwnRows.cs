@@ -42,11 +42,11 @@ internal sealed record OwnRows(string Site, SiteRows Source, long[] Lines, Side[
         return new(site, source, lines, [.. sides]) { HoldsOutLatest = source.TimeColumn is not null };
     }
 
-    /// <summary>Without <see cref="Study.SharesHoldOut"/>, trees and contests draw test rows from the agreed columns.</summary>
+    /// <summary>Without <see cref="Capability.SharedHoldOut"/>, fitters draw test rows from the agreed columns.</summary>
     /// <param name="table">The table of <see cref="FromStudy"/>.</param>
     public OwnRows FollowSplit(StudyTable table, Study study)
     {
-        if (table.Sides is null || study is not { SharesHoldOut: false, Label: { } label })
+        if (table.Sides is null || study is not { Label: { } label } || study.Uses(Capability.SharedHoldOut))
         {
             return this;
         }

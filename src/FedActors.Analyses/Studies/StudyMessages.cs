@@ -11,17 +11,37 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public byte[][]? Pages { get; init; }
 
-    /// <summary><see cref="Study.SharesHoldOut"/> when the run began. A resumed run must not change its test rows.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool SharesHoldOut { get; init; }
+    /// <summary>The edition with which the run began. A resumed run must change neither its test rows nor its queries.</summary>
+    [JsonIgnore]
+    public Edition Edition { get; init; }
 
-    /// <summary><see cref="Study.StaggersTrees"/> when the run began.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool StaggersTrees { get; init; }
+    [Obsolete(EditionJson.OnlyForJson), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SharesHoldOut
+    {
+        get => Edition.Has(Capability.SharedHoldOut);
+        init => Edition = Edition.With(Capability.SharedHoldOut, value);
+    }
 
-    /// <summary><see cref="Study.ForecastsFromOrigin"/> when the run began.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool ForecastsFromOrigin { get; init; }
+    [Obsolete(EditionJson.OnlyForJson), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool StaggersTrees
+    {
+        get => Edition.Has(Capability.StaggeredTrees);
+        init => Edition = Edition.With(Capability.StaggeredTrees, value);
+    }
+
+    [Obsolete(EditionJson.OnlyForJson), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ForecastsFromOrigin
+    {
+        get => Edition.Has(Capability.OriginForecasts);
+        init => Edition = Edition.With(Capability.OriginForecasts, value);
+    }
+
+    [Obsolete(EditionJson.OnlyForJson), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Capabilities
+    {
+        get => EditionJson.WriteNames(EditionJson.Listed.Where(Edition.Has));
+        init => Edition = EditionJson.ReadNames(Edition, value);
+    }
 
     /// <inheritdoc cref="Study.ScarceClasses"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -14,7 +14,7 @@ internal sealed class StudySource : IStudySource
     private readonly int[] _roundsMax;
     private readonly Screening _screening;
     private readonly PageStore _pages = new();
-    private readonly StudyEditions _editions;
+    private readonly StudyRevisions _revisions;
     private Step? _lastStep;
 
     /// <exception cref="AnalysisFailedException">The settings of an analysis do not match the study's columns.</exception>
@@ -27,16 +27,15 @@ internal sealed class StudySource : IStudySource
         }
 
         (_plan, _study) = (plan, study);
-        _editions = new StudyEditions(study, _pages,
-            edition => Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, edition with { Pages = _pages })));
+        _revisions = new StudyRevisions(study, _pages,
+            revision => Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, revision with { Pages = _pages })));
         _roundsMax = Each(i => StudyNeeds.MethodOf(plan.Analyses[i], methods).RoundsMax);
         _screening = new(study.Derived, StudyNeeds.Of(plan, methods).Expressions);
     }
 
     public byte[] Start() => Write(new StudyState(0, null, [])
     {
-        Screening = _screening.Start(_study), SharesHoldOut = _study.SharesHoldOut, Attendance = StudyAttendance.Start(_study),
-        StaggersTrees = _study.StaggersTrees, ForecastsFromOrigin = _study.ForecastsFromOrigin,
+        Screening = _screening.Start(_study), Edition = _study.Edition, Attendance = StudyAttendance.Start(_study),
     });
 
     public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;
@@ -63,13 +62,13 @@ internal sealed class StudySource : IStudySource
     public byte[] Regroup(ReadOnlyMemory<byte> state, IReadOnlyList<Attendee> cohort)
     {
         StudyState before = Read(state);
-        IReadOnlyList<StudyColumn> columns = _editions.Find(before).Study.Columns;
+        IReadOnlyList<StudyColumn> columns = _revisions.Find(before).Study.Columns;
         CohortChange change = before.Attendance!.Compare(cohort);
-        StudyState next = _editions.Admit(before, cohort.Select(each => each.Site))
+        StudyState next = _revisions.Admit(before, cohort.Select(each => each.Site))
             with { Attendance = before.Attendance.Regroup(cohort), Obstacle = null };
         next = ParticipantCount.Regroup(next);
-        StudyEdition edition = _editions.Renew(next);
-        if (!edition.Study.Columns.Select(each => each.Levels?.Count).SequenceEqual(columns.Select(each => each.Levels?.Count)))
+        StudyRevision revision = _revisions.Renew(next);
+        if (!revision.Study.Columns.Select(each => each.Levels?.Count).SequenceEqual(columns.Select(each => each.Levels?.Count)))
         {
             change = change with { EarlierColumns = columns };
         }
@@ -80,7 +79,7 @@ internal sealed class StudySource : IStudySource
             return Write(next with { Analyses = [] });
         }
 
-        JsonElement[] kept = [.. Each(i => edition.Computations[i].Regroup(before.Analyses[i], change)).OfType<JsonElement>()];
+        JsonElement[] kept = [.. Each(i => revision.Computations[i].Regroup(before.Analyses[i], change)).OfType<JsonElement>()];
         if (kept.Length == _plan.Analyses.Count)
         {
             return Write(next with { Analyses = kept });
@@ -119,15 +118,15 @@ internal sealed class StudySource : IStudySource
     public byte[] Finish(ReadOnlyMemory<byte> state)
     {
         StudyState last = Read(state);
-        return ResultOf(last, Each(i => _editions.Find(last).Computations[i].Finish(last.Analyses[i])));
+        return ResultOf(last, Each(i => _revisions.Find(last).Computations[i].Finish(last.Analyses[i])));
     }
 
     public byte[]? FinishEarly(byte[] checkpoint)
     {
         StudyState last = Read(Restore(checkpoint).State);
-        last = last with { Participants = ParticipantCount.Recall(_editions.Find(last).Study, last) };
+        last = last with { Participants = ParticipantCount.Recall(_revisions.Find(last).Study, last) };
         AnalysisResult[] results = last.Participants is null || last.Analyses.Count == 0 ? []
-            : [.. Each(i => _editions.Find(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
+            : [.. Each(i => _revisions.Find(last).Computations[i].FinishEarly(last.Analyses[i])).OfType<AnalysisResult>()];
         return results.Length == _plan.Analyses.Count ? ResultOf(last, results) : null;
     }
 
@@ -143,7 +142,7 @@ internal sealed class StudySource : IStudySource
             unnamed = [unnamed[0] with { Warnings = [.. unknown.Select(DescribeUnknown)] }];
         }
 
-        Study study = _editions.Find(last).Study;
+        Study study = _revisions.Find(last).Study;
         AnalysisResult[] results = Each(i =>
         {
             AnalysisResult result = unnamed[i] with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
@@ -186,7 +185,7 @@ internal sealed class StudySource : IStudySource
         }
 
         StudyState now = decoded ?? Read(state);
-        Computation[] computations = _editions.Find(now).Computations;
+        Computation[] computations = _revisions.Find(now).Computations;
         bool isHeld = now is { Screening.IsOpen: true } or { Obstacle: not null };
         JsonElement?[] queries = now.Participants is null ? []
             : Each(i => isHeld || now.Participants.Analysed is null ? null : computations[i].Ask(now.Analyses[i]));
@@ -219,13 +218,13 @@ internal sealed class StudySource : IStudySource
             return callsRoll ? QueryOf(now, queries, layout, "finishing") with { IsScoring = true } : null;
         }
 
-        (Computation first, JsonElement state) = (_editions.Find(now).Computations[asking[0]], now.Analyses[asking[0]]);
+        (Computation first, JsonElement state) = (_revisions.Find(now).Computations[asking[0]], now.Analyses[asking[0]]);
         string names = string.Join(", ", asking.Select(i => _plan.Analyses[i].Name));
         return QueryOf(now, queries, layout, $"{names}: {first.Progress(state) ?? $"step {now.Rounds}"}")
             with { IsScoring = first.IsScoring(state) };
     }
 
-    private JsonElement[] StartAnalyses(StudyState state) => Each(i => _editions.Find(state).Computations[i].Start());
+    private JsonElement[] StartAnalyses(StudyState state) => Each(i => _revisions.Find(state).Computations[i].Start());
 
     private StudyState Advance(Step step, SumReader sums)
     {
@@ -238,7 +237,7 @@ internal sealed class StudySource : IStudySource
         if (now.Participants is null)
         {
             return ParticipantCount.Advance(
-                _editions.Find(now).Study, now, sums, () => now.Analyses.Count == 0 ? StartAnalyses(now) : [.. now.Analyses]);
+                _revisions.Find(now).Study, now, sums, () => now.Analyses.Count == 0 ? StartAnalyses(now) : [.. now.Analyses]);
         }
 
         if (now.Screening is { IsOpen: true } known)
@@ -277,7 +276,7 @@ internal sealed class StudySource : IStudySource
             return now;
         }
 
-        JsonElement next = _editions.Find(step.State).Computations[i].Update(now, sums.Part(_plan.Analyses[i].Name));
+        JsonElement next = _revisions.Find(step.State).Computations[i].Update(now, sums.Part(_plan.Analyses[i].Name));
         return JsonMarshal.GetRawUtf8Value(next).SequenceEqual(JsonMarshal.GetRawUtf8Value(now))
             ? throw new AnalysisException("the analysis state is unchanged after a round, so the same query would be repeated "
                 + "forever. The state must keep its progress in public properties or fields, and the Ask method must return "
@@ -305,10 +304,10 @@ internal sealed class StudySource : IStudySource
     {
         if (queries is [])
         {
-            return ParticipantCount.Layout(_editions.Last.Study);
+            return ParticipantCount.Layout(_revisions.Last.Study);
         }
 
-        SumLayout?[] parts = Each(i => queries[i] is { } query ? _editions.Last.Computations[i].Layout(query) : null);
+        SumLayout?[] parts = Each(i => queries[i] is { } query ? _revisions.Last.Computations[i].Layout(query) : null);
         try
         {
             return _screening.AddTo(StudyComputations.Layout(_plan, i => parts[i]), screened);
@@ -322,7 +321,7 @@ internal sealed class StudySource : IStudySource
     private Query QueryOf(StudyState now, JsonElement?[] queries, SumLayout layout, string purpose)
     {
         Participants? counts = now.Participants ?? now.Counted;
-        JsonElement study = _editions.Find(now).Json;
+        JsonElement study = _revisions.Find(now).Json;
         var query = new StudyQuery(study, queries, counts?.Analysed, counts?.Incomplete)
         {
             Screening = now.Screening, Cohort = now.Attendance?.Cohort,

@@ -40,7 +40,7 @@ internal sealed class ComputeStep : IRunStep
             run.Brief(new RunBrief(run.Name, RunStage.Compute)
             {
                 Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders,
-                HasGroups = study.Privacy?.HasGroups, Recipe = study.Recipe, Core = study.Core,
+                HasGroups = study.Privacy?.HasGroups, Recipe = study.Edition.Recipe, Core = study.Core,
             });
             RunEnd end = await host.Result.WaitAsync(cancellation);
             string done = StoredEnds.DescribeEnd(run.Options.Study!);

@@ -77,10 +77,12 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         string[] names = [.. tables.Select((_, at) => $"s{at}")];
         Study Merge(IEnumerable<string> sites) => StudyMerge.Run(
             plan, needs, [.. sites.Select(site => (site, StudyDescription.Of(tables[Array.IndexOf(names, site)], CellMin)))]);
-        Study study = Merge(names.Take(Founders)) with
+        Study study = Merge(names.Take(Founders))
+            .With(Capability.ProtectedEdges, ProtectsEdges)
+            .With(Capability.StaggeredTrees, StaggersTrees)
+            .With(Capability.OriginForecasts, plan.Forecasts && !HasOlderNode) with
         {
-            IsMasked = IsMasked, ProtectsEdges = ProtectsEdges, Core = Attends is null ? null : Core,
-            StaggersTrees = StaggersTrees, ForecastsFromOrigin = plan.Forecasts && !HasOlderNode,
+            IsMasked = IsMasked, Core = Attends is null ? null : Core,
             Widen = (known, site) => AppendLevels(known, Merge([.. known.Sites, site])),
         };
         StudyAnswerer Start(int site) => new(plan, methods, tables[site], new StudySite($"s{site}")

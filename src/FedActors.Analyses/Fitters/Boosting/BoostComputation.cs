@@ -27,7 +27,8 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     private readonly TestMetrics _metrics = new(problem);
     private readonly PageStore _pages = problem.Study.Pages ?? new PageStore();
-    private readonly PooledQuantiles _quantiles = new(problem.Study, keepsExtremes: !problem.Study.ProtectsEdges)
+    private readonly PooledQuantiles _quantiles = new(
+        problem.Study, keepsExtremes: !problem.Study.Uses(Capability.ProtectedEdges))
     {
         AllowsSampling = !IsExact(problem),
     };
@@ -193,7 +194,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
 
     /// <summary>Stated settings and existing run files keep the model that grows one tree after another, on all rows.</summary>
     private static bool IsExact(TreeProblem problem) =>
-        problem is not { Options.IsUntuned: true, Study: { StaggersTrees: true, Core: not null } };
+        problem is not { Options.IsUntuned: true, Study.Core: not null } || !problem.Study.Uses(Capability.StaggeredTrees);
 
     private static bool IsSearching(BoostState state) => state.Choice is { Stop: null };
 

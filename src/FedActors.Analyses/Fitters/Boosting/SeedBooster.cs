@@ -32,7 +32,8 @@ internal sealed class SeedBooster(
     public static TrainingState Start(string setupKey, TreeProblem problem, LabelCensus labels) => new(setupKey)
     {
         Growth = new TreeGrowth(problem.Outputs).Save(), StartsIteration = true, Resends = true,
-        Cohort = problem.Study is { Core: not null, StaggersTrees: true } ? new(labels.Rows, labels.Classes, labels.Rows) : null,
+        Cohort = problem.Study.Core is not null && problem.Study.Uses(Capability.StaggeredTrees)
+            ? new(labels.Rows, labels.Classes, labels.Rows) : null,
     };
 
     /// <summary>Ends growth between two iterations. The last one is still scored.</summary>

@@ -4,7 +4,7 @@ namespace FedActors.Analyses.Fitters.Boosting;
 
 /// <summary>
 /// Gives a fitter its training and validation rows. The test rows are those of <see cref="HoldOut"/>, or the latest ones with
-/// <c>data.time-column</c>. Without <see cref="Study.SharesHoldOut"/>, they are drawn like a fold, as in earlier releases.
+/// <c>data.time-column</c>. Without <see cref="Capability.SharedHoldOut"/>, they are drawn like a fold, as in earlier releases.
 /// </summary>
 internal sealed class TrainingRows
 {
@@ -15,7 +15,7 @@ internal sealed class TrainingRows
     private TrainingRows(TreeProblem problem, ISiteData data)
     {
         TreeOptions options = problem.Options;
-        Side[]? sides = problem.Study.SharesHoldOut ? data.Sides : null;
+        Side[]? sides = problem.Study.Uses(Capability.SharedHoldOut) ? data.Sides : null;
         Training = [.. Enumerable.Range(0, data.Rows).Where(row => sides?[row] != Side.Withheld)];
         SamplingKeys = options.RowShare < 1 ? NumberRepeats(ContentsOf(problem, data)) : null;
         if (options.TestShare == 0)
@@ -102,7 +102,7 @@ internal sealed class TrainingRows
     private static ulong[] KeysOf(TreeProblem problem, ISiteData data) => data.Cached((nameof(KeysOf), problem.Label.Name), () =>
     {
         ulong[] contents = ContentsOf(problem, data);
-        return problem.Study.SharesHoldOut ? NumberRepeats(contents) : contents;
+        return problem.Study.Uses(Capability.SharedHoldOut) ? NumberRepeats(contents) : contents;
     });
 
     private static ulong[] ContentsOf(TreeProblem problem, ISiteData data) =>

@@ -15,7 +15,7 @@ internal sealed class TreeCountSearch(TreeProblem problem)
     // A smaller relative fall of the loss is not worth further trees.
     private const double Tolerance = 0.001;
 
-    public bool HasTrial => problem.Options.IsAutomatic && !problem.Study.LacksTrial;
+    public bool HasTrial => problem.Options.IsAutomatic && problem.Study.Uses(Capability.TreeTrial);
 
     // Smaller steps need longer to show a gain.
     private int Patience => Math.Max(10, (int)Math.Round(1.5 / problem.Options.LearningRate));

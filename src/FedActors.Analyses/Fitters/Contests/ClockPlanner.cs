@@ -25,7 +25,7 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
         }
 
         bool hasUnit = forecasts && ForecastSpan.Parse(problem.Options.Horizon!)!.UnitSeconds is not null;
-        if (hasUnit && !time.IsDate && !problem.Study.ForecastsFromOrigin)
+        if (hasUnit && !time.IsDate && !problem.Study.Uses(Capability.OriginForecasts))
         {
             throw new AnalysisException($"\"{time.Name}\" holds numbers, which a node of release 0.6.0 cannot read as months or "
                 + "other periods. Upgrade all nodes, write dates, or state a bare number for a counter.") { Setting = "horizon" };

@@ -38,7 +38,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
     private FeaturePlan AddForecast(FeaturePlan plan, SeriesPlan series)
     {
         PlannedLabel label = plan.Label;
-        if (problem.Study.ForecastsFromOrigin)
+        if (problem.Study.Uses(Capability.OriginForecasts))
         {
             IEnumerable<PlannedFeature> kept = plan.Features.Where(each => !IsFinerThanStep(each, series));
             plan = plan with { StartsAtOrigin = true, Features = [.. kept, new(FeatureKind.Step, label.Column.Name)] };

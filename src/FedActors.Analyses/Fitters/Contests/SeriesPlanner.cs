@@ -21,7 +21,7 @@ internal sealed class SeriesPlanner(ContestProblem problem, SeriesSurvey survey)
         }
 
         (_, SeriesClock clock, double step, int horizon) = plan;
-        bool startsAtOrigin = problem.Study.ForecastsFromOrigin;
+        bool startsAtOrigin = problem.Study.Uses(Capability.OriginForecasts);
         double steps = (survey.Period / step) - (startsAtOrigin ? 0 : horizon), seasonsMin = startsAtOrigin ? 1 : SeasonsMin;
         int season = ClockPlanner.ListSeasons(clock, step)
             .LastOrDefault(length => steps >= seasonsMin * length && IsMain(length, step));

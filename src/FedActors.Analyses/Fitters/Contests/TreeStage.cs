@@ -69,7 +69,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     /// <summary>Takes any state with trees. A newcomer reopens the race, also after the comparison.</summary>
     public ContestState? Regroup(WithTrees state, CohortChange change)
     {
-        if (!problem.Study.StaggersTrees)
+        if (!problem.Study.Uses(Capability.StaggeredTrees))
         {
             return null;
         }

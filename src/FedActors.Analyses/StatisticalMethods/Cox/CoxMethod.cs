@@ -50,7 +50,7 @@ internal sealed class CoxMethod : IPredictiveMethod
     public Computation CreateForFold(AnalysisSettings settings, Study study) => FrameOf(settings, study).Start is { } start
         ? throw start.Node.Error(
             "a model with start times has no concordance, so it cannot be validated. Remove the validation settings.")
-        : Create(settings, study with { ChecksEvents = false });
+        : Create(settings, study.With(Capability.EventCheck, isUsed: false));
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) => PredictionKind.Risk;
 

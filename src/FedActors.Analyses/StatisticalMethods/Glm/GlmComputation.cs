@@ -55,7 +55,7 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult();
 
     private bool ChecksOutcome(GlmStage stage) =>
-        frame.Study.ChecksOutcomes && options.Family == Family.Binomial && stage == GlmStage.Newton;
+        frame.Study.Uses(Capability.OutcomeCheck) && options.Family == Family.Binomial && stage == GlmStage.Newton;
 
     /// <summary>With G clusters, the variance has the factor G / (G - 1), as in R's sandwich::vcovCL for a glm.</summary>
     private GlmFit WithMeat(GlmState state, SumReader total)

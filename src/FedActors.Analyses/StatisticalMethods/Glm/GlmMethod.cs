@@ -35,7 +35,7 @@ internal sealed class GlmMethod : IPredictiveMethod
     }
 
     public Computation CreateForFold(AnalysisSettings settings, Study study) =>
-        Create(settings, study with { ChecksOutcomes = false });
+        Create(settings, study.With(Capability.OutcomeCheck, isUsed: false));
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) =>
         GlmOptions.Read(settings).Family == Family.Binomial ? PredictionKind.Probability : PredictionKind.Mean;

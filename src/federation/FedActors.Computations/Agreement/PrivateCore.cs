@@ -32,7 +32,7 @@ internal static class PrivateCore
             return KeepSites("a site's policy or approval requires that");
         }
 
-        Study elastic = study with { Core = core, Recipe = PrivateRecipe.Elastic };
+        Study elastic = study.WithRecipe(PrivateRecipe.Elastic) with { Core = core };
         int CountPaid(Study asked) => sites.Count(each => each.Table.Privacy?.Stored.ContainsKey(run.QuestionOf(asked)) == true);
 
         // Stored answers fit only the sums that led to them, so a further site would pay for a run that the others must refuse.

@@ -49,7 +49,7 @@ internal sealed record SitePrivacy(
     {
         (string Site, SitePrivacy Terms)[] all = ListTerms(sites);
         Study study = run.For([.. all.Select(each => each.Site)], isMasked, all.Max(each => each.Terms.Colluders));
-        study = AgreeOnRecipe(run, study, all);
+        study = EditionAgreement.AgreeOnRecipe(run, study, all);
         return mayChange ? PrivateCore.Choose(run, study, sites) : study;
     }
 
@@ -66,14 +66,4 @@ internal sealed record SitePrivacy(
             (each.Site, each.Table.Privacy ?? throw new MalformedInputException(each.Site, "the site has stated no budget.")))];
 
     private bool ProtectsGroups(string question) => HasGroups && (RecordsUnits || !Stored.ContainsKey(question));
-
-    /// <summary>Falls back to the first recipe if a node knows no other, or if a site has already paid for it.</summary>
-    private static Study AgreeOnRecipe(PrivateStudy run, Study study, (string Site, SitePrivacy Terms)[] all)
-    {
-        Study first = study with { Recipe = PrivateRecipe.First };
-        string[] earlier = [.. all.Where(each => each.Terms.Recipe < study.Recipe).Select(each => each.Site)];
-        bool IsPaid(Study asked) => all.Any(each => each.Terms.Stored.ContainsKey(run.QuestionOf(asked)));
-        bool fallsBack = earlier is not [] || (IsPaid(first) && !IsPaid(study));
-        return fallsBack ? first.AddFindings([new Finding.EarlierRecipe(earlier)]) : study;
-    }
 }

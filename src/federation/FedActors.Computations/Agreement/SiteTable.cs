@@ -95,6 +95,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ChecksEvents { get; init; }
 
+    /// <summary>The node's capabilities that have no field of their own; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Capabilities { get; init; }
+
     /// <summary>
     /// Whether the site has fewer rows than its disclosure threshold. Such a site discloses only its column names and whether
     /// each column is numeric.

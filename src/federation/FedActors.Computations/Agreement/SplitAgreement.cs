@@ -35,12 +35,10 @@ internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies, bool HasGroups
     }
 }
 
-/// <summary>Decides from the sites' descriptions which test rows a run gets, and finds what makes them unreliable.</summary>
+/// <summary>Finds in the sites' descriptions what makes a run's test rows unreliable.</summary>
 internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table)> sites)
 {
-    /// <summary>
-    /// A study that trains a model shares the hold-out if it asks for that or needs it, and if all nodes know it.
-    /// </summary>
+    /// <summary>Adds what a study with test rows must know about the sites' groups, copies and earlier splits.</summary>
     public Study Apply(StudyPlan plan, Study study)
     {
         if (!plan.HoldsOut)
@@ -48,17 +46,10 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
             return study;
         }
 
-        bool isNeeded = sites.Any(each => each.Table.HoldOut?.IsNeeded ?? each.Table.RowsPerPerson > 1);
-        string[] earlier = Name(table => table.HoldOut is null);
+        var editions = new EditionAgreement(plan, sites);
+        string[] earlier = [.. editions.ListSitesWithout(Capability.SharedHoldOut).Order(StringComparer.Ordinal)];
         study = study.AddFindings(FindCopies()) with { HasGroups = sites.Any(each => each.Table.HoldOut is { HasGroups: true }) };
-        if (earlier is not [])
-        {
-            return isNeeded ? study.AddFindings(Finding.EarlierSplit.Find(earlier)) : study;
-        }
-
-        // Only an existing run file for trees keeps its bin edges.
-        bool protectsEdges = plan.SharesHoldOut || !plan.TrainsTrees;
-        return study with { SharesHoldOut = plan.SharesHoldOut || isNeeded, ProtectsEdges = protectsEdges };
+        return editions.NeedsSharedHoldOut ? study.AddFindings(Finding.EarlierSplit.Find(earlier)) : study;
     }
 
     /// <summary>In rounds, an earlier node keeps its own split, which differs only if its table has groups.</summary>

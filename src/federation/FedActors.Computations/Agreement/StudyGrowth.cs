@@ -120,12 +120,8 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
                 + "this site does not. Correct its data.csv.label or data.csv.regression, and restart the node.");
         }
 
-        if (study.ForecastsFromOrigin && !table.ForecastsFromOrigin)
-        {
-            throw new AgreementException("its node is of an earlier release, which cannot make this forecast. Upgrade it.");
-        }
-
-        if (table.HoldOut is { IsNeeded: true } && run.Study!.HoldsOut && !study.SharesHoldOut)
+        EditionAgreement.RequireEdition(study, table);
+        if (table.HoldOut is { IsNeeded: true } && run.Study!.HoldsOut && !study.Uses(Capability.SharedHoldOut))
         {
             throw new AgreementException($"its groups or repeated rows need data.split = shared. {NewRun}.");
         }

@@ -15,12 +15,14 @@ internal sealed class StudyMerge
     private readonly List<string> _notes = [];
     private readonly FeatureMerge? _features;
     private readonly Finding[]? _scoredUnits;
+    private readonly Edition _edition;
 
     private StudyMerge(StudyPlan plan, AnalysisNeeds needs, IEnumerable<(string Site, SiteTable Table)> sites)
     {
         (_plan, _needs, _members) = (plan, needs, [.. sites.OrderBy(each => each.Site, StringComparer.Ordinal)]);
         _sites = [.. _members.SelectMany(each => each.Table.Parts is not { Count: > 0 } parts ? [each]
             : parts.OrderBy(part => part.Key, StringComparer.Ordinal).Select(part => ($"{each.Site}/{part.Key}", part.Value)))];
+        _edition = new EditionAgreement(plan, _sites).Agree();
         if (plan.ScoresModel)
         {
             // The model dictates the columns, so the sites have nothing to agree on.
@@ -106,7 +108,7 @@ internal sealed class StudyMerge
 
         if (_plan.Forecasts && !ForecastsFromOrigin)
         {
-            string[] older = [.. _sites.Where(each => !each.Table.ForecastsFromOrigin).Select(each => each.Site)];
+            string[] older = new EditionAgreement(_plan, _sites).ListSitesWithout(Capability.OriginForecasts);
             _notes.Add($"the forecast uses only rows that are a whole horizon old, because {SchemaMerge.Have(older)} a node "
                 + "of an earlier release. Upgrade all nodes for better forecasts with intervals");
         }
@@ -117,22 +119,15 @@ internal sealed class StudyMerge
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
             Findings = units is [] ? null : units,
-            ChecksOutcomes = !_plan.TrainsModel && _sites.Length > 1 && _sites.All(each => each.Table.ChecksOutcomes),
-            ChecksEvents = _plan.Analyses.Any(analysis => analysis.Kind == "cox")
-                && _sites.Length > 1 && _sites.All(each => each.Table.ChecksEvents),
-            CountsUnits = _sites.All(each => each.Table.HasDependentRows is not null)
-                && _sites.Any(each => each.Table.HasDependentRows == true),
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
-            StaggersTrees = _plan is { TrainsModel: true, Privacy: null } && _sites.All(each => each.Table.StaggersTrees),
-            ForecastsFromOrigin = ForecastsFromOrigin,
-            LacksTrial = _plan.ChoosesTrees && _sites.Any(each => !each.Table.GrowsTrial),
+            Edition = _edition,
         };
         return new SplitAgreement(_sites).Apply(_plan, study);
     }
 
     private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);
 
-    private bool ForecastsFromOrigin => _plan.Forecasts && _sites.All(each => each.Table.ForecastsFromOrigin);
+    private bool ForecastsFromOrigin => _edition.Has(Capability.OriginForecasts);
 
     private Finding[] FindOtherUnits(IEnumerable<string> columns) =>
         UnitCheck.Find(_sites.Select(each => (each.Site, each.Table.ListMagnitudes())), columns);

@@ -32,7 +32,7 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
         IReadOnlyList<string>? core = null)
     {
         Study asked = core is null
-            ? study.For(sites, run.IsMasked, colluders ?? terms.Colluders) with { Recipe = recipe }
+            ? study.For(sites, run.IsMasked, colluders ?? terms.Colluders).WithRecipe(recipe)
             : AgreeOnCore(sites, core);
         bool trustsTooMuch = asked.Privacy!.Colluders < study.For(sites, run.IsMasked, terms.Colluders).Privacy!.Colluders;
         if (trustsTooMuch || (statesGroups && run.Unit == ProtectedUnit.Row))
@@ -72,5 +72,5 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     }
 
     private Study AgreeOnCore(IReadOnlyList<string> sites, IReadOnlyList<string> core) =>
-        study.For(sites, run.IsMasked, PersonPrivacy.AllSites) with { Core = core, Recipe = PrivateRecipe.Elastic };
+        study.For(sites, run.IsMasked, PersonPrivacy.AllSites).WithRecipe(PrivateRecipe.Elastic) with { Core = core };
 }

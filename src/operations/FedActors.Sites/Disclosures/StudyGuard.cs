@@ -136,7 +136,7 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
 
     private StudyTable SettleSides(Study study, StudyTable table)
     {
-        bool usesSides = study.SharesHoldOut || part.Description!.Study!.ScoresModel;
+        bool usesSides = study.Uses(Capability.SharedHoldOut) || part.Description!.Study!.ScoresModel;
         if (!usesSides || table.Sides is not { } drawn || _study.Keys is not { } keys)
         {
             return table;

@@ -1,52 +1,51 @@
 namespace FedActors.Analyses.Studies;
 
 /// <param name="Json">The study as the sites get it.</param>
-internal sealed record StudyEdition(Study Study, JsonElement Json, Computation[] Computations);
+internal sealed record StudyRevision(Study Study, JsonElement Json, Computation[] Computations);
 
 /// <summary>
 /// Derives the study that a state has settled on: its sites, columns and rows. That includes the split, because a run in one
 /// process agrees on its study again when it is resumed, perhaps under a later release.
 /// </summary>
 /// <param name="first">The study with which the run began.</param>
-internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Computation[]> create)
+internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, Computation[]> create)
 {
-    private (string? Grown, StudyEdition Edition) _last = (null, Build(first, create));
+    private (string? Grown, StudyRevision Revision) _last = (null, Build(first, create));
 
-    /// <summary>The edition of the state that was last asked about.</summary>
-    public StudyEdition Last => _last.Edition;
+    /// <summary>The revision of the state that was last asked about.</summary>
+    public StudyRevision Last => _last.Revision;
 
-    public StudyEdition Find(StudyState state)
+    public StudyRevision Find(StudyState state)
     {
-        (string? grown, StudyEdition known) = _last;
-        bool isSame = grown == state.Grown && known.Study.SharesHoldOut == state.SharesHoldOut
-            && known.Study.StaggersTrees == state.StaggersTrees && known.Study.ForecastsFromOrigin == state.ForecastsFromOrigin
+        (string? grown, StudyRevision known) = _last;
+        bool isSame = grown == state.Grown && known.Study.Edition == EditionJson.Resume(known.Study.Edition, state.Edition)
             && known.Study.Restarts == (state.Attendance?.Restarts ?? 0)
             && (state.Attendance?.Cohort ?? []).SequenceEqual(known.Study.Cohort ?? [])
             && (state.ScarceClasses ?? []).SequenceEqual(known.Study.ScarceClasses ?? []);
         return isSame ? known : Renew(state);
     }
 
-    /// <summary>Returns the state's edition with new computations, which have cached nothing.</summary>
-    public StudyEdition Renew(StudyState state)
+    /// <summary>Returns the state's revision with new computations, which have cached nothing.</summary>
+    public StudyRevision Renew(StudyState state)
     {
         Study study = Load(state);
+        Edition edition = EditionJson.Resume(study.Edition, state.Edition);
         Finding[] findings =
             [.. (state.ScarceClasses ?? []).Select(name => new Finding.ScarceClass(study.Label!, name, study.CellMin))];
         study = study.AddFindings(findings) with
         {
-            SharesHoldOut = state.SharesHoldOut,
-            StaggersTrees = state.StaggersTrees,
-            ForecastsFromOrigin = state.ForecastsFromOrigin,
-            Columns = state.ForecastsFromOrigin ? study.Columns : [.. study.Columns.Select(column => column.DropCalendar())],
-            Split = state.SharesHoldOut == study.SharesHoldOut ? study.Split : null,
+            Edition = edition,
+            Columns = edition.Has(Capability.OriginForecasts)
+                ? study.Columns : [.. study.Columns.Select(column => column.DropCalendar())],
+            Split = edition.Has(Capability.SharedHoldOut) == study.Uses(Capability.SharedHoldOut) ? study.Split : null,
             ScarceClasses = state.ScarceClasses,
             Restarts = state.Attendance?.Restarts ?? 0,
             Cohort = state.Attendance?.Cohort,
             HasAbsences = state.Attendance?.HasAbsences() == true,
         };
-        StudyEdition edition = Build(study, create);
-        _last = (state.Grown, edition);
-        return edition;
+        StudyRevision revision = Build(study, create);
+        _last = (state.Grown, revision);
+        return revision;
     }
 
     /// <summary>Returns the state whose study lists all of these sites. The earlier sites keep their places.</summary>
@@ -67,7 +66,7 @@ internal sealed class StudyEditions(Study first, PageStore pages, Func<Study, Co
         return state with { Grown = pages.Put(JsonSerializer.SerializeToUtf8Bytes(study, ResultJson.Default.Study)) };
     }
 
-    private static StudyEdition Build(Study study, Func<Study, Computation[]> create) =>
+    private static StudyRevision Build(Study study, Func<Study, Computation[]> create) =>
         new(study, JsonSerializer.SerializeToElement(study with { Findings = null }, ResultJson.Default.Study), create(study));
 
     private Study Load(StudyState state) => state.Grown is { } key

@@ -1,0 +1,32 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>
+/// A way of computing that nodes of earlier releases lack. A study uses it only if all of its sites announce it. Messages and
+/// stores carry the name of a capability that is appended here, so a released name never changes.
+/// </summary>
+internal enum Capability
+{
+    /// <summary>Automatic trees grow a trial model.</summary>
+    TreeTrial,
+
+    /// <summary>A query advances several trees at once.</summary>
+    StaggeredTrees,
+
+    /// <summary>A forecast predicts every step from the latest rows.</summary>
+    OriginForecasts,
+
+    /// <summary>Bin edges contain no extreme values.</summary>
+    ProtectedEdges,
+
+    /// <summary>Test scores allow for groups and time.</summary>
+    UnitCounts,
+
+    /// <summary>Each site says if a logistic regression is worse than guessing there.</summary>
+    OutcomeCheck,
+
+    /// <summary>The same for a Cox model.</summary>
+    EventCheck,
+
+    /// <summary>The test rows are those of <see cref="HoldOut"/>.</summary>
+    SharedHoldOut,
+}

@@ -1,0 +1,80 @@
+using FedActors.Analyses.Privacy;
+
+namespace FedActors.Computations.Agreement;
+
+/// <summary>
+/// Decides a study's <see cref="Edition"/>: it uses each capability that its run wants and that all of its sites announce.
+/// </summary>
+internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Site, SiteTable Table)> sites)
+{
+    /// <summary>Whether a site's groups or repeated rows make the earlier split of studies wrong.</summary>
+    public bool NeedsSharedHoldOut => sites.Any(each => each.Table.HoldOut?.IsNeeded ?? each.Table.RowsPerPerson > 1);
+
+    /// <summary>Adds this release's capabilities to a site's description.</summary>
+    public static SiteTable Announce(SiteTable description, StudyTable table) => description with
+    {
+        GrowsTrial = table.Options.Label is not null,
+        StaggersTrees = table.Options.Label is not null,
+        ForecastsFromOrigin = table.Times is not null,
+        ChecksOutcomes = true,
+        ChecksEvents = true,
+        Capabilities = EditionJson.WriteNames(EditionJson.Listed),
+    };
+
+    /// <exception cref="AgreementException">A newcomer's node lacks a capability that the study uses.</exception>
+    public static void RequireEdition(Study study, SiteTable newcomer)
+    {
+        // Every release that can join late has the unmarked edition.
+        Edition announced = ReadAnnounced(newcomer);
+        Capability[] missing =
+            [.. study.Edition.ListCapabilities().Where(each => !announced.Has(each) && !Edition.Unmarked.Has(each))];
+        if (missing is [])
+        {
+            return;
+        }
+
+        string work = missing.Contains(Capability.OriginForecasts) ? "make this forecast" : "answer this run's queries";
+        throw new AgreementException($"its node is of an earlier release, which cannot {work}. Upgrade it.");
+    }
+
+    /// <summary>A private study uses the first recipe if a node knows no other, or if a site has already paid for it.</summary>
+    public static Study AgreeOnRecipe(PrivateStudy run, Study study, (string Site, SitePrivacy Terms)[] all)
+    {
+        Study first = study.WithRecipe(PrivateRecipe.First);
+        string[] earlier = [.. all.Where(each => each.Terms.Recipe < study.Edition.Recipe).Select(each => each.Site)];
+        bool IsPaid(Study asked) => all.Any(each => each.Terms.Stored.ContainsKey(run.QuestionOf(asked)));
+        bool fallsBack = earlier is not [] || (IsPaid(first) && !IsPaid(study));
+        return fallsBack ? first.AddFindings([new Finding.EarlierRecipe(earlier)]) : study;
+    }
+
+    public Edition Agree() => Enum.GetValues<Capability>().Where(IsWanted)
+        .Aggregate(Edition.Unmarked, (edition, wanted) => edition.With(wanted, ListSitesWithout(wanted) is []));
+
+    public string[] ListSitesWithout(Capability capability) =>
+        [.. sites.Where(each => !ReadAnnounced(each.Table).Has(capability)).Select(each => each.Site)];
+
+    private static Edition ReadAnnounced(SiteTable table) => EditionJson.ReadNames(new(), table.Capabilities)
+        .With(Capability.TreeTrial, table.GrowsTrial)
+        .With(Capability.StaggeredTrees, table.StaggersTrees)
+        .With(Capability.OriginForecasts, table.ForecastsFromOrigin)
+        .With(Capability.ProtectedEdges, table.HoldOut is not null)
+        .With(Capability.UnitCounts, table.HasDependentRows is not null)
+        .With(Capability.OutcomeCheck, table.ChecksOutcomes)
+        .With(Capability.EventCheck, table.ChecksEvents)
+        .With(Capability.SharedHoldOut, table.HoldOut is not null);
+
+    private bool IsWanted(Capability capability) => capability switch
+    {
+        Capability.TreeTrial => plan.ChoosesTrees,
+        Capability.StaggeredTrees => plan is { TrainsModel: true, Privacy: null },
+        Capability.OriginForecasts => plan.Forecasts,
+
+        // Only an existing run file for trees keeps its bin edges.
+        Capability.ProtectedEdges => plan.HoldsOut && (plan.SharesHoldOut || !plan.TrainsTrees),
+        Capability.UnitCounts => sites.Any(each => each.Table.HasDependentRows == true),
+        Capability.OutcomeCheck => !plan.TrainsModel && sites.Count > 1,
+        Capability.EventCheck => plan.Analyses.Any(analysis => analysis.Kind == "cox") && sites.Count > 1,
+        Capability.SharedHoldOut => plan.HoldsOut && (plan.SharesHoldOut || NeedsSharedHoldOut),
+        _ => true,
+    };
+}
