@@ -21,7 +21,7 @@ internal sealed class ScriptedRun
         Log = new RunLog(() => _clock.GetElapsedTime(_began).TotalSeconds);
         Job = new TrainingJob
         {
-            Options = new FederationOptions { Name = "scripted", Description = "A made-up run.", Run = new RunOptions { RunId = "scripted", Seed = 1, RoundsMax = rounds, CohortSize = 4 } },
+            Options = new TrainingOptions { Name = "scripted", Description = "A made-up run.", Run = new RunOptions { RunId = "scripted", Seed = 1, RoundsMax = rounds, CohortSize = 4 } },
             IsVirtualTime = true,
             RepeatCommand = _ => "",
             HowToGoOn = _ => "",

@@ -19,7 +19,7 @@ internal sealed class ToldRun(string salt = "")
     /// <param name="hasJournal">False for a simulation, whose rounds cannot be read again.</param>
     public ExportedRun Exported(bool hasJournal = true) => new()
     {
-        Options = new FederationOptions
+        Options = new TrainingOptions
         {
             Name = "trial",
             Run = new RunOptions { RunId = "trial", Seed = 1, RoundsMax = 100, CohortSize = 2 },

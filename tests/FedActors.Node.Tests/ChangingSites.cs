@@ -25,7 +25,7 @@ internal sealed class ChangingSites : IDisposable
     private readonly TemporaryDirectory _directory = new();
     private readonly SiteLog _record = new(Stream.Null);
     private readonly Dictionary<string, (StudyAnswerer Answerer, SiteRules Rules)> _nodes = [];
-    private FederationOptions _run = ReadRun("first", Trees);
+    private StudyOptions _run = ReadRun("first", Trees);
     private Study _study = new([], []);
     private StudySource? _source;
     private byte[] _state = [];
@@ -68,7 +68,7 @@ internal sealed class ChangingSites : IDisposable
     public ChangingSites Start(string sites, string? core, string method = Trees)
     {
         _run = ReadRun($"run-{_runs++}", method);
-        _study = StudyMerge.Run(_run.Study!, StudyNeeds.Of(_run.Study!, _run.Methods), Describe(sites, method))
+        _study = StudyMerge.Run(_run.Plan, StudyNeeds.Of(_run.Plan, _run.Methods), Describe(sites, method))
             with { IsMasked = true, Core = core is null ? null : Split(core) };
         _source = _run.SourceFor(_study);
         (_state, _cohort) = (_source.Start(), Split(sites));
@@ -118,10 +118,11 @@ internal sealed class ChangingSites : IDisposable
         _directory.Dispose();
     }
 
-    private static FederationOptions ReadRun(string name, string method) =>
-        FederationReader.ReadText($"name = {name}, run {{ members-min = 3, uploads-min = 3 }}\n{method}", "run.conf").ForStudyOf(3);
+    private static StudyOptions ReadRun(string name, string method) =>
+        ((StudyOptions)FederationReader.ReadText(
+            $"name = {name}, run {{ members-min = 3, uploads-min = 3 }}\n{method}", "run.conf")).ForStudyOf(3);
 
-    private static SiteRun Review(SiteContext site, FederationOptions run) =>
+    private static SiteRun Review(SiteContext site, StudyOptions run) =>
         new RunReview(site, "", NullLogger.Instance).Examine(run.Name, RunDescription.Of(run));
 
     private (StudyAnswerer, SiteRules) Join(string name)
@@ -130,7 +131,7 @@ internal sealed class ChangingSites : IDisposable
         SiteRun part = Review(site, _run);
         var cohort = new CohortGuard(part, _study.Sites, _study.Core, site.Ledgers.Studies(part.Options), NullLogger.Instance);
         var guard = new StudyGuard(part, cohort, site.Ledgers, NullLogger.Instance);
-        var answerer = new StudyAnswerer(_run.Study!, _run.Methods, part.Data!.Study!.Table, new StudySite(name)
+        var answerer = new StudyAnswerer(_run.Plan, _run.Methods, part.Data!.Study!.Table, new StudySite(name)
         {
             CellMin = 5, IsMasked = true, Permissions = StudyPolicy.PermissionsOf(part.Rules), Admit = guard.Admit,
             CountsOverAllSites = guard.CountsOverAllSites, Screen = guard.Screen, Explain = error => $"{error}",

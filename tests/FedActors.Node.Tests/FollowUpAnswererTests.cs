@@ -1,4 +1,5 @@
 using Contracts;
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Execution;
 using FedActors.Core.Protocol;
@@ -28,7 +29,8 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     {
         _log = SiteLog.Open(_state["."]);
         _part = _sites.Review(RunDescription.Of(
-            FederationReader.ReadText("name = trees, run.sites = [a, b, c], model.kind = trees", "run.conf").ForStudyOf(3)));
+            ((StudyOptions)FederationReader.ReadText("name = trees, run.sites = [a, b, c], model.kind = trees", "run.conf"))
+                .ForStudyOf(3)));
         _exit = new SiteExit(_transport, ["https://localhost:1"], _log, NullLogger.Instance, TimeProvider.System)
             .Open(new() { Seeds = [], Software = "" }, new SingleRunGate(_part), _part.Rules, 100, _sum, _ => { });
         _exit.Client = this;

@@ -14,8 +14,8 @@ public sealed class FollowUpRecoveryTests : IDisposable
 {
     private const int SiteCount = 3;
 
-    private static readonly FederationOptions Run = FederationReader.ReadText(
-        "name = trees, run.sites = [a, b, c], model { kind = trees, trees { count = 40, depth = 4, min-rows = 5 } }", "run.conf")
+    private static readonly StudyOptions Run = ((StudyOptions)FederationReader.ReadText(
+        "name = trees, run.sites = [a, b, c], model { kind = trees, trees { count = 40, depth = 4, min-rows = 5 } }", "run.conf"))
         .ForStudyOf(SiteCount);
 
     private static readonly RoundPlan Round = new()
@@ -33,7 +33,7 @@ public sealed class FollowUpRecoveryTests : IDisposable
     {
         using SiteRun part = _sites.Review(RunDescription.Of(Run));
         StudyTable table = part.Data!.Study!.Table;
-        LocalStudy Open() => new(Run, StudyNeeds.Of(Run.Study!, Run.Methods), [("a", table), ("b", table), ("c", table)]);
+        LocalStudy Open() => new(Run, StudyNeeds.Of(Run.Plan, Run.Methods), [("a", table), ("b", table), ("c", table)]);
         (string expected, int queries) = Grow(Open, faults: null);
 
         Assert.All(Enumerable.Range(0, 20), seed =>

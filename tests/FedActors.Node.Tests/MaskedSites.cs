@@ -104,9 +104,9 @@ internal sealed class MaskedSites : IDisposable
 
     public StudyResult Ask(string? where = null, string analysis = Glm)
     {
-        FederationOptions run = FederationReader.ReadText(
+        StudyOptions run = ((StudyOptions)FederationReader.ReadText(
             $"name = run-{_runs++}, run.sites = [a, b, c]\n{analysis}\n{(where is null ? "" : $"data.where = \"{where}\"")}",
-            "run.conf").ForStudyOf(Names.Length);
+            "run.conf")).ForStudyOf(Names.Length);
         (SiteRun Part, StudyAnswerer Answerer)[] Start() => [.. Names.Select(name => Join(name, run))];
         (SiteRun Part, StudyAnswerer Answerer)[] sites = Start();
         long[] Sum(Query query) => sites.Select(site =>
@@ -116,7 +116,7 @@ internal sealed class MaskedSites : IDisposable
             return answer;
         }).Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => a + b)]);
 
-        Study study = StudyMerge.Run(run.Study!, StudyNeeds.Of(run.Study!, run.Methods),
+        Study study = StudyMerge.Run(run.Plan, StudyNeeds.Of(run.Plan, run.Methods),
             [.. Names.Zip(sites, (name, site) => (name, Describes(name, StudyDescription.Of(site.Part.Data!.Study!.Table, 5))))]);
         StudySource Lead() => run.SourceFor(study with { IsMasked = IsMasked });
         StudySource source = Lead();
@@ -146,14 +146,14 @@ internal sealed class MaskedSites : IDisposable
         Time = Time, VerifySigner = Kit is null ? (_, _) => null : SiteKit.Load(Kit).Anchors.VerifySigner,
     };
 
-    private (SiteRun, StudyAnswerer) Join(string name, FederationOptions run)
+    private (SiteRun, StudyAnswerer) Join(string name, StudyOptions run)
     {
         SiteContext site = Open(name);
         SiteRun part = Review(site, Signs(RunDescription.Of(run)));
         StudyGuard guard = part.IsAccepted
             ? new(part, new(part, Names, core: null, site.Ledgers.Studies(part.Options), NullLogger.Instance), site.Ledgers, NullLogger.Instance)
             : throw new QueryRefusedException(part.Refusal!.ForSite);
-        return (part, new StudyAnswerer(run.Study!, run.Methods, part.Data!.Study!.Table, new StudySite(name)
+        return (part, new StudyAnswerer(run.Plan, run.Methods, part.Data!.Study!.Table, new StudySite(name)
         {
             CellMin = 5, IsMasked = IsMasked, Permissions = StudyPolicy.PermissionsOf(part.Rules), Admit = guard.Admit,
             CountsOverAllSites = IsMasked && guard.CountsOverAllSites, Screen = guard.Screen, Explain = error => $"{error}",

@@ -129,7 +129,7 @@ public sealed class PrivacyAuditTests : IDisposable
     public void The_unmasked_noise_satisfies_the_strictest_site_and_survives_a_failover(int colluders, string more, int honest)
     {
         using var sites = new PrivateSites("node.policy.colluders=0");
-        FederationOptions run = PrivateSites.Run($$"""
+        StudyOptions run = PrivateSites.Run($$"""
             analysis { kind = kaplan-meier, formula = "Surv(days, died) ~ arm" }, data.where = "age < 0",
             person-privacy.bins = 500
             {{more}}
@@ -163,7 +163,7 @@ public sealed class PrivacyAuditTests : IDisposable
     /// <param name="draws">The number of noisy answers that a faulty site averages.</param>
     private double Audit(string text, int draws = 1, Func<PrivateTable, PrivateTable>? fault = null, bool clips = true)
     {
-        FederationOptions run = PrivateSites.Run(text);
+        StudyOptions run = PrivateSites.Run(text);
         (PrivateStudy study, PrivatePart usual) = (run.PrivateStudy()!, _sites.Review(run).Data!.Private!);
         PrivateAnswerer Site(PrivateTable table, int seed) => new(
             study, study.For(PrivateSites.Names, true, 1), table, new SeededSecrets(1, seed, 0), _ => AnswerBook.InMemory());

@@ -12,7 +12,7 @@ public sealed class PrivateCoreTests : IDisposable
     private const string DemandsMasks = "node.policy.encryption-required=true";
 
     private readonly PrivateSites _sites = new();
-    private FederationOptions _run = Read("");
+    private StudyOptions _run = Read("");
     private int _starts;
 
     public void Dispose() => _sites.Dispose();
@@ -84,7 +84,7 @@ public sealed class PrivateCoreTests : IDisposable
         Assert.Equal(_run.PrivateStudy()!.QuestionOf(study), Assert.Single(site.Ledgers.Private(site.Options).Reserved).Question);
     }
 
-    private static FederationOptions Read(string more) => PrivateSites.Run(
+    private static StudyOptions Read(string more) => PrivateSites.Run(
         $"model.kind = softmax, data.label = died, run {{ sites = null, cohort = all, members-expected = 4 }}\n{more}");
 
     private PrivatePart Review(string site, params string[] settings) => _sites.Review(_run, site, settings).Data!.Private!;

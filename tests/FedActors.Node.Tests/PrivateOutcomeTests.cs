@@ -1,5 +1,6 @@
 using System.Text;
 using Contracts;
+using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Privacy;
 using FedActors.Analyses.SavedModels.AutoModels;
@@ -100,16 +101,14 @@ public sealed class PrivateOutcomeTests : IDisposable
     public void A_saved_model_gets_its_own_score_again_for_one_budget(string kind)
     {
         double[][] rows = Draw((x, random) => Math.Max(0, 10 + (10 * x) + (5 * random.NextGaussian())));
-        FederationOptions run = FederationReader.ReadText($"model.kind = {kind}, {Amount}, person-privacy.epsilon = 100", "run");
+        var run = (StudyOptions)FederationReader.ReadText(
+            $"model.kind = {kind}, {Amount}, person-privacy.epsilon = 100", "run");
         StudyResult trained = new PrivateTrial(run).Run(rows, seed: 1);
         var from = new StartingModel(_directory["model"]);
         File.WriteAllBytes(from.Path, StudyModels.Find(trained)!.ToBytes());
         var model = ScoredModel.FromBytes(EarlierModels.JsonOf(from, isScored: true));
-        var trial = new PrivateTrial(run with
-        {
-            Model = run.Model with { From = from },
-            Study = run.Study! with { Analyses = [model.PlanScoring().With("test-share", "0.1")] },
-        });
+        StudyPlan plan = run.Plan with { Analyses = [model.PlanScoring().With("test-share", "0.1")] };
+        var trial = new PrivateTrial(new ScoringOptions(run, plan, from));
         List<NoisyLayout> paid = [];
 
         StudyResult scored = trial.Run(rows, seed: 2, paid.AddRange);
@@ -122,7 +121,7 @@ public sealed class PrivateOutcomeTests : IDisposable
     public void An_earlier_node_is_named_and_its_recipe_stays_free_after_the_upgrade()
     {
         using var sites = new PrivateSites();
-        FederationOptions run = PrivateSites.Run(AtSites);
+        StudyOptions run = PrivateSites.Run(AtSites);
         SiteTable State(string site) => sites.Review(run, site).Data!.Private!.Statement;
         SiteTable earlier = State("d") with { Privacy = State("d").Privacy! with { Recipe = PrivateRecipe.First } };
         Study mixed = SitePrivacy.Merge(run.PrivateStudy()!, isMasked: true,

@@ -38,7 +38,7 @@ public sealed class PrivateRunTests : IDisposable
     [Fact]
     public void The_whole_run_is_charged_with_its_first_answer_and_the_rest_of_the_budget_is_as_reported()
     {
-        FederationOptions run = Run("model.kind = trees, data.label = died");
+        StudyOptions run = Run("model.kind = trees, data.label = died");
         double left = _sites.Review(run).Data!.Private!.Statement.Privacy!.After.Left;
         Assert.Equal(0, Spent);
 
@@ -167,7 +167,7 @@ public sealed class PrivateRunTests : IDisposable
     [Fact]
     public void A_seed_node_gets_neither_less_noise_nor_further_answers()
     {
-        FederationOptions run = Run($"{Count}, person-privacy.epsilon = 0.1");
+        StudyOptions run = Run($"{Count}, person-privacy.epsilon = 0.1");
         PrivateQuery query = FirstQuery(run);
         void Refuses(params PrivateQuery[] all) =>
             Assert.All(all, each => Assert.Throws<QueryRefusedException>(() => _sites.Answers(run, each.ToBytes())));
@@ -289,7 +289,7 @@ public sealed class PrivateRunTests : IDisposable
     public void A_run_that_cannot_keep_the_guarantee_is_refused_with_the_fix(string run, string fix) =>
         Assert.Contains(fix, Assert.ThrowsAny<Exception>(() => Run(run)).Message);
 
-    private PrivateQuery FirstQuery(FederationOptions run)
+    private PrivateQuery FirstQuery(StudyOptions run)
     {
         IQuerySource source = _sites.Lead(run);
         return PrivateQuery.Read(source.Ask(source.Start())!.Body);

@@ -51,11 +51,11 @@ internal sealed class PrivateSites : IDisposable
     public string StateOfA => _directory["a"];
 
     /// <summary>A run that has <see cref="Measured"/> declares no bounds.</summary>
-    public static FederationOptions Run(string text, string name = "run")
+    public static StudyOptions Run(string text, string name = "run")
     {
         string declared = text.Contains(Measured) ? Declarations : $"{Declarations}\n{Bounds}";
-        return FederationReader.ReadText(
-            $"name = {name}, run {{ sites = [a, b, c, d], uploads-min = 4 }}\n{declared}\n{text}", "run.conf")
+        return ((StudyOptions)FederationReader.ReadText(
+            $"name = {name}, run {{ sites = [a, b, c, d], uploads-min = 4 }}\n{declared}\n{text}", "run.conf"))
             .ForStudyOf(Names.Length) with { Methods = Methods };
     }
 
@@ -83,12 +83,12 @@ internal sealed class PrivateSites : IDisposable
         Review(run, site).Data!.Private!.Join(Names, new SeededSecrets(1, _starts++, 0));
 
     /// <param name="settingsOfD">Further settings of the last site.</param>
-    public IQuerySource Lead(FederationOptions run, params string[] settingsOfD) => run.QueriesFor(SitePrivacy.Merge(
+    public IQuerySource Lead(StudyOptions run, params string[] settingsOfD) => run.QueriesFor(SitePrivacy.Merge(
         run.PrivateStudy()!, run.Run.Encryption is not null,
         [.. Names.Select(site => (site, Review(run, site, site == "d" ? settingsOfD : []).Data!.Private!.Statement))]));
 
     /// <summary>Runs a study. The nodes restart before every query.</summary>
-    public StudyResult Ask(FederationOptions run) => PrivateTrial.Lead(Lead(run), query => Answers(run, query));
+    public StudyResult Ask(StudyOptions run) => PrivateTrial.Lead(Lead(run), query => Answers(run, query));
 
     public long[][] Answers(FederationOptions run, byte[] query) =>
         [.. Names.Select(site => Join(run, site).Answerer.Answer(query, CancellationToken.None))];

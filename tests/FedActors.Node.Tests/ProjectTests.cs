@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Contracts;
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Execution;
 using FedActors.Core.Projects;
@@ -60,8 +61,8 @@ public sealed class ProjectTests : IDisposable
     {
         Project project = Heart with { Columns = null, Methods = null };
         Decide(_sites, project, Verdict.Approved);
-        RunDescription run = RunDescription.Of(FederationReader.ReadText(
-            "name = trees, model.kind = trees, data.label = arm, run.members-min = 3", "run.conf").ForStudyOf(3));
+        RunDescription run = RunDescription.Of(((StudyOptions)FederationReader.ReadText(
+            "name = trees, model.kind = trees, data.label = arm, run.members-min = 3", "run.conf")).ForStudyOf(3));
         using SiteRun part = _sites.Review(Sign(run, project), "node.policy.permissions=[own-sums]");
         var history = new SiteLedgers(NullLogger.Instance).Studies(part.Options);
         string[] wider = ["a", "b", "d"];
@@ -313,8 +314,8 @@ public sealed class ProjectTests : IDisposable
     private static void Decide(MaskedSites sites, Project project, Verdict verdict) =>
         Array.ForEach(sites.Stewards, steward => steward.Decide(steward.Offer(project), verdict, "steward", null));
 
-    private RunDescription Describe(string settings = "") => RunDescription.Of(FederationReader.ReadText(
-        $"name = study-{_runs++}, run.sites = [a, b, c]\n{MaskedSites.Glm}\n{settings}", "run.conf").ForStudyOf(3));
+    private RunDescription Describe(string settings = "") => RunDescription.Of(((StudyOptions)FederationReader.ReadText(
+        $"name = study-{_runs++}, run.sites = [a, b, c]\n{MaskedSites.Glm}\n{settings}", "run.conf")).ForStudyOf(3));
 
     private SiteDecision DecisionOn(RunDescription run, params string[] settings)
     {

@@ -33,7 +33,7 @@ public sealed class SiteAccountTests : IDisposable
         data.schema { label = died, classes = [0, 1], columns = [{ name = age, kind = number }] }
         """, "run.conf");
 
-    private static FederationOptions Next => Run($"{Count}, seed = 2", "next");
+    private static StudyOptions Next => Run($"{Count}, seed = 2", "next");
 
     public void Dispose() => _sites.Dispose();
 
@@ -126,7 +126,7 @@ public sealed class SiteAccountTests : IDisposable
         string unit, string old, string now, bool refuses)
     {
         _sites.Changes.Add(unit);
-        (FederationOptions run, int asked) = (Run(Model), 0);
+        (StudyOptions run, int asked) = (Run(Model), 0);
 
         Exception? error = Record.Exception(() => PrivateTrial.Lead(_sites.Lead(run), query =>
         {
@@ -260,7 +260,7 @@ public sealed class SiteAccountTests : IDisposable
         string text, string stated, int colluders, string shown)
     {
         _sites.Changes.Add($"node.policy.colluders={stated}");
-        FederationOptions run = Run($"{text}, person-privacy.colluders = 0");
+        StudyOptions run = Run($"{text}, person-privacy.colluders = 0");
         SiteRun part = _sites.Review(run);
 
         Assert.Contains(shown, string.Concat(RequestSummary.Of(part.Request!)));

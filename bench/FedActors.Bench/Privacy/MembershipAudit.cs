@@ -67,7 +67,7 @@ internal sealed class MembershipAudit(string model, double epsilon, AuditFault f
         }
     }
 
-    private static PrivatePart Review(FederationOptions run, NodeOptions node)
+    private static PrivatePart Review(StudyOptions run, NodeOptions node)
     {
         using var record = new SiteLog(Stream.Null);
         var site = new SiteContext(node with { SiteName = Sites[0] }, "", record, new(NullLogger.Instance), HasTrainer: false);
@@ -94,18 +94,18 @@ internal sealed class MembershipAudit(string model, double epsilon, AuditFault f
     }
 
     /// <summary>The random seed decides whether the person trains or tests, so the runs cover both.</summary>
-    private FederationOptions ReadRun(int seed) => FederationReader.ReadText($$"""
+    private StudyOptions ReadRun(int seed) => ((StudyOptions)FederationReader.ReadText($$"""
         name = audit, seed = {{seed}}, run { sites = [{{string.Join(", ", Sites)}}], uploads-min = {{Sites.Length}} }
         {{model}}
         data { label = died, test-share = 0.2 }
         person-privacy { epsilon = {{epsilon}}, colluders = {{Colluders}}, rows-per-person = 1000 }
         person-privacy { delta = {{AuditOutcome.Delta}}, numbers = [age, bill], levels.died = [no, yes] }
-        """, "run.conf").ForStudyOf(Sites.Length);
+        """, "run.conf")).ForStudyOf(Sites.Length);
 
     /// <summary>Runs once at a new site. An odd seed has the person.</summary>
     private (bool IsWrong, string Statement) Play(string[] files, int seed)
     {
-        FederationOptions run = ReadRun(seed);
+        StudyOptions run = ReadRun(seed);
         string state = Path.Combine(Path.GetDirectoryName(files[0])!, $"state-{seed}");
         NodeOptions[] nodes = Array.ConvertAll(files, file => NodeProgram.Read(file, []) with { State = state });
         (PrivateStudy study, PrivatePart part) = (run.PrivateStudy()!, Review(run, nodes[seed % 2]));

@@ -27,8 +27,8 @@ internal static class TestRows
 
     public static long[] OfTrees(string runFile, bool isRegression)
     {
-        FederationOptions options = FederationReader.ReadLocalStudy(ConfigurationLoader.Load(runFile, []));
-        AnalysisNeeds needs = StudyNeeds.Of(options.Study!, options.Methods);
+        StudyOptions options = FederationReader.ReadLocalStudy(ConfigurationLoader.Load(runFile, []));
+        AnalysisNeeds needs = StudyNeeds.Of(options.Plan, options.Methods);
         LocalTables tables = LocalTables.Read(options, needs, count: null, directory: null);
         Study study = new LocalStudy(options, needs, tables.Sites).Study;
         return [.. tables.Sites.SelectMany(site =>

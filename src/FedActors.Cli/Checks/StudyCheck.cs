@@ -9,25 +9,25 @@ namespace FedActors.Cli.Checks;
 internal static class StudyCheck
 {
     /// <summary>Returns the node's options and the run's options, or null if the run is not an analysis run.</summary>
-    public static (NodeOptions Node, FederationOptions Run)? Read(
+    public static (NodeOptions Node, StudyOptions Run)? Read(
         string file, string[] settings, string? runFile, string? dataSet)
     {
         ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(file), settings);
         if (!root.HasValue("node"))
         {
-            return runFile is not null || FederationReader.ReadAlone(root).Study is null ? null : throw new UsageException(
+            return runFile is not null || FederationReader.ReadAlone(root) is TrainingOptions ? null : throw new UsageException(
                 $"{file} describes analyses, which must be checked with a site's configuration: "
                 + $"{CommandText.Of("check", "node.conf", "--run", file)}. To compute them here, use "
                 + $"{CommandText.Of("run", file)}.");
         }
 
-        FederationOptions? run = runFile is null ? null
+        FederationOptions? read = runFile is null ? null
             : FederationReader.ReadForCluster(ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []));
-        return run?.Study is null ? null : (NodeReader.Read(root),
+        return read is not StudyOptions run ? null : (NodeReader.Read(root),
             dataSet is null ? run : run with { Data = run.Data with { Request = run.Data.Request with { Set = dataSet } } });
     }
 
-    public static int Run(NodeOptions node, FederationOptions run, ParseResult parsed)
+    public static int Run(NodeOptions node, StudyOptions run, ParseResult parsed)
     {
         SettingWarnings.Report(node.Ineffective, Terminal.Errors);
         List<string> warnings = [];
@@ -77,7 +77,7 @@ internal static class StudyCheck
     /// <summary>
     /// Describes the run as the seed node would. If the run file does not state the number of sites, a number is assumed.
     /// </summary>
-    private static RunDescription Describe(FederationOptions run, List<string> warnings)
+    private static RunDescription Describe(StudyOptions run, List<string> warnings)
     {
         int least = Math.Max(run.Run.FirstMembers, run.Run.UploadsMin);
         int? stated = run.Run.Sites.Count > 0 ? run.Run.Sites.Count : least > 1 ? least : null;

@@ -40,7 +40,7 @@ internal static class CountCommand
         Print(parsed, run.Name, result.RequireResult().Study!.Result);
     });
 
-    private static FederationOptions RunOf(ParseResult parsed)
+    private static StudyOptions RunOf(ParseResult parsed)
     {
         string name = $"count-{DateTimeOffset.UtcNow:yyyyMMdd-HHmmss}-{RandomNumberGenerator.GetHexString(4, lowercase: true)}";
         string text = $"name = {name}, data.source = declared, analysis.kind = {StudyPlan.CountKind}\n" + string.Concat(
@@ -48,7 +48,7 @@ internal static class CountCommand
                 ? $"{each.Key} = \"{JsonEncodedText.Encode(value)}\"\n" : ""));
         FederationOptions run = SettingWarnings.Read(
             SettingPlace.Start, ConfigurationLoader.Parse(text, "the command line", parsed.Settings), Terminal.Errors);
-        return run.Study is { CountsPeople: true } ? run
+        return run is StudyOptions { Plan.CountsPeople: true } count ? count
             : throw new UsageException("--set cannot change the analysis of a count. Use fedactors start.");
     }
 

@@ -21,14 +21,16 @@ internal static class PrivacyErrorCommand
         File, Epsilon, People, Sites, Options.Set, Options.Json,
     }.Does(parsed =>
     {
-        FederationOptions options = Read(parsed);
-        PrivateStudy run = options.PrivateStudy()
-            ?? throw new UsageException("specify --epsilon, or set person-privacy.epsilon.");
+        if (Read(parsed) is not { } options || options.PrivateStudy() is not { } run)
+        {
+            throw new UsageException("specify --epsilon, or set person-privacy.epsilon.");
+        }
+
         int people = parsed.GetValue(People) ?? (run.Plan.CountsPeople ? 1 : throw new UsageException("specify --people N."));
         int stated = options.Run.Sites is [] ? options.Run.MembersExpected ?? 0 : options.Run.Sites.Count;
         int sites = (parsed.GetValue(Sites) ?? stated) is > 0 and <= SitesMax and var count ? count
             : throw new UsageException($"specify --sites N, from 1 to {SitesMax}.");
-        bool isMasked = sites >= SecAggSetting.CohortMin && options.ForStudyOf(sites).Run.Encryption is not null;
+        bool isMasked = sites >= SecAggSetting.CohortMin && options.IsMaskedWith(sites);
         Study[] cases = [.. new[] { 0, PersonPrivacy.ColludersDefault, sites }
             .Select(colluders => run.For(new string[sites], isMasked, colluders)).DistinctBy(study => study.Privacy)];
         var errors = cases.SelectMany(study => Errors(run, study, people), (study, each) => (study.Privacy!.Colluders, Of: each))
@@ -60,14 +62,19 @@ internal static class PrivacyErrorCommand
             ]);
     });
 
-    private static FederationOptions Read(ParseResult parsed)
+    /// <summary>Returns null if the file describes no study.</summary>
+    private static StudyOptions? Read(ParseResult parsed)
     {
         string[] changes = parsed.GetValue(Epsilon) is { } epsilon
             ? [.. parsed.Settings, $"{PersonPrivacy.Name}.epsilon={epsilon}"] : parsed.Settings;
         ConfigSection root = parsed.GetValue(File) is { } file
             ? ConfigurationLoader.Load(ConfigurationFile.Require(file), changes)
             : ConfigurationLoader.Parse($"analysis.kind = {StudyPlan.CountKind}", "the command line", changes);
-        FederationOptions options = FederationReader.ReadAlone(root);
+        if (FederationReader.ReadAlone(root) is not StudyOptions options)
+        {
+            return null;
+        }
+
         StudyReader.RequireInstalled(root, options);
         return options;
     }

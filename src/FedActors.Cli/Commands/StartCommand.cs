@@ -49,8 +49,8 @@ internal static class StartCommand
                 return;
             }
 
-            Print(parsed, run.Row, isStudy: run.Options.Study is not null, isPrivate: run.Options.PersonPrivacy is not null);
-            if (run.Options is { Study: not null, Run.SelectsAll: true } && !parsed.WantsJson)
+            Print(parsed, run.Row, isStudy: run.Options is StudyOptions, isPrivate: run.Options.PersonPrivacy is not null);
+            if (run.Options is StudyOptions { Run.SelectsAll: true } && !parsed.WantsJson)
             {
                 run.AwaitCore(isQueued: run.Row is not ({ IsConcurrent: true } or { IsFirstInQueue: true }));
             }
@@ -88,7 +88,7 @@ internal static class StartCommand
     private static void Follow(ParseResult parsed, StartedClusterRun run)
     {
         ErrorLine.Warn(run.Row.Warnings ?? []);
-        Console.Error.WriteLine(Screen.Printable(DescribeStart(run.Row, isPrivate: run.Options.Study?.Privacy is not null)));
+        Console.Error.WriteLine(Screen.Printable(DescribeStart(run.Row, isPrivate: run.Options.PersonPrivacy is not null)));
         ClusterResult result = run.Wait();
         if (!result.HasResult && parsed.WantsJson)
         {

@@ -25,7 +25,7 @@ internal sealed class LiveFolder : Session
         string roster = $"seed-node.sites=[{string.Join(',', sites.Select(HoconText.Quoted))}]";
 
         // The simulator numbers a study's sites by their names, and a fault may give that number.
-        sites = run.Options.Study is null ? sites : [.. sites.Order(StringComparer.Ordinal)];
+        sites = run.Options is TrainingOptions ? sites : [.. sites.Order(StringComparer.Ordinal)];
         RunName = run.Options.Name;
         Plan = new LivePlan(FleetReader.Place(run.Cluster, sites.Length, sites), sites)
         {

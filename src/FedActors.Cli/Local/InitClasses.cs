@@ -9,7 +9,8 @@ internal static class InitClasses
     /// <exception cref="MalformedInputException">The classes are doubtful, and the user has not confirmed them.</exception>
     public static void Agree(InitPlan plan, bool areDistinct)
     {
-        bool isCompared = plan.UsesSiteData && plan.Run is { Study: null, SitesAgreeOnColumns: true, Data.IsRegression: false };
+        bool isCompared = plan.UsesSiteData
+            && plan.Run is TrainingOptions { SitesAgreeOnColumns: true, Data.IsRegression: false };
         if (isCompared && areDistinct && plan.Sites.FirstOrDefault(site => site.File is null) is { } absent)
         {
             throw new UsageException($"{Distinct.Name} lists the classes of all sites, but site {absent.Name} has no table. "

@@ -150,8 +150,8 @@ internal static class InitCommand
             yield return InitImages.Explain(shape);
         }
 
-        string task = plan.Run.Study is { TrainsModel: false } study
-            ? $"computes {string.Join(", ", study.Analyses.Select(analysis => analysis.Kind))}"
+        string task = plan.Run is StudyOptions { TrainsModel: false } study
+            ? $"computes {string.Join(", ", study.Plan.Analyses.Select(analysis => analysis.Kind))}"
             : $"trains a model of kind {SettingType.Kebab(plan.Run.Model.Kind)}"
                 + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "")
                 + (plan.Run.Model.Auto.Horizon is { } horizon ? $" {horizon} ahead" : "");
@@ -167,13 +167,13 @@ internal static class InitCommand
             yield return line;
         }
 
-        if (plan.Run.Study is not null && plan.Sites.Count < SecAggSetting.CohortMin)
+        if (plan.Run is StudyOptions && plan.Sites.Count < SecAggSetting.CohortMin)
         {
             yield return $"Secure aggregation is off because it needs at least {SecAggSetting.CohortMin} sites. The seed node "
                 + "will therefore see each site's sums.";
         }
 
-        if (plan.Run is { Study: null, Run.Encryption: not null } && Steering.MaskedMin(plan.Run.Run) >= plan.Sites.Count)
+        if (plan.Run is TrainingOptions { Run.Encryption: not null } && Steering.MaskedMin(plan.Run.Run) >= plan.Sites.Count)
         {
             yield return $"Secure aggregation needs all {plan.Sites.Count} sites to begin a round, so the run waits while one is "
                 + "absent. To survive a dropout, add a site.";

@@ -76,7 +76,7 @@ internal static class InitDisclosure
         }
 
         IEnumerable<SiteColumn> columns = plan.Run.Data.Schema is { } schema ? ListDeclared(schema) : [];
-        if (plan.HasRun && (plan.Run.Study is not null || plan.Run.SitesAgreeOnColumns))
+        if (plan.HasRun && plan.Run is StudyOptions or { SitesAgreeOnColumns: true })
         {
             columns = columns.Concat(tables.SelectMany(table => table.Disclosed));
         }

@@ -89,7 +89,7 @@ internal static class InitPrivacy
         }
     }
 
-    private static bool IsMasked(InitPlan plan) => plan.Run.ForStudyOf(plan.Sites.Count).Run.Encryption is not null;
+    private static bool IsMasked(InitPlan plan) => plan.Run.IsMaskedWith(plan.Sites.Count);
 
     private static void RequireConsent(PublicNames found, bool isConfirmed)
     {

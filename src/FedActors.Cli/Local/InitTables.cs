@@ -17,15 +17,9 @@ internal static class InitTables
         }
 
         NodeOptions node = plan.NodeOf(site);
-        AnalysisNeeds? needs = plan.Run.Study is { } study ? StudyNeeds.Of(study, plan.Run.Methods) : null;
-        if (needs is not null)
-        {
-            RequirePermissions(plan, needs, node.Rules);
-        }
-
         try
         {
-            return site.File is null ? null : Read(plan.Run, needs, node.Federation.Data, node.Rules);
+            return plan.Run is StudyOptions study ? CheckForStudy(plan, study, site, node) : CheckForRounds(plan.Run, site, node);
         }
         catch (DataRequestException error) when (error.Problem == DataProblem.TooManyClasses)
         {
@@ -67,7 +61,7 @@ internal static class InitTables
     private static void RequirePermissions(InitPlan plan, AnalysisNeeds needs, DataSetRules rules)
     {
         int count = plan.Sites.Count;
-        bool isMasked = plan.Run.ForStudyOf(count).Run.Encryption is not null;
+        bool isMasked = plan.Run.IsMaskedWith(count);
         SitePermissions required = StudyPolicy.Required(needs, isMasked),
         lacking = required & ~rules.Permissions & ~SitePermissions.Expressions;
         if (PermissionNames.Of(lacking) is [_, ..])
@@ -81,23 +75,36 @@ internal static class InitTables
         }
     }
 
-    private static InitTable Read(FederationOptions run, AnalysisNeeds? needs, DataOptions data, DataSetRules rules)
+    private static InitTable? CheckForRounds(FederationOptions run, InitSite site, NodeOptions node)
     {
-        DataRequest request = run.Data.RequestForSites;
-        using SiteRows rows = needs is null ? SiteRows.Open(data, request)
-            : SiteRows.OpenForStudy(
-                StudyNeeds.Prepare(data, run.Study!, needs), request, needs.Columns, needs.UsesFeatures);
-        ErrorLine.Warn(rows.Table.Profile.EncodingNote is { } encoding ? [$"{data.Csv.File}: {encoding}."] : []);
-        RequireKindOfLabel(request, rows.Table, data);
-        ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);
-        ErrorLine.Warn(rows.OverlapWarning is { } overlap ? [$"{data.Csv.File}: {overlap}."] : []);
-        if (needs is null)
+        if (site.File is null)
         {
-            RequireFeature(run, rows.Table);
-            return InitTable.Inspect(rows.Table, rows.Table.Lines.Length, SiteTable.Of(rows, rules.CellMin), request, needs);
+            return null;
         }
 
-        StudyTable table = StudyTable.Read(rows, run.Study!, needs, permissions: rules.Permissions);
+        (DataOptions data, DataRequest request) = (node.Federation.Data, run.Data.RequestForSites);
+        using SiteRows rows = SiteRows.Open(data, request);
+        CheckRows(rows, request, data);
+        RequireFeature(run, rows.Table);
+        SiteTable description = SiteTable.Of(rows, node.Rules.CellMin);
+        return InitTable.Inspect(rows.Table, rows.Table.Lines.Length, description, request, needs: null);
+    }
+
+    private static InitTable? CheckForStudy(InitPlan plan, StudyOptions run, InitSite site, NodeOptions node)
+    {
+        (DataOptions data, DataSetRules rules) = (node.Federation.Data, node.Rules);
+        DataRequest request = run.Data.RequestForSites;
+        AnalysisNeeds needs = StudyNeeds.Of(run.Plan, run.Methods);
+        RequirePermissions(plan, needs, rules);
+        if (site.File is null)
+        {
+            return null;
+        }
+
+        using SiteRows rows =
+            SiteRows.OpenForStudy(StudyNeeds.Prepare(data, run.Plan, needs), request, needs.Columns, needs.UsesFeatures);
+        CheckRows(rows, request, data);
+        StudyTable table = StudyTable.Read(rows, run.Plan, needs, permissions: rules.Permissions);
         if (needs.UsesFeatures && table.Columns.Count < 2)
         {
             throw RefuseTable(rows.Table, table.Skipped, needs.PlansFeatures);
@@ -109,9 +116,17 @@ internal static class InitTables
         return InitTable.Inspect(rows.Table, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs);
     }
 
-    private static void RequireHorizon(FederationOptions run, StudyTable table)
+    private static void CheckRows(SiteRows rows, DataRequest request, DataOptions data)
     {
-        if (!run.Study!.Forecasts)
+        ErrorLine.Warn(rows.Table.Profile.EncodingNote is { } encoding ? [$"{data.Csv.File}: {encoding}."] : []);
+        RequireKindOfLabel(request, rows.Table, data);
+        ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);
+        ErrorLine.Warn(rows.OverlapWarning is { } overlap ? [$"{data.Csv.File}: {overlap}."] : []);
+    }
+
+    private static void RequireHorizon(StudyOptions run, StudyTable table)
+    {
+        if (!run.Plan.Forecasts)
         {
             return;
         }

@@ -57,9 +57,9 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
 
     private PublicNames FindInTables()
     {
-        FederationOptions run = ReadExactRun();
-        AnalysisNeeds needs = StudyNeeds.Of(run.Study!, run.Methods);
-        string[] outcomes = [.. run.Study!.Analyses.SelectMany(PrivateCatalogue.Outcomes)];
+        StudyOptions run = ReadExactRun();
+        AnalysisNeeds needs = StudyNeeds.Of(run.Plan, run.Methods);
+        string[] outcomes = [.. run.Plan.Analyses.SelectMany(PrivateCatalogue.Outcomes)];
         needs = needs with { Categorical = [.. needs.Categorical.Union(outcomes)] };
         InitTable[] read = [.. sites.Zip(_nodes, (site, node) => Describe(site, node, run, needs))];
         (string Site, SiteTable Table)[] tables = [.. sites.Zip(read, (site, table) => (site.Name, table.Description))];
@@ -69,7 +69,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
             _skipped[name] = reason;
         }
 
-        if (run.Study.TrainsModel && !run.Data.IsRegression && !IsDeclared(needs.Outcome!))
+        if (run.Plan.TrainsModel && !run.Data.IsRegression && !IsDeclared(needs.Outcome!))
         {
             RequireCommonClasses(node =>
             {
@@ -78,7 +78,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
             });
         }
 
-        Study agreed = StudyMerge.Run(run.Study, needs, tables);
+        Study agreed = StudyMerge.Run(run.Plan, needs, tables);
         foreach (string name in tables.SelectMany(each => each.Table.Columns).Select(column => column.Name))
         {
             if (FindObstacle(agreed.Find(name)) is { } reason)
@@ -96,16 +96,17 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
     }
 
     /// <summary>Exact trees use the same columns as any private model.</summary>
-    private FederationOptions ReadExactRun()
+    private StudyOptions ReadExactRun()
     {
         string[] sections = ["data.", StudySettings.One, StudySettings.Several];
         string[] exact = Array.FindAll(settings, each => sections.Any(name => each.StartsWith(name, StringComparison.Ordinal)));
-        return FederationReader.ReadAlone(RemoteRun.Parse(StudySettings.AreIn(_stated) ? exact : [.. exact, "model.kind=trees"]));
+        ConfigSection root = RemoteRun.Parse(StudySettings.AreIn(_stated) ? exact : [.. exact, "model.kind=trees"]);
+        return FederationReader.ReadStudy(root);
     }
 
-    private InitTable Describe(InitSite site, NodeOptions node, FederationOptions run, AnalysisNeeds needs)
+    private InitTable Describe(InitSite site, NodeOptions node, StudyOptions run, AnalysisNeeds needs)
     {
-        DataOptions data = StudyNeeds.Prepare(node.Federation.Data, run.Study!, needs);
+        DataOptions data = StudyNeeds.Prepare(node.Federation.Data, run.Plan, needs);
         using SiteRows rows = SiteRows.OpenForStudy(data, run.Data.RequestForSites, needs.Columns, needs.UsesFeatures);
         InitTables.RequireKindOfLabel(run.Data.RequestForSites, rows.Table, data);
         foreach (ColumnProfile person in rows.Table.Profile.Columns
@@ -115,7 +116,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
                 + $"with one row. If it identifies people, add --set 'data.csv.group={HoconText.Quoted(person.Name)}'."]);
         }
 
-        var table = StudyTable.Read(rows, run.Study!, needs);
+        var table = StudyTable.Read(rows, run.Plan, needs);
         _formats[site.Name] = [.. DescribeFormat(rows.Table)];
         table.Skipped.ToList().ForEach(column => _skipped.TryAdd(column.Name, column.Reason));
         SiteTable description = StudyDescription.Of(table, node.Rules.CellMin);

@@ -11,7 +11,7 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
 
     public const int TrialsUsual = 20;
 
-    public bool IsOfTrees => Options.Study is not null;
+    public bool IsOfTrees => Options is StudyOptions;
 
     /// <summary>The unit in which a trial's length is measured: "tree" or "round".</summary>
     public string Unit => IsOfTrees ? "tree" : "round";
@@ -67,7 +67,9 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     /// </summary>
     public static FederationOptions ReadTrees(ConfigSection root, bool isOnCluster)
     {
-        FederationOptions options = isOnCluster ? FederationReader.Read(root) : FederationReader.ReadLocalStudy(root);
+        // A trial's settings may name another kind of model.
+        bool isLocalStudy = !isOnCluster && StudyRun.IsIn(root);
+        FederationOptions options = isLocalStudy ? FederationReader.ReadLocalStudy(root) : FederationReader.Read(root);
         HostSettings.RejectUnknown(root);
         return options;
     }

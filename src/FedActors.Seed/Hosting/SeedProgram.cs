@@ -100,12 +100,12 @@ internal static class SeedProgram
             Federation = LocalCode.NameIn(options.Federation, warning => log.Event(LogLevel.Warning, "code", warning)),
             WithEarlierDefaults = options.WithEarlierDefaults is { } earlier ? LocalCode.NameIn(earlier, _ => { }) : null,
         };
-        SeedTask? task = options is { HasRun: true, Federation.Study: null }
+        SeedTask? task = options is { HasRun: true, Federation: TrainingOptions }
             ? FederatedTaskFactory.CreateForSeed(options.Federation) : null;
-        if (options.Federation.Study is not null)
+        if (options.Federation is StudyOptions study)
         {
-            InstalledMethods.NeedsOf(options.Federation);
-            if (options.Federation.Data.IsTable)
+            InstalledMethods.NeedsOf(study);
+            if (study.Data.IsTable)
             {
                 log.Event(LogLevel.Warning, "setting", "a seed node does not read a table for analyses, and does not send the "
                     + "data.csv or data.sql settings to the sites. Set table options such as \"categorical\", \"missing\", "

@@ -31,7 +31,7 @@ internal static class GrownTrees
     /// <exception cref="IOException">The checkpoint is missing from the store.</exception>
     public static byte[]? ResultOf(FederationStore store, FederationOptions run)
     {
-        if (run.Study is not { TrainsModel: true }
+        if (run is not StudyOptions { TrainsModel: true } study
             || store.LastEntry(run.Name)?.Open(store.Name) is not { Strategy: QueryBlob.RecordKind, ServerVectors: { } digest }
             || store.Runs.Find(run.Name) is not { } known
             || FixedCohort.Find(store, run.Name, known.Configuration) is not { } cohort)
@@ -41,6 +41,6 @@ internal static class GrownTrees
 
         byte[] checkpoint = QueryBlob.Unpack(StoredColumns.Read(store, digest) ?? throw new IOException(
             $"the checkpoint of run {run.Name} is missing from the store; run `fedactors verify` to check the store."));
-        return run.QueriesFor(cohort.Study, checkpoint).FinishEarly(checkpoint);
+        return study.QueriesFor(cohort.Study, checkpoint).FinishEarly(checkpoint);
     }
 }

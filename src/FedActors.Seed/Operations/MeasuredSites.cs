@@ -24,7 +24,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         Func<int, string> registered = NamesOf(sites);
         var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
         {
-            SteerCommand = command, Excluded = excluded, IsStudy = OptionsOf(run)?.Study is not null,
+            SteerCommand = command, Excluded = excluded, IsStudy = OptionsOf(run) is StudyOptions,
             FindWork = site => attendance?.MeasureWork(site),
         };
 
@@ -69,7 +69,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
     public RunOrder? Scenario(string run, out Problem? problem)
     {
         (FederationOptions? options, FleetEstimate? fleet) = (OptionsOf(run), FleetOf(run));
-        problem = options is null || (options.Study is null && fleet?.Opportunities > 0) ? null : Problems.BadSettings(
+        problem = options is null || (options is TrainingOptions && fleet?.Opportunities > 0) ? null : Problems.BadSettings(
             $"Run {run} has no measurements of its sites. Only training runs have them, after their first round, and not if "
             + "privacy.mechanism = central keeps the selection secret.");
         return options is null || problem is not null

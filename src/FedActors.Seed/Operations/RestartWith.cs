@@ -12,7 +12,7 @@ internal sealed class RestartWith(RunCatalog runs, SiteRoster roster)
             throw Refuse(run, $"no site named {absent} is connected. `fedactors members` lists the sites.");
         }
 
-        run = run.Study is null ? WidenTraining(run, added) : WidenStudy(run, known, added, led);
+        run = run is StudyOptions study ? WidenStudy(study, known, added, led) : WidenTraining(run, added);
         return EffectiveConfiguration.Json(run with
         {
             Name = NextRun.NameAfter(known.RunId, next => runs.Find(next) is not null),
@@ -46,10 +46,10 @@ internal sealed class RestartWith(RunCatalog runs, SiteRoster roster)
         };
     }
 
-    private FederationOptions WidenStudy(
-        FederationOptions run, RegisteredRun known, IReadOnlyList<string> added, RunProgress? led)
+    private StudyOptions WidenStudy(
+        StudyOptions run, RegisteredRun known, IReadOnlyList<string> added, RunProgress? led)
     {
-        if (run.Study!.Privacy is not null)
+        if (run.Plan.Privacy is not null)
         {
             throw Refuse(run, "its sites would spend its epsilon again. Start a new run with run.sites.");
         }

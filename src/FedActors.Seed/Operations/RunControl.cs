@@ -92,7 +92,7 @@ internal sealed class RunControl(
     private IEnumerable<string> WarnOfRestart(
         string run, RunRecord? record, IReadOnlyList<string>? left, IReadOnlyList<string> without)
     {
-        if (left is null || runs.OptionsOf(run)!.ForStudyOf(left.Count + without.Count).Run.Encryption is null)
+        if (left is null || !runs.OptionsOf(run)!.IsMaskedWith(left.Count + without.Count))
         {
             yield break;
         }

@@ -35,7 +35,7 @@ internal sealed class RunModels(RunCatalog runs)
             return null;
         }
 
-        if (StoredColumns.OptionsOf(known)?.Study is not null)
+        if (StoredColumns.OptionsOf(known) is StudyOptions)
         {
             problem = new Problem(409, Reasons.NoResult,
                 $"Run {run} computes analyses, so its rounds produce no models. `fedactors results --to DIR` writes the fitted "

@@ -9,7 +9,7 @@ internal static class StartWarnings
     public static IEnumerable<string> Of(FederationOptions run, SiteDirectory sites, bool usesOtherRuns = true)
     {
         SiteRoster roster = sites.Roster();
-        foreach (string site in run.Run.Sites.Where(site => run.Study is not null && !sites.HasConnected(site)))
+        foreach (string site in run.RequiredSites.Where(site => !sites.HasConnected(site)))
         {
             yield return $"no site named {site} has ever connected, so the run will wait for it.{Suggest(site, roster.Valid)}";
         }
@@ -42,7 +42,7 @@ internal static class StartWarnings
         // Sites disclose only the columns that a run uses, so an unknown name is doubtful only if it resembles a known one.
         string[] columns = [.. known[data.Set ?? SiteRequest.DefaultDataSet]];
         string[] used = [.. data.Columns.Append(data.Label).OfType<string>()
-            .Union(run.Study is null ? [] : InstalledMethods.NeedsOf(run).Columns)];
+            .Union(run is StudyOptions study ? InstalledMethods.NeedsOf(study).Columns : [])];
         foreach (string name in used.Take(200)
             .Where(name => !DataRequest.Names([.. columns, .. data.Derive?.Keys ?? [], Study.SiteColumn], name)))
         {

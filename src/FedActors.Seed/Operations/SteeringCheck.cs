@@ -23,12 +23,12 @@ internal static class SteeringCheck
     }
 
     public static bool HasFixedSites(FederationOptions options, Study? study) =>
-        options is { Study: not null, Run.SelectsAll: false } || study is { Core: null };
+        options.HasFixedSites || study is { Core: null };
 
     /// <summary>Returns why a change that training would accept can have no effect on a study, or null.</summary>
     public static string? FindStudyRefusal(FederationOptions options, Study? study, Steering change) => study switch
     {
-        _ when options.Study is not null && change.Pacing?.SizesTasks == true =>
+        _ when options is StudyOptions && change.Pacing?.SizesTasks == true =>
             "The run was not changed: this model takes no local steps. --deadline auto gives slow sites less work.",
         { Core: [_, ..] core } when change.UploadsMin < core.Count || change.MembersMin < core.Count =>
             $"The quorum was not changed: {string.Join(", ", core)} must be in every sum. "
@@ -40,8 +40,8 @@ internal static class SteeringCheck
 
     /// <summary>Says how the steered run differs from one that began with the same deadline; null if it does not.</summary>
     public static string? Note(FederationOptions options, Steering change) =>
-        options.Study is null && change.Pacing?.IsAuto == true
-            && options.Run.Late == LateUpdatePolicy.Refuse && PacedRun.CanCarry(options)
+        options is TrainingOptions training && change.Pacing?.IsAuto == true
+            && options.Run.Late == LateUpdatePolicy.Refuse && PacedRun.CanCarry(training)
             ? "the run keeps run.late = refuse, so its rounds wait for late updates. To count them in later rounds instead, "
                 + "start a new run with run.deadline = auto and run.late = carry"
             : null;

@@ -68,7 +68,7 @@ internal sealed class StoredResult
             return sites;
         }
 
-        bool isFinal = hasEnded && !sites.IsScoring && _last is not null && _options.Study is null;
+        bool isFinal = hasEnded && !sites.IsScoring && _last is not null && _options is TrainingOptions;
         var evidence = new ModelEvidence(_options.Run) { Last = _last };
         var model = new ModelFacts(isFinal ? AddFinalEvidence(evidence, scores, sites) : evidence, _card, isFinal)
         {

@@ -46,7 +46,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
 
     /// <summary>Returns the result of a study that has trained or scored a model; null for any other run.</summary>
     public StudyResult? FindModel(string run) =>
-        runs.OptionsOf(run)?.Study is { TrainsModel: true } or { ScoresModel: true } ? Find(run)?.Result : null;
+        runs.OptionsOf(run) is StudyOptions { Plan.HoldsOut: true } ? Find(run)?.Result : null;
 
     /// <inheritdoc cref="ISeedView.Result"/>
     /// <param name="run">Null if there is no analysis run.</param>
@@ -64,7 +64,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
 
         // If the seed node's configuration file was edited, do not present the earlier result as the result of the new
         // settings.
-        if (runs.OwnRun is { Study: not null } own && own.Name == run && BegunRun.Conflict(runs.Store, own) is { } conflict)
+        if (runs.OwnRun is StudyOptions own && own.Name == run && BegunRun.Conflict(runs.Store, own) is { } conflict)
         {
             problem = Problems.BadSettings($"Run {run}: {conflict}");
             return null;
@@ -82,8 +82,11 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
     }
 
     public string? Newest(Caller caller) => caller.Newest(new RunFilter())
-        .FirstOrDefault(entry => StoredColumns.OptionsOf(entry.Run) is { Study: not null } or { Validation: not null })?.Run.RunId
-        ?? (caller.SeesAll && runs.OwnRun is { Study: not null } or { Validation: not null } ? runs.OwnRun.Name : null);
+        .FirstOrDefault(entry => HasAnalyses(StoredColumns.OptionsOf(entry.Run)))?.Run.RunId
+        ?? (caller.SeesAll && HasAnalyses(runs.OwnRun) ? runs.OwnRun?.Name : null);
+
+    /// <summary>The result of a cross-validation has the form of a study's result.</summary>
+    private static bool HasAnalyses(FederationOptions? run) => run is StudyOptions or { Validation: not null };
 
     private StudyResult WithWarningsOfTraining(StudyResult result, string run, RegisteredRun scores)
     {
@@ -116,7 +119,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
             return new Problem(409, Reasons.NoResult, $"Run {run.Name} has no result yet: it has not begun.", Retryable: false);
         }
 
-        if (run is { Study: null, Validation: null })
+        if (!HasAnalyses(run))
         {
             // `results` and `up` learn from this answer that they must ask for the model's scores instead.
             return Routine($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches "
@@ -126,7 +129,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
         string advice = status is { Next: { } next } ? $". What to do: {next}" : "";
         string? detail = status?.Detail?.TrimEnd('.');
         string? end = status is { Phase: RunPhase.Ended } ? detail : null;
-        if (run.Study is null && runs.Journal().Last(run.Name) is not null)
+        if (run is TrainingOptions && runs.Journal().Last(run.Name) is not null)
         {
             end = "its cross-validation folds were not scored; see the event \"validation\" in the leader's log";
         }
@@ -145,7 +148,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
             Purpose = run?.Description is { Length: > 0 } purpose ? purpose : null,
             Federation = federation,
             RequestedBy = run?.Run.StartedBy,
-            Plan = run?.Study,
+            Plan = (run as StudyOptions)?.Plan,
             Data = run?.Data.RequestForSites,
             Permissions = cohort?.Permissions ?? default,
             Rounds = last.Round.Value,

@@ -8,7 +8,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     /// including disconnected ones.
     /// </summary>
     /// <exception cref="MalformedInputException">The run is invalid.</exception>
-    public FederationOptions Complete(FederationOptions run)
+    public StudyOptions Complete(StudyOptions run)
     {
         InstalledMethods.NeedsOf(run);
         RequireUnrevoked(run);
@@ -30,7 +30,12 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     /// <exception cref="MalformedInputException">The run cannot be restarted without these sites.</exception>
     public string Without(RegisteredRun known, IReadOnlyList<string> without, RunProgress? led)
     {
-        FederationOptions run = StartedRuns.OptionsOf(runs.Store, known);
+        if (StartedRuns.OptionsOf(runs.Store, known) is not StudyOptions run)
+        {
+            throw new MalformedInputException($"run {known.RunId}", "it trains a model, so --without only ends a wait for that "
+                + "site after the first round. To continue with fewer sites, use `fedactors resume --members-min N`.");
+        }
+
         Study? study = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study;
         if (led is { HasEnded: false } && study?.Core?.Intersect(without).Any() == false)
         {
@@ -38,7 +43,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
                 + "only ends a wait for that site. To lower the quorum, use `fedactors resume --uploads-min N`.");
         }
 
-        IReadOnlyList<string> sites = study is null && run is { Study: not null, Run.SelectsAll: true }
+        IReadOnlyList<string> sites = study is null && run.Run.SelectsAll
             ? [.. roster.Valid] : ListSites(runs.Store, run, study);
         string[] left = [.. sites.Except(without)];
         if (FindRestartRefusal(run, sites, without, led) is { } error)
@@ -72,13 +77,12 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
             + "Use --members-min."
         : change.MembersMin < run.Run.UploadsMin ? $"The run file requires every sum to cover at least {run.Run.UploadsMin} "
             + "sites (run.uploads-min)."
-        : run.ForStudyOf(Math.Max(runs.RecordOf(known.RunId)?.SitesAtSubmission ?? 0, roster.Valid.Count()))
-            .Run.Encryption is not null
+        : run.IsMaskedWith(Math.Max(runs.RecordOf(known.RunId)?.SitesAtSubmission ?? 0, roster.Valid.Count()))
             && change.MembersMin < SecAggSetting.CohortMin
             ? $"Secure aggregation (aggregation.encryption) requires {SecAggSetting.CohortMin} or more sites."
         : null;
 
-    private void RequireUnrevoked(FederationOptions run)
+    private void RequireUnrevoked(StudyOptions run)
     {
         if (run.Run.Sites.FirstOrDefault(roster.Revoked.Contains) is { } listed)
         {
@@ -97,15 +101,9 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     }
 
     private static string? FindRestartRefusal(
-        FederationOptions run, IReadOnlyList<string> sites, IReadOnlyList<string> without, RunProgress? led)
+        StudyOptions run, IReadOnlyList<string> sites, IReadOnlyList<string> without, RunProgress? led)
     {
-        if (run.Study is null)
-        {
-            return "it trains a model, so --without only ends a wait for that site after the first round. To continue with "
-                + "fewer sites, use `fedactors resume --members-min N`.";
-        }
-
-        if (run.Study.Privacy is not null)
+        if (run.Plan.Privacy is not null)
         {
             return "other sites would spend its epsilon again. Start a new run with run.sites.";
         }
@@ -133,7 +131,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
         }
 
         string export =
-            run.Study.TrainsModel ? $" `{new NextStep.ExportModel().Render(run.Name)}` saves the model so far." : "";
+            run.Plan.TrainsModel ? $" `{new NextStep.ExportModel().Render(run.Name)}` saves the model so far." : "";
         return $"it was not restarted. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums would "
             + $"reveal the contribution of {string.Join(" and ", without)}. Each of them must add \"changed-sites\" to "
             + $"node.policy.permissions and restart its node.{export}";

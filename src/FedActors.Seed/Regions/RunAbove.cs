@@ -232,7 +232,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         FederationOptions own = brief.Description?.Method is not { Code.Archive: not null } brought ? options.Federation
             : options.Federation with { Model = ScriptInputs.Over(brought.Script, options.Federation.Model) };
         own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), own);
-        if (own.Study is not null)
+        if (own is StudyOptions)
         {
             throw new MalformedInputException("the region's file", "the file defines analyses, but the parent run trains a "
                 + "model. Start the region's seed nodes with the parent's run file.");

@@ -4,7 +4,7 @@ namespace FedActors.Seed.Regions;
 /// Handles a parent's analysis run before its first query: the region describes its sites to the parent and waits for the
 /// cohort to be fixed.
 /// </summary>
-internal sealed class StudyAbove(RunAbove above, RunDescription description)
+internal sealed class StudyAbove(RunAbove above, RunDescription description, StudyPlan plan)
 {
     private static readonly TimeSpan TellAgain = TimeSpan.FromMilliseconds(500);
 
@@ -20,7 +20,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
     /// <exception cref="MalformedInputException">
     /// The region's configuration requires more protection than the parent run provides.
     /// </exception>
-    public FederationOptions OptionsOf(FederationOptions own)
+    public StudyOptions OptionsOf(FederationOptions own)
     {
         if (own.Run.Privacy is not null || (own.Run.Encryption is not null && !description.Protection.IsMasked))
         {
@@ -30,7 +30,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
                     + "requires at least three sites or regions in the parent run.");
         }
 
-        bool trainsTrees = description.Study!.Privacy is null ? description.Study.TrainsModel
+        bool trainsTrees = plan.Privacy is null ? plan.TrainsModel
             : throw new MalformedInputException("the parent run", "regions do not support person-privacy.");
         RunOptions run = own.Run with
         {
@@ -42,27 +42,25 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
             Receipts = trainsTrees && own.Run.Receipts != ReceiptDemand.Required
                 ? description.Protection.Receipts : own.Run.Receipts,
         };
-        return own with
+        return new StudyOptions(own, plan)
         {
             Name = description.Run,
             Description = description.Purpose ?? "",
-            Study = description.Study,
-            Validation = description.Study.Validation,
-            Model = ChooseModel(description.Study, own),
-            MasksByDefault = false,
+            Validation = plan.Validation,
+            Model = ChooseModel(own),
             Run = RegionOptions.Of(run),
             Data = own.Data with { Request = description.Data },
         };
     }
 
-    private static ModelOptions ChooseModel(StudyPlan plan, FederationOptions own)
+    private ModelOptions ChooseModel(FederationOptions own)
     {
         if (plan.TrainsModel)
         {
             return new ModelOptions { Kind = plan.TrainsTrees ? ModelKind.Trees : ModelKind.Auto };
         }
 
-        return own.Study is null ? own.Model : new ModelOptions();
+        return own is TrainingOptions ? own.Model : new ModelOptions();
     }
 
     /// <summary>Reports the region's readiness to the parent run until the parent has fixed its cohort.</summary>

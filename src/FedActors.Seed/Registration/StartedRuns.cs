@@ -10,7 +10,7 @@ internal static class StartedRuns
     /// <param name="strategies">The strategies that this seed node has installed; null for the built-in ones.</param>
     public static FederationOptions Check(
         IBlobStore blobs, string settings, string by, ILogger? log = null,
-        Func<FederationOptions, FederationOptions>? completeStudy = null, Func<Sha256Digest, bool>? mayStartFrom = null,
+        Func<StudyOptions, StudyOptions>? completeStudy = null, Func<Sha256Digest, bool>? mayStartFrom = null,
         StrategyCatalogue? strategies = null)
     {
         FederationOptions options = WithWeights(blobs, () => ReadSubmitted(settings, log, mayStartFrom, strategies));
@@ -40,21 +40,18 @@ internal static class StartedRuns
                 "model.named-code", "none of your runs or uploads has this code. Submit the run with `fedactors start`.");
         }
 
-        if (options is { Study: null, Model.IsShapeOnly: true })
+        if (options is StudyOptions study)
+        {
+            return completeStudy?.Invoke(study) ?? study;
+        }
+
+        if (options.Model.IsShapeOnly)
         {
             return options.SitesAgreeOnColumns ? options
                 : throw new MalformedInputException("model.shape-only", "the sites of this run do not agree on columns.");
         }
 
-        if (options.Study is null)
-        {
-            ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
-        }
-        else
-        {
-            options = completeStudy?.Invoke(options) ?? options;
-        }
-
+        ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
         return options;
     }
 
@@ -67,8 +64,7 @@ internal static class StartedRuns
             Owner = run.Run.StartedBy, Project = run.Project, Since = now, SitesAtSubmission = roster.Valid.Count(),
         };
 
-    public static RunKind KindOf(FederationOptions? run) =>
-        run?.Study is not { } study ? RunKind.Training : study.TrainsModel ? RunKind.Trees : RunKind.Analysis;
+    public static RunKind KindOf(FederationOptions? run) => run?.Kind ?? RunKind.Training;
 
     /// <summary>Returns the options that stand in for settings that this release cannot read.</summary>
     public static FederationOptions Unreadable(string run) =>

@@ -12,13 +12,9 @@ internal sealed record PlannedRun(FederationOptions Options)
     /// <summary>In a region, the only step of the run.</summary>
     public IRunStep? OnlyStep { get; init; }
 
-    public RunPlan ToPlan(Steering quorum, bool hasRounds) => new(
-        OnlyStep is not null ? [Options.Study is null ? RunStep.Train : RunStep.Compute]
-        : Options.Study is not null ? RunPlan.OfAnalysis
-        : Options.Model.IsShapeOnly ? [RunStep.Describe]
-        : RunPlan.OfTraining(Options.SitesAgreeOnColumns, Options.Validation is not null, ScoresRun.Follows(Options)))
+    public RunPlan ToPlan(Steering quorum, bool hasRounds) => new(ListSteps())
     {
-        Sites = Options.Study is null ? [] : Options.Run.Sites,
+        Sites = Options.RequiredSites,
         SitesMin = SitesMin(quorum, hasRounds),
         FewestSites = CountFewest(quorum),
         WaitMax = OnlyStep is null ? Options.Run.WaitMax : null,
@@ -31,19 +27,31 @@ internal sealed record PlannedRun(FederationOptions Options)
     public int SitesMin(Steering quorum, bool hasRounds)
     {
         RunOptions run = Valid(quorum).ApplyTo(Options.Run);
-        return Options.Study is not null && run.Sites.Count > 0 ? run.Sites.Count
-            : Math.Max(
-                Math.Max(run.MembersNeeded(hasRounds), run.UploadsMin), Options.Study is null ? Steering.MaskedMin(run) : 0);
+        if (Options.RequiredSites.Count > 0)
+        {
+            return Options.RequiredSites.Count;
+        }
+
+        int masksMin = Options is TrainingOptions ? Steering.MaskedMin(run) : 0;
+        return Math.Max(Math.Max(run.MembersNeeded(hasRounds), run.UploadsMin), masksMin);
     }
 
     /// <summary>What a study's masks need depends on its sites' consent, so its first step reports that.</summary>
     public int? CountFewest(Steering quorum)
     {
         RunOptions run = Valid(quorum).ApplyTo(Options.SteeredRun);
-        return Options.Study is null || run.SelectsAll ? ShortStart.CountFewest(run, Steering.MaskedMin(run)) : null;
+        return Options.HasFixedSites ? null : ShortStart.CountFewest(run, Steering.MaskedMin(run));
     }
 
     /// <summary>Drops stored changes that have become invalid because the run's settings were corrected.</summary>
     public Steering Valid(Steering quorum) =>
         quorum.Validate(Options.SteeredRun) is null ? quorum : quorum with { UploadsMin = null, Pacing = null };
+
+    private IReadOnlyList<RunStep> ListSteps() => Options switch
+    {
+        StudyOptions => OnlyStep is null ? RunPlan.OfAnalysis : [RunStep.Compute],
+        _ when OnlyStep is not null => [RunStep.Train],
+        { Model.IsShapeOnly: true } => [RunStep.Describe],
+        _ => RunPlan.OfTraining(Options.SitesAgreeOnColumns, Options.Validation is not null, ScoresRun.Follows(Options)),
+    };
 }

@@ -148,7 +148,7 @@ internal sealed class RunScope
     /// <summary>Tells the sites that the run has ended.</summary>
     public void Release() => Term.WhileLeading(() =>
     {
-        _evaluating = Options.Study is not null || Progress.Scores.HasAsked
+        _evaluating = Options is StudyOptions || Progress.Scores.HasAsked
             ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
         Progress.Scores.Release(HaveEvaluated(Lane.Tables, [.. Lane.Connected]));
         Term.Seed.Router.SetNeedsSites(Lane.Sessions, false);
@@ -179,7 +179,7 @@ internal sealed class RunScope
     /// </remarks>
     public void DescribeToSites(FederationOptions options)
     {
-        if (options.Study is null)
+        if (options is TrainingOptions)
         {
             Term.WhileLeading(() => Lane.Tables.Describe(RunDescription.Of(options with { Run = Plan.Asking(options.Run) })));
         }
@@ -230,7 +230,7 @@ internal sealed class RunScope
         Progress.Exports.End(end, trees);
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
         string made = end.Model == default ? ""
-            : Options.Study is null ? $"; {rounds}model {end.Model}"
+            : Options is TrainingOptions ? $"; {rounds}model {end.Model}"
             : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows the results" : "";
         string partial = Record.FindPartialCause(end.CommittedRounds) is null ? "" : " with a partial result";
         string how = isFailed ? "has failed" : $"has ended{partial}";
@@ -261,7 +261,8 @@ internal sealed class RunScope
             End is { CommittedRounds: > 0 } && Record.End!.Delivers && !Options.DrawsUpdates && !Options.Run.IsEvaluation;
         IEnumerable<string> sites =
             Term.Seed.Sites.Presence.All.Where(site => site.IsConnected).Select(site => site.Name).Except(Record.Excluded);
-        await Term.Seed.State.Handovers.WaitAsync(Name, hasModel ? Options.Study?.ListModels().Length ?? 1 : 0, sites, Term.Over);
+        int models = Options is StudyOptions study ? study.Plan.ListModels().Length : 1;
+        await Term.Seed.State.Handovers.WaitAsync(Name, hasModel ? models : 0, sites, Term.Over);
     }
 
     /// <summary>Stops the run's activity because the leadership term is over.</summary>

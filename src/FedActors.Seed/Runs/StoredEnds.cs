@@ -22,7 +22,7 @@ internal static class StoredEnds
     {
         try
         {
-            return options is { Study.TrainsModel: true, Run.IsRegion: false } && end.Reason == RunEndReason.TargetReached
+            return options is { Kind: RunKind.Trees, Run.IsRegion: false } && end.Reason == RunEndReason.TargetReached
                 && StoredColumns.Read(store, end.Model) is { } blob ? TreeSummary.Of(QueryBlob.Unpack(blob)) : null;
         }
         catch (Exception error) when (error is IOException or MalformedInputException or JsonException)

@@ -100,17 +100,19 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         }
 
         term.WhileLeading(() => _seed.Router.SetNeedsSites(scope.Lane.Sessions, true));
-        scope.Begin(run.Plan.OnlyStep ?? step switch
-        {
-            RunStep.Describe => new DescribeStep(),
-            RunStep.SumColumns => new SumColumnsStep(),
-            RunStep.Validate => new ValidateStep(),
-            RunStep.Train => new TrainStep(),
-            RunStep.Score => new ScoreStep(),
-            RunStep.FixCohort => new FixCohortStep(),
-            _ => (IRunStep)new ComputeStep(),
-        });
+        scope.Begin(run.Plan.OnlyStep ?? CreateStep(step, scope.Options));
     }
+
+    private static IRunStep CreateStep(RunStep step, FederationOptions options) => (options, step) switch
+    {
+        (StudyOptions, RunStep.FixCohort) => new FixCohortStep(),
+        (StudyOptions study, _) => new ComputeStep(study),
+        (_, RunStep.Describe) => new DescribeStep(),
+        (_, RunStep.SumColumns) => new SumColumnsStep(),
+        (_, RunStep.Validate) => new ValidateStep(),
+        (_, RunStep.Score) => new ScoreStep(),
+        _ => new TrainStep(),
+    };
 
     public void Announce(LoadedRun run)
     {

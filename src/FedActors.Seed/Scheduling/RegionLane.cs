@@ -45,7 +45,7 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
             try
             {
                 RunScope run = await (isToEnd ? LeadAsync(new PlannedRun(last!.Run), new TrainStep(above, last.Brief))
-                    : brief.Description is { Study: not null } described ? LeadAsync(new StudyAbove(above, described))
+                    : brief.Description is { Study: { } plan } described ? LeadAsync(new StudyAbove(above, described, plan))
                     : LeadAsync(
                         await PlanAsync(brief), new TrainStep(above, RegionCentres.ForCentres(brief, _options.Federation))));
                 if (_options.ExitWhenRunEnds)

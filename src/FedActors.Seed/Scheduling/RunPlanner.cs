@@ -102,7 +102,8 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             RegisteredRun known = _store.Runs.Find(record.Name)
                 ?? throw new MalformedInputException($"run {record.Name}", "the run is not in the store.");
             FederationOptions options = isOwn ? process : StartedRuns.ReadToLead(_store, known, process);
-            FederationOptions begun = known.HasBegun && options.Study is null ? TableTraining.AsBegun(options, known) : options;
+            FederationOptions begun =
+                known.HasBegun && options is TrainingOptions ? TableTraining.AsBegun(options, known) : options;
             record = record with { Kind = record.End is null ? StartedRuns.KindOf(options) : record.Kind };
             record = (!isOwn || begun.Configuration == known.Configuration)
                 && StoredEnds.Of(_store, known, begun.Run, _seed.Clock()) is { } end

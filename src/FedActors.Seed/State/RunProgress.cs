@@ -118,7 +118,7 @@ internal sealed class RunProgress
     public bool Asks(Sha256Digest blob) => _gate.Read(() => _activity.OpenRound?.Model == blob);
 
     /// <summary>Whether this is the last model of a training run that has ended.</summary>
-    public bool HasTrained(Sha256Digest blob) => _gate.Read(() => _options.Study is null && _activity.End?.Model == blob);
+    public bool HasTrained(Sha256Digest blob) => _gate.Read(() => _options is TrainingOptions && _activity.End?.Model == blob);
 
     public TaskKey? TaskOf(ClientId client) =>
         _gate.Read<TaskKey?>(() => _siteStates.Working.TryGetValue(client, out TaskKey key) ? key : null);

@@ -15,7 +15,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
     public required IterationReport? Iteration { get; init; }
 
     /// <summary>The last round that the run may commit; 0 for analyses, whose rounds are not known in advance.</summary>
-    public static int CountRoundsMax(FederationOptions options) => options.Study is null ? options.Run.RoundsMax : 0;
+    public static int CountRoundsMax(FederationOptions options) => options is TrainingOptions ? options.Run.RoundsMax : 0;
 
     public RunView BuildView() => RunView.Build(new RunFacts(Activity) { Record = Record, Cluster = Cluster });
 
@@ -37,8 +37,8 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             IsFailing = state.IsFailing,
             IsDeclined = state.IsDeclined,
             IsConcurrent = Record is { IsConcurrent: true },
-            IsStudy = Cluster.Options.Study is not null,
-            MayChangeSites = Cluster.Options.Study is not null && run.SelectsAll,
+            IsStudy = Cluster.Options is StudyOptions,
+            MayChangeSites = Cluster.Options is StudyOptions && run.SelectsAll,
             Measured = Activity.Metrics,
             Steering = Steering == Steering.None ? null : Steering,
             Members = Activity.End is null ? Members : null,

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>Leads the rounds of an analysis run, from the first query or the journal's last record to the result.</summary>
-internal sealed class ComputeStep : IRunStep
+internal sealed class ComputeStep(StudyOptions options) : IRunStep
 {
     public Task RunAsync(RunScope run, CancellationToken cancellation)
     {
@@ -13,7 +13,7 @@ internal sealed class ComputeStep : IRunStep
         }
 
         StudyLines? lines = null;
-        IQuerySource source = run.Options.QueriesFor(study with
+        IQuerySource source = options.QueriesFor(study with
         {
             Observe = report =>
             {
@@ -23,17 +23,17 @@ internal sealed class ComputeStep : IRunStep
         });
         run.Progress.Fix(cohort);
         run.Term.WhileLeading(() => Admit(run, study, newcomers));
-        RunMeasurement? measurement = run.Options.Run.SelectsAll ? new(run, dimension: 0) : null;
+        RunMeasurement? measurement = options.Run.SelectsAll ? new(run, dimension: 0) : null;
         Task rounds = MainRounds.LeadAsync(run, async () =>
         {
             lines = new StudyLines(run, cohort);
-            AggregatorHostOptions options = MainRounds.Observed(run, run.Aggregator.OptionsFor(run.Options, source, cohort),
+            AggregatorHostOptions hosting = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, source, cohort),
                 (now, happened) =>
                 {
                     lines.Observe(now, happened);
                     measurement?.Hear(now, happened);
                 });
-            AggregatorHost host = run.Aggregator.Start(options with
+            AggregatorHost host = run.Aggregator.Start(hosting with
             {
                 FollowedUp = lines.Observe, Asking = own => PlanStart(run, own),
             });
@@ -43,7 +43,7 @@ internal sealed class ComputeStep : IRunStep
                 HasGroups = study.Privacy?.HasGroups, Recipe = study.Edition.Recipe, Core = study.Core,
             });
             RunEnd end = await host.Result.WaitAsync(cancellation);
-            string done = StoredEnds.DescribeEnd(run.Options.Study!);
+            string done = StoredEnds.DescribeEnd(options.Plan);
             return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;
         }, cancellation);
         return measurement?.FollowAsync(rounds, cancellation) ?? rounds;
@@ -59,7 +59,7 @@ internal sealed class ComputeStep : IRunStep
         };
     }
 
-    private static void Admit(RunScope run, Study study, StudyNewcomers? newcomers)
+    private void Admit(RunScope run, Study study, StudyNewcomers? newcomers)
     {
         TableRegistry tables = run.Lane.Tables;
         if (newcomers is not null)
@@ -69,6 +69,6 @@ internal sealed class ComputeStep : IRunStep
         }
 
         tables.Decisions.Restrict(study.Sites);
-        tables.Newcomers = run.Options.Study is { TrainsModel: true, Privacy: null } ? new LateForTrees(run, study) : null;
+        tables.Newcomers = options.Plan is { TrainsModel: true, Privacy: null } ? new LateForTrees(run, study) : null;
     }
 }

@@ -78,7 +78,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 
     private void LogRound(RoundRecord record)
     {
-        bool isRoutine = run.Options.Study!.TrainsModel && _loggedAt is { } at
+        bool isRoutine = run.Options.TrainsModel && _loggedAt is { } at
             && TimeProvider.System.GetElapsedTime(at) < TreesInterval;
         _loggedAt = isRoutine ? _loggedAt : TimeProvider.System.GetTimestamp();
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;

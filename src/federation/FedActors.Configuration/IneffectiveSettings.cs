@@ -96,7 +96,7 @@ internal static class IneffectiveSettings
         {
             HoconOrigin origin = root.OriginOf(path);
             SettingUse? use = useOf(origin);
-            string? ignored = use is { Options.Study: { } plan } ? StudyRun.WhyIgnored(path, plan, use.Options.Run)
+            string? ignored = use?.Options is StudyOptions study ? StudyRun.WhyIgnored(path, study)
                 : use is { Options.Run.IsEvaluation: true } && EvaluationRun.Ignores(path) ? "has no effect with run.rounds = 0, which trains nothing."
                 : null;
             if (ignored is not null)

@@ -51,7 +51,8 @@ internal static class TableTraining
     public static bool WasOtherForSeed(ConfigSection root) => HasTable(root) || (MayHaveTables(root) && root.Bool("training.synthetic", false));
 
     /// <summary>Replaces the defaults for tables with the general defaults, once it is known that no site has a table.</summary>
-    public static FederationOptions WithoutTables(FederationOptions run)
+    public static T WithoutTables<T>(T run)
+        where T : FederationOptions
     {
         FederationOptions other = FederationSettings.Defaults;
         FederationOptions From(string name) => run.TableDefaults.Contains(name) ? other : run;

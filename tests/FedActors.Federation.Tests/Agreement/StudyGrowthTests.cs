@@ -8,8 +8,8 @@ namespace FedActors.Federation.Tests.Agreement;
 
 public sealed class StudyGrowthTests
 {
-    private static readonly FederationOptions Run =
-        FederationReader.ReadText("model.kind = trees, data { source = declared, label = defect }", "run.conf");
+    private static readonly StudyOptions Run =
+        (StudyOptions)FederationReader.ReadText("model.kind = trees, data { source = declared, label = defect }", "run.conf");
 
     private static readonly Study Begun =
         new([new("defect", ["crack", "dent"]), new("line", ["left", "right"]), new("width") { Unit = "mm" }], ["a", "b", "c"])

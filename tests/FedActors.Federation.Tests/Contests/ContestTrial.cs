@@ -10,6 +10,7 @@ using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core.Findings;
 using FedActors.Core.Queries;
 using FedActors.Data.Requests;
@@ -70,8 +71,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     public Trained Run()
     {
-        var options = FederationReader.ReadText($"model.kind = {Kind}\ndata.label = y\n{Settings}", "run.conf");
-        (StudyPlan plan, MethodCatalogue methods) = (options.Study!, MethodCatalogue.BuiltIn);
+        var options = (StudyOptions)FederationReader.ReadText($"model.kind = {Kind}\ndata.label = y\n{Settings}", "run.conf");
+        (StudyPlan plan, MethodCatalogue methods) = (options.Plan, MethodCatalogue.BuiltIn);
         AnalysisNeeds needs = StudyNeeds.Of(plan, methods);
         StudyTable[] tables = [.. Tables.Select(text => Read(text, options.Data, plan, needs))];
         string[] names = [.. tables.Select((_, at) => $"s{at}")];

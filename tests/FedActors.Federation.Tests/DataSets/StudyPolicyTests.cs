@@ -69,7 +69,7 @@ public sealed class StudyPolicyTests
     private static string? Validate(string node, SitePermissions needed, string? dataSet = null)
     {
         var plan = new StudyPlan([new AnalysisSpec("cox", "cox", new Dictionary<string, IReadOnlyList<string>>())]);
-        RunDescription run = RunDescription.Of(FederationSettings.Defaults with { Study = plan });
+        RunDescription run = RunDescription.Of(new StudyOptions(FederationSettings.Defaults, plan));
         StudyPolicy.Validate(run, new AnalysisNeeds("", ["time"]) { Permissions = needed }, Rules(node, dataSet),
             out string? forOperator);
         return forOperator;

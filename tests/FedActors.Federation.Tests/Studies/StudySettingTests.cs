@@ -35,10 +35,11 @@ public sealed class StudySettingTests
     [Fact]
     public void A_study_reads_back_from_its_effective_configuration_in_its_order_and_with_masks_left_open()
     {
-        FederationOptions options = Read(Several), again = Read(EffectiveConfiguration.Json(options));
+        FederationOptions options = Read(Several);
+        var again = (StudyOptions)Read(EffectiveConfiguration.Json(options));
 
-        Assert.Equal(["z", "a", "own"], again.Study!.Analyses.Select(analysis => analysis.Name));
-        Assert.Equal(("2", 5), (again.Study.References!["a.b"], again.Study.Validation!.Folds));
+        Assert.Equal(["z", "a", "own"], again.Plan.Analyses.Select(analysis => analysis.Name));
+        Assert.Equal(("2", 5), (again.Plan.References!["a.b"], again.Plan.Validation!.Folds));
         Assert.Equal(options.Configuration, again.Configuration);
         Assert.True(again.MasksByDefault);
     }
@@ -49,7 +50,7 @@ public sealed class StudySettingTests
     [InlineData("aggregation.encryption = none", 3, false)]
     [InlineData("aggregation.encryption = secagg", 3, true)]
     public void Masks_are_on_from_three_sites_unless_the_file_decides(string setting, int sites, bool isMasked) =>
-        Assert.Equal(isMasked, Read(Glm("y ~ x", setting)).ForStudyOf(sites).Run.Encryption is not null);
+        Assert.Equal(isMasked, Read(Glm("y ~ x", setting)).IsMaskedWith(sites));
 
     [Theory]
     [InlineData("analysis.formula = \"y ~ (x\"", "analysis.formula", "at character")]

@@ -8,6 +8,7 @@ using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables.Options;
@@ -25,9 +26,9 @@ internal sealed class StudyTrial
         Func<int, CsvOptions, CsvOptions>? atSite = null)
     {
         using var directory = new TemporaryDirectory();
-        var options = FederationReader.ReadText(settings, "study.conf");
+        var options = (StudyOptions)FederationReader.ReadText(settings, "study.conf");
         (_plan, _cellMin, _methods) =
-            (options.Study!, cellMin, own is null ? MethodCatalogue.BuiltIn : MethodCatalogue.BuiltIn.With(own));
+            (options.Plan, cellMin, own is null ? MethodCatalogue.BuiltIn : MethodCatalogue.BuiltIn.With(own));
         AnalysisNeeds needs = StudyNeeds.Of(_plan, _methods);
         Tables = [.. tables.Select((text, site) =>
         {

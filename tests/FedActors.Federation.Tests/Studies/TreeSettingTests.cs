@@ -17,16 +17,16 @@ public sealed class TreeSettingTests
     [Fact]
     public void Stored_settings_give_the_same_plan_and_identity()
     {
-        FederationOptions run = Read("""
+        StudyOptions run = Read("""
             model.trees { count = 7, learning-rate = 0.3, increasing = [a], edges { "b.c" = [0.1, 2] }, levels.y = [good, bad] }
             run { best-by = auc, patience = 3, target = 0.9 }, training.class-weights = [1, 2.5], data.csv.test-share = 0.1
             """);
 
-        FederationOptions stored = FederationReader.ReadText(EffectiveConfiguration.Json(run), "store");
+        var stored = (StudyOptions)FederationReader.ReadText(EffectiveConfiguration.Json(run), "store");
 
         Assert.Equal(run.Configuration, stored.Configuration);
-        Assert.Equal(run.Study!.Analyses[0].Settings, stored.Study!.Analyses[0].Settings);
-        Assert.Equal(["0.1", "2"], stored.Study.Analyses[0].Settings["edges.b.c"]);
+        Assert.Equal(run.Plan.Analyses[0].Settings, stored.Plan.Analyses[0].Settings);
+        Assert.Equal(["0.1", "2"], stored.Plan.Analyses[0].Settings["edges.b.c"]);
         Assert.NotEqual(Read("run.best-by = loss").Configuration, Read("run { best-by = loss, patience = 2 }").Configuration);
         Assert.DoesNotContain("trees", EffectiveConfiguration.Json(FederationReader.ReadText("model.kind = mlp", "other")));
     }
@@ -38,10 +38,10 @@ public sealed class TreeSettingTests
     [InlineData("person-privacy { epsilon = 1, bounds.a = [0, 1], levels.y = [no, yes] }", false)]
     public void An_automatic_run_chooses_only_a_count_that_nothing_else_decides(string settings, bool chooses)
     {
-        FederationOptions run = Read($"training.automatic = true\n{settings}");
-        FederationOptions stored = FederationReader.ReadText(EffectiveConfiguration.Json(run), "store");
+        StudyOptions run = Read($"training.automatic = true\n{settings}");
+        var stored = (StudyOptions)FederationReader.ReadText(EffectiveConfiguration.Json(run), "store");
 
-        Assert.Equal((chooses, chooses), (run.Study!.ChoosesTrees, stored.Study!.ChoosesTrees));
+        Assert.Equal((chooses, chooses), (run.Plan.ChoosesTrees, stored.Plan.ChoosesTrees));
         Assert.Equal(run.Configuration, stored.Configuration);
         Assert.Equal(chooses, run.Configuration != Read(settings).Configuration);
     }
@@ -102,5 +102,5 @@ public sealed class TreeSettingTests
         Assert.Equal((writes, 1000), (saved.Count, saved[^1].Runs[0].Seen.Begun.Value));
     }
 
-    private static FederationOptions Read(string settings) => FederationReader.ReadText(Trees + settings, "run.conf");
+    private static StudyOptions Read(string settings) => (StudyOptions)FederationReader.ReadText(Trees + settings, "run.conf");
 }

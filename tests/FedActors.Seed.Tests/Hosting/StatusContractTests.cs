@@ -62,7 +62,7 @@ public sealed class StatusContractTests
         RunProgress run = state.Current;
         run.Resume(new Epoch(1), Pick(random, null, Records.Make(7, new Epoch(1), null)), RunWish.Run);
         run.Decisions = new SiteDecisions(new StoppedClock());
-        if (options.Study is not null && random.Next(2) == 0)
+        if (options is StudyOptions && random.Next(2) == 0)
         {
             run.Fix(new QueryOptions([.. Enumerable.Range(0, 4).Select(site => new ClientId(site))], false) { Names = Sites });
         }
@@ -165,7 +165,7 @@ public sealed class StatusContractTests
             });
         RunKind kind = options switch
         {
-            { Study: null } => RunKind.Training,
+            TrainingOptions => RunKind.Training,
             { Model.Kind: ModelKind.Trees } => RunKind.Trees,
             _ => RunKind.Analysis,
         };

@@ -109,7 +109,7 @@ public sealed class RunInStoreTests : IRunRegistry, IModelStore
 
     private RunInStore Seed(float drawn, float learningRate = 0.1f)
     {
-        FederationOptions options = new()
+        TrainingOptions options = new()
         {
             Name = "trial", Run = new RunOptions { RunId = "trial", Seed = 1, RoundsMax = 1, CohortSize = 1, Local = new LocalTraining { LearningRate = learningRate } },
         };

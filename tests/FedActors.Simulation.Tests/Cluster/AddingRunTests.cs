@@ -14,7 +14,7 @@ public sealed class AddingRunTests
     [Fact]
     public void Site_whose_connection_breaks_for_seconds_is_in_the_sums_all_the_same()
     {
-        RunOptions adding = new AddingRun("sums", "", "columns", Length: 5, Rounds: 2, Sites, NormMax: 1).Of(new FederationOptions { Run = TestWorld.Run(Sites, quorum: 1, rounds: 2) with { Deadline = TimeSpan.FromMinutes(1) } }).Run;
+        RunOptions adding = new AddingRun("sums", "", "columns", Length: 5, Rounds: 2, Sites, NormMax: 1).Of(new TrainingOptions { Run = TestWorld.Run(Sites, quorum: 1, rounds: 2) with { Deadline = TimeSpan.FromMinutes(1) } }).Run;
         Assert.Equal([Sites, Sites], SitesIn(adding));
         Assert.Contains(Sites - 1, SitesIn(adding with { Deadline = TimeSpan.FromSeconds(5) }));
     }

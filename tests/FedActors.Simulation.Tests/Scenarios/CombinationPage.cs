@@ -49,7 +49,7 @@ internal static partial class CombinationPage
         const string Privacy = "privacy { mechanism = central, noise-multiplier = 5 }";
         var root = new ConfigSection(HoconDocument.ParseText($"{Privacy}\n{more}", "a"));
         FederationOptions options = FederationReader.Read(root, rules);
-        new FileRules(rules, root, options, isNode: false).AddStudy();
+        new FileRules(rules, root, options, isNode: false).AddStudy(StudyForm.Analyses, plan: null);
         ScenarioRules.Add(rules, ScenarioSettings.Defaults, options);
         SteeringRules.Add(rules, options.Run, Steering.None);
         return SteeringRules.AddEffects(rules, options.Run, Steering.None, hasRounds: false, []).Rows;

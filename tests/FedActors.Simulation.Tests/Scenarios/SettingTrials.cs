@@ -235,7 +235,7 @@ internal sealed class SettingTrials : IDisposable
     /// <summary>Returns the options that a seed node passes to its aggregator and sends to the nodes.</summary>
     private static string Led(FederationOptions run)
     {
-        if (run.Study is not null)
+        if (run is StudyOptions)
         {
             return Options(run);
         }

@@ -11,12 +11,12 @@ using FedActors.Core.Randomness;
 namespace Shared.Privacy;
 
 /// <summary>Runs a private study of rows in memory at four sites, with seeded noise and without actors.</summary>
-internal sealed class PrivateTrial(FederationOptions run, int colluders = 0)
+internal sealed class PrivateTrial(StudyOptions run, int colluders = 0)
 {
     private static readonly string[] Sites = ["a", "b", "c", "d"];
 
     public PrivateTrial(string settings, int colluders = 0)
-        : this(FederationReader.ReadText(settings, "private.conf"), colluders)
+        : this((StudyOptions)FederationReader.ReadText(settings, "private.conf"), colluders)
     {
     }
 

@@ -46,7 +46,8 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         DataOptions data = PrivateTable.Source(options.Data) with { Request = DataRequest.None };
         RehearsedSite[] sites = [.. options.Rehearsed
             .Select(site => site with { Own = site.Own with { Data = PrivateTable.Source(site.Own.Data) } })];
-        LocalTables read = Read(options with { Study = new([]), Data = data, Rehearsed = sites }, new("", []), count, directory,
+        LocalTables read = Read(
+            new StudyOptions(options, new([])) { Data = data, Rehearsed = sites }, new("", []), count, directory,
             sources);
         PrivateTable[] files = [.. sources.Select(source => PrivateTable.Read(source.Table, study))];
         PrivateTable[] people =

@@ -33,21 +33,21 @@ internal static class EarlierModels
     /// The previously trained model cannot be read, or the settings do not match the columns.
     /// </exception>
     /// <param name="checkpoint">A checkpoint of the run. It contains the earlier trees, so their file is not needed.</param>
-    public static StudySource SourceFor(this FederationOptions options, Study study, byte[]? checkpoint = null)
+    public static StudySource SourceFor(this StudyOptions options, Study study, byte[]? checkpoint = null)
     {
         var split = RunSplit.ForStudy(options, study);
         study = study.AddFindings(split.FindSeenRows()) with { Derived = options.Data.Request.Derive, Split = split.Recorded };
         if (options.Model.From is not { } from)
         {
-            return new StudySource(options.Study!, options.Methods, study);
+            return new StudySource(options.Plan, options.Methods, study);
         }
 
-        StudyPlan plan = options.Study!;
-        byte[][] pages = checkpoint is null ? [JsonOf(from, plan.ScoresModel)] : StudySource.PagesOf(checkpoint);
+        (StudyPlan plan, bool isScored) = (options.Plan, options is ScoringOptions);
+        byte[][] pages = checkpoint is null ? [JsonOf(from, isScored)] : StudySource.PagesOf(checkpoint);
         byte[] json = Array.Find(pages, page => ModelFile.Digest(QueryBlob.Pack(page)) == from.Digest)
             ?? throw new MalformedInputException(
                 from.Path, "the file has changed since the run was configured. Start the run again.");
-        if (!plan.ScoresModel)
+        if (!isScored)
         {
             return new StudySource(plan.With("from", PageStore.KeyOf(json)), options.Methods, study, json);
         }

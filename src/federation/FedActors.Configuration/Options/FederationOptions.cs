@@ -1,7 +1,10 @@
 namespace FedActors.Configuration.Options;
 
-/// <summary>The configuration of a federated run, validated and completed with defaults.</summary>
-internal sealed record FederationOptions
+/// <summary>
+/// The settings that every kind of run has, validated and completed with defaults. A run is a <see cref="TrainingOptions"/>, a
+/// <see cref="StudyOptions"/> or a <see cref="ScoringOptions"/>. Code for one kind takes that type.
+/// </summary>
+internal abstract record FederationOptions
 {
     public const ulong SeedDefault = 1;
 
@@ -56,31 +59,29 @@ internal sealed record FederationOptions
 
     public ModelOptions Model { get; init; } = new();
 
-    /// <summary>The analyses that the run computes instead of training a model; null for a training run.</summary>
-    public StudyPlan? Study { get; init; }
-
     /// <summary>The validation plan for fitted or trained models; null for no validation.</summary>
     public ValidationPlan? Validation { get; init; }
 
     /// <summary>The <c>person-privacy</c> section as written; null if it is absent. The plan has the copy that applies.</summary>
     public PersonPrivacy? PersonPrivacy { get; init; }
 
-    /// <summary>
-    /// Whether secure aggregation is left unset in the file of an analysis run, so that <see cref="ForStudyOf"/> decides
-    /// whether to enable it.
-    /// </summary>
-    public bool MasksByDefault { get; init; }
+    /// <summary>The kind that the run's record states.</summary>
+    public abstract RunKind Kind { get; }
 
-    /// <summary>
-    /// Returns the options for a study with the given number of sites. Secure aggregation is enabled for three or more sites,
-    /// unless the file configures it explicitly.
-    /// </summary>
-    public FederationOptions ForStudyOf(int sites) => !MasksByDefault || sites < SecAggSetting.CohortMin ? this
-        : this with { MasksByDefault = false, Run = Run with { Encryption = new SecAggOptions { Kind = SecAggKind.Secagg } } };
+    /// <summary>False for a study that computes analyses or scores a model.</summary>
+    public abstract bool TrainsModel { get; }
 
-    /// <summary>The options to which the rules of steering apply. A study's core protects its sites, not its quorum.</summary>
-    internal RunOptions SteeredRun => Study is null
-        ? Run : Run with { Encryption = null, CohortSize = Math.Max(Data.Centres, Run.UploadsMin) };
+    /// <summary>Whether the settings demand that the same sites are in every sum.</summary>
+    public abstract bool HasFixedSites { get; }
+
+    /// <summary>The sites without which the run cannot begin; empty if any sites will do.</summary>
+    public abstract IReadOnlyList<string> RequiredSites { get; }
+
+    /// <summary>The options to which the rules of steering apply.</summary>
+    public abstract RunOptions SteeredRun { get; }
+
+    /// <summary>Whether the run uses secure aggregation if it begins with this many sites.</summary>
+    public abstract bool IsMaskedWith(int sites);
 
     /// <summary>The analysis methods installed in this process. This is not a setting.</summary>
     public MethodCatalogue Methods { get; init; } = MethodCatalogue.BuiltIn;

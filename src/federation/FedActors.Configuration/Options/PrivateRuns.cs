@@ -8,7 +8,7 @@ internal static class PrivateRuns
     /// <summary>Returns null if the run has no <c>person-privacy</c>.</summary>
     /// <exception cref="AnalysisException">The run cannot be computed under the guarantee.</exception>
     public static PrivateStudy? PrivateStudy(this FederationOptions options) =>
-        options.Study is not { Privacy: not null } plan ? null
+        options is not StudyOptions { Plan: { Privacy: not null } plan } ? null
         : new(plan, options.Data.IsTable ? options.Data.Request : options.Data.RequestForSites, options.Methods);
 
     /// <summary>Reads a site's table or images. Nothing of the run reaches the reader, so no run can make it fail.</summary>
@@ -38,7 +38,7 @@ internal static class PrivateRuns
         return (guarantee with { HasGroups = data.Csv.Table.Group is not null }).Describe(sites.Count);
     }
 
-    public static IStudySource QueriesFor(this FederationOptions options, Study study, byte[]? checkpoint = null)
+    public static IStudySource QueriesFor(this StudyOptions options, Study study, byte[]? checkpoint = null)
     {
         if (options.PrivateStudy() is not { } run)
         {
@@ -51,10 +51,10 @@ internal static class PrivateRuns
             study = study.AddFindings(split.FindSeenRows()) with { Split = split.Recorded };
         }
 
-        if (run.Plan.ScoresModel)
+        if (options is ScoringOptions scoring)
         {
             study = study with { Pages = new PageStore() };
-            study.Pages.Put(EarlierModels.JsonOf(options.Model.From!, isScored: true));
+            study.Pages.Put(EarlierModels.JsonOf(scoring.Scored, isScored: true));
         }
 
         return new PrivateSource(run, study);

@@ -22,7 +22,7 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
         return Compare(run, SplitRecord.Describe(run.Data, run.Data.Split, seed), hasGroups);
     }
 
-    public static RunSplit ForStudy(FederationOptions run, Study study)
+    public static RunSplit ForStudy(StudyOptions run, Study study)
     {
         // The earlier split of studies depends on the chosen columns, so no settings describe it.
         bool isRepeatable = study.Uses(Capability.SharedHoldOut) || run.Data.TimeColumn is not null;
@@ -30,14 +30,15 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
         return Compare(run, own, study.HasGroups);
     }
 
-    public static RunSplit ForPeople(FederationOptions run, bool hasGroups)
+    public static RunSplit ForPeople(StudyOptions run, bool hasGroups)
     {
         var own = new SplitRecord($"person-privacy.epsilon, data.test-share = {run.Data.TestShare}, seed = {run.Seed}");
         return Compare(run, run.Data.TestShare == 0 ? SplitRecord.Unknown : own.NoteGroups(hasGroups), hasGroups);
     }
 
     /// <summary>Notes the split of the model in <c>model.from</c>, because a store keeps that model without its card.</summary>
-    public static FederationOptions NoteEarlier(FederationOptions run)
+    public static T NoteEarlier<T>(T run)
+        where T : FederationOptions
     {
         if (run.Model.From is not { IsStored: false } from)
         {
@@ -47,7 +48,7 @@ internal sealed record RunSplit(SplitRecord Own, SplitRecord? Earlier)
         var card = ModelCard.Read(from.Open().Notes, from.Path);
 
         // Weights from another program, and an initial model, have seen none of the sites' rows.
-        bool isTrainedOnTables = run.Study is not null || card is { Schema: { Picture: null }, Round: not 0 };
+        bool isTrainedOnTables = run is StudyOptions || card is { Schema: { Picture: null }, Round: not 0 };
         string? split = isTrainedOnTables ? (card.Split ?? SplitRecord.Unknown).Settings : null;
         return run with { Model = run.Model with { FromSplit = split } };
     }

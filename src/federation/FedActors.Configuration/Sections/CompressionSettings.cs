@@ -47,7 +47,7 @@ internal static class CompressionSettings
             + "measured link. Masked updates have a width of their own. See docs/models/slow-links.md.")
             .OmittedIfUsual()
             .In(When("training in rounds, without privacy.mechanism or other compression settings",
-                o => o is { Study: null, Run.AllowsAutomaticCompression: true }))
+                o => o is TrainingOptions { Run.AllowsAutomaticCompression: true }))
         .With(Update, o => o.Local.Compression, (o, v) => o with { Local = o.Local with { Compression = v } })
         .Set("download", OneOf<DownloadKind>(),
             o => o.Download.Values switch { ValueCode.Int8 => DownloadKind.Int8, ValueCode.Int4 => DownloadKind.Int4, _ => DownloadKind.Whole },

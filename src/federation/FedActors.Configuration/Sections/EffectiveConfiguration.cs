@@ -26,7 +26,7 @@ internal static class EffectiveConfiguration
     private static string Write(FederationOptions options, bool isIdentity)
     {
         System.Text.Json.Nodes.JsonObject json = FederationSettings.Section.Write(options, FederationSettings.Defaults, isIdentity);
-        if (options.MasksByDefault)
+        if (options is StudyOptions { MasksByDefault: true })
         {
             // Write null to leave the setting unset. "none" would be read back as explicitly disabling secure aggregation.
             (json["aggregation"] ??= new System.Text.Json.Nodes.JsonObject())["encryption"] = null;

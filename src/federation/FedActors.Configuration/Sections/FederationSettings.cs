@@ -27,7 +27,7 @@ internal static class FederationSettings
             "The number of retries after which a site abandons the task.")
             .CountsAlways().In(Retries);
 
-    public static FederationOptions Defaults { get; } = new() { Run = RunSettings.Defaults };
+    public static FederationOptions Defaults { get; } = new TrainingOptions { Run = RunSettings.Defaults };
 
     /// <summary>The top-level settings of a configuration file.</summary>
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()

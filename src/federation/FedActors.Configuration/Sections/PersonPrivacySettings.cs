@@ -62,15 +62,15 @@ internal static class PersonPrivacySettings
         .In(TheRun);
 
     /// <summary>Adds the settings to a run's plan, and checks that the plan can honour them.</summary>
-    public static FederationOptions Apply(ConfigSection root, FederationOptions options)
+    public static StudyOptions Apply(ConfigSection root, StudyOptions options)
     {
         if (options.PersonPrivacy is not { } privacy)
         {
             return options;
         }
 
-        StudyPlan plan = options.Study! with { Privacy = privacy with { Seed = options.Seed } };
-        options = options with { Study = plan };
+        StudyPlan plan = options.Plan with { Privacy = privacy with { Seed = options.Seed } };
+        options = options with { Plan = plan };
         try
         {
             // A method that is not installed here is checked by the seed node and the sites.

@@ -12,7 +12,8 @@ internal static class StudyReader
 
     private static readonly string[] Common = [Kind, Reference, Levels];
 
-    public static FederationOptions Read(ConfigSection root, FederationOptions options)
+    /// <summary>Returns null if the file has no analyses.</summary>
+    public static StudyPlan? Read(ConfigSection root, FederationOptions options)
     {
         ConfigSection one = root.Section(One), several = root.Section(Several);
         foreach (string unset in one.Value.Fields.Where(field => field.Value.Value.Kind == HoconKind.Null)
@@ -23,7 +24,7 @@ internal static class StudyReader
 
         if (!AreIn(root))
         {
-            return options;
+            return null;
         }
 
         if (TreeSettings.AreIn(root))
@@ -45,20 +46,19 @@ internal static class StudyReader
         AnalysisSpec[] analyses = named.Length == 0 ? [ReadOne(one, null, options.Methods)]
             : [.. named.Select(each => ReadOne(each.Section, each.Name, options.Methods))];
         ConfigSection[] sections = [one, .. named.Select(each => each.Section)];
-        var plan = new StudyPlan(analyses)
+        return new StudyPlan(analyses)
         {
             Validation = options.Validation,
             References = ByColumn(sections, Reference, (section, path) => section.RequiredString(path), (a, b) => a == b),
             Levels = ByColumn(sections, Levels, ReadLevels, Enumerable.SequenceEqual),
         };
-        return options with { Study = plan };
     }
 
     /// <summary>Checks that every method in the plan is installed in this process.</summary>
     /// <exception cref="HoconException">A method is not installed.</exception>
-    public static void RequireInstalled(ConfigSection root, FederationOptions options)
+    public static void RequireInstalled(ConfigSection root, StudyOptions options)
     {
-        foreach (AnalysisSpec analysis in options.Study?.Analyses ?? [])
+        foreach (AnalysisSpec analysis in options.Plan.Analyses)
         {
             Check(SectionOf(root, analysis.Name), analysis, options.Methods);
         }

@@ -11,8 +11,9 @@ internal static class StudySettings
 {
     public const string One = "analysis", Several = "analyses", Kind = "kind", Reference = "reference", Levels = "levels";
 
+    /// <summary>It only writes and describes, because <see cref="StudyReader"/> reads the plan.</summary>
     public static SettingSection<FederationOptions> Section { get; } =
-        new SettingSection<FederationOptions>().Several(StudyReader.Read, Write, Describe).In(TheRun);
+        new SettingSection<FederationOptions>().Several((_, options) => options, Write, Describe).In(TheRun);
 
     /// <summary>Whether the file describes an analysis run. A file that only lists the default values does not.</summary>
     public static bool AreIn(ConfigSection root) =>
@@ -54,7 +55,7 @@ internal static class StudySettings
     {
         // For boosted trees, the plan is derived from other settings, so it is written only to the run identity, which needs
         // the plan's stopping criteria.
-        if (options.Study is not { } plan || (plan.TrainsModel && !isIdentity))
+        if (options is not StudyOptions { Plan: var plan } || (plan.TrainsModel && !isIdentity))
         {
             return [];
         }

@@ -128,7 +128,7 @@ internal static class TrainingSettings
             + "rows that the sites hold out. Settings that you state stay as they are. See docs/models/automatic-training.md.")
         .OmittedIfUsual()
         .In(TheRun & When("run.mode = rounds and real training",
-            o => o.Study is not null || o is { Run.Versions: null, DrawsUpdates: false }))
+            o => o is StudyOptions or { Run.Versions: null, DrawsUpdates: false }))
         .Set("chosen", Texts, o => o.Chosen,
             "Recorded automatically in the store: the names of the settings that training.automatic chooses.")
         .OmittedIfUsual().CountsNever().In(Stored)

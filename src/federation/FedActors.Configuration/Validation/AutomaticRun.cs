@@ -15,9 +15,9 @@ internal static class AutomaticRun
     private const int RoundsMax = 1000, EpochsMax = 20;
 
     /// <summary>Decides what the run chooses, and gives those settings their starting values.</summary>
-    public static FederationOptions Of(ConfigSection root, FederationOptions options, bool isNode)
+    public static TrainingOptions Complete(ConfigSection root, TrainingOptions options)
     {
-        if (isNode || options is not { IsAutomatic: true, DrawsUpdates: false, Run: { Versions: null, IsEvaluation: false } })
+        if (options is not { IsAutomatic: true, DrawsUpdates: false, Run: { Versions: null, IsEvaluation: false } })
         {
             return options with { IsAutomatic = false, Chosen = [] };
         }
@@ -52,7 +52,7 @@ internal static class AutomaticRun
         return options with { Run = options.Run with { Automatic = may, Local = local } };
     }
 
-    private static IEnumerable<string> ChosenIn(ConfigSection root, FederationOptions options)
+    private static IEnumerable<string> ChosenIn(ConfigSection root, TrainingOptions options)
     {
         bool Unset(params string[] paths) => !paths.Any(root.HasValue);
 
@@ -77,7 +77,7 @@ internal static class AutomaticRun
         return settings.Where(setting => setting.IsChosen).Select(setting => setting.Path);
     }
 
-    private static FederationOptions Started(FederationOptions options)
+    private static TrainingOptions Started(TrainingOptions options)
     {
         T Either<T>(string path, T chosen, T stated) => options.Chooses(path) ? chosen : stated;
 
@@ -107,9 +107,9 @@ internal static class AutomaticRun
         _ => model.IsKnownToSites ? ModelFamily.Own : ModelFamily.Network,
     };
 
-    private static bool IsPrivate(FederationOptions options) => options.Run is not { Privacy: null, Local.ExamplePrivacy: null };
+    private static bool IsPrivate(TrainingOptions options) => options.Run is not { Privacy: null, Local.ExamplePrivacy: null };
 
-    private static string? WhyNotValidated(FederationOptions options)
+    private static string? WhyNotValidated(TrainingOptions options)
     {
         if (IsPrivate(options))
         {

@@ -17,27 +17,16 @@ internal static class ContestRun
         "model.trees.levels",
     ];
 
-    /// <summary>Restores the settings that a contest uses after <see cref="StudyRun"/> has reset the training options.</summary>
     /// <param name="stated">The options as specified in the file.</param>
     /// <exception cref="HoconException">A setting is invalid.</exception>
-    public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
+    public static StudyOptions Create(ConfigSection root, FederationOptions stated)
     {
-        FederationOptions options = study with
+        FederationOptions options = stated with
         {
-            IsAutomatic = true,
-            Model = study.Model with { Kind = ModelKind.Auto, Auto = stated.Model.Auto, TreeLevels = stated.Model.TreeLevels },
+            Model = new() { Kind = ModelKind.Auto, Auto = stated.Model.Auto, TreeLevels = stated.Model.TreeLevels },
             Data = TreeRun.KeepSharedSplit(stated.Data),
         };
-        try
-        {
-            StudyPlan plan = CreatePlan(options);
-            _ = StudyNeeds.Of(plan, options.Methods);
-            return options with { Study = plan };
-        }
-        catch (AnalysisException error)
-        {
-            throw root.Error(TreeRun.PathOf(root, error.Setting), error.Message);
-        }
+        return TreeRun.RequireValid(root, new(options, CreatePlan(options)));
     }
 
     /// <summary>Given a setting that analyses ignore, explains why a contest ignores it too, or returns null.</summary>

@@ -16,18 +16,9 @@ internal static class EvaluationRun
     /// Converts the run into one round of <see cref="EvaluationOnly"/>, so that the run file used to train a model can also be
     /// used to evaluate it.
     /// </summary>
-    /// <param name="isNode">
-    /// Whether the configuration belongs to a node. A node's configuration may include the run file, but the node always
-    /// receives its tasks from the seed nodes.
-    /// </param>
-    public static FederationOptions Of(FederationOptions options, bool isNode)
+    public static TrainingOptions Complete(TrainingOptions options)
     {
         RunOptions run = options.Run with { RoundsMax = 1 };
-        if (isNode)
-        {
-            return options with { Run = run };
-        }
-
         return options with
         {
             TableDefaults = [],

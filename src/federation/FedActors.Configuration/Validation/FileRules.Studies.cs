@@ -3,9 +3,9 @@ namespace FedActors.Configuration.Validation;
 /// <content>The rules for analyses and boosted trees.</content>
 internal sealed partial class FileRules
 {
-    public void AddStudy()
+    /// <param name="plan">The analyses that the file states; null for none.</param>
+    public void AddStudy(StudyForm form, StudyPlan? plan)
     {
-        StudyPlan? plan = options.Study;
         bool isPrivateModel = plan is null && options.PersonPrivacy is not null && Model.Kind != ModelKind.Trees;
         (string work, string needs) = plan switch
         {
@@ -38,7 +38,7 @@ internal sealed partial class FileRules
                 + "sites' own tables.")
             .Refuse("data.csv.files with data.csv.file", root.HasValue("data.csv.files") && Data.Csv.File.Length > 0,
                 "data.csv.file is also set; remove one of the two.");
-        bool scores = ScoreRun.IsAskedBy(options);
+        bool scores = form == StudyForm.Scoring;
         rules.With("Evaluation without training", scores)
             .Refuse("run.rounds = 0 without model.from", Model.From is null,
                 "found 0, which evaluates a model without training it, but model.from is not set. Set it to the model file.")
@@ -58,9 +58,9 @@ internal sealed partial class FileRules
             .Refuse("validation without a predictive model", options.Validation is not null && fitsNothing,
                 "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this section.");
         AddCommon(hasModel: plan is null);
-        AddTrees(!scores && plan is null && Model.Kind == ModelKind.Trees);
-        AddContest(!scores && Model.Kind == ModelKind.Auto && !isPrivateModel);
-        AddPrivateModel(!scores && isPrivateModel);
+        AddTrees(form == StudyForm.Trees);
+        AddContest(form == StudyForm.Contest);
+        AddPrivateModel(form == StudyForm.PrivateModel);
     }
 
     private void AddPrivateModel(bool applies)

@@ -4,22 +4,15 @@ namespace FedActors.Configuration.Validation;
 internal static class PacedRun
 {
     /// <summary>Makes late updates count by default, where the other settings allow it.</summary>
-    public static FederationOptions Of(ConfigSection root, FederationOptions options, bool isNode)
+    public static TrainingOptions Complete(ConfigSection root, TrainingOptions options)
     {
         RunOptions run = options.Run;
         bool carries = run.IsAutoPaced && !root.HasValue("run.late") && CanCarry(options) && !HasSimulatedLimits(root);
-        return options with
-        {
-            Run = run with
-            {
-                Late = carries ? LateUpdatePolicy.Carry : run.Late,
-                CohortSize = isNode ? Math.Max(run.CohortSize, run.UploadsMin) : run.CohortSize,
-            },
-        };
+        return carries ? options with { Run = run with { Late = LateUpdatePolicy.Carry } } : options;
     }
 
     /// <summary>Whether the other settings let automatic pacing count late updates.</summary>
-    public static bool CanCarry(FederationOptions options) =>
+    public static bool CanCarry(TrainingOptions options) =>
         options.Run is { Freedom: not PacingFreedom.Wait, IsEvaluation: false }
         && (options.Run with { Late = LateUpdatePolicy.Carry }).AddRules(new()).Conflicts.All(rule => rule.Setting != "run.late")
         && options.Strategy.Create(options.Run.Local) is var strategy and not RemoteStrategy && strategy.WeightOf(2) > 1;

@@ -23,25 +23,24 @@ internal static class PrivateModelRun
     public static bool Protects(ModelKind kind) =>
         kind is ModelKind.Softmax or ModelKind.Logistic or ModelKind.Linear or ModelKind.Mlp or ModelKind.Auto or ModelKind.Cnn;
 
-    /// <summary>Restores the settings that the model uses after <see cref="StudyRun"/> has reset the training options.</summary>
     /// <param name="stated">The options as specified in the file.</param>
-    public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
+    public static StudyOptions Create(ConfigSection root, FederationOptions stated)
     {
         PersonPrivacy privacy = stated.PersonPrivacy!;
-        ModelOptions model = study.Model with { Kind = stated.Model.Kind };
+        var model = new ModelOptions { Kind = stated.Model.Kind };
         if (model.Kind == ModelKind.Mlp)
         {
             IReadOnlyList<int> hidden = root.HasValue("model.hidden") ? stated.Model.Hidden : [ModelLayers.UnitsDefault];
             model = model with { Hidden = hidden, Activation = stated.Model.Activation };
         }
 
-        FederationOptions options = study with
+        FederationOptions options = stated with
         {
             Model = model,
             Data = stated.Data with { Split = default },
             PersonPrivacy = privacy with { Numbers = privacy.Numbers ?? [] },
         };
-        return options with { Study = CreatePlan(options) };
+        return new(options, CreatePlan(options));
     }
 
     /// <summary>Given a setting that analyses ignore, explains why a private model ignores it too, or returns null.</summary>

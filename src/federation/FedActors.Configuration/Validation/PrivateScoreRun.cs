@@ -29,10 +29,9 @@ internal static class PrivateScoreRun
     };
 
     /// <summary>A private run draws its own test rows, so its plan states their share.</summary>
-    public static FederationOptions Protect(ConfigSection root, FederationOptions run, PersonPrivacy privacy)
+    public static ScoringOptions Protect(ScoringOptions run, PersonPrivacy privacy)
     {
-        AnalysisSpec analysis = run.Study!.Analyses[0].With("test-share", $"{run.Data.TestShare}");
-        return PersonPrivacySettings.Apply(
-            root, run with { PersonPrivacy = privacy, Data = run.Data with { Split = default }, Study = new([analysis]) });
+        AnalysisSpec analysis = run.Plan.Analyses[0].With("test-share", $"{run.Data.TestShare}");
+        return run with { PersonPrivacy = privacy, Data = run.Data with { Split = default }, Plan = new([analysis]) };
     }
 }

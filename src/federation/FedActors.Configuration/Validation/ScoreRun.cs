@@ -17,20 +17,18 @@ internal static class ScoreRun
            select $"{section}.{name}",
     ];
 
-    public static bool IsAskedBy(FederationOptions stated) => stated is { Run.RoundsMax: 0 } or { Study.ScoresModel: true };
-
-    /// <summary>Restores the settings that scoring uses after <see cref="StudyRun"/> has reset the training options.</summary>
     /// <param name="stated">The options as specified in the file.</param>
+    /// <param name="stored">The analyses in the file, which only stored settings need.</param>
     /// <exception cref="HoconException">The model cannot be scored with this run file.</exception>
-    public static FederationOptions Complete(ConfigSection root, FederationOptions stated, FederationOptions study)
+    public static ScoringOptions Create(ConfigSection root, FederationOptions stated, StudyPlan? stored)
     {
         (StartingModel from, DataOptions data) = (stated.Model.From!, stated.Data with { Split = SplitKind.Shared });
         PersonPrivacy? privacy = stated.PersonPrivacy;
         AnalysisSpec analysis;
         if (from.IsStored)
         {
-            analysis = stated.Study is { ScoresModel: true } plan
-                ? plan.Analyses[0]
+            analysis = stored is { ScoresModel: true }
+                ? stored.Analyses[0]
                 : throw root.Error("model.from", "found a digest, but scoring needs the model's columns. Name the model's file.");
         }
         else
@@ -41,18 +39,16 @@ internal static class ScoreRun
             (analysis, data) = (model.PlanScoring(), data with { Request = CreateRequest(root, data, model) });
         }
 
-        FederationOptions options = study with
+        FederationOptions shared = stated with
         {
-            Model = study.Model with { From = from, FromSplit = stated.Model.FromSplit },
-            Data = data,
-            Validation = null,
-            Study = new StudyPlan([analysis]) { SharesHoldOut = true },
+            Model = new() { FromSplit = stated.Model.FromSplit }, Data = data, Validation = null,
         };
-        return privacy is null ? options : PrivateScoreRun.Protect(root, options, privacy);
+        var scoring = new ScoringOptions(shared, new StudyPlan([analysis]) { SharesHoldOut = true }, from);
+        return privacy is null ? scoring : PrivateScoreRun.Protect(scoring, privacy);
     }
 
     /// <exception cref="HoconException">A run file for training in rounds is to score the model of a study.</exception>
-    public static void RequireRounds(ConfigSection root, FederationOptions options)
+    public static void RequireRounds(ConfigSection root, TrainingOptions options)
     {
         if (options is not { Run.RoundsMax: 0, Model.From: { IsStored: false } from }
             || ScoredModel.Read(SavedModel.Open(from.Path)) is not { Fit.Kind: var kind })

@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Validation;
 
-/// <summary>The defaults of an analysis or boosted-tree run, and the settings that have no effect in it.</summary>
+/// <summary>Reads a study's run file, and knows its defaults and the settings that have no effect in it.</summary>
 internal static class StudyRun
 {
     private static readonly string[] TrainingOnly =
@@ -63,90 +63,48 @@ internal static class StudyRun
         };
     }
 
-    /// <summary>Resets the training-only options, so that they affect neither the run nor its identity.</summary>
-    /// <exception cref="HoconException">A setting is not supported for analyses.</exception>
-    public static FederationOptions Of(ConfigSection root, FederationOptions options)
+    /// <summary>Reads a file for which <see cref="IsIn"/> holds.</summary>
+    /// <param name="usual">The defaults.</param>
+    /// <exception cref="HoconException">A setting is invalid, or is not supported for this form of study.</exception>
+    public static StudyOptions Read(ConfigSection root, FederationOptions usual)
     {
-        FederationOptions study = WithoutTraining(root, options);
-        if (ScoreRun.IsAskedBy(options))
-        {
-            return ScoreRun.Complete(root, options, study);
-        }
+        (FederationOptions stated, StudyPlan? analyses) = StatedSettings.Read(root, usual, usual.Strategy.Catalogue.IsOpen);
+        StudyForm form = ChooseForm(stated, analyses);
+        var rules = new SettingRules();
+        var file = new FileRules(rules, root, stated, isNode: false);
+        file.AddStated(isStudy: true);
+        file.AddStudy(form, analyses);
+        FileRules.Require(root, rules);
 
-        if (options is { PersonPrivacy: not null, Study: null, Model.Kind: not ModelKind.Trees })
+        StudyOptions study = form switch
         {
-            return PersonPrivacySettings.Apply(root, PrivateModelRun.Of(root, options, study));
-        }
-
-        if (options.Model.Kind == ModelKind.Auto)
-        {
-            return ContestRun.Of(root, options, study);
-        }
-
-        return PersonPrivacySettings.Apply(root, options.Study is null ? TreeRun.Of(root, options, study) : study);
-    }
-
-    private static FederationOptions WithoutTraining(ConfigSection root, FederationOptions options)
-    {
-        FederationOptions usual = FederationSettings.Defaults;
-        (DataOptions data, CsvOptions csv, RunOptions run) = (options.Data, options.Data.Csv, options.Run);
-        return options with
-        {
-            MasksByDefault = !root.HasValue("aggregation.encryption"),
-            Model = usual.Model,
-            Strategy = usual.Strategy with { Catalogue = options.Strategy.Catalogue },
-            SyntheticTraining = false,
-            IsAutomatic = false,
-            Chosen = [],
-            Partition = options.Partition with { TestShare = 0 },
-            Data = data with
-            {
-                SentDefaults = [],
-                Split = default,
-                Request = data.Request with { Label = null, Regression = null, TestShare = null, TimeColumn = null },
-                Csv = csv with
-                {
-                    TestShare = usual.Data.Csv.TestShare, Table = csv.Table with { Label = null, IsRegression = false },
-                },
-            },
-            Run = run with
-            {
-                RunId = options.Name,
-                Seed = options.Seed,
-                Population = data.Centres,
-                HeartbeatInterval = options.Clients.HeartbeatInterval,
-                Local = usual.Run.Local,
-                RoundsMax = usual.Run.RoundsMax,
-                CohortSize = usual.Run.CohortSize,
-                SelectsAll = run is { SelectsAll: true, MembersExpected: not null } && CanChangeSites(root),
-                Selection = usual.Run.Selection,
-            },
+            StudyForm.Scoring => ScoreRun.Create(root, stated, analyses),
+            StudyForm.Trees => TreeRun.Create(root, stated),
+            StudyForm.Contest => ContestRun.Create(root, stated),
+            StudyForm.PrivateModel => PrivateModelRun.Create(root, stated),
+            _ => CreateAnalyses(stated, analyses!),
         };
+        return RunSplit.NoteEarlier(PersonPrivacySettings.Apply(root, DropRounds(root, study)));
     }
 
-    /// <summary>Rejects analysis runs, for commands that support only training.</summary>
-    /// <exception cref="HoconException">The file describes analyses.</exception>
-    public static void RequireTraining(ConfigSection root, FederationOptions options)
+    /// <summary>Rejects a study, for commands that support only training.</summary>
+    /// <exception cref="HoconException">The file describes a study.</exception>
+    public static TrainingOptions RequireTraining(ConfigSection root, FederationOptions options) => options switch
     {
-        if (options.Study is { TrainsModel: true })
-        {
-            throw root.Error("model.kind",
-                $"found {SettingType.Kebab(options.Model.Kind)}, which this command does not support. "
-                + "Use fedactors run, simulate, sweep or start.");
-        }
-
-        if (options.Study is not null)
-        {
-            throw root.Error(root.HasValue(StudySettings.Several) ? StudySettings.Several : StudySettings.One,
-                "this command is for runs that train a model. Analyses are computed by fedactors run, simulate or start.");
-        }
-    }
+        TrainingOptions training => training,
+        { TrainsModel: true } => throw root.Error("model.kind",
+            $"found {SettingType.Kebab(options.Model.Kind)}, which this command does not support. "
+            + "Use fedactors run, simulate, sweep or start."),
+        _ => throw root.Error(root.HasValue(StudySettings.Several) ? StudySettings.Several : StudySettings.One,
+            "this command is for runs that train a model. Analyses are computed by fedactors run, simulate or start."),
+    };
 
     /// <summary>
     /// Explains why a setting has no effect in an analysis run, or returns null if the setting may have an effect.
     /// </summary>
-    public static string? WhyIgnored(string path, StudyPlan plan, RunOptions run)
+    public static string? WhyIgnored(string path, StudyOptions study)
     {
+        (StudyPlan plan, RunOptions run) = (study.Plan, study.Run);
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
         bool choosesSites =
             (run.MembersExpected is not null && OfExpectation.Any(IsUnder)) || (run.SelectsAll && OfAttendance.Any(IsUnder));
@@ -160,7 +118,7 @@ internal static class StudyRun
             return null;
         }
 
-        if (plan.ScoresModel)
+        if (study is ScoringOptions)
         {
             return ScoreRun.WhyIgnored(path, plan);
         }
@@ -180,5 +138,64 @@ internal static class StudyRun
             : path.EndsWith("label", StringComparison.Ordinal) ? "takes its outcome from the formula."
             : path.EndsWith("missing-values", StringComparison.Ordinal) ? "excludes incomplete rows and counts them."
             : "trains nothing, queries every site in every round, and ends when the analyses have finished.");
+    }
+
+    private static StudyForm ChooseForm(FederationOptions stated, StudyPlan? analyses) => stated switch
+    {
+        _ when stated.Run.RoundsMax == 0 || analyses is { ScoresModel: true } => StudyForm.Scoring,
+        _ when analyses is not null => StudyForm.Analyses,
+        { Model.Kind: ModelKind.Trees } => StudyForm.Trees,
+        { PersonPrivacy: not null } => StudyForm.PrivateModel,
+        { Model.Kind: ModelKind.Auto } => StudyForm.Contest,
+        _ => throw new ArgumentException("The file describes no study.", nameof(stated)),
+    };
+
+    /// <summary>Analyses have no model, no label and no test rows.</summary>
+    private static StudyOptions CreateAnalyses(FederationOptions stated, StudyPlan plan)
+    {
+        DataOptions data = stated.Data;
+        plan = data.Request.Derive is { } derived ? plan with { Intervals = DerivedColumn.IntervalsOf(derived) } : plan;
+        return new StudyOptions(stated, plan)
+        {
+            Model = new(),
+            Data = data with
+            {
+                SentDefaults = [],
+                Split = default,
+                Request = data.Request with { Label = null, Regression = null, TestShare = null, TimeColumn = null },
+                Csv = data.Csv with
+                {
+                    TestShare = FederationSettings.Defaults.Data.Csv.TestShare,
+                    Table = data.Csv.Table with { Label = null, IsRegression = false },
+                },
+            },
+        };
+    }
+
+    /// <summary>Resets what only training in rounds uses, so that it affects neither the study nor its identity.</summary>
+    private static StudyOptions DropRounds(ConfigSection root, StudyOptions study)
+    {
+        (FederationOptions usual, StudyPlan plan, RunOptions run) = (FederationSettings.Defaults, study.Plan, study.Run);
+        return study with
+        {
+            MasksByDefault = !root.HasValue("aggregation.encryption"),
+            Strategy = usual.Strategy with { Catalogue = study.Strategy.Catalogue },
+            SyntheticTraining = false,
+            IsAutomatic = plan is { ChoosesTrees: true } or { Analyses: [{ Kind: StudyPlan.AutoKind }] },
+            Chosen = plan.ChoosesTrees ? [TreeSettings.CountPath] : [],
+            Partition = study.Partition with { TestShare = 0 },
+            Run = run with
+            {
+                RunId = study.Name,
+                Seed = study.Seed,
+                Population = study.Data.Centres,
+                HeartbeatInterval = study.Clients.HeartbeatInterval,
+                Local = usual.Run.Local with { ClassWeights = plan.TrainsTrees ? run.Local.ClassWeights : null },
+                RoundsMax = usual.Run.RoundsMax,
+                CohortSize = usual.Run.CohortSize,
+                SelectsAll = run is { SelectsAll: true, MembersExpected: not null } && CanChangeSites(root),
+                Selection = usual.Run.Selection,
+            },
+        };
     }
 }

@@ -19,31 +19,32 @@ internal static class TreeRun
             .SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
     ];
 
-    /// <summary>Restores the settings that trees use after <see cref="StudyRun"/> has reset the training options.</summary>
     /// <param name="stated">The options as specified in the file.</param>
     /// <exception cref="HoconException">A setting is not supported for trees.</exception>
-    public static FederationOptions Of(ConfigSection root, FederationOptions stated, FederationOptions study)
+    public static StudyOptions Create(ConfigSection root, FederationOptions stated)
     {
         bool choosesCount = stated is { IsAutomatic: true, Run.BestBy: null, PersonPrivacy: null }
             && (stated.Chosen.Contains(TreeSettings.CountPath) || !root.HasValue(TreeSettings.CountPath));
-        FederationOptions options = study with
+        FederationOptions options = stated with
         {
-            IsAutomatic = choosesCount,
-            Chosen = choosesCount ? [TreeSettings.CountPath] : [],
-            Model = study.Model with
+            Model = new()
             {
                 Kind = ModelKind.Trees, Trees = stated.Model.Trees, TreeLevels = stated.Model.TreeLevels,
                 From = stated.Model.From is { } from ? EarlierModels.Identify(from) : null,
                 FromSplit = stated.Model.FromSplit,
             },
             Data = KeepSharedSplit(stated.Data),
-            Run = study.Run with { Local = study.Run.Local with { ClassWeights = stated.Run.Local.ClassWeights } },
         };
-        StudyPlan plan = PlanOf(options);
+        return RequireValid(root, new(options, PlanOf(options, choosesCount)));
+    }
+
+    /// <exception cref="HoconException">The method that fits the model rejects one of its settings.</exception>
+    public static StudyOptions RequireValid(ConfigSection root, StudyOptions study)
+    {
         try
         {
-            _ = StudyNeeds.Of(plan, options.Methods);
-            return options with { Study = plan };
+            _ = StudyNeeds.Of(study.Plan, study.Methods);
+            return study;
         }
         catch (AnalysisException error)
         {
@@ -108,14 +109,14 @@ internal static class TreeRun
         _ => [$"{value}"],
     };
 
-    private static StudyPlan PlanOf(FederationOptions options)
+    private static StudyPlan PlanOf(FederationOptions options, bool choosesCount)
     {
         (DataRequest request, RunOptions run) = (RequestOf(options.Data), options.Run);
         (string Name, IReadOnlyList<string> Values)[] settings =
         [
             .. TreeSettings.ValuesOf(
-                options.IsAutomatic ? options.Model.Trees with { Count = ChosenCountMax } : options.Model.Trees),
-            ("automatic", options.IsAutomatic ? ["true"] : []),
+                choosesCount ? options.Model.Trees with { Count = ChosenCountMax } : options.Model.Trees),
+            ("automatic", choosesCount ? ["true"] : []),
             (Label, One(request.Label)), ("regression", One(request.Regression)), ("test-share", One(request.TestShare)),
             ("best-by", One(run.BestBy?.Name())), ("patience", One(run.Patience > 0 ? run.Patience : null)),
             ("target", One(run.Target)),

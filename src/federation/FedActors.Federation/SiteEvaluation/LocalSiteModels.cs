@@ -9,7 +9,7 @@ internal sealed class LocalSiteModels(FederationOptions options, byte[] global, 
     private readonly SiteModel?[] _built = new SiteModel?[sites.Count];
     private readonly SiteModelBuilder _builder = new()
     {
-        Study = options.Study, IsPretrained = options.Model.From is not null,
+        Study = (options as StudyOptions)?.Plan, IsPretrained = options.Model.From is not null,
         WeighsClasses = options.Run.Local.ClassWeights is not null,
     };
 

@@ -137,13 +137,13 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
             return null;
         }
 
-        if (options.Study is null)
+        if (options is not StudyOptions study)
         {
             return FewerSites.AdviseQuorum(options.Run, left, hasModel: committed > 0);
         }
 
         bool knowsItsSites = options.Run.Sites.Count > 0 || options.Run.SelectsAll || committed > 0;
         IReadOnlyList<string> gone = _end.Wait?.Parties ?? [.. _end.Lost?.Select(site => site.Site) ?? []];
-        return knowsItsSites ? FewerSites.AdviseRestart(gone, left + gone.Count, options, hasAnswers: committed > 0) : null;
+        return knowsItsSites ? FewerSites.AdviseRestart(gone, left + gone.Count, study, hasAnswers: committed > 0) : null;
     }
 }

@@ -35,21 +35,21 @@ internal static class FewerSites
 
     /// <summary>Says how to repeat an analysis without some of its sites; null if too few would be left.</summary>
     /// <param name="hasAnswers">Whether sites may already have answered queries.</param>
-    public static Advice? AdviseRestart(IReadOnlyList<string> absent, int all, FederationOptions? run, bool hasAnswers)
+    public static Advice? AdviseRestart(IReadOnlyList<string> absent, int all, StudyOptions? run, bool hasAnswers)
     {
-        bool isMasked = run?.ForStudyOf(all).Run.Encryption is not null;
+        bool isMasked = run?.IsMaskedWith(all) == true;
         bool losesMasks = isMasked && all - absent.Count < SecAggSetting.CohortMin;
-        if (absent.Count == all || (losesMasks && !run!.MasksByDefault))
+        if (absent.Count == all || (losesMasks && run is not { MasksByDefault: true }))
         {
             return null;
         }
 
-        if (run?.Study?.Privacy is not null)
+        if (run?.Plan.Privacy is not null)
         {
             return $"`fedactors start` can begin a new run with only the others in run.sites";
         }
 
-        bool keepsTrees = hasAnswers && run is { Study.TrainsTrees: true, IsAutomatic: false, Validation: null };
+        bool keepsTrees = hasAnswers && run is { Plan.TrainsTrees: true, IsAutomatic: false, Validation: null };
         string masks = losesMasks ? ", which are too few for secure aggregation" : "";
         string trees = keepsTrees ? ", and keeps the trees grown so far" : "";
         string approval = hasAnswers || isMasked ? $"; {DifferencingRule}" : "";

@@ -71,14 +71,14 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
             return null;
         }
 
-        if (Options.Study is null)
+        if (Options is TrainingOptions)
         {
             return Options.Run.Encryption is null ? null : MaskedShifts.DescribeForTraining(Options.Run);
         }
 
         int sites = Options.Run.Sites is [] ? facts.Record!.SitesAtSubmission : Options.Run.Sites.Count;
         string needs = Options.Run.SelectsAll ? MaskedShifts.ForChangingSites : MaskedShifts.ForQueries;
-        return Options.ForStudyOf(sites).Run.Encryption is null ? null : needs;
+        return Options.IsMaskedWith(sites) ? needs : null;
     }
 
     private Advice? AdviseEndingWait()

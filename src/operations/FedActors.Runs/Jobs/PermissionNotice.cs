@@ -7,7 +7,7 @@ internal static class PermissionNotice
     /// <param name="known">The number of sites, unless the run lists them.</param>
     public static IEnumerable<string> DescribeRun(FederationOptions run, int known)
     {
-        if (run.Study is not { } study)
+        if (run is not StudyOptions study)
         {
             return [];
         }
@@ -15,11 +15,10 @@ internal static class PermissionNotice
         int sites = run.Run.Sites is [] ? Math.Max(known, run.Run.FirstMembers) : run.Run.Sites.Count;
         if (run.PersonPrivacy is not null)
         {
-            return PrivateJob.DescribeNeeds(run, sites);
+            return PrivateJob.DescribeNeeds(study, sites);
         }
 
-        bool isMasked = run.ForStudyOf(sites).Run.Encryption is not null;
-        SitePermissions needed = StudyPolicy.Required(StudyNeeds.Of(study, run.Methods), isMasked);
+        SitePermissions needed = StudyPolicy.Required(StudyNeeds.Of(study.Plan, run.Methods), run.IsMaskedWith(sites));
         return PermissionNames.Of(needed) is [] ? [] :
         [
             $"Each site must have granted {PermissionNames.Explain(needed)}, or it will decline this run. A site "
@@ -30,7 +29,7 @@ internal static class PermissionNotice
     /// <summary>Says whether the seed node sees single updates, if the run has any.</summary>
     public static IEnumerable<string> DescribeVisibility(FederationOptions run)
     {
-        if (run.Study is not null || run.Run.IsEvaluation)
+        if (run is not TrainingOptions { Run.IsEvaluation: false })
         {
             yield break;
         }

@@ -35,13 +35,13 @@ internal static class PrivateJob
     }
 
     /// <summary>Says, before anything is spent, how many people a private run needs and what the sites must have set.</summary>
-    public static IEnumerable<string> DescribeNeeds(FederationOptions run, int sites)
+    public static IEnumerable<string> DescribeNeeds(StudyOptions run, int sites)
     {
         PrivateStudy study = run.PrivateStudy()!;
         string kinds = string.Join(", ", study.Plan.Analyses.Select(analysis => analysis.Kind).Distinct());
         yield return "Each site needs enough budget in node.example-privacy.epsilon-max, this run in node.policy.runs, and "
             + $"{kinds} in node.policy.analyses. If one declines, none is charged.";
-        Study agreed = study.For(new string[Math.Max(1, sites)], run.ForStudyOf(sites).Run.Encryption is not null, colluders: 0);
+        Study agreed = study.For(new string[Math.Max(1, sites)], run.IsMaskedWith(sites), colluders: 0);
         if (study.Plan.TrainsModel && agreed.Privacy!.Colluders < sites - 1)
         {
             yield return "The sites share a model's noise only if each sets node.policy.colluders. Otherwise each adds "

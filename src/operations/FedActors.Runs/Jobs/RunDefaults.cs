@@ -53,7 +53,7 @@ internal static class RunDefaults
             settings.Add("data.split=shared");
         }
 
-        if (tried is { Study: null, Run.AllowsAutomaticCompression: true } && !root.HasValue("compression"))
+        if (tried is TrainingOptions { Run.AllowsAutomaticCompression: true } && !root.HasValue("compression"))
         {
             settings.Add("compression.automatic=true");
         }
@@ -128,7 +128,7 @@ internal static class RunDefaults
     {
         bool isPrivate = run is not { PersonPrivacy: null, Run: { Privacy: null, Local.ExamplePrivacy: null } };
         bool readsTables = run.Data.IsTable || run is { Data.Source: DataSource.Declared, Model.IsBuiltInNetwork: false };
-        return readsTables && !isPrivate && run.Study is null or { TrainsModel: true };
+        return readsTables && !isPrivate && run.TrainsModel;
     }
 
     /// <summary>At the default rate of 0.1, the first steps of these overshoot, and a short run does not recover.</summary>

@@ -9,7 +9,7 @@ internal static class SettingWarnings
     /// <param name="mode">The name of a mode that simulates several runs, and so does not cross-validate.</param>
     public static void ReportValidation(FederationOptions options, string mode, MessageSink messages)
     {
-        if (options is { Validation: not null, Study: null })
+        if (options is TrainingOptions { Validation: not null })
         {
             messages.Warn($"validation.folds has no effect in {mode}. To cross-validate, simulate a single run.");
         }

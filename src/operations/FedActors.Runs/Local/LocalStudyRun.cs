@@ -106,7 +106,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
         StudyResult estimates = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
         var stored = new StoredStudy(estimates, CompleteFacts(CollectFacts(file, outcome.End, bytes), estimates));
-        StudyPlan plan = options.Study;
+        StudyPlan plan = options.Study!;
         bool hasModel = StudyModels.Find(estimates) is not null || FittedModelFile.Models(plan, estimates, run: null) is [_];
         if (hasModel && file.ListRows(estimates.Study) is [_, ..] rows)
         {

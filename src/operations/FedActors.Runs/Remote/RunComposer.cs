@@ -62,10 +62,10 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         ConfigSection root = RemoteRun.Parse(plan.Complete(name, sites));
         FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, cluster.Messages, installed);
         PermissionNotice.DescribeRun(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);
-        if (run.Study is null || run.Run.SelectsAll)
+        if (!run.HasFixedSites)
         {
             // A study waits for offline sites, because only those that have consented could join it later.
-            if (run is { Study: null, Run.SelectsAll: true } && !plan.StatesSiteCount)
+            if (run is TrainingOptions { Run.SelectsAll: true } && !plan.StatesSiteCount)
             {
                 run = run with { Run = run.Run with { MembersExpected = CountFirstSites(run.Run, listed) } };
             }
@@ -85,7 +85,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
     {
         string text =
             $"The run begins with {Figures.Count(run.Run.FirstMembers, "site")}, and each round needs {run.Run.UploadsMin}.";
-        if (run.Study is not null || run.Data is not { Request.Label: null, Source: DataSource.Declared })
+        if (run is not TrainingOptions { Data: { Request.Label: null, Source: DataSource.Declared } })
         {
             return text;
         }

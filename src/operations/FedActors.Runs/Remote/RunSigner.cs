@@ -41,7 +41,7 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
             : $"the project {name} does not list {ProjectSummary.Describe(Member)}";
         if (excess is null)
         {
-            DateTimeOffset expires = run.Study is null ? DateTimeOffset.MaxValue : now + SignedRequest.Lifetime;
+            DateTimeOffset expires = run is TrainingOptions ? DateTimeOffset.MaxValue : now + SignedRequest.Lifetime;
             var request = new SignedRequest(kit.Identity.Federation, project.ToJson(), Member.Name, expires, asked);
             return placed with { Project = name, SignedRequest = request.Sign(kit.Certificate) };
         }
@@ -98,7 +98,7 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
             data = data with { Set = project.DataSet };
         }
 
-        bool usesAllColumns = data.Columns is [] && run.Study is null or { TrainsModel: true, Privacy: null };
+        bool usesAllColumns = data.Columns is [] && run is { TrainsModel: true, PersonPrivacy: null };
         if (usesAllColumns && project.Columns is { } columns)
         {
             IEnumerable<string> features = columns.Concat(data.Derive?.Keys ?? [])
@@ -107,8 +107,12 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         }
 
         run = run with { Data = run.Data with { Request = data } };
-        bool leavesSitesOpen =
-            run is { Study: not null, Run: { Sites: [], MembersMin: 1, UploadsMin: 1, MembersExpected: null } };
+        return run is StudyOptions study ? PlaceStudy(study, project) : run;
+    }
+
+    private static StudyOptions PlaceStudy(StudyOptions run, Project project)
+    {
+        bool leavesSitesOpen = run.Run is { Sites: [], MembersMin: 1, UploadsMin: 1, MembersExpected: null };
         if (leavesSitesOpen && project.Sites is { } sites)
         {
             run = run with { Run = run.Run with { Sites = sites } };

@@ -49,7 +49,7 @@ internal static class RunSubmission
                     case EarlierSeedRefusal.UnknownSetting { Path: "run.members-expected" }
                         when run.Run.MembersExpected is not null:
                         messages.Warn($"the seed node runs an earlier release, so the run needs {run.Run.FirstMembers} sites "
-                            + $"{(run.Study is null ? "to begin" : "in every round")}.");
+                            + $"{(run is TrainingOptions ? "to begin" : "in every round")}.");
                         return Send(
                             RequireSites(run), messages, send, withoutCode is null ? null : () => RequireSites(withoutCode()));
                     case EarlierSeedRefusal.UnknownSetting { Path: var path } when Contains(settings, path):
@@ -85,7 +85,7 @@ internal static class RunSubmission
     private static FederationOptions RequireSites(FederationOptions run)
     {
         RunOptions all = run.Run with { MembersMin = run.Run.FirstMembers, MembersExpected = null };
-        return run with { Run = run.Study is null ? all : all with { SelectsAll = false, ShiftMin = null, UploadsMin = 1 } };
+        return run with { Run = run is TrainingOptions ? all : all with { SelectsAll = false, ShiftMin = null, UploadsMin = 1 } };
     }
 
     private static JsonNode ToJson(FederationOptions run) => JsonNode.Parse(EffectiveConfiguration.Json(run))!;

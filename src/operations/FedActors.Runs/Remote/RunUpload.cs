@@ -30,7 +30,7 @@ internal sealed class RunUpload(ClusterConnection cluster, CancellationToken can
     {
         if (run.Model.From is { Digest: { } first } from)
         {
-            TensorFile model = run.Study is null ? from.Open().Stored : EarlierModels.BlobOf(from, run.Study.ScoresModel);
+            TensorFile model = run is TrainingOptions ? from.Open().Stored : EarlierModels.BlobOf(from, run is ScoringOptions);
             cluster.Ask(client => client.KeepAsync(first, model, cancellation));
         }
 

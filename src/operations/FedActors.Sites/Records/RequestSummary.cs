@@ -18,8 +18,12 @@ internal static class RequestSummary
             ("Asked by", $"{asker} of the federation {request.Federation}"),
             ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set"
                 : $"the data set {request.DataSet}"),
-            .. run.Study is null ? OfTraining(request) : run.Study.Privacy is { } own
-                ? OfPrivate(request, own) : OfStudy(request),
+            .. run.Study switch
+            {
+                null => OfTraining(request),
+                { Privacy: { } privacy } plan => OfPrivate(request, new(request, plan), privacy),
+                var plan => OfStudy(request, new(request, plan)),
+            },
             .. request.CloseTo is not { } close
                 ? Array.Empty<(string, string)>() : [("Close to", $"{string.Join(" and ", close)}. "
                 + $"Comparing the answers can reveal fewer than {request.CellMin} of this site's rows")],
@@ -33,23 +37,24 @@ internal static class RequestSummary
     public static IEnumerable<string> Lines(string heading, string text) =>
         (heading is ProtectionHeading or LeavingHeading ? text.Split(Separator) : [text]).Select(SafeText.Line);
 
-    private static (string Heading, string Text)[] OfStudy(SiteRequest request) =>
+    private static (string Heading, string Text)[] OfStudy(SiteRequest request, StudyRequestSummary study) =>
     [
-        ("Rows", StudyRequestSummary.Rows(request)),
-        ("Columns", StudyRequestSummary.Columns(request)),
-        .. StudyRequestSummary.Analyses(request),
-        (ProtectionHeading, string.Join(Separator, StudyRequestSummary.Protection(request))),
-        (LeavingHeading, string.Join(Separator, StudyRequestSummary.Leaving(request).Append(Threshold(request)
+        ("Rows", study.Rows()),
+        ("Columns", study.Columns()),
+        .. study.Analyses(),
+        (ProtectionHeading, string.Join(Separator, study.Protection())),
+        (LeavingHeading, string.Join(Separator, study.Leaving().Append(Threshold(request)
             + (request.Description is { Study.TrainsTrees: true, Protection.IsMasked: false } && request.CellMin > 1
                 ? ", except in the histograms" : "")))),
     ];
 
-    private static (string Heading, string Text)[] OfPrivate(SiteRequest request, PersonPrivacy privacy) =>
+    private static (string Heading, string Text)[] OfPrivate(
+        SiteRequest request, StudyRequestSummary study, PersonPrivacy privacy) =>
     [
-        ("Rows", $"{StudyRequestSummary.Rows(request)}; at most {Figures.Count(privacy.RowsPerPerson, "row")} of each person"
+        ("Rows", $"{study.Rows()}; at most {Figures.Count(privacy.RowsPerPerson, "row")} of each person"
             + " (without data.csv.group, each row counts as a person)"),
         ("Columns", string.Join(", ", (request.Columns ?? []).DefaultIfEmpty("none"))),
-        .. StudyRequestSummary.Analyses(request),
+        .. study.Analyses(),
         (ProtectionHeading, $"differential privacy for each person at up to {Figures.Count(privacy.SitesPerPerson, "site")}, "
             + $"epsilon {privacy.Epsilon} at delta {privacy.Delta:0.##e0}; "
             + DescribeSharing(request.Description.Protection.IsMasked, request.Colluders ?? privacy.Colluders)

@@ -1,11 +1,10 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>The parts of a <see cref="RequestSummary"/> that differ for a run of analyses.</summary>
-internal static class StudyRequestSummary
+internal sealed class StudyRequestSummary(SiteRequest request, StudyPlan plan)
 {
-    public static IEnumerable<(string Heading, string Text)> Analyses(SiteRequest request)
+    public IEnumerable<(string Heading, string Text)> Analyses()
     {
-        StudyPlan plan = request.Description.Study!;
         foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
         {
             string heading = plan switch
@@ -40,14 +39,14 @@ internal static class StudyRequestSummary
         }
     }
 
-    public static string Rows(SiteRequest request) =>
+    public string Rows() =>
         (request.Description.Data.Where is { } filter ? $"rows where {filter}" : "all rows")
-        + $", excluding rows that lack {(request.Description.Study!.TrainsModel ? "the label" : "a value in a needed column")}"
+        + $", excluding rows that lack {(plan.TrainsModel ? "the label" : "a value in a needed column")}"
         + (request is { Rows: { } rows, Study.CompleteRows: { } complete } ? $" ({complete} of {rows} at present)" : "")
         + (request.Description.Data.TimeColumn is { } time ? $"; the latest rows by {time} are held out" : "")
         + (request.Description.Data.Derive is { } derived ? $"; the run derives {DerivedColumn.Describe(derived)}" : "");
 
-    public static string Columns(SiteRequest request)
+    public string Columns()
     {
         IReadOnlyList<string> required = request.Study?.Required ?? [];
         string[] optional = [.. request.Columns?.Except(required) ?? []];
@@ -58,7 +57,7 @@ internal static class StudyRequestSummary
         }.OfType<string>().DefaultIfEmpty("none"));
     }
 
-    public static IEnumerable<string> Protection(SiteRequest request)
+    public IEnumerable<string> Protection()
     {
         const string Unmasked = "answers are not masked, so the seed node sees this site's own sums";
         const string Fixed = "the same sites answer every query";
@@ -79,20 +78,20 @@ internal static class StudyRequestSummary
         return [masks, sites, "results are exact, without differential privacy"];
     }
 
-    public static IEnumerable<string> Leaving(SiteRequest request)
+    public IEnumerable<string> Leaving()
     {
         yield return "the names and types of these columns, and the names of their categories";
         yield return "for each numeric column, its order of magnitude and whether it holds only 0 and 1";
         yield return "the number of analysed rows at this site, and the number of missing values in each column";
         yield return "counts and sums over the analysed rows in each round"
             + (request.Description.Protection.IsMasked ? ", masked" : "");
-        if (request.Description.Study!.TrainsTrees)
+        if (plan.TrainsTrees)
         {
             yield return "these counts and sums include a histogram of each feature for every tree node, and a histogram bin "
                 + "might describe a single row";
         }
 
-        if (request.Description.Study is { TrainsModel: true, TrainsTrees: false })
+        if (plan is { TrainsModel: true, TrainsTrees: false })
         {
             yield return "for planning the features: the label's sign and share of zeros, the spacing and rough period of dates, "
                 + "each feature's mean, spread and quantiles, and the name of a group column if the run has a time column";
@@ -102,7 +101,7 @@ internal static class StudyRequestSummary
             yield return "with the permission free-text: counts and gradients of hashed words, which can reveal the words";
         }
 
-        if (request.Description.Study.ChoosesTrees)
+        if (plan.ChoosesTrees)
         {
             yield return "the same histograms for up to five trial models without their validation rows, and scores on those "
                 + "rows if node.policy.metrics allows test scores";
@@ -114,7 +113,7 @@ internal static class StudyRequestSummary
                 + "leaves one site out";
         }
 
-        if (request.Description.Study is { Validation: not null } or { HoldsOut: true }
+        if (plan is { Validation: not null } or { HoldsOut: true }
             && request.Allowed.HasFlag(SiteMetrics.TestScores))
         {
             yield return "scores of held-out predictions, including this site's own scores if node.policy.metrics allows them";

@@ -36,12 +36,12 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 
     public static RunDescription Of(FederationOptions options)
     {
-        RunOptions run = options.Run;
+        (RunOptions run, StudyPlan? plan) = (options.Run, (options as StudyOptions)?.Plan);
 
         // The study plan already describes the model. The model kind of boosted trees is not sent, because nodes of earlier
         // releases could not read it.
         var method = new RunMethod(
-            ModelTerms.Of(options.Study is null ? options.Model : new ModelOptions()),
+            ModelTerms.Of(plan is null ? options.Model : new ModelOptions()),
                 run.IsEvaluation ? EvaluationOnly.Terms.Name : options.Strategy.Name, run.RoundsMax,
             run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
         {
@@ -59,9 +59,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             Purpose = options.Description.Length > 0 ? options.Description : null,
             Schema = options.Data.Schema,
             AgreesOnColumns = options.SitesAgreeOnColumns,
-            Study = options.Study,
-            Sites = options.Study is null || run.Sites.Count == 0 ? null : [.. run.Sites.Order(StringComparer.Ordinal)],
-            Validation = options is { Study: null, Validation.Folds: var folds } ? new FoldTerms(folds, options.Seed) : null,
+            Study = plan,
+            Sites = options.RequiredSites is [] ? null : [.. options.RequiredSites.Order(StringComparer.Ordinal)],
+            Validation = plan is null && options.Validation is { Folds: var folds } ? new FoldTerms(folds, options.Seed) : null,
         };
     }
 

@@ -17,7 +17,7 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
     public ExamplePrivacy? ExamplePrivacy { get; init; }
 
     public static RunProtection Of(FederationOptions options) =>
-        Of(options.Run) is var training && options.Study is null ? training
+        Of(options.Run) is var training && options is TrainingOptions ? training
         : new(training.Cohort, training.UploadsMin, training.IsMasked, training.Receipts)
         {
             Masks = training.IsMasked ? MaskPlan.OfFixedCohort(training.UploadsMin) : null,
