@@ -97,7 +97,7 @@ public sealed class ReleasedDigestTests : LibraryTest
     [
         .. sizes.Select((rows, site) => Site.From($"site-{9 - site}", Patient.Draw(site, rows)) with
         {
-            Noise = new SeededSecrets(seed: 1, round: 0, site),
+            Noise = new SeededSecrets(1, 0, 0),
         }),
     ];
 }
