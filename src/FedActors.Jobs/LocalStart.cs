@@ -1,4 +1,3 @@
-using FedActors.Computations.InProcess;
 using Microsoft.Extensions.Logging;
 
 namespace FedActors.Jobs;
@@ -30,7 +29,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
             .. LeaderCues.Select(cue => new NamedCue("the leader", cue)),
         ];
         (string name, RunJob complete) = Compose([.. cues.Select(each => each.Cue)]);
-        Runner runner = IsSimulated ? new SimulationRunner(_messages) : new MemoryRunner(_messages);
+        Runner runner = IsSimulated ? new SimulationRunner(_messages) : new InProcessRunner(output: null, _messages);
         var handle = (LocalRunHandle)runner.Start(complete, cancellation);
         handle.ComparesSites = false;
         return new Run(name, handle, _failure, cues);
@@ -166,7 +165,6 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules)
         {
             Noise = site.Noise,
-            StudyCellMin = job.Definition.Label is null ? 1 : node.Rules.RaisedCellMin,
         };
     }
 
@@ -181,13 +179,16 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         var overrides = new ScenarioOverrides
         {
             Settings = plan.Complete([.. ChooseForSites(plan, nodes), .. standby]),
-            Sites = nodes,
-            ReadSites = RehearsalLoader.Load,
+            Sites = plan.IsStudy && job.Definition.Label is null ? Array.ConvertAll(nodes, RemoveThreshold) : nodes,
+            Rehearse = TrainingRehearsal.CreateTask,
             Installed = installed,
             Cues = cues,
         };
         return new RunJob { File = translated.File, Overrides = overrides };
     }
+
+    /// <summary>An analysis in a program's own process is exact, whatever threshold a site has for models.</summary>
+    private static RehearsedSite RemoveThreshold(RehearsedSite site) => site with { Rules = site.Rules with { CellMin = 1 } };
 
     private IEnumerable<string> ChooseForSites(JobPlan plan, RehearsedSite[] nodes)
     {

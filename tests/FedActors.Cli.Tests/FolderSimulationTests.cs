@@ -33,7 +33,7 @@ public sealed class FolderSimulationTests : IDisposable
 
         Assert.Equal(["north 100", "south 200", "east 150"],
             JsonNode.Parse(run.Output)!["centres"]!["rows"]!.AsArray().Select(site => $"{site!["name"]} {site["examples"]}"));
-        Assert.Contains("does not apply these settings of east: node.policy.approval,", run.Errors);
+        Assert.Contains("does not apply these settings of east: node.policy.approval.", run.Errors);
     }
 
     [Theory]

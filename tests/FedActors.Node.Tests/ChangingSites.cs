@@ -7,7 +7,6 @@ using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
 using FedActors.Core.Policy;
 using FedActors.Core.Queries;
-using FedActors.Node.Exit;
 using FedActors.Security.Masks;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -24,7 +23,7 @@ internal sealed class ChangingSites : IDisposable
 
     private readonly TemporaryDirectory _directory = new();
     private readonly SiteLog _record = new(Stream.Null);
-    private readonly Dictionary<string, (StudyAnswerer Answerer, SiteRules Rules)> _nodes = [];
+    private readonly Dictionary<string, (IQueryAnswerer Answerer, SiteRules Rules)> _nodes = [];
     private StudyOptions _run = ReadRun("first", Trees);
     private Study _study = new([], []);
     private StudySource? _source;
@@ -51,6 +50,10 @@ internal sealed class ChangingSites : IDisposable
     public void Set(string sites, string setting) =>
         Array.ForEach(Split(sites), site => File.AppendAllLines(_directory[$"{site}.conf"], [setting]));
 
+    /// <summary>Leaves the sites with fewer rows than their threshold.</summary>
+    public void Shrink(string sites) => Array.ForEach(Split(sites), site =>
+        File.WriteAllLines(_directory[$"{site}.csv"], [.. File.ReadLines(_directory[$"{site}.csv"]).Take(5)]));
+
     public SiteContext Open(string site) => new(
         NodeProgram.Read(_directory[$"{site}.conf"], []) with { SiteName = site }, "", _record, new(NullLogger.Instance), false);
 
@@ -59,7 +62,7 @@ internal sealed class ChangingSites : IDisposable
     public (string Site, SiteTable Table)[] Describe(string sites, string method = Trees) => [.. Split(sites).Select(site =>
     {
         using SiteRun part = Review(site, method);
-        return (site, StudyDescription.Of(part.Data!.Study!.Table, 5) with { Consent = part.Consent });
+        return (site, TableRelease.Describe(part)!);
     })];
 
     public string? ChooseCore(string sites, string method = Trees) =>
@@ -87,7 +90,7 @@ internal sealed class ChangingSites : IDisposable
     /// <summary>Returns one site's answer to the next query, if it is given the keys of these sites.</summary>
     public long[] Answer(string site, string keys, Func<string, string>? forge = null)
     {
-        (StudyAnswerer answerer, SiteRules rules) = _nodes[site] = _nodes.TryGetValue(site, out var node) ? node : Join(site);
+        (IQueryAnswerer answerer, SiteRules rules) = _nodes[site] = _nodes.TryGetValue(site, out var node) ? node : Join(site);
         string query = System.Text.Encoding.UTF8.GetString(_source!.Ask(_state)!.Body);
         long[] answer = answerer.Answer(System.Text.Encoding.UTF8.GetBytes(forge?.Invoke(query) ?? query), CancellationToken.None);
         return rules.AdmitCohort([.. keys.Select(name => new CertifiedSite(new(name), $"{name}"))]) is { } refusal
@@ -125,17 +128,10 @@ internal sealed class ChangingSites : IDisposable
     private static SiteRun Review(SiteContext site, StudyOptions run) =>
         new RunReview(site, "", NullLogger.Instance).Examine(run.Name, RunDescription.Of(run));
 
-    private (StudyAnswerer, SiteRules) Join(string name)
+    private (IQueryAnswerer, SiteRules) Join(string name)
     {
-        SiteContext site = Open(name);
-        SiteRun part = Review(site, _run);
-        var cohort = new CohortGuard(part, _study.Sites, _study.Core, site.Ledgers.Studies(part.Options), NullLogger.Instance);
-        var guard = new StudyGuard(part, cohort, site.Ledgers, NullLogger.Instance);
-        var answerer = new StudyAnswerer(_run.Plan, _run.Methods, part.Data!.Study!.Table, new StudySite(name)
-        {
-            CellMin = 5, IsMasked = true, Permissions = StudyPolicy.PermissionsOf(part.Rules), Admit = guard.Admit,
-            CountsOverAllSites = guard.CountsOverAllSites, Screen = guard.Screen, Explain = error => $"{error}",
-        });
-        return (answerer, new SiteRules(new SiteSecurity { Queries = cohort.Approve() }));
+        (QuerySite? terms, IQueryAnswerer answerer) = StudyRelease.Join(
+            Review(Open(name), _run), RunBrief.ForStudy(_run.Name, _study), new StudySite(name), NullLogger.Instance, _ => true);
+        return (answerer, new SiteRules(new SiteSecurity { Queries = terms }));
     }
 }

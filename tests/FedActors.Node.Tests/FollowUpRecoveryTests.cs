@@ -1,11 +1,13 @@
 using System.Text;
+using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
-using FedActors.Computations.InProcess;
+using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Queries;
 using FedActors.Core.Vectors;
 using FedActors.Federation.InProcess;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;
 
@@ -33,7 +35,13 @@ public sealed class FollowUpRecoveryTests : IDisposable
     {
         using SiteRun part = _sites.Review(RunDescription.Of(Run));
         StudyTable table = part.Data!.Study!.Table;
-        LocalStudy Open() => new(Run, StudyNeeds.Of(Run.Plan, Run.Methods), [("a", table), ("b", table), ("c", table)]);
+        SiteRun[] sites = [.. Run.Run.Sites.Select(name => OpenSite.ForAuthor(name, Run).JoinStudy(part.Description!, table))];
+        Study study = new StudyAgreement(Run, isMasked: true).Reach(
+            StudyNeeds.Of(Run.Plan, Run.Methods), [.. Run.Run.Sites.Zip(sites.Select(site => TableRelease.Describe(site)!))]);
+        IQueryAnswerer Join(ClientId site) => StudyRelease.Join(
+            sites[site.Value], RunBrief.ForStudy(Run.Name, study), new(study.Sites[site.Value]), NullLogger.Instance, _ => true)
+            .Answerer;
+        Opened Open() => new(Run.QueriesFor(study), Join);
         (string expected, int queries) = Grow(Open, faults: null);
 
         Assert.All(Enumerable.Range(0, 20), seed =>
@@ -44,7 +52,7 @@ public sealed class FollowUpRecoveryTests : IDisposable
         });
     }
 
-    private static (string Result, int Rounds) Grow(Func<LocalStudy> open, Random? faults)
+    private static (string Result, int Rounds) Grow(Func<Opened> open, Random? faults)
     {
         bool OneIn(int count) => faults?.Next(count) == 0;
         var store = new Store();
@@ -95,6 +103,8 @@ public sealed class FollowUpRecoveryTests : IDisposable
         NextModel = closed.NextModel, ServerVectors = closed.ServerVectors, SumDigest = closed.SumDigest,
         Cohort = [], Accepted = [], Stragglers = [], Dropouts = [], Refused = [], Metrics = default!,
     };
+
+    private sealed record Opened(IStudySource Source, Func<ClientId, IQueryAnswerer> AnswererOf);
 
     private sealed class Store : IModelStore
     {

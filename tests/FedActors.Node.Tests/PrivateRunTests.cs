@@ -39,7 +39,7 @@ public sealed class PrivateRunTests : IDisposable
     public void The_whole_run_is_charged_with_its_first_answer_and_the_rest_of_the_budget_is_as_reported()
     {
         StudyOptions run = Run("model.kind = trees, data.label = died");
-        double left = _sites.Review(run).Data!.Private!.Statement.Privacy!.After.Left;
+        double left = _sites.Review(run).Data!.Private!.Statement.Privacy!.After!.Left;
         Assert.Equal(0, Spent);
 
         _sites.Answers(run, FirstQuery(run).ToBytes());

@@ -15,6 +15,7 @@ public sealed class PlainCodeTests
         @"FedActors\.Reports/Views/|Core/Findings/(Finding|LossCheck|Model)"
         + @"|Analyses/(SavedModels/(Fitted|Planned|Inference|AutoModels|Rescoring)|Features|Fitters/(Additive|Contests))/"
         + @"|Analyses/(SavedModels/Blended|SiteModels)/"
+        + @"|/(\w+Release|OpenSite|(Column|Study)Agreement|ColumnScaling|ScoreSum)\.cs"
         + @"|src/(\w+/)?FedActors\.(Runs|Jobs|Prediction|Torch\.Jobs)/"
         + @"|/(RunProgress|RunSnapshot|SiteStates|StoredResult|DisclosedScores|UnscoredRun|RunStatusText|SeedStatusText)\.cs");
 

@@ -28,7 +28,7 @@ public static class ProjectArrows
         ["Runs"] =
         [
             "Network", "Storage", "Data", "Learning", "Analyses", "Hocon", "Configuration",
-            "Reports", "Federation", "Computations", "Simulation", "Sites", "Export",
+            "Reports", "Federation", "Computations", "Simulation", "Sites", "Daemon", "Export",
         ],
         ["Storage"] = ["Core"],
         ["Network"] = ["Core"],

@@ -3,11 +3,12 @@ using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Analyses.Studies;
-using FedActors.Computations.InProcess;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Data.Sources;
+using FedActors.Runs.Rehearsal;
+using FedActors.Sites.Terms;
 
 namespace FedActors.Bench.Quality;
 
@@ -30,7 +31,7 @@ internal static class TestRows
         StudyOptions options = FederationReader.ReadLocalStudy(ConfigurationLoader.Load(runFile, []));
         AnalysisNeeds needs = StudyNeeds.Of(options.Plan, options.Methods);
         LocalTables tables = LocalTables.Read(options, needs, count: null, directory: null);
-        Study study = new LocalStudy(options, needs, tables.Sites).Study;
+        Study study = new StudyRehearsal(options, needs, StudyMember.FromTables(options, RunDescription.Of(options), tables)).Study;
         return [.. tables.Sites.SelectMany(site =>
         {
             var trees = new TreeOptions(study.Label!, isRegression) { TestShare = site.Table.TestShare };

@@ -12,6 +12,9 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <summary>Each selected row's line number and its person's draw. A draw below the test share makes a test row.</summary>
     public IReadOnlyList<(long Line, double Draw)> Draws { get; init; } = [];
 
+    /// <summary>The names of all columns that the site offers, declared or not; empty for images.</summary>
+    public IReadOnlyList<string> Offered { get; init; } = [];
+
     /// <summary>How well the rows fit the declarations. This must not leave the site.</summary>
     public string Note { get; init; } = "";
 
@@ -100,13 +103,14 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         {
             Lines = [.. people.Values.Select(person => person.Line)], Note = string.Join("; ", notes.OfType<string>()),
             HasDoubts = unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal), Draws = draws,
+            Offered = [.. table.Profile.Columns.Select(column => column.Name).Except(table.Options.Ignored)],
         };
     }
 
     /// <summary>Returns the people whose first row is on one of these lines.</summary>
     public PrivateTable Only(IReadOnlySet<long> lines) => new([.. People.Where((_, i) => lines.Contains(Lines[i]))])
     {
-        Draws = [.. Draws.Where(row => lines.Contains(row.Line))],
+        Draws = [.. Draws.Where(row => lines.Contains(row.Line))], Offered = Offered,
     };
 
     /// <summary>

@@ -87,6 +87,6 @@ internal static class StudyCheck
             warnings.Add($"the run file does not state how many sites take part, so this check assumes {sites}");
         }
 
-        return RunDescription.Of((run with { Run = run.Run with { CohortSize = sites, UploadsMin = sites } }).ForStudyOf(sites));
+        return RunDescription.OfStudy(run, sites);
     }
 }

@@ -8,6 +8,7 @@ internal static class RunCommand
     public static Command Build()
     {
         Argument<string> file = Options.ConfigurationFile("FILE.conf");
+        file.Description += " Or a folder from fedactors init, to rehearse its run with its sites and their data.";
         Option<string?> output = Options.Text("--out", "DIR", "The directory for the round records and models. Default: "
             + "runs/NAME, where NAME is the run's name.");
         Option<string?> store = Options.Text("--store", "STORE", "Keep the round records in this store (sqlite:DIRECTORY) "
@@ -22,13 +23,15 @@ internal static class RunCommand
         var changes = new ChangeOptions("Override the random seed.");
         return new DocumentedCommand("run", "Train a model or compute analyses in real time, with all sites in one process.",
             "fedactors run hocon/scenarios/quickstart.conf --report runs/quickstart-report",
-            "fedactors run hocon/scenarios/quickstart.conf --out runs/quickstart --resume")
+            "fedactors run hocon/scenarios/quickstart.conf --out runs/quickstart --resume",
+            "fedactors run study")
         {
             file, output, store, resume, progress, changes.Chosen, Options.Json, Options.Report, Options.Contributions,
             Options.TensorBoard, siteModels,
         }.Does(parsed =>
         {
-            var job = new RunJob { File = ConfigurationFile.Require(parsed.GetValue(file)!), Overrides = changes.Of(parsed) };
+            (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed));
+            var job = new RunJob { File = path, Overrides = overrides };
             return Execute(parsed, job, parsed.GetValue(siteModels), new InProcessOptions
             {
                 OutputDirectory = parsed.GetValue(output),
@@ -69,27 +72,33 @@ internal static class RunCommand
     {
         Options = training.Options,
         IsVirtualTime = false,
-        RepeatCommand = _ => Repeat(job, options, training.Directory, []),
-        HowToGoOn = _ => $"to resume: {Repeat(job, options, training.Directory, ["--resume"])}",
+        RepeatCommand = _ => Repeat(job, options, training.Directory!, []),
+        HowToGoOn = _ => $"to resume: {Repeat(job, options, training.Directory!, ["--resume"])}",
         NextSteps = summary => [.. ListNextSteps(job, training, summary)],
     };
 
     private static IEnumerable<string> ListNextSteps(RunJob job, InProcessTraining training, RunSummary summary)
     {
+        RunDirectory directory = training.Directory!;
         if (summary.CommittedRounds > 0)
         {
-            yield return $"{CommandText.Of("model", "show", training.ModelPath)}   list the model's tensors";
+            yield return $"{CommandText.Of("model", "show", directory.ModelPath)}   list the model's tensors";
             if (training.Task.Card.Schema is not null)
             {
                 yield return $"{FormatPredict(job, training)}   predict each row of a table";
             }
 
-            string verify = CommandText.Of("verify", "--store", $"{training.Directory.Store}");
+            string verify = CommandText.Of("verify", "--store", $"{directory.Store}");
             yield return $"{verify}   check the run's rounds, models and privacy charges";
         }
 
         IEnumerable<string> seeded = CommandText.Changes(job.Overrides with { Seed = summary.Seed });
-        yield return $"{CommandText.Of(["simulate", job.File!, .. seeded])}   the same configuration in virtual time";
+        yield return $"{CommandText.Of(["simulate", NameSource(job), .. seeded])}   the same configuration in virtual time";
+        if (job.Overrides.Folder is { } folder)
+        {
+            yield return $"{CommandText.Of("up", folder)}   the folder's run on real processes";
+            yield break;
+        }
 
         IEnumerable<string> ofData = CommandText.Changes(job.Overrides with { Rounds = null, Threads = null });
         yield return $"{CommandText.Of(["partition", job.File!, .. ofData])}   how the data are partitioned";
@@ -100,13 +109,13 @@ internal static class RunCommand
         DataOptions data = training.Options.Data;
         string table = data.Source switch
         {
-            DataSource.Sql => "FILE",
+            DataSource.Sql or DataSource.Declared => "FILE",
             DataSource.Pictures => ImageLoader.DirectoryOf(data, job.Overrides.DataDirectory),
             _ => data.Csv.PathIn(job.Overrides.DataDirectory),
         };
         bool needsCode = training.Task.Processes is not null && !training.Options.Model.IsBuiltInNetwork;
         string[] code = needsCode ? ["--config", job.File!] : [];
-        return CommandText.Of(["predict", "--model", training.ModelPath, "--data", table, .. code]);
+        return CommandText.Of(["predict", "--model", training.ModelPath!, "--data", table, .. code]);
     }
 
     private static string Repeat(RunJob job, InProcessOptions options, RunDirectory directory, string[] more)
@@ -114,6 +123,8 @@ internal static class RunCommand
         string[] store = options.Store is { } shared ? ["--store", shared] : [];
         string[] contributions = options.MeasuresContributions ? ["--contributions"] : [];
         IEnumerable<string> changes = CommandText.Changes(job.Overrides);
-        return CommandText.Of(["run", job.File!, "--out", directory.Path, .. store, .. changes, .. contributions, .. more]);
+        return CommandText.Of(["run", NameSource(job), "--out", directory.Path, .. store, .. changes, .. contributions, .. more]);
     }
+
+    private static string NameSource(RunJob job) => job.Overrides.Folder ?? job.File!;
 }

@@ -12,8 +12,8 @@ internal static class SimulateCommand
         Option<bool> drill = Options.Flag(
             "--drill", "Make one site slow, let one join late, and kill another and the leader. For trees, --model auto and "
                 + "private models.");
-        Option<string?> output =
-            Options.Text("--out", "DIR", "With --live: where logs, model and measured scenario go. Default: runs/NAME-live.");
+        Option<string?> output = Options.Text("--out", "DIR", "Save the model or result in this new or empty directory. With "
+            + "--live: where logs, model and measured scenario go, by default runs/NAME-live.");
         Argument<string> file = Options.ConfigurationFile("SCENARIO.conf");
         file.Description += " Or a folder from fedactors init, to simulate its run with its sites and their data.";
         var changes = new ChangeOptions(
@@ -22,6 +22,7 @@ internal static class SimulateCommand
         return new DocumentedCommand("simulate", "Simulate a run in virtual time, reproducibly from one random seed.",
             "fedactors simulate hocon/scenarios/stragglers.conf",
             "fedactors simulate hocon/scenarios/quickstart.conf --seed 7 --rounds 50 --report runs/quickstart-report",
+            "fedactors simulate study --out rehearsed",
             "fedactors simulate study --set fleet.file=fleet.csv",
             "fedactors simulate study --drill --live",
             "fedactors simulate hocon/scenarios/fleet.conf --live",
@@ -32,7 +33,8 @@ internal static class SimulateCommand
             PageCommand.NoBrowser,
         }.Does(parsed =>
         {
-            (string path, ScenarioOverrides overrides) = Open(parsed.GetValue(file)!, changes.Of(parsed), parsed.GetValue(live));
+            (string path, ScenarioOverrides overrides) =
+                FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed), parsed.GetValue(live));
             string repeat = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
             if (parsed.GetValue(drill))
             {
@@ -45,20 +47,25 @@ internal static class SimulateCommand
                 return playLive(parsed, path, overrides, parsed.GetValue(output));
             }
 
-            if (parsed.GetValue(output) is not null || parsed.GetValue(PageCommand.NoBrowser))
+            if (parsed.GetValue(PageCommand.NoBrowser))
             {
-                throw new UsageException("--out and --no-browser apply only with --live. For a report, use --report DIR.");
+                throw new UsageException("--no-browser applies only with --live. For a report, use --report DIR.");
             }
 
-            return Execute(parsed, path, overrides, repeat);
+            return Execute(parsed, path, overrides, repeat, parsed.GetValue(output));
         });
     }
 
-    private static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides, string repeat)
+    private static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides, string repeat, string? output)
     {
-        if (SimulateSeveral(parsed, path, overrides, repeat) is { } code)
+        if (SimulateSeveral(parsed, path, overrides, repeat, output) is { } code)
         {
             return code;
+        }
+
+        if (output is not null)
+        {
+            RequireUnused(output);
         }
 
         var terminal = new Terminal(parsed.WantsJson);
@@ -66,17 +73,18 @@ internal static class SimulateCommand
         using LocalRunHandle run = runner.Start(new RunJob { File = path, Overrides = overrides });
         if (run is SimulatedStudy study)
         {
-            return new StudySession(parsed).Execute(study, repeat);
+            return new StudySession(parsed).Execute(study, repeat, output);
         }
 
-        return new TrainingSession(parsed, terminal).Execute(
+        return new TrainingSession(parsed, terminal) { ModelDirectory = output }.Execute(
             (LocalTrainingRun)run,
-            backend => Describe((SimulatedTraining)backend, path, overrides, runner.MeasuresContributions));
+            backend => Describe((SimulatedTraining)backend, path, overrides, runner.MeasuresContributions, output));
     }
 
     /// <summary>Simulates a comparison of runs, or concurrent runs.</summary>
     /// <returns>The exit code, or null if the file describes a single run.</returns>
-    private static int? SimulateSeveral(ParseResult parsed, string path, ScenarioOverrides overrides, string repeat)
+    private static int? SimulateSeveral(
+        ParseResult parsed, string path, ScenarioOverrides overrides, string repeat, string? output)
     {
         ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
         if (StudyRun.IsIn(root))
@@ -84,7 +92,13 @@ internal static class SimulateCommand
             return null;
         }
 
-        if (ScenarioTable.Find(path, overrides) is { } table)
+        ScenarioTable? table = ScenarioTable.Find(path, overrides);
+        if (output is not null && (table is not null || SimulationRunner.HasConcurrentRuns(root)))
+        {
+            throw new UsageException($"--out saves the model of one run, but {path} describes several. Remove --out.");
+        }
+
+        if (table is not null)
         {
             if (parsed.GetValue(Options.TensorBoard) is { } directory)
             {
@@ -100,21 +114,20 @@ internal static class SimulateCommand
             : null;
     }
 
-    /// <summary>Returns the run file that the argument names, and adds the sites if it names a folder.</summary>
-    private static (string Path, ScenarioOverrides Overrides) Open(string argument, ScenarioOverrides overrides, bool isLive)
+    /// <summary>A simulated model must not replace a real one.</summary>
+    private static void RequireUnused(string output)
     {
-        if (!FolderRehearsal.IsFolder(argument))
+        OutputPlace.RequireDirectory("--out", output);
+        if (Directory.Exists(output) && Directory.EnumerateFileSystemEntries(output).Any())
         {
-            return (ConfigurationFile.Require(argument), overrides);
+            throw new UsageException($"--out is {output}, which is not empty. Specify a new or empty directory.");
         }
-
-        var federation = new LocalFederation(argument);
-        return (ConfigurationFile.Require(federation.RunFile), new FolderRehearsal(federation).AddSites(overrides, isLive));
     }
 
     private static TrainingJob Describe(
-        SimulatedTraining training, string path, ScenarioOverrides overrides, bool wantsContributions)
+        SimulatedTraining training, string path, ScenarioOverrides overrides, bool wantsContributions, string? output)
     {
+        bool suggestsSaving = overrides.Folder is not null && output is null;
         string[] asked = wantsContributions ? ["--contributions"] : [];
         string Repeat(ulong? seed, params string[] more) => CommandText.Of(
         [
@@ -136,6 +149,8 @@ internal static class SimulateCommand
                 $"{Repeat(summary.Seed)}   repeat the run, with identical results",
                 $"{Repeat(summary.Seed, "--report", $"runs/{training.Options.Name}-report")}   repeat the run and write a "
                 + "report with charts",
+                .. suggestsSaving ? [$"{Repeat(summary.Seed, "--out", $"runs/{training.Options.Name}-simulated")}   repeat the run and "
+                    + "save its model"] : Array.Empty<string>(),
                 // "fedactors run" does not support regions. Regions are either simulated or deployed as separate clusters.
                 .. training.HasRegions ? Array.Empty<string>() : [$"{CommandText.Of(inRealTime)}   {what} in real time"],
             ],

@@ -1,20 +1,36 @@
-using FedActors.Computations.InProcess;
 using FedActors.Hocon.Values;
 
 namespace FedActors.Cli.Processes;
 
-/// <summary>Reads the sites of a folder from <c>init</c>, so that <c>simulate</c> can stand in for their nodes.</summary>
+/// <summary>Reads the sites of a folder from <c>init</c>, so that <c>run</c> and <c>simulate</c> can stand in for their nodes.</summary>
 internal sealed class FolderRehearsal(LocalFederation federation)
 {
-    // The settings of a node that the simulation applies, or that only connect its process.
+    // The settings of a node that every rehearsal applies, or that only connect its process.
     private static readonly string[] Applied =
-        ["data", "model", "trainer", "seed", "node.data-sets", "node.centre", "node.kit", "node.seeds", "node.state"];
+    [
+        "data", "model", "trainer", "seed", "node.data-sets", "node.centre", "node.kit", "node.seeds", "node.state",
+        "node.policy.cell-min", "node.policy.cell-min-scope", "node.policy.permissions",
+    ];
 
-    public static bool IsFolder(string path) => File.Exists(new LocalFederation(path).SeedFile);
+    // Sites that read their own data also review the run, which applies their policy apart from these settings.
+    private static readonly string[] BeyondReview =
+    [
+        "node.policy.approval", "node.policy.require-project", "node.policy.rounds-per-day", "node.policy.models",
+        "node.policy.dimensions",
+    ];
 
-    /// <summary>Adds the sites that take part in the folder's run, and says which of their settings are not applied.</summary>
+    /// <summary>Returns the run file that a command's argument names, and adds the sites if it names a folder.</summary>
     /// <param name="isLive">Whether real nodes will run, which apply all of their settings.</param>
-    public ScenarioOverrides AddSites(ScenarioOverrides overrides, bool isLive = false)
+    public static (string Path, ScenarioOverrides Overrides) Open(string argument, ScenarioOverrides overrides, bool isLive = false)
+    {
+        var federation = new LocalFederation(argument);
+        return File.Exists(federation.SeedFile)
+            ? (ConfigurationFile.Require(federation.RunFile), new FolderRehearsal(federation).AddSites(overrides, isLive))
+            : (ConfigurationFile.Require(argument), overrides);
+    }
+
+    /// <summary>Adds the sites that take part in the folder's run, and says what a rehearsal of it cannot show.</summary>
+    private ScenarioOverrides AddSites(ScenarioOverrides overrides, bool isLive)
     {
         if (overrides.Settings.Any(setting => setting.Split('=')[0].Trim() == "data.centres"))
         {
@@ -30,13 +46,27 @@ internal sealed class FolderRehearsal(LocalFederation federation)
         (string Name, ConfigSection Root)[] nodes =
             [.. ListSites(run).Select(name => (name, ConfigurationLoader.Load(federation.NodeFileOf(name), [])))];
         RehearsedSite[] sites = [.. nodes.Select(node => ReadSite(node.Name, node.Root, run))];
+        if (!isLive)
+        {
+            Terminal.Errors.Note(SiteKits.Limits);
+        }
+
         ErrorLine.Warn(
             from node in nodes
-            let settings = ListUnapplied(node.Root.Value, "").Order(StringComparer.Ordinal).ToArray()
+            let settings = ListUnapplied(node.Root.Value, "").Where(setting => !IsReviewed(setting, run))
+                .Order(StringComparer.Ordinal).ToArray()
             where settings.Length > 0 && !isLive
             group (node.Name, Settings: settings) by string.Join(' ', settings) into alike
             select new Finding.SettingsNotSimulated([.. alike.Select(site => site.Name)], alike.First().Settings).Describe());
-        return overrides with { Folder = federation.Root, Sites = sites, ReadSites = RehearsalLoader.Load };
+        return overrides with { Folder = federation.Root, Sites = sites, Rehearse = TrainingRehearsal.CreateTask };
+    }
+
+    /// <summary>A study pays for itself when it is reviewed, but training pays for each task.</summary>
+    private static bool IsReviewed(string setting, FederationOptions run)
+    {
+        bool IsIn(string section) => setting.StartsWith($"{section}.", StringComparison.Ordinal);
+        bool isOfReview = IsIn("node.policy") || (IsIn("node.example-privacy") && run.Study is not null);
+        return run.Data.Source == DataSource.Declared && isOfReview && !BeyondReview.Contains(setting);
     }
 
     /// <summary>Returns the sites in the order in which <c>init</c> has numbered them, and then those added since.</summary>
@@ -56,7 +86,8 @@ internal sealed class FolderRehearsal(LocalFederation federation)
     private RehearsedSite ReadSite(string name, ConfigSection root, FederationOptions run)
     {
         string? set = run.Data.Request.Set;
-        NodeOptions? node = NodeReader.Read(root).WithDataSet(set);
+        NodeOptions kit = NodeReader.Read(root);
+        NodeOptions? node = kit.WithDataSet(set);
         bool hasOwnData = node?.Federation.Data is { IsTable: true } or { Source: DataSource.Pictures };
         if (node is null || (run.Data.Source == DataSource.Declared && !hasOwnData))
         {
@@ -64,11 +95,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
                 + (set is null ? "its data section." : $"node.data-sets.{set}."));
         }
 
-        // A study with fixed sites can count its threshold over all of them, which takes the checks of a real node.
-        return new RehearsedSite(name, node.Federation, node.Rules)
-        {
-            StudyCellMin = run.Run.SelectsAll ? node.Rules.CellMin : 1,
-        };
+        return new RehearsedSite(name, node.Federation, node.Rules) { Kit = kit };
     }
 
     private IEnumerable<string> ListUnapplied(HoconObject section, string prefix) => section.Fields.SelectMany(entry =>

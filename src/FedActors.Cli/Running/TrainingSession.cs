@@ -4,6 +4,9 @@ namespace FedActors.Cli.Running;
 /// <param name="terminal">Prints the run's messages.</param>
 internal sealed class TrainingSession(ParseResult parsed, Terminal terminal) : Session(parsed)
 {
+    /// <summary>Where to save the model of a run that stores none itself; null not to save it.</summary>
+    public string? ModelDirectory { get; init; }
+
     /// <param name="describe">Returns what to say about the run, once it is loaded.</param>
     /// <returns>The exit code.</returns>
     public int Execute(LocalTrainingRun run, Func<TrainingBackend, TrainingJob> describe) => Interruptible(stop =>
@@ -16,6 +19,7 @@ internal sealed class TrainingSession(ParseResult parsed, Terminal terminal) : S
         int Last() => log.Rows.Count == 0 ? job.CommittedBefore : log.Rows[^1].Round;
         stop.SayGoodbye = () => screen.SayAfterAll($"stopped; {Committed(Last(), job)}\n{job.HowToGoOn(Last())}");
         RunSummary summary = Follow(screen, job, log, () => run.Wait(cancellation: stop.Token).Summary);
+        job = job with { ModelPath = SaveModel(run, summary, stop.IsRequested) ?? job.ModelPath };
         string? page = WriteReport(job, log, summary, backend, out string? trouble);
         int code = Finish(screen, job, log, summary, page, stop.IsRequested);
         if (trouble is not null)
@@ -26,6 +30,20 @@ internal sealed class TrainingSession(ParseResult parsed, Terminal terminal) : S
 
         return code;
     });
+
+    /// <returns>The model's path, or null if none was saved.</returns>
+    private string? SaveModel(LocalTrainingRun run, RunSummary summary, bool isInterrupted)
+    {
+        if (ModelDirectory is null || summary.CommittedRounds == 0 || isInterrupted)
+        {
+            return null;
+        }
+
+        Directory.CreateDirectory(ModelDirectory);
+        string path = Path.Combine(ModelDirectory, SavedModel.FileName);
+        run.SaveModel(path);
+        return path;
+    }
 
     // Writes the report. A failure is returned instead of thrown, so that the run's result is still printed.
     private string? WriteReport(TrainingJob job, RunLog log, RunSummary summary, TrainingBackend backend, out string? trouble)

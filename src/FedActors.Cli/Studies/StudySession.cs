@@ -20,29 +20,15 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
         return WriteFiles(() =>
         {
             StudyFacts facts = study.Facts with { Command = command };
-            IReadOnlyList<string>? missingWords = result.Options.Data.Csv.Table.MissingWords;
-            foreach (string path in StudyFiles.Write(run.Directory.Path, study.Result, facts, ReportDirectory, missingWords))
-            {
-                Say($"wrote {path}");
-            }
-
-            if (ForecastOptions.SuggestCommand(study.Result, run.Directory.ModelPath) is { } forecast)
-            {
-                Say($"forecast from a table of past rows: {forecast}");
-            }
-            else if (result.Options.Study!.TrainsModel)
-            {
-                string predict = CommandText.Of("predict", "--model", run.Directory.ModelPath, "--data", "FILE");
-                Say($"predict each row of a table: {predict}");
-            }
-
+            Save(result, study with { Facts = facts }, run.Directory.Path);
             Say($"check the run's {facts.Rounds} rounds: {CommandText.Of("verify", "--store", $"{run.Directory.Store}")}");
         });
     });
 
     /// <param name="command">The command that repeats the simulation.</param>
+    /// <param name="output">The directory for the result and its models; null not to save them.</param>
     /// <returns>The exit code.</returns>
-    public int Execute(SimulatedStudy run, string command) => Follow(run, (result, isInterrupted) =>
+    public int Execute(SimulatedStudy run, string command, string? output) => Follow(run, (result, isInterrupted) =>
     {
         SimulatedOutcome simulated = run.Simulated;
         JsonObject summary = Summarise(result).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
@@ -55,12 +41,18 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
         Print(result, study, summary);
         int code = WriteFiles(() =>
         {
-            string report = ReportDirectory is null
-                ? $"{command} --report DIR   writes a report"
-                : $"report   {StudyReport.Write(ReportDirectory, study.Result, study.Facts with { Command = command })}";
             Say($"{result.CommittedRounds} rounds in {simulated.Elapsed.TotalSeconds:0.##} simulated seconds; the sites sent "
                 + $"{simulated.UploadedBytes:N0} bytes and received {simulated.DownloadedBytes:N0} bytes");
-            Say(report);
+            StudyFacts facts = study.Facts with { Command = command };
+            if (output is not null)
+            {
+                Save(result, study with { Facts = facts }, output);
+                return;
+            }
+
+            Say(ReportDirectory is null
+                ? $"{command} --report DIR   writes a report; --out DIR also saves the result and its model"
+                : $"report   {StudyReport.Write(ReportDirectory, study.Result, facts)}");
         });
         if (result.Outcome == RunOutcome.Expired)
         {
@@ -102,6 +94,25 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
         {
             ErrorLine.Print($"the result above is complete, but its files could not be written: {error.Message}");
             return ExitCode.Failed;
+        }
+    }
+
+    private void Save(LocalStudyResult result, StoredStudy study, string directory)
+    {
+        IReadOnlyList<string>? missingWords = result.Options.Data.Csv.Table.MissingWords;
+        foreach (string path in StudyFiles.Write(directory, study.Result, study.Facts, ReportDirectory, missingWords))
+        {
+            Say($"wrote {path}");
+        }
+
+        string model = Path.Combine(directory, SavedModel.FileName);
+        if (ForecastOptions.SuggestCommand(study.Result, model) is { } forecast)
+        {
+            Say($"forecast from a table of past rows: {forecast}");
+        }
+        else if (result.Options.Study!.TrainsModel)
+        {
+            Say($"predict each row of a table: {CommandText.Of("predict", "--model", model, "--data", "FILE")}");
         }
     }
 

@@ -13,7 +13,7 @@ internal partial record Finding
             + "to the number of sites in that column.";
     }
 
-    /// <summary>Settings of the sites' nodes that a simulation of their folder does not apply.</summary>
+    /// <summary>Settings of the sites' nodes that a rehearsal of their folder does not apply.</summary>
     public sealed record SettingsNotSimulated(IReadOnlyList<string> Sites, IReadOnlyList<string> Settings) : Finding
     {
         public override string Describe() =>

@@ -27,6 +27,7 @@ internal sealed record QuerySite(bool IsMasked, Sha256Digest Subject)
     public IReadOnlyList<string>? Peers { get; init; }
 
     /// <summary>Returns the terms of a site in the aggregator's own process, whose certificate has only a number.</summary>
-    public static QuerySite Approve(QueryOptions queries, Sha256Digest subject) =>
-        new(queries.IsMasked, subject) { Core = queries.Core?.Select(site => $"{site}").ToArray() };
+    /// <param name="own">The site's own terms; null if it accepts any sum.</param>
+    public static QuerySite Approve(QueryOptions queries, Sha256Digest subject, QuerySite? own = null) =>
+        (own ?? new(queries.IsMasked, subject)) with { Core = queries.Core?.Select(site => $"{site}").ToArray() };
 }

@@ -137,16 +137,10 @@ internal sealed class SiteExit(
         }
 
         _describedRun = part.Run;
-        SiteTable? table = DescriptionOf(part, withSums);
+        SiteTable? table = TableRelease.Describe(part, withSums);
         if (table is not null && levels is not null)
         {
             table = StudyWords.Withhold(table, levels);
-        }
-
-        if (table is not null && part.Description is { Study: null } run)
-        {
-            int least = Math.Max(part.Rules.Policy?.CohortMin ?? 1, part.NeedsApproval ? run.Protection.UploadsMin : 1);
-            table = table with { SitesMin = least > 1 ? least : null };
         }
 
         if (table is null && part is { IsAccepted: true, Description.Validation: not null })
@@ -182,83 +176,23 @@ internal sealed class SiteExit(
         return SendAsync(offer, AgreementJson.Default.WordOffer, cancellation, known);
     }
 
-    /// <summary>Returns the table description that the site may disclose before a run, or null if it may disclose none.</summary>
-    private static SiteTable? DescriptionOf(SiteRun part, bool withSums)
-    {
-        DataSetRules rules = part.Rules;
-        if (part.Data?.Private is { } own)
-        {
-            return own.Statement;
-        }
-
-        if (part.Data?.Study is { } study)
-        {
-            return StudyDescription.Of(study.Table, rules.CellMin) with
-            {
-                Consent = part.Consent,
-                WithholdsNewWords = part.Consent is not null && !rules.Permissions.HasFlag(SitePermissions.NewCategories),
-            };
-        }
-
-        if (!rules.Metrics.Allows(SiteMetrics.Columns) || rules.ExampleBudget is not null
-            || part.Description is { AgreesOnColumns: false })
-        {
-            return null;
-        }
-
-        string[] Lacking(Table table) =>
-            [.. part.Description?.Data.Ignored.Where(name => !DataRequest.Names(table.Options.Unused, name)) ?? []];
-        return part.Data is { Pictures: { } pictures } data ? SiteTable.Of(pictures, data.PicturesByClass, rules.CellMin)
-            : part.Data?.Rows?.Table is not { } table ? null
-            : SiteTable.Of(part.Data.Rows, rules.CellMin) with
-            {
-                GivesSums = withSums && GivesSums(part), Lacks = Lacking(table) is [_, ..] lacking ? lacking : null,
-            };
-    }
-
-    public static bool GivesSums(SiteRun part) => part.Data?.Rows?.Table.Profile.Rows >= part.Rules.RowsMin
-        && part.Description is not { AgreesOnColumns: false } && part.Rules.ExampleBudget is null
-        && part.Rules.Policy?.PrivacyRequired is null or PrivacyUnit.None
-        && part.Rules.Metrics.Allows(SiteMetrics.Columns | SiteMetrics.ColumnSums);
-
-    /// <summary>Prepares the site's contribution to the column statistics.</summary>
-    public static (NodeTask Task, SumRelease Release) ColumnSums(SiteRun part, SchemaDraft draft, RowHistory history)
+    /// <summary>Prepares the site's contribution to the column statistics, and its entry in the log.</summary>
+    public static (NodeTask Task, SumRelease Release) ColumnSums(SiteRun part, SchemaDraft draft)
     {
         bool isMasked = part.Description?.Protection.IsMasked == true;
-        var layout = new ColumnLayout(draft);
-        (SiteRows rows, int cellMin) = (part.Data!.Rows!, part.Rules.RowsMin);
-        Table table = rows.Table.By(draft.Schema, isReadNext: false);
-
-        // A site that would be unable to train with this schema must not influence the column scaling of the other sites.
-        table.RequireFits(draft.Schema);
-        TableProfile profile = table.ProfileBy(draft.Schema);
-        var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile), cellMin, isMasked);
         var release = new SumRelease("column-sums", "counts, means and standard deviations of the columns", isMasked);
-        AddingTrainer trainer = SumsRun.PartOf(layout, sums, values => release.Values = values);
+        AddingTrainer trainer = TableRelease.SumColumns(part, draft, values => release.Values = values);
         return (new NodeTask(trainer, trainer.Shape), release);
     }
 
-    /// <summary>
-    /// Returns the scores if they may enter the masked sum. In an unmasked run, the seed node can subtract the other sites'
-    /// reports from the total, so small counts enter it only if the site applies its threshold over all sites.
-    /// </summary>
-    public static SiteScores? Summable(SiteRun part, SiteScores? scores) =>
-        part is { Description.Protection.IsMasked: false, Rules.CellMinScope: ThresholdScope.Site }
-        && scores?.Counts is { } counts && !ReferenceEquals(ScoreDisclosure.Limit(counts, part.Rules.RowsMin), counts)
-            ? null : scores;
-
-    /// <summary>Prepares the site's contribution to the masked sum of a run's test scores.</summary>
+    /// <summary>Prepares the site's contribution to the masked sum of a run's test scores, and its entry in the log.</summary>
     public static (NodeTask Task, SumRelease Release) TestScores(SiteRun part, SiteScores scores, bool hasPowers)
     {
         ScoreCounts? counts = scores.Counts;
-
-        // In an unmasked run, the other sites' accuracies are known, so a site's step would not be anonymous.
-        bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && counts?.Examples >= part.Rules.RowsMin
-            && part.Description is not { Protection.IsMasked: false };
         string summary = counts is null ? "the metrics that the script computed for the model on the test data"
             : "counts of the model's predictions on the test rows";
         var release = new SumRelease(ScoresKind, summary, needsMasks: true) { Values = counts is null ? null : Readable(counts) };
-        AddingTrainer trainer = ScoresRun.PartOf(scores, tellsStep, hasPowers);
+        AddingTrainer trainer = ScoreRelease.Contribute(part, scores, hasPowers);
         return (new NodeTask(trainer, trainer.Shape), release);
     }
 
@@ -271,30 +205,20 @@ internal sealed class SiteExit(
         bool hasScores = scores is not null && part is { IsAccepted: true }
             && Record(Release(part, "message", "reported to the seed node that the site has test scores for the masked sum"
                 + (part.Description is { Protection.IsMasked: false } ? ", and whether its test rows reach the threshold" : "")));
-        JudgedModel report = !hasScores ? new JudgedModel(0, 0)
-            : new JudgedModel(scores!.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0)
-        {
-            CellMin = part!.TotalRowsMin, HasMetrics = scores.Metrics is not null,
-                HasEnoughRows =
-                    part.Description is { Protection.IsMasked: false } ? scores.Counts?.Examples >= part.Rules.RowsMin : null,
-                HasFourthPowers = scores.Counts?.FourthPowers is not null,
-        };
-        return SendAsync(hasScores ? AddChecks(report, part!, scores!) : report, AgreementJson.Default.JudgedModel, cancellation);
+        JudgedModel report = hasScores ? AddChecks(ScoreRelease.Announce(part!, scores!), part!) : new JudgedModel(0, 0);
+        return SendAsync(report, AgreementJson.Default.JudgedModel, cancellation);
     }
 
-    /// <summary>Adds the signs of a reversed label and of other units, as far as the policy allows.</summary>
-    private JudgedModel AddChecks(JudgedModel report, SiteRun part, SiteScores scores)
+    /// <summary>Logs the sign of a reversed label, and adds the signs of other units as far as the policy allows.</summary>
+    private JudgedModel AddChecks(JudgedModel report, SiteRun part)
     {
-        ModelMetrics? own = scores.Counts is { Classes: 2 } counts ? ModelMetrics.Of(counts) : null;
-        bool isReversed = StudyPolicy.PermissionsOf(part.Rules).HasFlag(SitePermissions.FiguresBySite)
-            && own?.RarestClassExamples >= part.Rules.RowsMin
-            && LabelCheck.IsReversed(LabelCheck.MeasureSkill(own), part.Description?.Sites?.Count ?? 0)
+        bool isReversed = report.IsReversed
             && Record(Release(part, "message", "reported to the seed node that the model is worse than guessing at this site"));
         report = report with { IsReversed = isReversed };
 
         // A run that only scores a model agrees on no columns, so the seed node keeps no description.
         bool isKnown = _describedRun == part.Run && part.Description is not { Method.IsEvaluation: true };
-        if (isKnown || part.Data?.Rows is null || DescriptionOf(part, withSums: false) is not { } table)
+        if (isKnown || part.Data?.Rows is null || TableRelease.Describe(part, withSums: false) is not { } table)
         {
             return report;
         }
@@ -315,7 +239,7 @@ internal sealed class SiteExit(
     public async Task ReportAsync(
         SiteRun part, MetricsPolicy metrics, CentreReport found, IReadOnlyList<Uri> known, CancellationToken cancellation)
     {
-        CentreReport told = metrics.Release(ScoreDisclosure.Limit(found, metrics.CellMin), SystemRandomness.Instance);
+        CentreReport told = ScoreRelease.Report(found, metrics, SystemRandomness.Instance);
         JsonNode fields = JsonSerializer.SerializeToNode(told with { Scores = null }, AdminJson.Default.CentreReport)!;
         var values = new JsonObject(fields.AsObject().Where(field => field is { Value: not null, Key: not "isEmpty" })
             .Select(field => KeyValuePair.Create(field.Key, (JsonNode?)field.Value!.DeepClone())));

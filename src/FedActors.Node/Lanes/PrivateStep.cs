@@ -14,7 +14,7 @@ internal static class PrivateStep
     public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, bool hasServed)
     {
         (RunDescription description, PrivatePart own) = (part.Description!, part.Data!.Private!);
-        if ((ValidateSites(brief, description, own) ?? part.ValidatePeers(brief.Sites!)) is { } problem)
+        if ((own.ValidateSites(brief, description) ?? part.ValidatePeers(brief.Sites!)) is { } problem)
         {
             part.Setback = new(DeclineCause.Policy, problem, problem);
             return null;
@@ -36,12 +36,11 @@ internal static class PrivateStep
         };
         void NoteAnswer(IReadOnlyList<NoisyLayout> parts, long[] answer) =>
             release.Values = parts is [{ Length: 1 } one] ? new JsonObject { ["sum"] = answer[0] * one.Norm / one.Steps } : null;
-        (QuerySite terms, IQueryAnswerer answerer) = own.Join(brief.Sites!, SystemRandomness.Instance, NoteAnswer, brief.Core);
-        terms = terms with { ReviewCohort = part.ValidatePeers };
-        part.HasCore = terms.Core is not null;
+        (QuerySite? terms, IQueryAnswerer answerer) =
+            StudyRelease.JoinPrivately(part, brief, SystemRandomness.Instance, node.Log, NoteAnswer);
         var run = new HostedRun(brief.Run)
         {
-            Sum = release, HasServed = hasServed, Queries = (terms, new QuietAnswerer(answerer, node.Log)),
+            Sum = release, HasServed = hasServed, Queries = (terms!, answerer),
             HasManyRounds = isLong,
         };
         node.Log.Event(own.Table.HasDoubts ? LogLevel.Warning : LogLevel.Information, "computing",
@@ -52,13 +51,6 @@ internal static class PrivateStep
         return NodeHost.RunOnce(node with { Options = part.Options with { Rules = rules } }, null, new SingleRunGate(part), run)
             .Exit;
     }
-
-    private static string? ValidateSites(RunBrief brief, RunDescription description, PrivatePart own) => brief switch
-    {
-        { Region: null, Core: { } core } => own.ValidateCore(core),
-        { Region: null } when description.Admits(brief.Sites!) => null,
-        _ => "a private run needs the sites of its description, without regions",
-    };
 
     private static ReservationRefusal? Reserve(NodeContext node, RunBrief brief, PrivatePart own)
     {

@@ -148,7 +148,7 @@ internal sealed class RunFollower(
             // Every other step would disclose something without noise.
             case not RunStage.Compute when part.Data?.Private is not null:
                 break;
-            case RunStage.Sum when SiteExit.GivesSums(part) && _withoutSums != part:
+            case RunStage.Sum when TableRelease.GivesSums(part) && _withoutSums != part:
                 Sum(brief, part);
                 if (_withoutSums == part)
                 {
@@ -180,11 +180,7 @@ internal sealed class RunFollower(
 
     private RunBrief? Describe(RunBrief brief, SiteRun part, int known = -1)
     {
-        if (part.Data?.Rows?.Table is { Options: { IsRegression: false } said } table)
-        {
-            SchemaFit.RequireClasses(table.Profile, SchemaFit.Require(table.Profile, said.Label!), said);
-        }
-
+        TableRelease.RequireClasses(part);
         if (!part.HasOwnData && part.Data?.Private is null && !part.Rules.Metrics.Allows(SiteMetrics.Columns))
         {
             _log.Event(LogLevel.Warning, "columns", "node.policy.metrics does not allow disclosing column names, so this node "
@@ -244,8 +240,7 @@ internal sealed class RunFollower(
     /// <summary>Contributes to the column statistics until the seed node moves on to another step.</summary>
     private void Sum(RunBrief brief, SiteRun part)
     {
-        var draft = new SchemaDraft(LocalSchema.Of(brief.Schema!, part), brief.RowsUnit);
-        (NodeTask task, SumRelease release) = SiteExit.ColumnSums(part, draft, node.Site.Ledgers.Rows(part.Options));
+        (NodeTask task, SumRelease release) = SiteExit.ColumnSums(part, new SchemaDraft(brief.Schema!, brief.RowsUnit));
         _end = While(brief, over => NodeHost.RunOnce(
             node with { Options = ForSums(part, SumsRun.Kind, brief) }, task, new SingleRunGate(part),
             new HostedRun(brief.Run) { Sum = release, Over = Task.WhenAny(over, release.Declined) }).Exit);
@@ -340,7 +335,7 @@ internal sealed class RunFollower(
         using CodeStep? brought = part.Code is null ? null : new CodeStep(node, brief, part);
         (_end, SiteScores? scores) = brought?.Run(own, run)
             ?? NodeHost.RunOnce(node with { Options = own }, node.TaskFor(own), new SingleRunGate(part), run);
-        (_evaluated, _hasServed) = ((part, SiteExit.Summable(part, scores)), true);
+        (_evaluated, _hasServed) = ((part, ScoreRelease.KeepSummable(part, scores)), true);
     }
 
     /// <summary>

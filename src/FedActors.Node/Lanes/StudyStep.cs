@@ -9,15 +9,9 @@ internal static class StudyStep
     {
         NodeOptions options = part.Options;
         DataSetRules rules = options.Rules;
-        var cohort = new CohortGuard(part, brief.Sites!, brief.Core, node.Site.Ledgers.Studies(options), node.Log)
-        {
-            Region = brief.Region, Record = text => node.Exit.Record(node.Exit.Release(part, "message", text)),
-        };
-        QuerySite approved = cohort.Approve();
-        part.HasCore = approved.Core is not null;
-        var guard = new StudyGuard(part, cohort, node.Site.Ledgers, node.Log);
-        var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", approved.IsMasked);
-        bool trainsTrees = part.Description!.Study!.TrainsModel;
+        bool isMasked = part.Description!.Protection.IsMasked;
+        var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", isMasked);
+        bool trainsTrees = part.Description.Study!.TrainsModel;
         bool compares = part.Description.Study.ComparesOnTestRows();
         DeferredComparison? comparison = null;
         void Defer(DeferredComparison compare)
@@ -31,33 +25,30 @@ internal static class StudyStep
 
         var site = new StudySite(brief.Region?.Name ?? node.Kit.Identity.Name)
         {
-            CellMin = rules.CellMin, IsMasked = approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
             Keep = result => node.Site.Keep(part.Run, result, node.Log), Defer = compares ? Defer : null,
             Threads = new PoolRangeRunner(options.Federation.ThreadCount),
-            AllowsTrees = StudyPolicy.AllowsTrees(rules), Admit = guard.Admit, Screen = guard.Screen,
-            CountsOverAllSites = guard.CountsOverAllSites,
-            Explain = error => QuietAnswerer.Withhold(error, node.Log),
             Answered = (layout, answer) =>
             {
                 release.IsHistogram = trainsTrees && layout.HasHistograms;
                 release.Values = release.IsHistogram ? null : AnswerText.Of(layout, answer);
             },
         };
-        var answerer = new StudyAnswerer(part.Description.Study, options.Federation.Methods, part.Data!.Study!.Table, site);
+        (QuerySite? approved, IQueryAnswerer answerer) =
+            StudyRelease.Join(part, brief, site, node.Log, text => node.Exit.Record(node.Exit.Release(part, "message", text)));
         var run = new HostedRun(brief.Run)
         {
-            Sum = release, HasServed = hasServed, Queries = (approved, new QuietAnswerer(answerer, node.Log)),
+            Sum = release, HasServed = hasServed, Queries = (approved!, answerer),
             HasManyRounds = trainsTrees, IsExactStudy = true,
         };
         NodeOptions own = options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
-        foreach (string note in part.Data.StudyNotes)
+        foreach (string note in part.Data!.StudyNotes)
         {
             node.Log.Event(LogLevel.Information, "data", note);
         }
 
         node.Log.Event(LogLevel.Information, "computing",
-            $"run {part.Run}: {Figures.Count(part.Data.Study.Table.Rows, "local row")}; results are summed "
-            + $"{(site.IsMasked ? "with" : "without")} secure aggregation across "
+            $"run {part.Run}: {Figures.Count(part.Data.Study!.Table.Rows, "local row")}; results are summed "
+            + $"{(isMasked ? "with" : "without")} secure aggregation across "
             + $"{SafeText.Line(string.Join(", ", brief.Sites!))}", ("run", part.Run));
         using IDisposable batching = node.Site.Ledgers.Memory(options).SaveInBatches(brief.Run);
         HostExit? exit = NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;

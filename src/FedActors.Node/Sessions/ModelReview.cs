@@ -113,9 +113,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
             }
 
             CentreReport found = models.Judge(run, round, digest, model, last.Task, _stopping.Token);
-            Scores = !isExported ? null : SiteScores.Of(
-                link.Metrics.Allows(SiteMetrics.TestScores) ? found.Scores?.Open() : null,
-                ScoreDisclosure.Limit(found, link.Metrics.CellMin).Metrics?.Where(link.Metrics.Allows).OrNull());
+            Scores = isExported ? ScoreRelease.Offer(found, link.Metrics) : null;
             LogResult(run, found);
             await link.ReportAsync(asked, found, _stopping.Token);
         }

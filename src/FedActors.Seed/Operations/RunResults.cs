@@ -60,7 +60,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
     public JsonDocument? Schema(string run)
     {
         if (runs.Find(run) is not { } known
-            || StoredColumns.SchemaOf(known, SiteChecks.Load(runs.Store, run).HasGroups) is not { Model: not null } begun)
+            || StoredColumns.SchemaOf(known, StoredChecks.Load(runs.Store, run).HasGroups) is not { Model: not null } begun)
         {
             return null;
         }

@@ -96,7 +96,7 @@ internal sealed class StoredResult
 
     private ModelEvidence AddFinalEvidence(ModelEvidence evidence, DisclosedScores scores, CentresSummary sites)
     {
-        SiteChecks checks = SiteChecks.Load(Store, _run);
+        SiteChecks checks = StoredChecks.Load(Store, _run);
         return evidence with
         {
             ReadRounds = (first, count) => _runs.Journal().Read(_run, first, count).Select(round => round.Metrics),
@@ -108,8 +108,8 @@ internal sealed class StoredResult
             Classes = Classes,
             OnData =
             [
-                .. _runs.ListAbsences(_run), .. checks.FindOtherUnits(_card.Schema),
-                .. checks.OnTables ?? [], .. RunSplit.ForRounds(_options, checks.HasGroups).FindSeenRows(),
+                .. _runs.ListAbsences(_run), .. checks.ListFindings(_card.Schema),
+                .. RunSplit.ForRounds(_options, checks.HasGroups).FindSeenRows(),
             ],
             NameSite = site => sites.Rows.FirstOrDefault(row => row.Centre == site)?.Name ?? $"site {site}",
         };

@@ -11,11 +11,5 @@ internal sealed record AgreedColumns(Schema? Schema, bool IsUnscaled = false)
     /// <summary>The sites that contribute column sums for the draft schema.</summary>
     public IReadOnlyList<ReportedTable> Giving { get; init; } = [];
 
-    /// <summary>
-    /// Returns the draft schema's columns without scaling. The orders of magnitude in the draft are used only to encode the
-    /// sums.
-    /// </summary>
-    public static AgreedColumns Unscaled(SchemaDraft draft) => new(
-        draft.Schema with { Columns = [.. draft.Schema.Columns.Select(column => column with { Mean = 0, Deviation = 1 })] },
-        IsUnscaled: true);
+    public static AgreedColumns Unscaled(SchemaDraft draft) => new(ColumnScaling.RemoveScales(draft), IsUnscaled: true);
 }

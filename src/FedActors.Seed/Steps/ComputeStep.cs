@@ -37,11 +37,7 @@ internal sealed class ComputeStep(StudyOptions options) : IRunStep
             {
                 FollowedUp = lines.Observe, Asking = own => PlanStart(run, own),
             });
-            run.Brief(new RunBrief(run.Name, RunStage.Compute)
-            {
-                Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders,
-                HasGroups = study.Privacy?.HasGroups, Recipe = study.Edition.Recipe, Core = study.Core,
-            });
+            run.Brief(RunBrief.ForStudy(run.Name, study));
             RunEnd end = await host.Result.WaitAsync(cancellation);
             string done = StoredEnds.DescribeEnd(options.Plan);
             return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;

@@ -20,19 +20,19 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         {
             Use(run, TableTraining.AsBegun(run.Options, known));
             Schema? stored = StoredColumns.SchemaOf(known).Schema;
-            run.Columns = new AgreedColumns(stored,
-                stored?.Columns.Any(column => column is { FillNumber: null, FillCategory: null }) == true);
+            run.Columns = new AgreedColumns(stored, ColumnScaling.LacksScales(stored));
             return;
         }
 
         run.CloseSessions(TableRegistry.ColumnsFirst);
-        (IReadOnlyList<ReportedTable> sites, SchemaDraft? draft) = await GatherAsync(run, cancellation);
+        (IReadOnlyList<ReportedTable> sites, ColumnAgreement? agreement) = await GatherAsync(run, cancellation);
+        SchemaDraft? draft = agreement?.Draft;
         if (draft is null ? !sites.Any(site => site.HasTable) : draft.Schema.Picture is not null)
         {
             Use(run, TableTraining.WithoutTables(run.Options));
         }
 
-        run.Columns = draft is null ? ByPosition(run, sites) : ColumnsOf(run, sites, draft);
+        run.Columns = agreement is null ? ByPosition(run, sites) : ColumnsOf(run, sites, agreement);
         Conclude(run, draft is null ? null : InputShape.Of(draft.Schema));
     }
 
@@ -68,7 +68,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     }
 
     /// <summary>Waits until enough sites are present and their tables are compatible.</summary>
-    private async Task<(IReadOnlyList<ReportedTable> Sites, SchemaDraft? Draft)> GatherAsync(RunScope run,
+    private async Task<(IReadOnlyList<ReportedTable> Sites, ColumnAgreement? Agreement)> GatherAsync(RunScope run,
         CancellationToken cancellation)
     {
         (TableRegistry tables, TimeProvider time) = (run.Lane.Tables, TimeProvider.System);
@@ -111,9 +111,9 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             {
                 run.Wait(new RunNotice.SitesPrepare(sites.Count), need);
             }
-            else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out SchemaDraft? draft))
+            else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out ColumnAgreement? agreement))
             {
-                return (sites, draft);
+                return (sites, agreement);
             }
 
             await heard.WaitAsync(quiet > TimeSpan.Zero ? quiet : PollInterval, cancellation);
@@ -126,16 +126,14 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         && present.Count >= run.Progress.SmallestShift && present.Count >= Steering.MaskedMin(run.Options.Run)
         && !present.Any(site => site.Table?.SitesMin > present.Count);
 
-    /// <param name="draft">The merged draft schema, or null if no site has described a table.</param>
-    private bool TryMerge(RunScope run, IReadOnlyList<ReportedTable> sites, out SchemaDraft? draft)
+    /// <param name="agreement">Null if no site has described a table.</param>
+    private bool TryMerge(RunScope run, IReadOnlyList<ReportedTable> sites, out ColumnAgreement? agreement)
     {
         try
         {
             (string, SiteTable)[] described =
                 [.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))];
-            draft = described.Length == 0 ? null : new SchemaMerge(described, run.Options.Data.Schema).Run();
-            draft = draft is null ? null : draft with { Schema = SchemaOrder.Arrange(draft.Schema, run.Options) };
-            ModelFit.Require(run.Options, draft?.Schema);
+            agreement = described is [] ? null : ColumnAgreement.Reach(run.Options, described);
             return true;
         }
         catch (AgreementException error)
@@ -154,7 +152,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
                 run.Brief(new RunBrief(run.Name, RunStage.Wait) { Detail = _conflict, IsRefused = true });
             }
 
-            draft = null;
+            agreement = null;
             return false;
         }
     }
@@ -163,39 +161,35 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     {
         string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
         run.Log.Event(silent.Length > 0 ? LogLevel.Warning : LogLevel.Information, "columns", silent.Length > 0
-            ? $"{string.Join(", ", silent)}: the site's policy does not allow disclosing column names, so columns are matched "
-                + "by position (see data.declared) and a wrong column order cannot be detected. Each site scales its columns "
-                + "using only its own rows. Add \"columns\" and \"column-sums\" to node.policy.metrics, or set data.schema in "
-                + "the run file"
+            ? ColumnAgreement.ExplainPositions(silent)
             : "no site has a table; inputs are matched by position (see data.declared)");
         return new AgreedColumns(null);
     }
 
-    private static AgreedColumns ColumnsOf(RunScope run, IReadOnlyList<ReportedTable> sites, SchemaDraft draft)
+    private static AgreedColumns ColumnsOf(RunScope run, IReadOnlyList<ReportedTable> sites, ColumnAgreement agreement)
     {
-        LogDraft(run, sites, draft);
+        SchemaDraft draft = agreement.Draft;
+        SeriesWarnings.Save(run.Store, run.Name, agreement.SeriesWarning);
+        StoredChecks.Save(run.Store, run.Name, agreement.Checks);
+        LogAgreement(run, sites, agreement);
         if (draft.Schema.Picture is not null)
         {
             return new AgreedColumns(draft.Schema);
         }
 
         ReportedTable[] giving = [.. (run.FirstShift ?? sites).Where(site => site.Table is { GivesSums: true })];
-        if (giving.Length >= Math.Max(1, Steering.MaskedMin(run.Options.Run)))
+        if (ColumnScaling.ValidateCount(run.Options.Run, giving.Length) is not { } warning)
         {
             return AgreedColumns.Unscaled(draft) with { Draft = draft, Giving = giving };
         }
 
-        string cause = giving.Length == 0 ? "no site discloses column sums"
-            : "too few sites disclose column sums for secure aggregation";
-        run.Log.Event(LogLevel.Warning, "columns",
-            $"{cause}: each site scales numeric columns using only its own rows, which makes the model worse if the sites' data "
-            + "differs. To disclose column sums, a site needs \"column-sums\" in node.policy.metrics and at least "
-            + "node.policy.cell-min rows. Alternatively, set data.schema to a schema with means and standard deviations.");
+        run.Log.Event(LogLevel.Warning, "columns", warning);
         return AgreedColumns.Unscaled(draft);
     }
 
-    private static void LogDraft(RunScope run, IReadOnlyList<ReportedTable> sites, SchemaDraft draft)
+    private static void LogAgreement(RunScope run, IReadOnlyList<ReportedTable> sites, ColumnAgreement agreement)
     {
+        SchemaDraft draft = agreement.Draft;
         (Schema schema, IReadOnlyList<string> classes) = (draft.Schema, draft.Schema.Label.Classes);
         string inputs = schema.Picture is { } picture ? $"images of {picture}"
             : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)";
@@ -206,23 +200,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         run.Log.Event(LogLevel.Information, "columns",
             $"{(described == 1 ? "1 site has" : $"{described} sites agree on")} {inputs} and {answer}",
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
-        IEnumerable<string> unknown = run.Options.Data.RequestForSites.Ignored
-            .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))
-            .Select(name => $"the run ignores \"{name}\", but no site has such a column. If the name is misspelt, the intended "
-                + "column is still used as a feature");
-        string? series = SiteTable.SeriesWarning(sites.Select(site => site.Table));
-        SeriesWarnings.Save(run.Store, run.Name, series);
-        SiteChecks checks = SiteChecks.Collect(sites) with { OnTables = draft.Findings };
-        if (run.Options.Data is { Split: SplitKind.Shared, TimeColumn: null })
-        {
-            var split =
-                new SplitAgreement([.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))]);
-            checks = checks with { OnTables = [.. draft.Findings, .. split.CheckRounds()] };
-        }
 
-        checks.Save(run.Store, run.Name);
-        IEnumerable<string> units = checks.FindOtherUnits(schema).Select(finding => finding.Describe());
-        foreach (string note in draft.Notes.Concat(unknown).Concat(units).Append(series).OfType<string>())
+        // The draft's notes include its findings.
+        IEnumerable<string> findings = agreement.Checks.ListFindings(schema).Except(draft.Findings).Select(each => each.Describe());
+        foreach (string note in draft.Notes.Concat(findings).Append(agreement.SeriesWarning).OfType<string>())
         {
             run.Log.Event(LogLevel.Warning, "columns", note);
         }

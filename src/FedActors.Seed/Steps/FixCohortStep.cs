@@ -41,7 +41,7 @@ internal sealed class FixCohortStep : IRunStep
         }
 
         run.Cohort = cohort;
-        run.Term.WhileLeading(() => run.Lane.Tables.Describe(FixedCohort.DescriptionOf(run.Options, cohort.Promised)));
+        run.Term.WhileLeading(() => run.Lane.Tables.Describe(RunDescription.OfStudy(run.Options, cohort.Promised)));
     }
 
     /// <summary>
@@ -81,7 +81,7 @@ internal sealed class FixCohortStep : IRunStep
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
         int quorum = CountFewest(run, ready, isMasked);
-        bool lacksClass = here.Length >= quorum && CountWithOneClass(run, ready) == here.Length;
+        bool lacksClass = here.Length >= quorum && CountWithOneClass(run, ready, isMasked) == here.Length;
         int fewest = lacksClass ? here.Length + 1 : quorum, wanted = Math.Max(needed ?? 1, fewest);
         string[] missing = [.. named.Except(here)];
         RunNotice? notice = needed switch
@@ -133,22 +133,11 @@ internal sealed class FixCohortStep : IRunStep
         return Math.Max(run.Progress.Quorum.UploadsMin, isMasked ? masksMin : 1);
     }
 
-    private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked)
-    {
-        if (!MayChange(run))
-        {
-            return null;
-        }
+    private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked) =>
+        new StudyAgreement(run.Options, isMasked).ChooseCore(ListTables(sites));
 
-        return sites is not [] && run.Options.PrivateStudy() is { } declared
-            ? SitePrivacy.Agree(declared, isMasked, ListTables(sites), mayChange: true).Core
-            : StudyCore.Choose(ListTables(sites), isMasked);
-    }
-
-    private static int CountWithOneClass(RunScope run, ReportedTable[] sites) =>
-        MayChange(run) ? StudyDescription.CountWithOneClass(sites.Select(site => site.Table!)) : 0;
-
-    private static bool MayChange(RunScope run) => run.Options.Run is { SelectsAll: true, IsRegion: false };
+    private static int CountWithOneClass(RunScope run, ReportedTable[] sites, bool isMasked) =>
+        new StudyAgreement(run.Options, isMasked).CountWithOneClass(sites.Select(site => site.Table!));
 
     private static (string Site, SiteTable Table)[] ListTables(ReportedTable[] sites) =>
         [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
@@ -168,7 +157,7 @@ internal sealed class FixCohortStep : IRunStep
 
     private void Describe(RunScope run, int promised) => run.Term.WhileLeading(() =>
     {
-        RunDescription description = FixedCohort.DescriptionOf(run.Options, promised);
+        RunDescription description = RunDescription.OfStudy(run.Options, promised);
         run.Lane.Tables.Describe(description);
         run.Lane.Tables.Decisions.Restrict(run.Options.Run.Sites);
         run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = description.Protection.IsMasked });
@@ -188,14 +177,15 @@ internal sealed class FixCohortStep : IRunStep
         {
             (string Site, SiteTable)[] tables = ListTables(sites);
             bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
-            Study study = MergeTables(run, needs, tables, isMasked) with
-            {
-                IsMasked = isMasked, Seed = run.Options.Seed, Core = ChooseCore(run, sites, isMasked),
-            };
+
+            // A region's parent merges the columns.
+            Study study = needs is null
+                ? new Study([], [.. tables.Select(each => each.Site)]) { IsMasked = isMasked, Seed = run.Options.Seed }
+                : new StudyAgreement(run.Options, isMasked).Reach(needs, tables);
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
-                SitesWithOneClass = CountWithOneClass(run, sites),
+                SitesWithOneClass = CountWithOneClass(run, sites, isMasked),
                 Description = $"{run.Lane.Tables.DescriptionDigest}",
                 Permissions = needs is null ? default : StudyPolicy.Required(needs, study.IsMasked),
                 Table = needs is null ? StudyDescription.OfRegion(tables) : null,
@@ -206,19 +196,6 @@ internal sealed class FixCohortStep : IRunStep
             return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
                 : Wait(run, new RunNotice.TablesDiffer(error.Message), need);
         }
-    }
-
-    /// <param name="needs">Null in a region, whose parent merges the columns.</param>
-    private static Study MergeTables(RunScope run, AnalysisNeeds? needs, (string Site, SiteTable)[] tables, bool isMasked)
-    {
-        if (needs is null)
-        {
-            return new Study([], [.. tables.Select(each => each.Site)]);
-        }
-
-        return run.Options.PrivateStudy() is { } declared
-            ? SitePrivacy.Merge(declared, isMasked, tables, MayChange(run))
-            : StudyMerge.Run(run.Options.Study!, needs, tables);
     }
 
     private FixedCohort? Wait(RunScope run, RunNotice notice, SiteNeed need)
@@ -249,7 +226,7 @@ internal sealed class FixCohortStep : IRunStep
         }
 
         ReportedTable[] sites = [.. run.Lane.Tables.Visitors.Where(site => study.Sites.Contains(site.Site))];
-        SiteChecks.Collect(sites).Save(run.Store, run.Name);
+        StoredChecks.Save(run.Store, run.Name, SiteChecks.Collect(ListTables([.. sites.Where(site => site.Table is not null)])));
         if (ExplainCore(study, sites) is { } sentence)
         {
             run.Log.Event(LogLevel.Warning, "cohort", $"run {run.Name} {sentence}", ("run", run.Name));

@@ -54,25 +54,18 @@ internal sealed class ScoreStep : IRunStep
         }
 
         (run.Progress.Scores.HasAsked, run.Progress.Scores.IsSumming) = (true, true);
-        int quorum = run.Options.Run.UploadsMin;
         IReadOnlyDictionary<ClientId, JudgedModel> evaluated =
             await EvaluateAsync(run, sites, last.ClosedAt - last.StartedAt, cancellation);
-        SiteChecks.Add(run.Store, run.Name, [.. evaluated.Select(site => (run.Lane.NameOf(site.Key), site.Value))]);
-        Dictionary<ClientId, JudgedModel> cohort = isMasked ? ScoreCohort.OfMaskedRun(evaluated, quorum)
-            : ScoreCohort.OfUnmaskedRun(evaluated, run.Store.Reports.Of(run.Name), (last.Best?.Round ?? last.Round).Value);
-        JudgedModel[] results = [.. cohort.Values];
-        string? problem = results.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1
-            ? "the sites' models have different classes"
-            : results.Length < quorum
-            ? $"only {Figures.Count(results.Length, "site")} evaluated the model, but run.uploads-min is {quorum}"
-            : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites evaluated the model" : null;
-        if (problem is null)
+        (string, JudgedModel)[] named = [.. evaluated.Select(site => (run.Lane.NameOf(site.Key), site.Value))];
+        StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name).Add(named));
+        var sum = ScoreSum.Plan(run.Options.Run, evaluated, run.Store.Reports.Of(run.Name), (last.Best?.Round ?? last.Round).Value);
+        if (sum.Problem is null)
         {
-            await AddAsync(run, last, cohort, cancellation);
+            await AddAsync(run, last, sum, cancellation);
         }
-        else if (results.Length > 0 || (isMasked && !sites.All(evaluated.ContainsKey)))
+        else if (sum.Cohort.Count > 0 || (isMasked && !sites.All(evaluated.ContainsKey)))
         {
-            LogUnknown(run, problem);
+            LogUnknown(run, sum.Problem);
         }
     }
 
@@ -133,20 +126,17 @@ internal sealed class ScoreStep : IRunStep
     private static bool IsAnyConnected(RunScope run, IEnumerable<ClientId> sites) => run.Term.Seed.Sites.Presence.All
         .Where(site => site.IsConnected).Select(site => site.Name).Intersect(sites.Select(run.Lane.NameOf)).Any();
 
-    private static async Task AddAsync(
-        RunScope run, RoundRecord last, Dictionary<ClientId, JudgedModel> cohort, CancellationToken cancellation)
+    private static async Task AddAsync(RunScope run, RoundRecord last, ScoreSum sum, CancellationToken cancellation)
     {
-        JudgedModel[] results = [.. cohort.Values];
-        bool hasPowers = results.All(each => each is { Outputs: > 0, HasFourthPowers: true });
-        FederationOptions scores =
-            ScoresRun.For(run.Options, last.Round.Value, run.Term.Epoch, results[0].Classes, results[0].Outputs,
-                results.Length, results.Max(each => each.CellMin ?? DataSetRules.CellMinDefault), hasPowers);
+        FederationOptions scores = ScoresRun.For(
+            run.Options, last.Round.Value, run.Term.Epoch, sum.Shape.Classes, sum.Shape.Outputs, sum.Cohort.Count, sum.CellMin,
+            sum.HasPowers);
         run.AddSubRun(scores.Name, RunKind.Scores, last.Round.Value);
         AggregatorHost host = run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)),
-            node => cohort.ContainsKey(node.Client!.Value) ? null : TableRegistry.ScoresFirst);
+            node => sum.Cohort.ContainsKey(node.Client!.Value) ? null : TableRegistry.ScoresFirst);
         run.Brief(
             new RunBrief(scores.Name, RunStage.AddScores)
-                { IsOfMetricsOnly = !results[0].HasScores, HasFourthPowers = hasPowers });
+                { IsOfMetricsOnly = !sum.Shape.HasScores, HasFourthPowers = sum.HasPowers });
         RunEnd end = await host.Result.WaitAsync(AddMax, cancellation);
         if (end.Reason != RunEndReason.RoundsDone || StoredColumns.Read(run.Store, end.Model) is not { } totals)
         {
@@ -155,9 +145,12 @@ internal sealed class ScoreStep : IRunStep
 
         if (run.Options.Run.Encryption is null)
         {
-            ForgetClassCounts(run, cohort.Keys);
+            foreach ((ClientId site, CentreReport report) in sum.WithholdClassCounts(run.Store.Reports.Of(run.Name)))
+            {
+                run.Store.Reports.Keep(run.Name, site, report);
+            }
         }
-        else if (results[0].HasScores)
+        else if (sum.Shape.HasScores)
         {
             SummedScores summed = ScoreDigits.Read(totals.Values)
                 ?? throw new IOException("the scores that the sites contributed are inconsistent");
@@ -171,18 +164,6 @@ internal sealed class ScoreStep : IRunStep
                 $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, summed with secure "
                 + "aggregation",
                 ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
-        }
-    }
-
-    /// <summary>
-    /// Deletes the reported counts by class if a summed site has withheld its own, which are the total minus the others.
-    /// </summary>
-    private static void ForgetClassCounts(RunScope run, IEnumerable<ClientId> summed)
-    {
-        var reports = run.Store.Reports.Of(run.Name).Where(site => site.Report.Scores is { Classes: > 0 }).ToDictionary();
-        foreach ((ClientId site, CentreReport report) in summed.All(reports.ContainsKey) ? [] : reports)
-        {
-            run.Store.Reports.Keep(run.Name, site, report with { Scores = null });
         }
     }
 

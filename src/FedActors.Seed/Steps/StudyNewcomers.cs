@@ -78,22 +78,13 @@ internal sealed class StudyNewcomers(RunScope run, Study study) : INewcomers
     {
         try
         {
-            StudyAddition addition = StudyCore.ValidateNewcomer(study with { Sites = Sites }, site, table) is { } refusal
-                ? throw new AgreementException(refusal)
-                : new StudyGrowth(run.Options, study).Review(site, table);
-            return new Newcomer(site, client, addition with { Findings = [.. addition.Findings, .. CompareUnits(site, table)] });
+            StudyAddition addition = new StudyAgreement(run.Options, study.IsMasked).ReviewNewcomer(
+                study, StoredChecks.Load(run.Store, run.Name), Admitted.Select(each => each.Site), site, table);
+            return new Newcomer(site, client, addition);
         }
         catch (AgreementException error)
         {
             return new Newcomer(site, client, Addition: null, new(site, SafeText.Line(error.Message)));
         }
-    }
-
-    private IEnumerable<Finding> CompareUnits(string site, SiteTable table)
-    {
-        var first = SiteChecks.Load(run.Store, run.Name).Magnitudes.Select(each => (each.Key, each.Value)).ToArray();
-        IEnumerable<string> alike =
-            study.Columns.Select(column => column.Name).Where(name => UnitCheck.Find(first, [name]) is []);
-        return UnitCheck.Find([.. first, (site, table.ListMagnitudes())], alike);
     }
 }

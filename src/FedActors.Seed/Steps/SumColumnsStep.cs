@@ -44,18 +44,19 @@ internal sealed class SumColumnsStep : IRunStep
     private async Task<Schema> CompleteAsync(RunScope run, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
         CancellationToken cancellation)
     {
-        int wanted = giving.Count, cellMin = giving.Max(site => site.Table!.CellMin ?? DataSetRules.CellMinDefault);
-        int rowsMin = SiteTable.RowsMin(cellMin, giving.Select(site => site.Table));
+        int wanted = giving.Count;
+        var scaling = new ColumnScaling(draft, [.. giving.Select(site => site.Table!)]);
         int restarts = Enumerable.Range(0, int.MaxValue)
             .First(count => run.Store.Records.Find(SumsRun.NameFor(run.Name, run.Term.Epoch, count)) is null);
-        FederationOptions sums = SumsRun.For(run.Options, draft, run.Term.Epoch, wanted, restarts) with { CellMin = rowsMin };
+        FederationOptions sums =
+            SumsRun.For(run.Options, draft, run.Term.Epoch, wanted, restarts) with { CellMin = scaling.RowsMin };
         run.AddSubRun(sums.Name, RunKind.ColumnSums);
         run.Wait(new RunNotice.ColumnsAreAdded());
 
         ModelVector totals = await (sums.Run.Encryption is null
             ? TotalsAsync(run, sums, draft, giving, cancellation)
             : MaskedTotalsAsync(run, sums, draft, giving, cancellation));
-        FederationStatistics found = FederationStatistics.Of(new ColumnLayout(draft), totals.Values, rowsMin, cellMin);
+        FederationStatistics found = scaling.Read(totals.Values);
         int counted = StoredColumns.SitesOf(run.Store, sums.Run.RunId);
         string asked = run.FirstShift is null ? "all sites" : "the sites of the present shift";
         string sites = counted < wanted ? $"{counted} of {wanted} sites (the others were late)" : asked;

@@ -26,12 +26,6 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
     public static FixedCohort? Find(FederationStore store, string run, Sha256Digest configuration) =>
         store.Cohorts.Find(run, configuration) is { } text ? Read(text) : null;
 
-    /// <summary>Returns the run description that sites accept or decline, for a run with the given number of sites.</summary>
-    public static RunDescription DescriptionOf(FederationOptions options, int sites) => RunDescription.Of((options with
-    {
-        Run = options.Run with { CohortSize = sites, UploadsMin = sites, MembersMin = sites, SelectsAll = false },
-    }).ForStudyOf(sites));
-
     /// <summary>Stores the cohort, unless an earlier leader has already stored one, and returns the stored cohort.</summary>
     public FixedCohort Fix(FederationStore store, FederationOptions run) =>
         Read(store.Cohorts.Fix(run.Name, run.Configuration, JsonSerializer.Serialize(this, CohortJson.Default.FixedCohort)));

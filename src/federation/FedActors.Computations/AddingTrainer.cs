@@ -19,6 +19,25 @@ internal sealed class AddingTrainer(int length, int rounds, long examples, Addin
 
     public ModelShape Shape => ModelShape.Flat(length);
 
+    private int Rounds => rounds;
+
+    /// <summary>Returns the totals of the last round, for sites in this process. They are added in the given order.</summary>
+    public static float[] AddUp(IReadOnlyList<AddingTrainer> sites)
+    {
+        float[] totals = new float[sites[0].Shape.Dimension], part = new float[totals.Length];
+        for (int round = 1; round <= sites[0].Rounds; round++)
+        {
+            float[] before = [.. totals];
+            foreach (AddingTrainer site in sites)
+            {
+                site.Fill(round, before, part);
+                System.Numerics.Tensors.TensorPrimitives.Add(totals, part, totals);
+            }
+        }
+
+        return totals;
+    }
+
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
         if (update.Length != length || task.Round.Value > rounds)
@@ -28,11 +47,16 @@ internal sealed class AddingTrainer(int length, int rounds, long examples, Addin
                 + "each.");
         }
 
-        update.Clear();
-        answer(task.Round.Value, model, update);
+        Fill(task.Round.Value, model, update);
 
         // Negate the answer, because the aggregator subtracts it as a gradient.
         System.Numerics.Tensors.TensorPrimitives.Negate(update, update);
         return new TrainingOutcome.Trained(Math.Max(1, examples), Steps: 0, TrainLoss: null, GlobalModel: null) { Metrics = Metrics };
+    }
+
+    private void Fill(int round, ReadOnlySpan<float> totals, Span<float> part)
+    {
+        part.Clear();
+        answer(round, totals, part);
     }
 }

@@ -50,9 +50,9 @@ internal static class PrivateCore
             throw new AgreementException("the run protects whole people. Set the site's data.csv.group, and restart its node.");
         }
 
-        return new StudyAddition(site, new Dictionary<string, string[]>(), [])
-        {
-            Budget = terms.FindBalance(run.QuestionOf(study)) ?? throw new AgreementException($"{terms.Excess}."),
-        };
+        string question = run.QuestionOf(study);
+        return terms.CanPay(question)
+            ? new StudyAddition(site, new Dictionary<string, string[]>(), []) { Budget = terms.FindBalance(question) }
+            : throw new AgreementException($"{terms.Excess}.");
     }
 }

@@ -3,12 +3,13 @@ using FedActors.Analyses.Privacy;
 namespace FedActors.Computations.Agreement;
 
 /// <summary>A site's terms for a private study. They follow from its settings and its ledger.</summary>
-/// <param name="Before">The tightest budget that applies.</param>
+/// <param name="Before">The tightest budget that applies; null for a site in a program's own process, which keeps none.</param>
 /// <param name="After">The same after paying for a new question.</param>
 /// <param name="Stored">The questions on the run's subject that cost nothing more, with the days of their answers.</param>
 /// <param name="Excess">Why the site cannot pay for a new question, or null.</param>
 internal sealed record SitePrivacy(
-    int Colluders, BudgetBalance Before, BudgetBalance After, IReadOnlyDictionary<string, DateOnly> Stored, string? Excess = null)
+    int Colluders, BudgetBalance? Before, BudgetBalance? After, IReadOnlyDictionary<string, DateOnly> Stored,
+    string? Excess = null)
 {
     /// <summary>Whether <c>data.csv.group</c> identifies people. Otherwise the guarantee is for single rows.</summary>
     public bool HasGroups { get; init; }
@@ -29,14 +30,19 @@ internal sealed record SitePrivacy(
         (string Site, SitePrivacy Terms)[] all = ListTerms(sites);
         Study study = Agree(run, isMasked, sites, mayChange);
         string question = run.QuestionOf(study);
-        BudgetBalance BudgetOf((string Site, SitePrivacy Terms) each) => each.Terms.FindBalance(question)
-            ?? throw new MalformedInputException(
-                each.Site, $"the stored answer is for other sites or colluders, and {each.Terms.Excess}. Nothing was spent.");
+        if (Array.Find(all, each => !each.Terms.CanPay(question)) is (string site, SitePrivacy poor))
+        {
+            throw new MalformedInputException(
+                site, $"the stored answer is for other sites or colluders, and {poor.Excess}. Nothing was spent.");
+        }
+
+        Dictionary<string, BudgetBalance> budgets = all.Where(each => each.Terms.Before is not null)
+            .ToDictionary(each => each.Site, each => each.Terms.FindBalance(question)!);
         return study with
         {
             Privacy = study.Privacy! with
             {
-                Budgets = all.ToDictionary(each => each.Site, BudgetOf),
+                Budgets = budgets.Count == 0 ? null : budgets,
                 HasGroups = all.All(each => each.Terms.ProtectsGroups(question)),
                 StoredOn = all.Min(each => each.Terms.Stored.TryGetValue(question, out DateOnly day) ? day : (DateOnly?)null),
             },
@@ -53,13 +59,10 @@ internal sealed record SitePrivacy(
         return mayChange ? PrivateCore.Choose(run, study, sites) : study;
     }
 
-    /// <summary>Returns the site's budget once it has answered a question, or null if it cannot pay.</summary>
-    public BudgetBalance? FindBalance(string question) => this switch
-    {
-        _ when Stored.ContainsKey(question) => Before,
-        { Excess: null } => After,
-        _ => null,
-    };
+    public bool CanPay(string question) => Excess is null || Stored.ContainsKey(question);
+
+    /// <summary>Returns the site's budget once it has answered a question for which it can pay.</summary>
+    public BudgetBalance? FindBalance(string question) => Stored.ContainsKey(question) ? Before : After;
 
     private static (string Site, SitePrivacy Terms)[] ListTerms(IReadOnlyList<(string Site, SiteTable Table)> sites) =>
         [.. sites.Select(each =>

@@ -47,6 +47,13 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteConsent? Consent { get; init; }
 
+    /// <summary>
+    /// The terms on which a site below its threshold takes part without its rows. It then has no <see cref="Consent"/>, because
+    /// its rows are safe only among fixed sites.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SiteConsent? IdleConsent { get; init; }
+
     /// <summary>A bound on the rows of one person. In a study, null means that the node is too old to count people.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RowsPerPerson { get; init; }

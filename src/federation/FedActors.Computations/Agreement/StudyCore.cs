@@ -9,6 +9,9 @@ internal static class StudyCore
     /// <summary>Returns <see cref="Study.Core"/> in ordinal order, or null if the run must keep fixed sites.</summary>
     public static IReadOnlyList<string>? Choose(IReadOnlyList<(string Site, SiteTable Table)> sites, bool isMasked)
     {
+        string[] idle = ListIdle(sites);
+        sites = [.. sites.Select(each =>
+            idle.Contains(each.Site) ? (each.Site, each.Table with { Consent = each.Table.IdleConsent }) : each)];
         if (sites.Any(each => each.Table.Consent is null))
         {
             return null;
@@ -23,7 +26,7 @@ internal static class StudyCore
         // The padding comes from the remembered core if possible, and last from sites whose sums may be known.
         string[] ranked =
         [
-            .. terms.Keys.OrderBy(site => terms[site].IsGiven)
+            .. terms.Keys.Except(idle).OrderBy(site => terms[site].IsGiven)
                 .ThenBy(site => terms[site].History?.Core.Contains(site) != true)
                 .ThenBy(site => terms[site].History?.Revealed.Contains(site) == true)
                 .ThenBy(site => site, StringComparer.Ordinal),
@@ -31,7 +34,19 @@ internal static class StudyCore
         return Enumerable.Range(0, ranked.Length + 1)
             .Select(size => ranked[..size].Order(StringComparer.Ordinal).ToArray())
             .FirstOrDefault(core => terms.All(each => each.Value.ValidateCore(each.Key, core) is null)
-                && ListExposed(sites, core, ranked) is []);
+                && ListExposed(sites, core, [.. ranked, .. idle]) is []);
+    }
+
+    /// <summary>
+    /// Returns the sites below their threshold that leave out their rows if the run gets a core. With their rows they would fix
+    /// the run's sites, and could cost the others their scores. They keep their rows if they outnumber the others, because only
+    /// then can they hold most of the rows.
+    /// </summary>
+    public static string[] ListIdle(IReadOnlyList<(string Site, SiteTable Table)> sites)
+    {
+        string[] small =
+            [.. sites.Where(each => each.Table is { Consent: null, IdleConsent: not null }).Select(each => each.Site)];
+        return sites.Count - small.Length >= Math.Max(small.Length, SecAggSetting.ConsentingCohortMin) ? small : [];
     }
 
     /// <summary>Returns the absent sites without which these sites would refuse the run, because of earlier runs.</summary>
@@ -50,6 +65,11 @@ internal static class StudyCore
         if (study.Core is not { } core)
         {
             return "the run keeps the sites with which it began";
+        }
+
+        if (table.IdleConsent is not null)
+        {
+            return $"{site} has fewer rows than its node.policy.cell-min";
         }
 
         if (table.Consent is not { } consent)

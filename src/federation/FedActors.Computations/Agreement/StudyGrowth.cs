@@ -16,7 +16,7 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
 
         RequireSameTask(table);
 
-        // A simulated site has withheld nothing, and neither has one that described its table just as the run began.
+        // A site that described its table before the run began has withheld nothing.
         table = study.IsMasked ? StudyWords.Withhold(table, StudyWords.ListLevels(study)) : table;
         Dictionary<string, string[]> levels = [];
         List<Finding> findings = [.. Finding.CopiedRows.Find(table.HoldOut is { HasCopies: true } ? [site] : [])];

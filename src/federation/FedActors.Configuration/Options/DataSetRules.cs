@@ -17,9 +17,6 @@ internal sealed record DataSetRules
     /// </summary>
     public int CellMin { get; init; } = CellMinDefault;
 
-    /// <summary>The threshold if the site has raised it, and otherwise 1, so that a rehearsal on a few rows has scores.</summary>
-    public int RaisedCellMin => CellMin > CellMinDefault ? CellMin : 1;
-
     /// <summary>
     /// The threshold for a training run's sums and metrics, which count rows. A node raises it for a run in which people have
     /// several rows. This property is not a configuration setting.

@@ -7,6 +7,6 @@ internal sealed record RehearsedSite(string Name, FederationOptions Own, DataSet
     /// <summary>Replaces the system's randomness in a private study. Only tests set it, so that they can repeat a run.</summary>
     public ISecretRandomness? Noise { get; init; }
 
-    /// <summary>The disclosure threshold in an exact study. It shapes a model's bins, leaves and categories.</summary>
-    public int StudyCellMin { get; init; } = 1;
+    /// <summary>All settings of a site that has a kit, and so reviews the run as its node would; null for a C# site.</summary>
+    public NodeOptions? Kit { get; init; }
 }

@@ -157,7 +157,7 @@ internal sealed class InProcessHost : IDisposable
         {
             Secrets = SystemRandomness.Instance,
             Trust = _identities.Of(id),
-            Queries = _run.Queries is { } queries ? QuerySite.Approve(queries, subject: default) : null,
+            Queries = _run.Queries is { } queries ? QuerySite.Approve(queries, default, _sites.FindTerms?.Invoke(id)) : null,
         }.CreateClient(id, _sites.ExamplesOf(id), _sites.Clients with { HeartbeatInterval = TimeSpan.Zero });
         var executor = new ClientExecutor(machine, new InProcessPort(id, Only, aggregator, models, _updateStore), _siteWork);
 
@@ -179,4 +179,7 @@ internal sealed record InProcessSites(int Count, Func<ClientId, long> ExamplesOf
     public ClientOptions Clients { get; init; } = new();
 
     public Func<ClientId, Capabilities?>? CapabilitiesOf { get; init; }
+
+    /// <summary>Returns the sums that a site accepts, or null if it accepts any.</summary>
+    public Func<ClientId, QuerySite?>? FindTerms { get; init; }
 }

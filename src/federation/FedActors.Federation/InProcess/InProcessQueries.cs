@@ -13,11 +13,12 @@ internal static class InProcessQueries
     /// </exception>
     public static QueryOutcome Run(
         RunOptions run, Sha256Digest configuration, IQuerySource source, Func<ClientId, IQueryAnswerer> answererOf, int threads,
-        ILocalJournal journal, IModelStore models, Action<Instant, RunEvent>? observe, CancellationToken stop)
+        ILocalJournal journal, IModelStore models, Action<Instant, RunEvent>? observe, CancellationToken stop,
+        Func<ClientId, QuerySite?>? findTerms = null)
     {
         QueryWork[] work = [.. run.Queries!.Cohort.Select(site => new QueryWork(answererOf(site), run.Queries.IsMasked))];
-        using var host =
-            new InProcessHost(run, new InProcessSites(work.Length, _ => 1, site => work[site.Value], threads), journal);
+        var sites = new InProcessSites(work.Length, _ => 1, site => work[site.Value], threads) { FindTerms = findTerms };
+        using var host = new InProcessHost(run, sites, journal);
         host.RequireConfiguration(configuration);
         AggregatorPorts ports = host.Ports(models, new FedAvg(), () => QueryBlob.Pack([])) with
         {

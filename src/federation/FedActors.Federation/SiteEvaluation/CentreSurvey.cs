@@ -32,11 +32,6 @@ internal static class CentreSurvey
         {
             new PoolRangeRunner(threads).Run(measured.Length, centre =>
             {
-                if (task.SmallSites.Unlisted.Contains(centre))
-                {
-                    return;
-                }
-
                 var client = new ClientId(centre);
                 IEvaluator? evaluator = isKept ? task.EvaluatorOf(client) : task.FitOf(client);
                 float[]? own =
@@ -70,6 +65,24 @@ internal static class CentreSurvey
                     .Covering(scored.Count(site => site is not null), task.Centres, "The evaluation failed at the other sites")
                 : null,
         };
+    }
+
+    /// <summary>Returns what each site's node would find on its test rows, before any of it is withheld.</summary>
+    /// <param name="round">The round that produced the model.</param>
+    public static CentreReport?[] Evaluate(
+        FederatedTask task, RunOptions run, ModelVector model, int round, int threads, PersonalModels? personal)
+    {
+        var reports = new CentreReport?[task.Centres];
+        new PoolRangeRunner(threads).Run(reports.Length, centre =>
+        {
+            var client = new ClientId(centre);
+            if (task.EvaluatorOf(client) is { } evaluator)
+            {
+                float[]? own = task.Strategy.HasPersonalModels ? personal?.Of(task, client, model) : null;
+                reports[centre] = ModelScores.Of(task.Strategy, evaluator, model, own).ToReport(round, run.Local.WantsMetrics);
+            }
+        });
+        return reports;
     }
 
     private static CentreRow Row(FederatedTask task, ParticipationBook known, ContributionMeter? contributions, int centre, Evaluation? evaluation)

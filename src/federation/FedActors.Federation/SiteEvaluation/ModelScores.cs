@@ -15,4 +15,17 @@ internal sealed record ModelScores(Evaluation? Global, ScoreCounts? Counts, Eval
 
     public ModelMetrics? Metrics(IReadOnlyList<string>? classNames = null) =>
         Counts is null ? null : ModelMetrics.Of(Counts, classNames) with { Loss = Global!.Loss };
+
+    /// <param name="round">The round that produced the model.</param>
+    /// <param name="wantsMetrics">Whether the run asks for a script's named metrics.</param>
+    public CentreReport ToReport(int round, bool wantsMetrics) =>
+        new(round, Global?.Accuracy, Finite(Global?.Loss), Personal?.Accuracy, Finite(Personal?.Loss))
+        {
+            Scores = Counts is null ? null : PackedScores.Of(Counts),
+            Rows = (Global ?? Personal)?.Examples,
+            Metrics = wantsMetrics ? Global?.Metrics.OrNull() : null,
+        };
+
+    /// <summary>Maps the non-finite loss of a diverged model to null.</summary>
+    private static double? Finite(double? loss) => loss is { } value && double.IsFinite(value) ? value : null;
 }

@@ -36,22 +36,14 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
         Strategy strategy = StrategyOf(task.Local);
         float[]? own = strategy.HasPersonalModels
             ? PersonalModels.Of(centre, strategy, task with { Round = round.Next }, model, cancellation) : null;
-        (Evaluation? global, ScoreCounts? scores, Evaluation? personal) = ModelScores.Of(strategy, evaluator, model, own);
+        var scores = ModelScores.Of(strategy, evaluator, model, own);
         if (own is not null)
         {
             Keep(runId, round, digest, strategy, SharedLayout.ModelOf(model.Shape), own);
         }
 
-        return new CentreReport(round.Value, global?.Accuracy, Finite(global?.Loss), personal?.Accuracy, Finite(personal?.Loss))
-        {
-            Scores = scores is null ? null : PackedScores.Of(scores),
-            Rows = (global ?? personal)?.Examples,
-            Metrics = task.Local.WantsMetrics ? global?.Metrics.OrNull() : null,
-        };
+        return scores.ToReport(round.Value, task.Local.WantsMetrics);
     }
-
-    /// <summary>Maps the non-finite loss of a diverged model to null.</summary>
-    private static double? Finite(double? loss) => loss is { } value && double.IsFinite(value) ? value : null;
 
     private void Keep(string runId, RoundNumber round, Sha256Digest digest, Strategy strategy, ModelShape shape, float[] own)
     {

@@ -41,14 +41,17 @@ internal sealed record UnscoredRun(
         }
 
         ModelScores? test = Model is null ? null : ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
-        CentresSummary sites =
-            CentreSurvey.Take(Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
-        RunSummary summary = Summary.Measured(test?.Metrics(Task.ClassNames), "test").With(DescribeSites(sites));
+        DisclosedResult? disclosed = DiscloseScores();
+        CentresSummary sites = disclosed?.Sites
+            ?? CentreSurvey.Take(Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
+        ModelMetrics? pooled = disclosed is null ? test?.Metrics(Task.ClassNames) : sites.Metrics;
+        RunSummary summary = Summary.Measured(pooled, "test").With(DescribeSites(sites));
 
         ModelEvidence evidence = Log.GatherEvidence(Run) with { Classes = Task.ClassNames, NameSite = NameSite };
         if (test is not null)
         {
-            evidence = AddScores(evidence, test, sites);
+            evidence = AddSummary(evidence, disclosed is null ? SummariseScores(test, sites) : disclosed.Summary);
+            evidence = AddSites(evidence, test, sites, disclosed);
         }
 
         var model = new ModelFacts(evidence, Task.Card, IsFinal: test is not null)
@@ -87,25 +90,42 @@ internal sealed record UnscoredRun(
         SeriesWarning = Task.SeriesColumn is { } column ? TimeSeries.Warning(column) : null,
     };
 
-    /// <summary>Adds what a cluster's sites would disclose about the model and their tables.</summary>
-    private ModelEvidence AddScores(ModelEvidence evidence, ModelScores test, CentresSummary sites)
+    /// <summary>Returns null if the run was interrupted, or if its sites withhold nothing.</summary>
+    private DisclosedResult? DiscloseScores()
     {
-        if (Task.SmallSites.Annotate(SummariseScores(test, sites), Task.Centres) is { } scores)
+        if (Model is null || Task.Disclose is not { } disclose)
         {
-            bool isOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null);
-            evidence = evidence with
-            {
-                Summary = scores with { IsOptimistic = isOptimistic }, GroupSize = Task.GroupSize,
-                IsInTimeOrder = Task.IsInTimeOrder,
-            };
+            return null;
         }
 
+        int round = Summary.Best?.Round ?? Summary.CommittedRounds;
+        CentresSummary unscored = CentreSurvey.Take(Task, Participation, model: null, Contributions, Summary.Threads);
+        unscored = unscored with { Rows = [.. unscored.Rows.Select(row => row with { Name = NameSite(row.Centre) })] };
+        DisclosedResult result = disclose(CentreSurvey.Evaluate(Task, Run, Model, round, Summary.Threads, Personal), unscored, round);
+        return WithholdsSiteScores ? result with { Sites = result.Sites.With(unscored.Rows, "test") } : result;
+    }
+
+    private ModelEvidence AddSummary(ModelEvidence evidence, ModelSummary? scores) => scores is null ? evidence : evidence with
+    {
+        Summary = scores with { IsOptimistic = Run.SelectsOnTestRows(Task.Evaluator is not null) },
+        GroupSize = Task.GroupSize, IsInTimeOrder = Task.IsInTimeOrder,
+    };
+
+    /// <summary>Adds what a cluster's sites would disclose about their own scores and their tables.</summary>
+    private ModelEvidence AddSites(ModelEvidence evidence, ModelScores test, CentresSummary sites, DisclosedResult? disclosed)
+    {
         // A privacy budget does not pay for checks of single sites, and client-level privacy also hides who took part.
         if (Run is not { Privacy: null, Local.ExamplePrivacy: null })
         {
             ParticipationBook known = Run.Privacy is null ? Participation : new ParticipationBook();
             CentresSummary unscored = CentreSurvey.Take(Task, known, model: null, contributions: null, Summary.Threads);
             return evidence with { Sites = unscored, OnData = Differences };
+        }
+
+        evidence = evidence with { OnData = [.. Differences, .. Task.DataFindings] };
+        if (disclosed is not null)
+        {
+            return evidence with { Sites = sites, ReversedSites = disclosed.Reversed };
         }
 
         bool hasRealSites = Task.Table?.Examples.Names is not null;
@@ -122,7 +142,7 @@ internal sealed record UnscoredRun(
         }
 
         evidence = evidence with { IsExperiment = !hasRealSites && Task.Processes is null && Run.Automatic is null };
-        return evidence with { Sites = sites, HasRealSites = hasRealSites, OnData = [.. Differences, .. Task.DataFindings] };
+        return evidence with { Sites = sites, HasRealSites = hasRealSites };
     }
 
     private ModelSummary? SummariseScores(ModelScores test, CentresSummary sites) => test switch

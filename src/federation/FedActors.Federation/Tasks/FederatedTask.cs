@@ -17,8 +17,11 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>Evaluates models on the pooled test examples; null if there are none.</summary>
     public IEvaluator? Evaluator { get; init; }
 
-    /// <summary>The rehearsed sites that withhold their scores.</summary>
-    public SmallSites SmallSites { get; init; } = SmallSites.None;
+    /// <summary>Passes the final scores through the rules of real sites; null if no site withholds any.</summary>
+    public ScoreDisclosing? Disclose { get; init; }
+
+    /// <summary>The names of the real sites that decline the run. They have no examples.</summary>
+    public IReadOnlyList<string> Declining { get; init; } = [];
 
     /// <summary>The class names in the data; null if the classes are only numbered or there are none.</summary>
     public IReadOnlyList<string>? ClassNames { get; init; }
@@ -171,8 +174,8 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; init; }
 
-    /// <summary>What was found while the sites agreed on their columns.</summary>
-    public IReadOnlyList<Finding> AgreedFindings { get; init; } = [];
+    /// <summary>What was found while the sites agreed on their columns; null if they have not described them.</summary>
+    public IReadOnlyList<Finding>? AgreedFindings { get; init; }
 
     /// <summary>The sites or files for which <see cref="SiteRows.TestsOnCopies"/> holds.</summary>
     public IReadOnlyList<string> CopiedTables { get; init; } = [];
@@ -204,7 +207,7 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     public Finding[] CheckData(FederationOptions run) =>
     [
-        .. AgreedFindings, .. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables),
+        .. AgreedFindings ?? [.. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables)],
         .. RunSplit.ForRounds(run, HasGroups).FindSeenRows(),
     ];
 

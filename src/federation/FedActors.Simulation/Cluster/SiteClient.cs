@@ -21,6 +21,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         ClientId client = Client = process.Client;
         (Process, Run, Incarnation) = (process, run, process.Incarnation);
         Region = cluster.Regions.Count == 0 ? null : cluster.Regions[client.Value].FirstRun.Leader;
+        OwnTerms = Region is null ? run.Task.Computation?.FindTerms(client) : null;
         _transfers = new SiteTransfers(cluster, this, process.Device);
         _random = new SeededRandom(run.Options.Seed, process.Stream, client.Value, RandomPurpose.Schedule);
         _machine = new SiteSecurity
@@ -28,7 +29,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             Secrets = new SimulatedKeys(run.Options.Seed, process.Stream, client.Value, cluster.Agreements),
             Trust = cluster.Sites.Of(client),
             Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
-            Queries = run.Options.Queries is { } queries ? QuerySite.Approve(queries, run.Task.Configuration) : null,
+            Queries = run.Options.Queries is { } queries ? QuerySite.Approve(queries, run.Task.Configuration, OwnTerms) : null,
         }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run, Region is null ? client : null), isRegion: Region is not null);
         // A region does not save finished updates, because each of its sites saves its own update. Answers to queries are
         // recomputed instead of saved.
@@ -54,6 +55,9 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     /// <summary>The aggregator of the region that this client represents in the parent run; null for a single site.</summary>
     public AggregatorProcess? Region { get; }
+
+    /// <summary>Null unless the site answers queries under its own rules, and so writes to its ledgers.</summary>
+    public QuerySite? OwnTerms { get; }
 
     public bool IsAlive { get; private set; } = true;
 

@@ -74,14 +74,14 @@ internal sealed class SiteTraining(
         double idle = Math.Min(overhead.TotalMicroseconds, 0.99 * duration.TotalMicroseconds);
         double now = Cluster.Loop.Microseconds - _beganAt - idle, perStep = (duration.TotalMicroseconds - idle) / steps;
         int done = (int)Math.Clamp(now / perStep, 1, steps);
-        _job?.Cancel();
+        Abandon();
         Work(task with { Local = task.Local with { StepsMax = done }, IsCutShort = !Run.Options.TaskSizing.Enabled });
         Cluster.Loop.After(TimeSpan.FromMicroseconds(Math.Max(0, (done * perStep) - now)), this);
     }
 
     public void Cancel()
     {
-        _job?.Cancel();
+        Abandon();
         End();
     }
 
@@ -130,6 +130,18 @@ internal sealed class SiteTraining(
     }
 
 #endif
+    /// <summary>Work that writes to a ledger is finished instead, so that the ledger does not depend on real threads.</summary>
+    private void Abandon()
+    {
+        if (client.OwnTerms is null)
+        {
+            _job?.Cancel();
+            return;
+        }
+
+        _job?.Wait();
+    }
+
     private void End()
     {
         TrainingPhase before = Phase;

@@ -65,6 +65,14 @@ internal static class FleetReader
         };
     }
 
+    /// <summary>Keeps the named sites offline for ever. They keep their numbers, by which faults may name the others.</summary>
+    public static ClusterOptions KeepAway(ClusterOptions cluster, IReadOnlyList<string> names)
+    {
+        FleetSite[] others = [.. cluster.Fleet.Sites.Where(site => !names.Contains(site.Name, StringComparer.OrdinalIgnoreCase))];
+        FleetSite[] away = [.. names.Select(name => new FleetSite { Name = name, Outages = [new(TimeSpan.Zero, Until: null)] })];
+        return cluster with { Fleet = cluster.Fleet with { Sites = [.. others, .. away] } };
+    }
+
     private static List<FleetSite> ReadTable(string path)
     {
         List<(long Line, (string Name, string Text)[] Cells)> rows = [];

@@ -10,7 +10,7 @@ internal sealed class Scenario
     {
         Options = options;
         bool permits = cluster.PermitsOwnSums && options.Rehearsed.All(site => site.Rules.PermitsOwnSumsInTraining);
-        Cluster = FleetReader.Place(cluster with { PermitsOwnSums = permits }, task.Centres,
+        Cluster = FleetReader.Place(FleetReader.KeepAway(cluster, task.Declining) with { PermitsOwnSums = permits }, task.Centres,
             options.Rehearsed is [] ? task.Table?.Examples.Names : [.. options.Rehearsed.Select(site => site.Name)]);
         Federated = task;
         Task = new ClusterTask
@@ -98,13 +98,10 @@ internal sealed class Scenario
     public Scenario With(FederatedTask task) => new(Options, Cluster, task);
 
     /// <summary>Loads the data of a run, or of its sites.</summary>
-    public static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides, TrainingSecrets secrets)
-    {
-        FederatedTask task = options is { ReadsSiteData: true, DrawsUpdates: false }
-            ? FederatedTaskFactory.FromSites(options, overrides.ReadSites!(options), secrets)
-            : FederatedTaskFactory.Create(options, overrides.DataDirectory, secrets);
-        return SmallSites.Withhold(task, options);
-    }
+    public static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides, TrainingSecrets secrets) =>
+        options.Rehearsed is []
+            ? FederatedTaskFactory.Create(options, overrides.DataDirectory, secrets)
+            : overrides.Rehearse!(options, overrides, secrets);
 
     /// <summary>Returns all settings that determine the examples, the model and the evaluator, as text.</summary>
     private static string DataOf(FederationOptions options)
@@ -228,8 +225,14 @@ internal sealed record ScenarioOverrides
     /// <summary>The sites of <see cref="Folder"/> that take part.</summary>
     public IReadOnlyList<RehearsedSite> Sites { get; init; } = [];
 
-    /// <summary>Reads the examples of <see cref="Sites"/> for a training run.</summary>
-    public Func<FederationOptions, SiteExamples>? ReadSites { get; init; }
+    /// <summary>Loads a training run for <see cref="Sites"/>, with the code of their nodes.</summary>
+    public Func<FederationOptions, ScenarioOverrides, TrainingSecrets, FederatedTask>? Rehearse { get; init; }
+
+    /// <summary>
+    /// The directory in which the sites of <see cref="Folder"/> keep their ledgers from one rehearsal to the next; null to
+    /// begin with empty ones. This is not a setting.
+    /// </summary>
+    public string? Ledgers { get; init; }
 
     /// <summary>The strategies, selections and rules that a program has registered; null for none.</summary>
     public StrategyCatalogue? Installed { get; init; }

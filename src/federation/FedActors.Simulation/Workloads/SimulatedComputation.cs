@@ -25,6 +25,9 @@ internal sealed record SimulatedComputation(
     /// <summary>Returns a site's row count, which determines how long its answers take in virtual time.</summary>
     public Func<ClientId, long> RowsOf { get; init; } = _ => 1;
 
+    /// <summary>Returns the sums that a site accepts, or null if it accepts any. A site with terms also keeps ledgers.</summary>
+    public Func<ClientId, QuerySite?> FindTerms { get; init; } = _ => null;
+
     public Sha256Digest Configuration { get; init; }
 
     /// <summary>Whether a round sends the further queries of a series as follow-ups.</summary>

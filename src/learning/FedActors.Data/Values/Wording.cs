@@ -61,17 +61,15 @@ internal static class Wording
     /// to suggest a correction.
     /// </summary>
     /// <param name="spelling">The text that the user wrote.</param>
-    public static string? Nearest(string spelling, IEnumerable<string> known)
+    public static string? Nearest(string spelling, IEnumerable<string> known) =>
+        FindClosest(spelling, known) is { } name && Distance(Key(spelling), Key(name)) <= Math.Max(1, Key(spelling).Length / 3)
+            ? name : null;
+
+    /// <summary>Returns the first known name with the smallest edit distance, however large; null if there is none.</summary>
+    internal static string? FindClosest(string spelling, IEnumerable<string> known)
     {
         string key = Key(spelling);
-        (string Name, int Distance)? best = null;
-        foreach (string name in known)
-        {
-            int distance = Distance(key, Key(name));
-            best = best is { } found && found.Distance <= distance ? best : (name, distance);
-        }
-
-        return best is { } near && near.Distance <= Math.Max(1, key.Length / 3) ? near.Name : null;
+        return known.MinBy(name => Distance(key, Key(name)));
     }
 
     /// <summary>

@@ -14,8 +14,13 @@ internal static class Drill
     /// <exception cref="UsageException">The run cannot continue through these faults, or has a scenario already.</exception>
     public static ScenarioOverrides AddTo(string path, ScenarioOverrides overrides, MessageSink messages)
     {
-        StudyFile file = Load(path, overrides);
+        using StudyFile file = Load(path, overrides);
         List<string> sites = file.SiteNames;
+        if (sites.Count < SitesMin)
+        {
+            throw new UsageException($"--drill needs {SitesMin} or more sites, but found {sites.Count}.");
+        }
+
         (string newcomer, string victim, string straggler) = (sites[0], sites[^2], sites[^1]);
         Dictionary<string, string> faults = new()
         {
@@ -26,7 +31,7 @@ internal static class Drill
         messages.Inform($"Drill: {straggler} is {Slowdown} times slower, {newcomer} starts at {JoinSeconds} s, {victim} dies at "
             + $"{DeathSeconds} s, and the leader is killed at {LeaderSeconds} s.");
         ScenarioOverrides tried = Script(file, faults, QueriesPerSecond, overrides);
-        return Script(file, faults, QueriesPerSecond * MeasureLength(new LocalJob(path, tried)), overrides);
+        return Script(file, faults, QueriesPerSecond * MeasureLength(new LocalJob(path, tried with { Ledgers = null })), overrides);
     }
 
     private static ScenarioOverrides Script(
@@ -65,11 +70,11 @@ internal static class Drill
         StudyFile? file = StudyRun.IsIn(root) ? new(root, overrides, SettingPlace.Simulate, MessageSink.None) : null;
         if (file is not { Options.Run.SelectsAll: true })
         {
+            file?.Dispose();
             throw new UsageException("--drill needs trees, --model auto or a private model whose sites may change, as fedactors "
                 + "init writes them. For another run, describe the faults in fleet.sites and faults.script.");
         }
 
-        int count = file.SiteNames.Count;
-        return count >= SitesMin ? file : throw new UsageException($"--drill needs {SitesMin} or more sites, but found {count}.");
+        return file;
     }
 }

@@ -1,7 +1,8 @@
 namespace FedActors.Runs.Local;
 
-/// <summary>Executes runs in real time with all sites in this process, and stores their rounds and models on disk.</summary>
-internal sealed class InProcessRunner(InProcessOptions options, MessageSink messages) : Runner
+/// <summary>Executes runs in real time with all sites in this process.</summary>
+/// <param name="output">Where a run keeps its rounds and models; null to store nothing.</param>
+internal sealed class InProcessRunner(InProcessOptions? output, MessageSink messages) : Runner
 {
     public override LocalRunHandle Start(RunJob job, CancellationToken cancellation = default)
     {
@@ -10,19 +11,19 @@ internal sealed class InProcessRunner(InProcessOptions options, MessageSink mess
         ConfigSection root = local.LoadForProcess();
         if (!StudyRun.IsIn(root))
         {
-            return new LocalTrainingRun(() => InProcessTraining.Load(local, root, options, messages), messages)
+            return new LocalTrainingRun(() => InProcessTraining.Load(local, root, output, messages), messages)
             {
-                ProgressPath = options.ProgressPath,
+                ProgressPath = output?.ProgressPath, NameSite = local.NameSite,
             };
         }
 
-        if (options.ProgressPath is not null && !StudyRun.TrainsModel(root))
+        if (output?.ProgressPath is not null && !StudyRun.TrainsModel(root))
         {
             throw new UsageException("--progress reports the scores of a training run and does not apply to an analysis run. "
                 + "Use --json for machine-readable results.");
         }
 
-        LocalStudyRun.RefuseContributions(options.MeasuresContributions);
-        return new InProcessStudy(local, root, options, messages);
+        LocalStudyRun.RefuseContributions(output?.MeasuresContributions == true);
+        return new InProcessStudy(local, root, output, messages);
     }
 }

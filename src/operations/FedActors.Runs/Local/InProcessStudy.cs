@@ -1,39 +1,62 @@
-using FedActors.Computations.InProcess;
-
 namespace FedActors.Runs.Local;
 
-/// <summary>Computes an analysis or trees with all sites in this process, and keeps the rounds in a directory.</summary>
-internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcessOptions output, MessageSink messages)
+/// <summary>Computes an analysis or trees with all sites in this process. A directory, if any, keeps the rounds.</summary>
+internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcessOptions? output, MessageSink messages)
     : LocalStudyRun(messages)
 {
     private RunDirectory? _directory;
     private RoundRecord? _lastRecord;
+    private bool _wasEmpty, _canResume;
 
-    public RunDirectory Directory => _directory ?? throw new InvalidOperationException("The run has not begun.");
+    public RunDirectory Directory => _directory ?? throw new InvalidOperationException("The run has no directory.");
 
     protected override StudyHost Host => StudyHost.Process;
 
+    public override void Dispose() => DiscardIdleLedgers();
+
     protected override StudyFile LoadTables()
     {
-        var file = new StudyFile(root, job.Overrides, SettingPlace.Run, Messages);
+        ScenarioOverrides overrides = job.Overrides;
+        if (output is not null && overrides is { Folder: not null, Ledgers: null })
+        {
+            // A site answers a resumed study only if it remembers its earlier answers.
+            PrepareDirectory(output, FederationReader.ReadLocalStudy(root, overrides.Sites).Name);
+            _canResume = Directory.CommittedRounds > 0;
+            DiscardIdleLedgers();
+            overrides = overrides with { Ledgers = Directory.LedgersPath };
+        }
+
+        var file = new StudyFile(root, overrides, SettingPlace.Run, Messages);
         job.NoteSimulatorSettings(root, Messages);
         return file;
     }
 
     protected override QueryOutcome Compute(
-        FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
+        FederationOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop)
     {
-        _directory = RunDirectory.Prepare(ChooseOutput(options.Name), options.Name);
-        bool wasEmpty = _directory.IsEmpty();
-        QueryOutcome outcome = ComputeInStore(options, study, source, observe, stop);
-        if (outcome.End.Reason == RunEndReason.Failed && wasEmpty && output.Store is null)
+        if (output is null)
         {
-            // The stored rounds of a failed run would prevent the corrected run from starting.
-            _directory.Delete();
+            return Compute(options, study, source, observe, stored: null, stop);
         }
 
-        if (outcome.Result is not null && _directory.CommittedRounds == outcome.End.CommittedRounds)
+        PrepareDirectory(output, options.Name);
+        QueryOutcome outcome;
+        using (StoredRun stored = Directory.Open(options, shape: null, columns: null, Messages))
+        {
+            _canResume = true;
+            outcome = Compute(options, study, source, observe, stored, stop);
+            _lastRecord = stored.Last(options.Run.RunId);
+        }
+
+        _canResume = outcome.Result is null;
+        if (outcome.End.Reason == RunEndReason.Failed && _wasEmpty && output.Store is null)
+        {
+            // The stored rounds of a failed run would prevent the corrected run from starting.
+            Directory.Delete();
+        }
+
+        if (outcome.Result is not null && Directory.CommittedRounds == outcome.End.CommittedRounds)
         {
             Messages.Warn(
                 "the run had already finished, so this is its stored result. Remove --resume to analyse the current tables.");
@@ -43,14 +66,14 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
     }
 
     protected override StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) =>
-        facts with { RecordDigest = $"{_lastRecord!.Hash}", Finished = DateTimeOffset.UtcNow };
+        _lastRecord is null ? facts : facts with { RecordDigest = $"{_lastRecord.Hash}", Finished = DateTimeOffset.UtcNow };
 
     /// <summary>By default each run gets a new directory, because users typically try several formulas in a row.</summary>
-    private InProcessOptions ChooseOutput(string name)
+    private static InProcessOptions ChooseOutput(InProcessOptions given, string name)
     {
-        if (output is not { OutputDirectory: null, Store: null, Resumes: false })
+        if (given is not { OutputDirectory: null, Store: null, Resumes: false })
         {
-            return output;
+            return given;
         }
 
         string path = RunFolder.Choose(name);
@@ -59,27 +82,52 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
             path = RunFolder.Choose($"{name}-{number}");
         }
 
-        return output with { OutputDirectory = path };
+        return given with { OutputDirectory = path };
     }
 
-    private QueryOutcome ComputeInStore(
-        FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
-        CancellationToken stop)
+    /// <summary>All sites answer every query. Two are enough for masks only if their consent is signed with an empty core.</summary>
+    private static RunOptions PlanQueries(FederationOptions options, StudyRehearsal study)
+    {
+        ClientId[] sites = [.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))];
+        bool needsConsent = study.Study is { IsMasked: true, Core: [] } && sites.Length < SecAggSetting.CohortMin;
+        return options.Run.ForQueries(
+            new QueryOptions([.. sites], study.Study.IsMasked) { Names = study.Study.Sites, Core = needsConsent ? [] : null });
+    }
+
+    private void DiscardIdleLedgers()
+    {
+        if (!_canResume)
+        {
+            _directory?.DiscardLedgers();
+        }
+    }
+
+    private void PrepareDirectory(InProcessOptions given, string name)
+    {
+        if (_directory is null)
+        {
+            _directory = RunDirectory.Prepare(ChooseOutput(given, name), name);
+            _wasEmpty = _directory.IsEmpty();
+        }
+    }
+
+    private QueryOutcome Compute(
+        FederationOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
+        StoredRun? stored, CancellationToken stop)
     {
         RunOptions run = PlanQueries(options, study);
-        using StoredRun stored = Directory.Open(options, shape: null, columns: null, Messages);
-        var exported = new ExportedRun { Options = options, Read = (from, countMax) => stored.Read(run.RunId, from, countMax) };
-        using TreeProgress? progress = TreeProgress.Follow(study, exported, output.ProgressPath, Messages);
+        ILocalJournal journal = stored ?? (ILocalJournal)new MemoryJournal();
+        var exported = new ExportedRun { Options = options, Read = (from, countMax) => journal.Read(run.RunId, from, countMax) };
+        using TreeProgress? progress = TreeProgress.Follow(study, exported, output?.ProgressPath, Messages);
         if (progress is not null)
         {
             observe += progress.Observe;
         }
 
         QueryOutcome outcome = InProcessQueries.Run(
-            run, options.Configuration, source, study.AnswererOf, options.ThreadCount,
-            stored, stored.Models, observe, stop);
+            run, options.Configuration, source, study.FindAnswerer, options.ThreadCount, journal,
+            stored?.Models ?? new MemoryModelStore(), observe, stop, study.FindTerms);
         progress?.End(outcome);
-        _lastRecord = stored.Last(run.RunId);
         return outcome;
     }
 }

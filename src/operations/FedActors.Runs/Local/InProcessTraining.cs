@@ -1,64 +1,79 @@
 namespace FedActors.Runs.Local;
 
-/// <summary>Trains in real time with all sites in this process, and keeps the rounds and the model in a directory.</summary>
+/// <summary>Trains in real time with all sites in this process. A directory, if any, keeps the rounds and the model.</summary>
 internal sealed class InProcessTraining : TrainingBackend
 {
-    private readonly StoredRun _stored;
+    private readonly StoredRun? _stored;
     private readonly bool _measuresContributions;
 
     private InProcessTraining(
-        FederationOptions options, FederatedTask task, RunDirectory directory, bool measuresContributions, MessageSink messages)
+        FederationOptions options, FederatedTask task, RunDirectory? directory, bool measuresContributions, MessageSink messages)
     {
         (Options, Task, Directory) = (options, task, directory);
         _measuresContributions = measuresContributions;
-        _stored = directory.Open(options, task.Shape, options.Data.IsTable ? task.Card.Schema : null, messages);
+        _stored = directory?.Open(options, task.Shape, HasColumns(options) ? task.Card.Schema : null, messages);
     }
 
     public override FederationOptions Options { get; }
 
     public override FederatedTask Task { get; }
 
-    public RunDirectory Directory { get; }
+    /// <summary>Null if the run stores nothing.</summary>
+    public RunDirectory? Directory { get; }
 
     public override bool IsVirtualTime => false;
 
     public override string? PartitionSvg => Task.Picture?.ToSvg(site => Task.Table?.Examples.Names?[site]);
 
-    public override int CommittedBefore => Directory.CommittedRounds;
+    public override int CommittedBefore => Directory?.CommittedRounds ?? 0;
 
-    public override string ModelPath => Directory.ModelPath;
+    public override string? ModelPath => Directory?.ModelPath;
 
     /// <summary>Reads the run's settings and data, and opens its store.</summary>
-    public static InProcessTraining Load(LocalJob job, ConfigSection root, InProcessOptions output, MessageSink messages)
+    public static InProcessTraining Load(LocalJob job, ConfigSection root, InProcessOptions? output, MessageSink messages)
     {
-        FederationOptions options = SettingWarnings.Read(SettingPlace.Run, root, messages);
-        RunDirectory directory = RunDirectory.Prepare(output, options.Name);
-        options = KeepEarlierDefaults(options, directory.Earlier, job, root);
-        options = options with { Threads = job.Overrides.Threads ?? options.Threads };
+        ScenarioOverrides given = job.Overrides;
+        FederationOptions options = Read(job, root);
+        SettingWarnings.Report(IneffectiveSettings.In(SettingPlace.Run, root, options), messages);
+        RunDirectory? directory = output is null ? null : RunDirectory.Prepare(output, options.Name);
         job.NoteSimulatorSettings(root, messages);
-        DownloadedImages.Require(options.Data, job.Overrides.DataDirectory, messages);
-        FederatedTask task =
-            FederatedTaskFactory.Create(KeepEarlierLayout(options, directory.Earlier), job.Overrides.DataDirectory);
+        DownloadedImages.Require(options.Data, given.DataDirectory, messages);
+        (options, FederatedTask task) = LoadTask(job, options, root, directory?.Earlier);
+        if (task.Declining is [_, ..] declining)
+        {
+            // No fault names a site here, so the others can take new numbers.
+            IReadOnlyList<string> lines = task.DataLines;
+            task.Processes?.Dispose();
+            job = job with { Overrides = given with { Sites = [.. given.Sites.ExceptBy(declining, site => site.Name)] } };
+            root = job.LoadForProcess();
+            (options, task) = LoadTask(job, Read(job, root), root, directory?.Earlier);
+            task = task with { DataLines = lines };
+        }
+
         task.Processes?.Output.Heard = messages.RelayTrainerOutput;
-        return new InProcessTraining(options, task, directory, output.MeasuresContributions, messages);
+        return new InProcessTraining(options, task, directory, output?.MeasuresContributions == true, messages);
     }
 
     public override UnscoredRun Train(RunLog log, CancellationToken stop)
     {
         Task.Rest?.Fetch();
-        ContributionMeter? meter = _measuresContributions ? ContributionMeter.For(Options, Task, _stored.Models.Find) : null;
-        RunEnd end = InProcessFederation.Run(Options, Task, _stored, _stored.Models, log, stop, meter);
+        ILocalJournal journal = _stored ?? (ILocalJournal)new MemoryJournal();
+        IModelStore models = _stored?.Models ?? new MemoryModelStore();
+        ContributionMeter? meter = _measuresContributions ? ContributionMeter.For(Options, Task, models.Find) : null;
+        RunEnd end = InProcessFederation.Run(Options, Task, journal, models, log, stop, meter);
         Sha256Digest final = log.Best?.Model ?? end.Model;
         int round = log.Best?.Round.Value ?? end.CommittedRounds;
         RunSummary summary = log.Summarise(Options.Name, Options.Run, end, events: 0, Options.ThreadCount);
-        Directory.PublishModel(_stored, final, Task.Card with { Round = round, Partial = summary.Partial }, Task.Rest);
-        ModelVector? model = stop.IsCancellationRequested ? null : _stored.Models.Find(final);
-        return new UnscoredRun(Options.Run, Task, log, end, summary, model)
+        Directory?.PublishModel(_stored!, final, Task.Card with { Round = round, Partial = summary.Partial }, Task.Rest);
+
+        // An interrupted command must end at once, and has stored its model. A program gets the model that it has so far.
+        bool scores = Directory is null ? end.CommittedRounds > 0 : !stop.IsCancellationRequested;
+        return new UnscoredRun(Options.Run, Task, log, end, summary, scores ? models.Find(final) : null)
         {
             Contributions = meter,
-            Personal = new PersonalModels(Options.Run, end.CommittedRounds, _stored.MemoryOf),
+            Personal = new PersonalModels(Options.Run, end.CommittedRounds, journal.MemoryOf),
             WithholdsSiteScores = Options.Run.WithholdsLosses,
-        }.WithShares(log.Sites.Fleet);
+        }.WithShares(log.Sites.Fleet, site => Options.Rehearsed.ElementAtOrDefault(site)?.Name);
     }
 
     public override (RunEnd End, ModelVector? Model) TrainFold(FederatedTask fold, RunLog log, CancellationToken stop)
@@ -74,8 +89,22 @@ internal sealed class InProcessTraining : TrainingBackend
     {
         using (Task.Processes)
         {
-            _stored.Dispose();
+            _stored?.Dispose();
         }
+    }
+
+    private static bool HasColumns(FederationOptions options) => options.Data.IsTable || options.ReadsSiteData;
+
+    private static FederationOptions Read(LocalJob job, ConfigSection root) =>
+        Scenario.AddSites(FederationReader.ReadAlone(root, job.Overrides.Installed), job.Overrides.Sites);
+
+    private static (FederationOptions, FederatedTask) LoadTask(
+        LocalJob job, FederationOptions options, ConfigSection root, EarlierStart? earlier)
+    {
+        options = KeepEarlierDefaults(options, earlier, job, root);
+        options = options with { Threads = job.Overrides.Threads ?? options.Threads };
+        var secrets = new TrainingSecrets(_ => SystemRandomness.Instance);
+        return (options, Scenario.CreateTask(KeepEarlierLayout(options, earlier), job.Overrides, secrets));
     }
 
     /// <summary>The release that began a resumed run may have had other defaults, which the run keeps.</summary>
@@ -84,7 +113,7 @@ internal sealed class InProcessTraining : TrainingBackend
     {
         if (earlier?.Epochs is { } epochs && epochs != options.Run.Local.Epochs && !root.HasValue("training.epochs"))
         {
-            options = FederationReader.ReadAlone(job.LoadForProcess($"training.epochs={epochs}"));
+            options = Read(job, job.LoadForProcess($"training.epochs={epochs}"));
         }
 
         // Code for Flower and NVFlare has a default deadline of its own.
@@ -95,7 +124,7 @@ internal sealed class InProcessTraining : TrainingBackend
     private static FederationOptions KeepEarlierLayout(FederationOptions options, EarlierStart? earlier)
     {
         DataOptions data = options.Data with { Split = earlier?.Split ?? options.Data.Split };
-        if (earlier is not null && data.IsTable)
+        if (earlier is not null && HasColumns(options))
         {
             data = data with { AgreedSchema = earlier.Columns ?? data.AgreedSchema, Csv = data.Csv with { KeepsOrder = true } };
         }

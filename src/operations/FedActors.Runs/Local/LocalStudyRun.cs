@@ -1,6 +1,5 @@
 using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.FormulaModels;
-using FedActors.Computations.InProcess;
 
 namespace FedActors.Runs.Local;
 
@@ -39,20 +38,13 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
     protected abstract StudyFile LoadTables();
 
-    protected virtual LocalStudy Agree(StudyFile file, CancellationToken stop) => file.Agree(regions: 0);
+    protected virtual StudyRehearsal Agree(StudyFile file, CancellationToken stop) => file.Agree();
 
     /// <param name="source">Asks the study's queries.</param>
     /// <param name="observe">Receives the events of the rounds.</param>
     protected abstract QueryOutcome Compute(
-        FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
+        FederationOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop);
-
-    /// <summary>Returns the options of rounds that ask all of the study's sites.</summary>
-    protected static RunOptions PlanQueries(FederationOptions options, LocalStudy study)
-    {
-        ClientId[] sites = [.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))];
-        return options.Run.ForQueries(new QueryOptions([.. sites], study.Study.IsMasked) { Names = study.Study.Sites });
-    }
 
     /// <summary>Adds to the facts of a result what only this place knows.</summary>
     protected virtual StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) => facts;
@@ -66,11 +58,11 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
     private LocalStudyResult Execute(Action<Instant, RunEvent> observe, CancellationToken stop)
     {
-        StudyFile file = LoadTables();
+        using StudyFile file = LoadTables();
         FederationOptions options = file.Options;
         RunKind kind = options.Study!.TrainsModel ? RunKind.Trees : RunKind.Analysis;
         var lifecycle = new LocalLifecycle(options.Name, kind, new RunPlan(RunPlan.OfAnalysis));
-        LocalStudy? study = null;
+        StudyRehearsal? study = null;
         WatchedSource? source = null;
         QueryOutcome? outcome = null;
         lifecycle.Perform(step =>
@@ -120,8 +112,8 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
             Study = stored,
             Comparisons =
             [
-                .. study!.Kept.Select(each => new SiteComparison(each.Site, each.Result)),
-                .. compares ? Compare(study, stop) : [],
+                .. study!.Kept,
+                .. compares ? Compare(study, options.ThreadCount, stop) : [],
             ],
         };
     }
@@ -136,7 +128,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         ResultDigest = $"{Sha256Digest.Of(result)}",
     };
 
-    private SiteComparison[] Compare(LocalStudy study, CancellationToken stop)
+    private SiteComparison[] Compare(StudyRehearsal study, int threads, CancellationToken stop)
     {
         if (!ComparesSites || study.SiteCount == 1 || SiteModels is null)
         {
@@ -150,7 +142,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         }
 
         messages.ReportProgress(LocalComparisons.Progress);
-        return LocalComparisons.Run(study.Deferred is [] ? SiteModels.Comparisons : study.Deferred, study.Threads, stop);
+        return LocalComparisons.Run(study.Deferred is [] ? SiteModels.Comparisons : study.Deferred, threads, stop);
     }
 }
 

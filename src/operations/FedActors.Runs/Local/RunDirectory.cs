@@ -5,7 +5,7 @@ namespace FedActors.Runs.Local;
 /// </summary>
 internal sealed class RunDirectory
 {
-    private const string LockName = "lock", CentresName = "centres", ColumnsName = "columns.json";
+    private const string LockName = "lock", CentresName = "centres", ColumnsName = "columns.json", LedgersName = "ledgers";
 
     private RunDirectory(string path, StoreAddress.Sqlite store) => (Path, Store) = (path, store);
 
@@ -20,6 +20,9 @@ internal sealed class RunDirectory
     public EarlierStart? Earlier { get; private set; }
 
     public string ModelPath => System.IO.Path.Combine(Path, SavedModel.FileName);
+
+    /// <summary>Where the sites of a folder keep their ledgers for as long as the run can be resumed.</summary>
+    public string LedgersPath => System.IO.Path.Combine(Path, LedgersName);
 
     private string ColumnsPath => System.IO.Path.Combine(Path, ColumnsName);
 
@@ -52,7 +55,22 @@ internal sealed class RunDirectory
         return directory;
     }
 
-    public bool IsEmpty() => !ListEntries().Any();
+    public bool IsEmpty() => !ListEntries().Except([LedgersName]).Any();
+
+    /// <summary>Deletes the sites' ledgers, and the directory too if they were all that it held.</summary>
+    public void DiscardLedgers()
+    {
+        if (!Directory.Exists(LedgersPath))
+        {
+            return;
+        }
+
+        SiteKits.Discard(LedgersPath);
+        if (!ListEntries().Any())
+        {
+            Directory.Delete(Path);
+        }
+    }
 
     public void Delete() => Directory.Delete(Path, recursive: true);
 
@@ -151,7 +169,8 @@ internal sealed class RunDirectory
     /// <summary>Rejects a directory that holds more than a run leaves behind before its first round.</summary>
     private void RequireUnused()
     {
-        if (ListEntries().Except([LockName, ColumnsName]).Order(StringComparer.Ordinal).FirstOrDefault() is { } foreign)
+        string[] own = [LockName, ColumnsName, LedgersName];
+        if (ListEntries().Except(own).Order(StringComparer.Ordinal).FirstOrDefault() is { } foreign)
         {
             throw new UsageException(
                 $"--out is {Path}, which contains {foreign} and is not this run's directory. Specify a new or empty directory.");

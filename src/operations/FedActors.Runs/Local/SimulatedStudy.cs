@@ -1,5 +1,3 @@
-using FedActors.Computations.InProcess;
-
 namespace FedActors.Runs.Local;
 
 /// <summary>Computes an analysis or trees with the simulated network and faults that the run file describes.</summary>
@@ -19,52 +17,60 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
     protected override StudyFile LoadTables()
     {
         var file = new StudyFile(root, job.Overrides, SettingPlace.Simulate, Messages);
-        _cluster = ScenarioReader.ReadForStudy(root, file.Options, Scenario.FindDirectory(job.File));
-
-        // A program numbers its sites in its own order, and a study by their names.
-        Cue Renumber(Cue cue) => cue with { Site = file.SiteNames.IndexOf(job.NameSite(new ClientId(cue.Site))) };
-        _cluster = _cluster with
+        try
         {
-            Cues = [.. job.Overrides.Cues.Select(cue => cue.Kind == CueKind.KillLeader ? cue : Renumber(cue))],
-        };
-        return file;
+            // A program numbers its sites in its own order, and a study by their names.
+            Cue Renumber(Cue cue) => cue with { Site = file.SiteNames.IndexOf(job.NameSite(new ClientId(cue.Site))) };
+            _cluster = FleetReader.KeepAway(
+                ScenarioReader.ReadForStudy(root, file.Options, Scenario.FindDirectory(job.File)), file.Declining) with
+            {
+                Cues = [.. job.Overrides.Cues.Select(cue => cue.Kind == CueKind.KillLeader ? cue : Renumber(cue))],
+            };
+            return file;
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
     }
 
-    protected override LocalStudy Agree(StudyFile file, CancellationToken stop)
+    protected override StudyRehearsal Agree(StudyFile file, CancellationToken stop)
     {
         if (!file.Options.Run.SelectsAll || Regions > 0)
         {
-            return file.Agree(Regions);
+            return file.Agree();
         }
 
         List<string> names = file.SiteNames;
-        bool isMasked = names.Count >= SecAggSetting.CohortMin && file.Options.ForStudyOf(names.Count).Run.Encryption is not null;
+        string[] accepting = [.. names.Except(file.Declining)];
+        bool isMasked = names.Count >= SecAggSetting.CohortMin && file.IsMasked;
         _gathering = Gathering.Play(_cluster!, names, isMasked, stop);
-        while (_gathering is { Sites: var first } && first.Count < names.Count && file.CountWithOneClass(first) == first.Count)
+        while (_gathering is { Sites: var first } && first.Count < accepting.Length && file.CountWithOneClass(first) == first.Count)
         {
             _cluster = _cluster! with { Run = _cluster.Run with { MembersMin = first.Count + 1 } };
             _gathering = Gathering.Play(_cluster, names, isMasked, stop);
         }
 
-        string[] late = [.. names.Except(_gathering?.Sites.Select(site => names[site.Value]) ?? names)];
-        return file.Agree(regions: 0, late is [] ? null : new LateSites(late, WereExpected: _gathering!.ExpiredAt is not null));
+        string[] late = [.. accepting.Except(_gathering?.Sites.Select(site => names[site.Value]) ?? names)];
+        return file.Agree(late is [] ? null : new LateSites(late, WereExpected: _gathering!.ExpiredAt is not null));
     }
 
     protected override QueryOutcome Compute(
-        FederationOptions options, LocalStudy study, IQuerySource source, Action<Instant, RunEvent> observe,
+        FederationOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop)
     {
         ClientId[] Number(IEnumerable<string> sites) =>
             [.. sites.Select(site => new ClientId(study.Names.ToList().IndexOf(site)))];
         bool lacksSites = study.Study.Sites.Count < study.Names.Count;
-        var computation = new SimulatedComputation(source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
+        var computation = new SimulatedComputation(source, study.SiteCount, study.FindAnswerer, study.Study.IsMasked)
         {
-            Names = study.Names, RowsOf = study.RowsOf, Configuration = options.Configuration,
+            Names = study.Names, RowsOf = study.CountRows, FindTerms = study.FindTerms, Configuration = options.Configuration,
             HasFollowUps = Regions == 0 && study.Study.Privacy is null,
             Core = study.Study.Core is { } core ? Number(core) : null,
             Founders = lacksSites ? Number(study.Study.Sites) : null,
             Newcomers = Number(study.Newcomers),
-            ShortStartAt = lacksSites ? _gathering!.ExpiredAt : null,
+            ShortStartAt = lacksSites ? _gathering?.ExpiredAt : null,
         };
         var exported = new ExportedRun { Options = options, IsVirtualTime = true };
         using TreeProgress? progress = TreeProgress.Follow(study, exported, progressPath: null, Messages);

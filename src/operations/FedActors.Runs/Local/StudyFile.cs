@@ -1,40 +1,43 @@
 using System.Text.RegularExpressions;
 using FedActors.Analyses.SiteModels;
-using FedActors.Computations.InProcess;
 
 namespace FedActors.Runs.Local;
 
 /// <summary>
 /// A single-process analysis run with its tables loaded. Errors found in the tables are attributed to a line of the run file.
 /// </summary>
-internal sealed class StudyFile
+internal sealed class StudyFile : IDisposable
 {
-    private readonly LocalTables _sites;
+    private readonly SiteKits _kits;
+    private readonly int _regions;
+    private StudyMember[] _sites;
 
     /// <param name="place">Where the run executes, which decides the settings that have no effect.</param>
+    /// <exception cref="MalformedInputException">A table cannot be read, or too few sites accept the run.</exception>
     public StudyFile(ConfigSection root, ScenarioOverrides changes, SettingPlace place, MessageSink messages)
     {
         Root = root;
-        FederationOptions options = FederationReader.ReadLocalStudy(root, changes.Sites);
+        StudyOptions options = FederationReader.ReadLocalStudy(root, changes.Sites);
         options = options with { Threads = changes.Threads ?? options.Threads };
         HostSettings.RejectUnknown(root);
         SettingFile? simulator = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;
         SettingWarnings.Report(IneffectiveSettings.In(place, root, options, simulator), messages);
         Needs = StudyNeeds.Of(options.Study!, options.Methods);
-        try
-        {
-            _sites = LocalTables.Read(options, Needs, CountSites(options), changes.DataDirectory);
-        }
-        catch (DataRequestException error)
-            when (error.Column is { } column && LocateColumn(options.Study!, column, error.Message) is { } located)
-        {
-            throw located;
-        }
-
-        int count = _sites.Sites.Count;
+        _regions = simulator is null ? 0 : Math.Max(0, root.Int("cluster.regions", 0));
+        _kits = new SiteKits(changes.Ledgers, messages);
+        LocalTables? tables = Locate(options, () =>
+            options.ReadsSiteData ? null : LocalTables.Read(options, Needs, CountSites(options), changes.DataDirectory));
+        int count = tables?.Sites.Count ?? options.Rehearsed.Count;
         Options = options with { Data = options.Data with { Centres = count }, Run = options.Run with { Population = count } };
-        bool hasGroups = _sites.Sites.All(each => each.Table.Groups is not null);
-        _sites.Notes.Concat(RunSplit.DescribeAssumption(options, hasGroups)).ToList().ForEach(messages.Inform);
+        int needed = Math.Max(options.Run.Sites.Count, Math.Max(options.Run.FirstMembers, options.Run.UploadsMin));
+        _sites = tables is null ? Review(needed) : StudyMember.FromTables(Options, Describe(needed), tables);
+        messages.WarnAll(DeclinedSites.Describe(_sites.Select(site => site.Part)));
+
+        // Only the simulator has faults, which name sites by number.
+        _sites = place == SettingPlace.Simulate ? _sites : [.. Accepting];
+        bool hasGroups = Accepting.All(site => site.Read?.Groups is not null || site.Table.Privacy is { HasGroups: true });
+        IEnumerable<string> notes = tables?.Notes ?? _sites.SelectMany(site => site.Notes);
+        notes.Concat(RunSplit.DescribeAssumption(options, hasGroups)).ToList().ForEach(messages.Inform);
         if (count == 1 && options.Data.Csv is { Files: [], Table.Key: null } && !root.HasValue("data.centres"))
         {
             messages.Inform(
@@ -45,38 +48,51 @@ internal sealed class StudyFile
     public ConfigSection Root { get; }
 
     /// <summary>The run's options, with the number of sites taken from the tables.</summary>
-    public FederationOptions Options { get; private set; }
+    public StudyOptions Options { get; private set; }
 
     public AnalysisNeeds Needs { get; }
 
     /// <summary>The names of the sites, by number.</summary>
-    public List<string> SiteNames => [.. _sites.Sites.Select(each => each.Site)];
+    public List<string> SiteNames => [.. _sites.Select(site => site.Name)];
 
-    /// <inheritdoc cref="LocalTables.Rows"/>
+    public string[] Declining => [.. _sites.Where(site => !site.Accepts).Select(site => site.Name)];
+
+    /// <summary>Whether the sites, or their regions, use secure aggregation.</summary>
+    public bool IsMasked => ChooseMasks().Run.Encryption is not null;
+
+    private IEnumerable<StudyMember> Accepting => _sites.Where(site => site.Accepts);
+
+    /// <summary>Returns each site's rows in its table; empty for images.</summary>
     public IReadOnlyList<OwnRows> ListRows(Study study) =>
-        [.. _sites.Rows.Zip(_sites.Sites, (rows, site) => rows.FollowSplit(site.Table, study))];
+    [
+        .. from site in _sites
+           where site.ListRows is not null
+           select site.Read is { } table ? site.ListRows!().FollowSplit(table, study) : site.ListRows!(),
+    ];
 
-    public int CountRows(int site) => _sites.Sites[site].Table.Rows;
+    public long CountRows(int site) => _sites[site].Rows;
 
     /// <inheritdoc cref="StudyDescription.CountWithOneClass"/>
-    public int CountWithOneClass(IEnumerable<ClientId> sites)
-    {
-        IEnumerable<SiteTable> tables = sites.Select(site => StudyDescription.Of(_sites.Sites[site.Value].Table, cellMin: 1));
-        return Options.Study!.Privacy is null ? StudyDescription.CountWithOneClass(tables) : 0;
-    }
+    public int CountWithOneClass(IEnumerable<ClientId> sites) =>
+        new StudyAgreement(Options, IsMasked).CountWithOneClass(sites.Select(site => _sites[site.Value].Table));
 
     /// <summary>Decides whether to use secure aggregation, and negotiates a common set of columns among the sites.</summary>
-    /// <param name="regions">The number of regions that the sites are grouped into, or 0 for none.</param>
-    public LocalStudy Agree(int regions, LateSites? late = null)
+    public StudyRehearsal Agree(LateSites? late = null)
     {
-        int count = _sites.Sites.Count;
-        int asked = regions == 0 ? count : Math.Min(regions, count / regions);
-        Options = Options.ForStudyOf(asked);
-        if (Options.Run.Encryption is not null && regions == 0 && count < SecAggSetting.CohortMin)
+        (int count, int regions) = (Options.Data.Centres, _regions);
+        Options = ChooseMasks();
+        if (IsMasked && regions == 0 && count < SecAggSetting.CohortMin)
         {
             throw Root.Error("aggregation.encryption", $"secure aggregation needs {SecAggSetting.CohortMin} or more sites, but "
                 + $"the data covers only {count}. With so few sites, a site's values could be derived from the sum. Remove the "
                 + "setting, or add a site.");
+        }
+
+        // A run that begins without some of the expected sites promises fewer, so the sites decide again.
+        if (late is { WereExpected: true } && _sites.Any(site => !site.Part.IsOpen))
+        {
+            _kits.Release();
+            _sites = Review(Accepting.Count() - late.Sites.Count);
         }
 
         string NameRegion(int site)
@@ -87,7 +103,7 @@ internal sealed class StudyFile
 
         try
         {
-            return new LocalStudy(Options, Needs, _sites.Sites, regions == 0 ? null : NameRegion, _sites.People, late);
+            return new StudyRehearsal(Options, Needs, _sites, regions == 0 ? null : NameRegion, late);
         }
         catch (AnalysisFailedException error)
         {
@@ -114,6 +130,59 @@ internal sealed class StudyFile
         bool namesSetting = failure.Cause.Setting is { } setting && Options.Study!.Analyses
             .Any(analysis => analysis.Name == failure.Analysis && analysis.Settings.ContainsKey(setting));
         return namesSetting ? Place(failure.Analysis, failure.Cause).Message : null;
+    }
+
+    public void Dispose() => _kits.Dispose();
+
+    private StudyOptions ChooseMasks()
+    {
+        int count = Options.Data.Centres;
+        return Options.ForStudyOf(_regions == 0 ? count : Math.Min(_regions, count / _regions));
+    }
+
+    private RunDescription Describe(int sites) => RunDescription.OfStudy(
+        ChooseMasks() with { MasksByDefault = false }, IsMasked ? Math.Max(sites, SecAggSetting.CohortMin) : sites);
+
+    /// <summary>Lets the real sites decide on a run among this many. Regions have kits of their own, which a folder lacks.</summary>
+    private StudyMember[] Review(int promised)
+    {
+        RunDescription run = Describe(promised);
+        StudyMember Open(RehearsedSite site) => site.Kit is null || _regions > 0
+            ? StudyMember.FromProgram(Options, Needs, run, site)
+            : StudyMember.FromKit(Options, Needs, run, site, _kits);
+        return Locate(Options, () =>
+        {
+            StudyMember[] sites = [.. Options.Rehearsed.OrderBy(site => site.Name, StringComparer.Ordinal).Select(Open)];
+
+            // A column that no site has is a mistake in the run file.
+            if (sites.All(site => site.Part.Refusal?.Error is DataRequestException)
+                && LocateColumn(Options.Study!, (DataRequestException)sites[0].Part.Refusal!.Error!) is { } located)
+            {
+                throw located;
+            }
+
+            DeclinedSites.RequireEnough(Options, [.. sites.Select(site => site.Part)]);
+            return sites;
+        });
+    }
+
+    /// <summary>Reads tables, and attributes a missing column to the line of the run file that names it.</summary>
+    private T Locate<T>(FederationOptions options, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception error)
+        {
+            _kits.Dispose();
+            if (error is DataRequestException missing && LocateColumn(options.Study!, missing) is { } located)
+            {
+                throw located;
+            }
+
+            throw;
+        }
     }
 
     private HoconException Place(string analysis, AnalysisException error) => StudyRun.TrainsModel(Root)
@@ -172,8 +241,13 @@ internal sealed class StudyFile
     /// Returns an error that points to the first setting that names the column, or null if no setting names the column
     /// literally.
     /// </summary>
-    private HoconException? LocateColumn(StudyPlan plan, string column, string problem)
+    private HoconException? LocateColumn(StudyPlan plan, DataRequestException missing)
     {
+        if (missing is not { Column: { } column, Message: var problem })
+        {
+            return null;
+        }
+
         if (plan.Validation?.FoldColumn == column)
         {
             return Root.Error("validation.fold-column", problem);

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using FedActors.Computations.InProcess;
 
 namespace FedActors.Runs.Local;
 
@@ -15,7 +14,7 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
     private int _iteration;
 
     /// <summary>Starts reporting a study's progress. Returns null if the study does not train trees.</summary>
-    public static TreeProgress? Follow(LocalStudy study, ExportedRun run, string? progressPath, MessageSink messages)
+    public static TreeProgress? Follow(StudyRehearsal study, ExportedRun run, string? progressPath, MessageSink messages)
     {
         if (!run.Options.Study!.TrainsModel)
         {

@@ -3,7 +3,8 @@ using FedActors.Analyses.Privacy;
 namespace FedActors.Sites.Admission;
 
 /// <summary>A site's part in an accepted run with <c>person-privacy</c>.</summary>
-internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, PrivateLedger ledger, PaidRun run, SitePrivacy terms)
+/// <param name="ledger">Null for an <see cref="OpenSite"/>, which pays nothing and keeps its answers in memory.</param>
+internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, PrivateLedger? ledger, PaidRun run, SitePrivacy terms)
 {
     public PrivateTable Table => table;
 
@@ -18,6 +19,14 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
     /// <summary>What the site sends instead of a description of its table.</summary>
     public SiteTable Statement =>
         new("", []) { GivesSums = false, Privacy = terms with { Recipe = study.Recipe }, Consent = Consent };
+
+    /// <summary>Returns why the site refuses the announced sites, as a clause, or null.</summary>
+    public string? ValidateSites(RunBrief brief, RunDescription description) => brief switch
+    {
+        { Region: null, Core: { } core } => ValidateCore(core),
+        { Region: null } when description.Admits(brief.Sites!) => null,
+        _ => "a private run needs the sites of its description, without regions",
+    };
 
     /// <summary>Returns why the site refuses a run whose sites may change around this core, as a clause, or null.</summary>
     public string? ValidateCore(IReadOnlyList<string> core) =>
@@ -41,7 +50,7 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
             return new($"the run's terms no longer fit the site's {setting}. Start the run under another name", []);
         }
 
-        return ledger.Reserve(run with { Question = study.QuestionOf(asked) });
+        return ledger?.Reserve(run with { Question = study.QuestionOf(asked) });
     }
 
     /// <summary>
@@ -58,7 +67,8 @@ internal sealed class PrivatePart(PrivateStudy study, PrivateTable table, Privat
         int place = sites.ToList().FindIndex(name => name == ComparedAs);
         agreed = agreed with { OwnPlace = place < 0 ? null : place };
         int? colluders = agreed.Privacy!.Colluders < sites.Count - 1 ? agreed.Privacy.Colluders : null;
-        AnswerBook Pay(string question) => ledger.Pay(run with { Question = question, Colluders = colluders }, table.Counts);
+        AnswerBook Pay(string question) =>
+            ledger?.Pay(run with { Question = question, Colluders = colluders }, table.Counts) ?? AnswerBook.InMemory();
         var answerer = new PrivateAnswerer(study, agreed, table, secrets, Pay) { Answered = answered, Site = Site };
         if (core is not null)
         {

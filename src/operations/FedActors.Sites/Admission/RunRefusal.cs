@@ -11,6 +11,9 @@ internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string
     /// <summary>Whether the site does not try again until the run has ended.</summary>
     public bool IsLasting { get; init; }
 
+    /// <summary>The failure to read the data, if that is the reason. It stays at the site.</summary>
+    public Exception? Error { get; init; }
+
     public static RunRefusal Busy(int runsMax)
     {
         string full = $"has reached its limit of {Figures.Count(runsMax, "run")} at once (node.runs-max), and will join when one "
@@ -45,6 +48,6 @@ internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string
         };
         string told = namesColumns && error is DataRequestException misfit ? misfit.ForOperator.TrimEnd('.')
             : "its data cannot be read for this run; the site's log has the reason";
-        return new(cause, told, error.Message.TrimEnd('.'));
+        return new(cause, told, error.Message.TrimEnd('.')) { Error = error };
     }
 }

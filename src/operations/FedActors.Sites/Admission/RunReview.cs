@@ -24,7 +24,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
     public SiteRun Examine(string run, RunDescription? description, bool hasPlace = true)
     {
         SiteRun part = Review(run, description, hasPlace);
-        (part.Project, part.Code) = (_project, part.IsReady ? _code : null);
+        (part.Project, part.Code, part.Ledgers) = (_project, part.IsReady ? _code : null, site.Ledgers);
         (part.Claim is null ? _claim : null)?.Dispose();
         return part;
     }
@@ -252,6 +252,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true,
             Claim = refusal is null ? _claim : null,
             Consent = refusal is null ? _study?.FindConsent(data, isManual) : null,
+            IdleConsent = refusal is null ? _study?.FindIdleConsent(data, isManual) : null,
         };
     }
 

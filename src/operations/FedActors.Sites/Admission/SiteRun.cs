@@ -43,12 +43,16 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     public bool IsCombinable => description is not null && Data is { IsDescribed: true } && options.Federation.Data.IsTable
         && (description.Study is not null || !options.Federation.Model.IsOfProcess);
 
-    public DataSetRules Rules => Data?.Rows?.People is { Repeat: true } people
-        ? options.Rules with { RowsMin = people.RowsMin(options.Rules.CellMin) } : options.Rules;
+    /// <summary>The site's memory of earlier runs. Null for an <see cref="OpenSite"/>.</summary>
+    public SiteLedgers? Ledgers { get; set; }
+
+    public bool IsOpen => Ledgers is null;
+
+    public DataSetRules Rules => RepeatingRows is { } rows
+        ? options.Rules with { RowsMin = rows.People.RowsMin(options.Rules.CellMin) } : options.Rules;
 
     /// <summary>The threshold in rows that the seed node must apply to the totals of a training run.</summary>
-    public int TotalRowsMin =>
-        Threshold.RowsMin(Rules.CellMin, Data?.Rows is { People.Repeat: true } rows ? rows.RowsPerPerson : 1);
+    public int TotalRowsMin => Threshold.RowsMin(Rules.CellMin, RepeatingRows?.RowsPerPerson ?? 1);
 
     /// <summary>The data read for the run; null if the run was refused before reading.</summary>
     public RunData? Data { get; init; }
@@ -82,6 +86,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <inheritdoc cref="SiteTable.Consent"/>
     public SiteConsent? Consent { get; init; }
 
+    /// <inheritdoc cref="SiteTable.IdleConsent"/>
+    public SiteConsent? IdleConsent { get; init; }
+
     /// <summary>Whether the site has accepted a core, so that the run's other sites may change.</summary>
     public bool HasCore { get; set; }
 
@@ -106,6 +113,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Whether the site accepts the run. This can change at any time, because an approval can be withdrawn.</summary>
     public bool IsAccepted => IsReady && Refusal is null && (Approval is null || Approval() == Verdict.Approved)
         && Project?.Objection() is null;
+
+    /// <summary>The rows of a training run if people have several, which raises the threshold of sums and scores.</summary>
+    private SiteRows? RepeatingRows => !IsOpen && Data?.Rows is { People.Repeat: true } rows ? rows : null;
 
     /// <summary>Returns why the run's project forbids a sum with these sites, as a clause, or null.</summary>
     public string? ValidatePeers(IEnumerable<string> sites) =>

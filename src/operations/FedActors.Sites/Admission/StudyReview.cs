@@ -68,7 +68,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     }
 
     public static SiteRows OpenRows(
-        StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache cache) =>
+        StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache? cache) =>
         SiteRows.OpenForStudy(StudyNeeds.Prepare(data, plan, needs), request, needs.Columns, needs.UsesFeatures, cache);
 
     private RunData Read(DataRequest request, bool selectsNone)
@@ -133,13 +133,16 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
 
     /// <summary>Returns the terms on which the run's sites may change, or null if this site needs them to be fixed.</summary>
     /// <param name="isManual">Whether a person has approved the number of sites that the description promises.</param>
-    public SiteConsent? FindConsent(RunData data, bool isManual)
-    {
-        if (!description.AllowsCore() || ReliesOnOtherSites(data))
-        {
-            return null;
-        }
+    public SiteConsent? FindConsent(RunData data, bool isManual) =>
+        description.AllowsCore() && !ReliesOnOtherSites(data) ? StateTerms(data, isManual) : null;
 
+    /// <summary>Returns the terms without any rows, if the site has too few for <see cref="FindConsent"/>.</summary>
+    public SiteConsent? FindIdleConsent(RunData data, bool isManual) =>
+        description.AllowsCore() && data.People.All < options.Rules.CellMin && ReliesOnOtherSites(data)
+            ? StateTerms(data, isManual) : null;
+
+    private SiteConsent StateTerms(RunData data, bool isManual)
+    {
         SiteConsent consent = SiteConsent.Read(options.Rules);
         int approved = isManual && !consent.IsGiven ? description.Protection.UploadsMin : 1;
         return consent with

@@ -112,7 +112,8 @@ internal sealed class CohortGuard(
             return null;
         }
 
-        return Region is null && part.Consent is { } consent
+        SiteConsent? terms = part.Data!.Study!.Table.Rows == 0 ? part.Consent ?? part.IdleConsent : part.Consent;
+        return Region is null && terms is { } consent
             ? consent.ValidateCore(part.Options.SiteName!, core, IsMasked)
             : "the site has accepted this run only with fixed sites";
     }

@@ -104,6 +104,13 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>For <see cref="RunStage.Ended"/>: whether no run has ended, and there is none for this site.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsIdle { get; init; }
+
+    /// <summary>Returns the announcement that a study's queries begin.</summary>
+    public static RunBrief ForStudy(string run, Study study) => new(run, RunStage.Compute)
+    {
+        Sites = study.Sites, IsMasked = study.IsMasked, Colluders = study.Privacy?.Colluders,
+        HasGroups = study.Privacy?.HasGroups, Recipe = study.Edition.Recipe, Core = study.Core,
+    };
 }
 
 /// <summary>A region's identity within the parent run's study. The region's sites answer under the region's name.</summary>

@@ -1,4 +1,4 @@
-namespace FedActors.Computations.InProcess;
+namespace FedActors.Runs.Rehearsal;
 
 /// <summary>Partitions one table among the sites of a study, according to the <c>partition</c> settings.</summary>
 /// <param name="count">The number of sites; null for one site per distinct value of the key column.</param>

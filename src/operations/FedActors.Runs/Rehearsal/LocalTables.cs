@@ -1,9 +1,9 @@
 using FedActors.Analyses.Privacy;
 using FedActors.Analyses.SiteModels;
 
-namespace FedActors.Computations.InProcess;
+namespace FedActors.Runs.Rehearsal;
 
-/// <summary>The tables of all sites of a study, in one process.</summary>
+/// <summary>The tables that a study's run file names, one for each site.</summary>
 /// <param name="Sites">The sites, in ordinal order of their names.</param>
 /// <param name="Notes">Notes for the user about how the files were read.</param>
 internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)> Sites, IReadOnlyList<string> Notes)
@@ -16,7 +16,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
     /// </summary>
     public IReadOnlyList<PrivateTable>? People { get; init; }
 
-    /// <summary>Each site's rows in its table; empty for images.</summary>
+    /// <summary>Each site's rows in its table.</summary>
     public IReadOnlyList<OwnRows> Rows { get; private init; } = [];
 
     /// <summary>Reads each site's file, or partitions one table among the sites.</summary>
@@ -38,17 +38,8 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             };
         }
 
-        if (study.Pictures is not null)
-        {
-            return ReadImages(options, study);
-        }
-
         DataOptions data = PrivateTable.Source(options.Data) with { Request = DataRequest.None };
-        RehearsedSite[] sites = [.. options.Rehearsed
-            .Select(site => site with { Own = site.Own with { Data = PrivateTable.Source(site.Own.Data) } })];
-        LocalTables read = Read(
-            new StudyOptions(options, new([])) { Data = data, Rehearsed = sites }, new("", []), count, directory,
-            sources);
+        LocalTables read = Read(new StudyOptions(options, new([])) { Data = data }, new("", []), count, directory, sources);
         PrivateTable[] files = [.. sources.Select(source => PrivateTable.Read(source.Table, study))];
         PrivateTable[] people =
             files is [var all] ? [.. read.Sites.Select(site => all.Only(site.Table.Lines.ToHashSet()))] : files;
@@ -60,16 +51,12 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         };
     }
 
-    private static LocalTables ReadImages(FederationOptions options, PrivateStudy study)
+    /// <summary>Returns how a table was read.</summary>
+    public static IEnumerable<string> Describe(SiteRows rows)
     {
-        RehearsedSite[] sites = [.. options.Rehearsed.OrderBy(site => site.Name, StringComparer.Ordinal)];
-        PrivateTable[] images = Array.ConvertAll(sites, site => study.ReadSite(site.Own.Data));
-        return new LocalTables(
-            [.. sites.Zip(images, (site, own) => (site.Name, StudyTable.WithoutColumns(own.People.Count)))],
-            [.. images.Select(own => $"not private: {own.Note}")])
-        {
-            People = images,
-        };
+        TableProfile profile = rows.Table.Profile;
+        return profile.Notes.Concat(rows.Notes).Select(note => $"  {note}")
+            .Prepend($"{Path.GetFileName(profile.Source)}: {Figures.Count(profile.Rows, "row")}");
     }
 
     private static LocalTables Read(
@@ -86,22 +73,9 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
 
         SiteRows Note(SiteRows rows)
         {
-            TableProfile profile = rows.Table.Profile;
-            notes.Add($"{Path.GetFileName(profile.Source)}: {profile.Rows} row{(profile.Rows == 1 ? "" : "s")}");
-            notes.AddRange(profile.Notes.Concat(rows.Notes).Select(note => $"  {note}"));
+            notes.AddRange(Describe(rows));
             opened.Add(rows.Retain());
             return rows;
-        }
-
-        if (options.ReadsSiteData)
-        {
-            return new([.. options.Rehearsed.OrderBy(site => site.Name, StringComparer.Ordinal).Select(site =>
-            {
-                DataOptions data = StudyNeeds.Prepare(site.Own.Data, options.Study!, needs);
-                using SiteRows own =
-                    Note(SiteRows.OpenForStudy(data, options.Data.RequestForSites, needs.Columns, needs.UsesFeatures));
-                return (site.Name, StudyTable.Read(own, options.Study!, needs, permissions: site.Rules.Permissions));
-            })], notes);
         }
 
         if (options.Data.Csv.Files is [_, ..] files)
@@ -131,7 +105,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         static bool AreNames(string[] names) => !names.Contains("") && names.DistinctBy(CategoryKey.Of).Count() == names.Length;
         string[] stems = [.. files.Select(Stem)],
             folders = [.. files.Select(file => Path.GetFileName(Path.GetDirectoryName(file)) ?? "")];
-        return AreNames(stems) ? stems : AreNames(folders) ? folders : throw new MalformedInputException(
+        return Array.Find([stems, folders], AreNames) ?? throw new MalformedInputException(
             "data.csv.files",
             $"each site is named after its file or folder, and these names are not unique: {Cells.List(files)}. List each file "
             + "once, or rename it.");

@@ -1,0 +1,31 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>What the sites' descriptions decide for training in rounds, on any host.</summary>
+/// <param name="SeriesWarning">See <see cref="SiteTable.SeriesWarning"/>.</param>
+internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, string? SeriesWarning)
+{
+    /// <param name="sites">At least one.</param>
+    /// <exception cref="AgreementException">The tables are incompatible with each other or with the model.</exception>
+    public static ColumnAgreement Reach(FederationOptions run, IReadOnlyList<(string Site, SiteTable Table)> sites)
+    {
+        SchemaDraft draft = new SchemaMerge([.. sites], run.Data.Schema).Run();
+        draft = draft with { Schema = SchemaOrder.Arrange(draft.Schema, run) };
+        ModelFit.Require(run, draft.Schema);
+
+        SiteTable[] tables = [.. sites.Select(site => site.Table)];
+        bool sharesHoldOut = run.Data is { Split: SplitKind.Shared, TimeColumn: null };
+        Finding[] findings =
+        [
+            .. draft.Findings,
+            .. UnknownColumns.Find(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]),
+            .. sharesHoldOut ? new SplitAgreement(sites).CheckRounds() : [],
+        ];
+        return new(draft, SiteChecks.Collect(sites) with { OnTables = findings }, SiteTable.SeriesWarning(tables));
+    }
+
+    /// <summary>Returns the warning for sites that have a table but do not describe it, if no other site does.</summary>
+    public static string ExplainPositions(IEnumerable<string> sites) =>
+        $"{string.Join(", ", sites)}: the site's policy does not allow disclosing column names, so columns are matched by "
+        + "position (see data.declared) and a wrong column order cannot be detected. Each site scales its columns using only "
+        + "its own rows. Add \"columns\" and \"column-sums\" to node.policy.metrics, or set data.schema in the run file";
+}

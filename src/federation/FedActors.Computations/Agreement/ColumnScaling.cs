@@ -1,0 +1,36 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>Turns the sums of the sites' columns into the scales of a schema, on any host.</summary>
+/// <param name="giving">The tables of the sites that contribute their sums; at least one.</param>
+internal sealed class ColumnScaling(SchemaDraft draft, IReadOnlyList<SiteTable> giving)
+{
+    private readonly int _cellMin = giving.Max(table => table.CellMin ?? DataSetRules.CellMinDefault);
+
+    /// <summary>The threshold for the totals, in rows.</summary>
+    public int RowsMin => SiteTable.RowsMin(_cellMin, giving);
+
+    /// <summary>Returns the warning that so few sites cannot pool their sums, or null if they can.</summary>
+    public static string? ValidateCount(RunOptions run, int giving)
+    {
+        if (giving >= Math.Max(1, Steering.MaskedMin(run)))
+        {
+            return null;
+        }
+
+        string cause = giving == 0 ? "no site discloses column sums" : "too few sites disclose column sums for secure aggregation";
+        return $"{cause}: each site scales numeric columns using only its own rows, which makes the model worse if the sites' "
+            + "data differs. To disclose column sums, a site needs \"column-sums\" in node.policy.metrics and at least "
+            + "node.policy.cell-min rows. Alternatively, set data.schema to a schema with means and standard deviations.";
+    }
+
+    /// <summary>Returns the draft's schema without scales. Its orders of magnitude serve only to encode the sums.</summary>
+    public static Schema RemoveScales(SchemaDraft draft) =>
+        draft.Schema with { Columns = [.. draft.Schema.Columns.Select(column => column with { Mean = 0, Deviation = 1 })] };
+
+    /// <summary>Whether a stored schema comes from <see cref="RemoveScales"/>, so that each site scales its own rows.</summary>
+    public static bool LacksScales(Schema? schema) =>
+        schema?.Columns.Any(column => column is { FillNumber: null, FillCategory: null }) == true;
+
+    public FederationStatistics Read(ReadOnlySpan<float> totals) =>
+        FederationStatistics.Of(new ColumnLayout(draft), totals, RowsMin, _cellMin);
+}

@@ -1,0 +1,109 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Sites.Disclosures;
+
+/// <summary>What a site discloses about its table before a run. A node logs and sends it; a rehearsal passes it on.</summary>
+internal static class TableRelease
+{
+    /// <summary>Returns the site's description, or null if it may disclose none.</summary>
+    /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
+    public static SiteTable? Describe(SiteRun part, bool withSums = true)
+    {
+        if (part.Data?.Private is { } own)
+        {
+            return own.Statement with { Lacks = ListLacking(part, own.Table.Offered) };
+        }
+
+        if (part.Data?.Study is { Table: var table })
+        {
+            return StudyDescription.Of(table, part.Rules.CellMin) with
+            {
+                Consent = part.Consent,
+                IdleConsent = part.IdleConsent,
+                WithholdsNewWords = part.Consent is not null && !part.Rules.Permissions.HasFlag(SitePermissions.NewCategories),
+                Lacks = ListLacking(part, table.Options.Unused),
+            };
+        }
+
+        return DescribeForRounds(part, withSums) is { } described ? described with { SitesMin = FindSitesMin(part) } : null;
+    }
+
+    /// <exception cref="MalformedInputException">The label has too many values to be described as classes.</exception>
+    public static void RequireClasses(SiteRun part)
+    {
+        if (part.Data?.Rows?.Table is { Options: { IsRegression: false } options } table)
+        {
+            SchemaFit.RequireClasses(table.Profile, SchemaFit.Require(table.Profile, options.Label!), options);
+        }
+    }
+
+    /// <summary>An open site below its threshold adds zeros. A node must not, because they would hide nothing under masks.</summary>
+    public static bool GivesSums(SiteRun part) => part.Data?.Rows is { } rows
+        && (part.IsOpen || rows.Table.Profile.Rows >= part.Rules.RowsMin)
+        && part.Description is not { AgreesOnColumns: false } && part.Rules.ExampleBudget is null
+        && part.Rules.Policy?.PrivacyRequired is null or PrivacyUnit.None
+        && part.Rules.Metrics.Allows(SiteMetrics.Columns | SiteMetrics.ColumnSums);
+
+    /// <summary>Prepares the site's contribution to the column statistics.</summary>
+    /// <param name="filled">Receives each contribution in readable form.</param>
+    /// <exception cref="MalformedInputException">The site could not train with this schema.</exception>
+    public static AddingTrainer SumColumns(SiteRun part, SchemaDraft agreed, Action<JsonObject>? filled = null)
+    {
+        SchemaDraft draft = agreed with { Schema = LocalSchema.Of(agreed.Schema, part) };
+        (SiteRows rows, int cellMin) = (part.Data!.Rows!, part.Rules.RowsMin);
+        Table table = rows.Table.By(draft.Schema, isReadNext: false);
+
+        // A site that would be unable to train with this schema must not influence the column scaling of the other sites.
+        table.RequireFits(draft.Schema);
+        TableProfile profile = table.ProfileBy(draft.Schema);
+        if (cellMin > 1 && part.Ledgers is { } ledgers)
+        {
+            profile = ledgers.Rows(part.Options).Steady(rows.Fingerprints, profile);
+        }
+
+        var layout = new ColumnLayout(draft);
+        return SumsRun.PartOf(layout, new(layout, profile, cellMin, part.Description?.Protection.IsMasked == true), filled);
+    }
+
+    private static SiteTable? DescribeForRounds(SiteRun part, bool withSums)
+    {
+        DataSetRules rules = part.Rules;
+        if (!rules.Metrics.Allows(SiteMetrics.Columns) || rules.ExampleBudget is not null
+            || part.Description is { AgreesOnColumns: false })
+        {
+            return null;
+        }
+
+        if (part.Data is { Pictures: { } pictures } data)
+        {
+            return SiteTable.Of(pictures, data.PicturesByClass, rules.CellMin);
+        }
+
+        if (part.Data?.Rows is not { } rows)
+        {
+            return null;
+        }
+
+        SiteTable table = SiteTable.Of(rows, rules.CellMin);
+        return table with
+        {
+            GivesSums = withSums && GivesSums(part), Lacks = ListLacking(part, rows.Table.Options.Unused),
+            RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson,
+        };
+    }
+
+    private static int? FindSitesMin(SiteRun part)
+    {
+        if (part.Description is not { } run)
+        {
+            return null;
+        }
+
+        int least = Math.Max(part.Rules.Policy?.CohortMin ?? 1, part.NeedsApproval ? run.Protection.UploadsMin : 1);
+        return least > 1 ? least : null;
+    }
+
+    /// <param name="known">The offered columns that <c>data.ignored</c> may name. A withheld column counts as absent.</param>
+    private static string[]? ListLacking(SiteRun part, IReadOnlyList<string> known) =>
+        part.Description?.Data.Ignored.Where(name => !DataRequest.Names(known, name)).ToArray() is [_, ..] names ? names : null;
+}
