@@ -217,7 +217,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         FederationOptions run = FederationReader.ReadAlone(root, complete.Overrides.Installed);
         RunOptions rounds = run.Run;
         int needed = complete.Overrides.Sites.Select(site => site.Rules.Policy?.CohortMin ?? 1).DefaultIfEmpty(1).Max();
-        if (run.Study is null && rounds.UploadsMin < needed)
+        if (run is TrainingOptions && rounds.UploadsMin < needed)
         {
             throw new UsageException($"a site's node.policy.cohort-min is {needed}, so it would decline rounds that may have "
                 + $"only {rounds.UploadsMin} updates (run.uploads-min).");

@@ -65,7 +65,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
     private static bool IsReviewed(string setting, FederationOptions run)
     {
         bool IsIn(string section) => setting.StartsWith($"{section}.", StringComparison.Ordinal);
-        bool isOfReview = IsIn("node.policy") || (IsIn("node.example-privacy") && run.Study is not null);
+        bool isOfReview = IsIn("node.policy") || (IsIn("node.example-privacy") && run is StudyOptions);
         return run.Data.Source == DataSource.Declared && isOfReview && !BeyondReview.Contains(setting);
     }
 
@@ -80,7 +80,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
         }
 
         IReadOnlyList<string> numbered = ConfigurationLoader.LoadPart(federation.SeedFile, []).Strings("seed-node.sites");
-        return run is { Study: not null, Run.Sites: [_, ..] named } ? named : [.. numbered.Intersect(kits).Union(kits)];
+        return run.RequiredSites is [_, ..] named ? named : [.. numbered.Intersect(kits).Union(kits)];
     }
 
     private RehearsedSite ReadSite(string name, ConfigSection root, FederationOptions run)

@@ -110,7 +110,7 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
         {
             Say($"forecast from a table of past rows: {forecast}");
         }
-        else if (result.Options.Study!.TrainsModel)
+        else if (result.Options.TrainsModel)
         {
             Say($"predict each row of a table: {CommandText.Of("predict", "--model", model, "--data", "FILE")}");
         }

@@ -4,12 +4,12 @@ namespace FedActors.Seed.Registration;
 internal static class InstalledMethods
 {
     /// <exception cref="MalformedInputException">A method is not installed, or rejects its settings.</exception>
-    public static AnalysisNeeds NeedsOf(FederationOptions run)
+    public static AnalysisNeeds NeedsOf(StudyOptions run)
     {
         try
         {
             _ = run.PrivateStudy();
-            return StudyNeeds.Of(run.Study!, run.Methods);
+            return StudyNeeds.Of(run.Plan, run.Methods);
         }
         catch (AnalysisException error)
         {

@@ -105,7 +105,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
 
     private static IRunStep CreateStep(RunStep step, FederationOptions options) => (options, step) switch
     {
-        (StudyOptions, RunStep.FixCohort) => new FixCohortStep(),
+        (StudyOptions study, RunStep.FixCohort) => new FixCohortStep(study),
         (StudyOptions study, _) => new ComputeStep(study),
         (_, RunStep.Describe) => new DescribeStep(),
         (_, RunStep.SumColumns) => new SumColumnsStep(),

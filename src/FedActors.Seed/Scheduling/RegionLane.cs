@@ -66,8 +66,11 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
         }
     }
 
-    private Task<RunScope> LeadAsync(StudyAbove study) =>
-        LeadAsync(Planned(() => new PlannedRun(study.OptionsOf(_options.Federation))), new RegionStudyStep(above, study));
+    private Task<RunScope> LeadAsync(StudyAbove study)
+    {
+        StudyOptions options = Planned(() => study.OptionsOf(_options.Federation));
+        return LeadAsync(new PlannedRun(options), new RegionStudyStep(above, study, options));
+    }
 
     private async Task<RunScope> LeadAsync(PlannedRun plan, IRunStep step)
     {
@@ -90,12 +93,12 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
     {
         var code = new CodeAbove(above.Client, _store, Path.Combine(_options.State, "downloads"), ReportWait);
         FederationOptions options =
-            await code.CompleteAsync(Planned(() => new(above.OptionsOf(brief))).Options, brief.Description?.Method, term.Over);
+            await code.CompleteAsync(Planned(() => above.OptionsOf(brief)), brief.Description?.Method, term.Over);
         options = AdaptedClients.AsBegun(options, _store.Runs.Find(brief.Run)?.Configuration);
         return Planned(() => new PlannedRun(options) { Task = FederatedTaskFactory.CreateForSeed(options) });
     }
 
-    private static PlannedRun Planned(Func<PlannedRun> plan)
+    private static T Planned<T>(Func<T> plan)
     {
         try
         {

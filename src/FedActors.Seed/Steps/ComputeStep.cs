@@ -6,7 +6,7 @@ internal sealed class ComputeStep(StudyOptions options) : IRunStep
     public Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         (Study study, QueryOptions cohort) = (run.Cohort!.Study, run.Cohort.ToQueryOptions());
-        StudyNewcomers? newcomers = study.Core is null ? null : new(run, study);
+        StudyNewcomers? newcomers = study.Core is null ? null : new(run, options, study);
         if (newcomers is not null)
         {
             (study, cohort) = (study with { Widen = newcomers.Widen }, cohort with { FindNewcomer = newcomers.FindName });

@@ -4,7 +4,7 @@ namespace FedActors.Seed.Steps;
 /// Waits until the sites of an analysis run have accepted it and described their columns, then fixes the cohort. A run never
 /// begins with fewer sites than its run file, its start command or an operator requires. Only an expectation can expire.
 /// </summary>
-internal sealed class FixCohortStep : IRunStep
+internal sealed class FixCohortStep(StudyOptions options) : IRunStep
 {
     // How long to wait for a connected site that has not responded, even if the run has enough sites without it.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(3), PollInterval = TimeSpan.FromMilliseconds(500);
@@ -20,36 +20,36 @@ internal sealed class FixCohortStep : IRunStep
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         await RequireSettingsAsync(run);
-        FixedCohort? cohort = FixedCohort.Find(run.Store, run.Name, run.Options.Configuration);
+        FixedCohort? cohort = FixedCohort.Find(run.Store, run.Name, options.Configuration);
         if (cohort is null)
         {
             run.CloseSessions(TableRegistry.ColumnsFirst);
             var heard = new ChangeWatch(run.Lane.Tables.Heard);
 
             // A region only sums responses, so it needs no analysis method.
-            AnalysisNeeds? needs = run.Options.Run.IsRegion ? null : InstalledMethods.NeedsOf(run.Options);
+            AnalysisNeeds? needs = options.Run.IsRegion ? null : InstalledMethods.NeedsOf(options);
             while ((cohort = TryAgree(run, needs)) is null)
             {
                 await heard.WaitAsync(PollInterval, cancellation);
             }
 
             // A formula that does not match the columns fails the run here, before any site computes.
-            _ = needs is null ? null : run.Options.QueriesFor(cohort.Study);
-            cohort = cohort.Fix(run.Store, run.Options);
+            _ = needs is null ? null : options.QueriesFor(cohort.Study);
+            cohort = cohort.Fix(run.Store, options);
             LogFixed(run, cohort.Study);
             KeepForNewcomers(run, cohort.Study);
         }
 
         run.Cohort = cohort;
-        run.Term.WhileLeading(() => run.Lane.Tables.Describe(RunDescription.OfStudy(run.Options, cohort.Promised)));
+        run.Term.WhileLeading(() => run.Lane.Tables.Describe(RunDescription.OfStudy(options, cohort.Promised)));
     }
 
     /// <summary>
     /// Stops a run, before any site is contacted, that began with other settings than this seed node's file has.
     /// </summary>
-    private static async Task RequireSettingsAsync(RunScope run)
+    private async Task RequireSettingsAsync(RunScope run)
     {
-        if (!run.Options.Run.IsRegion && BegunRun.Conflict(run.Store, run.Options) is { } conflict)
+        if (!options.Run.IsRegion && BegunRun.Conflict(run.Store, options) is { } conflict)
         {
             // Another seed node may have the right file. Give way if a failover disturbs no other run.
             await (run.Term.Runs.Count == 1 && run.Record.Owner is null ? run.ResignAsync(conflict) : Task.CompletedTask);
@@ -60,7 +60,7 @@ internal sealed class FixCohortStep : IRunStep
     /// <returns>The cohort, or null if the run must wait.</returns>
     private FixedCohort? TryAgree(RunScope run, AnalysisNeeds? needs)
     {
-        IReadOnlyList<string> named = run.Options.Run.Sites;
+        IReadOnlyList<string> named = options.Run.Sites;
         int? needed = Needed(run);
 
         // Secure aggregation is the default in a federation of three or more sites, whether or not they answer. An outage or a
@@ -68,8 +68,8 @@ internal sealed class FixCohortStep : IRunStep
         int masksMin = SecAggSetting.CohortMin;
         int sites = named.Count > 0 ? named.Count : CountSites(run);
         _sitesMax = Math.Max(_sitesMax, sites);
-        bool isMasked = run.Options.Run.Encryption is not null
-            || (run.Options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
+        bool isMasked = options.Run.Encryption is not null
+            || (options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
         int promised = Math.Max(needed ?? 1, isMasked ? masksMin : 1);
 
         ReportedTable[] ready = ListReady(run, isMasked, promised, sites);
@@ -81,13 +81,13 @@ internal sealed class FixCohortStep : IRunStep
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
         int quorum = CountFewest(run, ready, isMasked);
-        bool lacksClass = here.Length >= quorum && CountWithOneClass(run, ready, isMasked) == here.Length;
+        bool lacksClass = here.Length >= quorum && CountWithOneClass(ready, isMasked) == here.Length;
         int fewest = lacksClass ? here.Length + 1 : quorum, wanted = Math.Max(needed ?? 1, fewest);
         string[] missing = [.. named.Except(here)];
         RunNotice? notice = needed switch
         {
             null => new RunNotice.SitesNotCounted(here),
-            _ when missing is not [] => new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, run.Options),
+            _ when missing is not [] => new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, options),
             _ when lacksClass => new RunNotice.OneClass(here),
             _ when here.Length < wanted => new RunNotice.TooFewSites(here, wanted, fewest),
             _ when named.Count == 0 && OthersMayCome(run, here) => new RunNotice.SitesPrepare(here.Length),
@@ -95,71 +95,71 @@ internal sealed class FixCohortStep : IRunStep
         };
 
         // The end of the wait may lower the expectation, but not what the masks, the classes or earlier runs demand.
-        SiteNeed need = run.Options.Run.SelectsAll
+        SiteNeed need = options.Run.SelectsAll
             ? new(here) { SitesMin = fewest, Core = StudyCore.ListAwaited(ListTables(ready), isMasked) }
             : new(here) { SitesMin = promised };
         return notice is null ? Merge(run, needs, ready, need) : Wait(run, notice, need);
     }
 
-    private static int CountSites(RunScope run)
+    private int CountSites(RunScope run)
     {
-        if (run.Options.Run.SelectsAll && run.Lane.Tables.Decisions.Subject is { IsBinding: true, Project.Sites: { } listed })
+        if (options.Run.SelectsAll && run.Lane.Tables.Decisions.Subject is { IsBinding: true, Project.Sites: { } listed })
         {
             return listed.Count;
         }
 
         int known = Math.Max(run.Record.SitesAtSubmission, run.Term.Seed.Sites.Roster().Valid.Count());
-        return Math.Max(known, run.Options.Run.MembersExpected ?? 0);
+        return Math.Max(known, options.Run.MembersExpected ?? 0);
     }
 
     /// <summary>A site may describe its table in one shift and answer in the next, unless masks need all together.</summary>
-    private static ReportedTable[] ListReady(RunScope run, bool isMasked, int promised, int sites)
+    private ReportedTable[] ListReady(RunScope run, bool isMasked, int promised, int sites)
     {
-        RunOptions options = run.Options.Run;
+        RunOptions rounds = options.Run;
         ReportedTable[] Select(IEnumerable<ReportedTable> all) =>
-            [.. all.Where(site => site.Table is not null && (options.Sites is [] || options.Sites.Contains(site.Site)))];
+            [.. all.Where(site => site.Table is not null && (rounds.Sites is [] || rounds.Sites.Contains(site.Site)))];
         ReportedTable[] present = Select(run.Lane.Tables.Present), visitors = Select(run.Lane.Tables.Visitors);
-        bool takeTurns = ChooseCore(run, visitors, isMasked) is { } core
-            ? options.ShiftMin is not null && present.Length < promised && visitors.Length >= promised && core.Count < promised
-            : !isMasked && promised >= sites && !options.IsRegion;
+        bool takeTurns = ChooseCore(visitors, isMasked) is { } core
+            ? rounds.ShiftMin is not null && present.Length < promised && visitors.Length >= promised && core.Count < promised
+            : !isMasked && promised >= sites && !rounds.IsRegion;
         run.FirstShift = takeTurns ? present : null;
         return takeTurns ? visitors : present;
     }
 
     /// <summary>Returns the number to which the wait for sites can be lowered, as far as the ready sites are concerned.</summary>
-    private static int CountFewest(RunScope run, ReportedTable[] ready, bool isMasked)
+    private int CountFewest(RunScope run, ReportedTable[] ready, bool isMasked)
     {
-        int masksMin = SecAggSetting.CountSitesMin(ChooseCore(run, ready, isMasked)?.Count);
+        int masksMin = SecAggSetting.CountSitesMin(ChooseCore(ready, isMasked)?.Count);
         return Math.Max(run.Progress.Quorum.UploadsMin, isMasked ? masksMin : 1);
     }
 
-    private static IReadOnlyList<string>? ChooseCore(RunScope run, ReportedTable[] sites, bool isMasked) =>
-        new StudyAgreement(run.Options, isMasked).ChooseCore(ListTables(sites));
+    private IReadOnlyList<string>? ChooseCore(ReportedTable[] sites, bool isMasked) =>
+        new StudyAgreement(options, isMasked).ChooseCore(ListTables(sites));
 
-    private static int CountWithOneClass(RunScope run, ReportedTable[] sites, bool isMasked) =>
-        new StudyAgreement(run.Options, isMasked).CountWithOneClass(sites.Select(site => site.Table!));
+    private int CountWithOneClass(ReportedTable[] sites, bool isMasked) =>
+        new StudyAgreement(options, isMasked).CountWithOneClass(sites.Select(site => site.Table!));
 
     private static (string Site, SiteTable Table)[] ListTables(ReportedTable[] sites) =>
         [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
 
     /// <summary>Returns the number of sites that the run waits for, or null if it is unspecified.</summary>
-    private static int? Needed(RunScope run)
+    private int? Needed(RunScope run)
     {
         (int membersMin, int uploadsMin) = run.Progress.Quorum;
         int count = Math.Max(membersMin, uploadsMin);
-        if (run.Options.Run.Sites is [_, ..] named)
+        if (options.Run.Sites is [_, ..] named)
         {
             return named.Count;
         }
 
-        return count > 1 || run.Progress.IsQuorumGiven || run.Options.Run.MembersExpected is not null ? count : null;
+        return count > 1 || run.Progress.IsQuorumGiven || options.Run.MembersExpected is not null ? count : null;
     }
 
     private void Describe(RunScope run, int promised) => run.Term.WhileLeading(() =>
     {
-        RunDescription description = RunDescription.OfStudy(run.Options, promised);
+        RunDescription description = RunDescription.OfStudy(options, promised);
         run.Lane.Tables.Describe(description);
-        run.Lane.Tables.Decisions.Restrict(run.Options.Run.Sites);
+        run.Lane.Tables.Decisions.Restrict(options.Run.Sites);
         run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = description.Protection.IsMasked });
         _promised = promised;
     });
@@ -176,16 +176,16 @@ internal sealed class FixCohortStep : IRunStep
         try
         {
             (string Site, SiteTable)[] tables = ListTables(sites);
-            bool isMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null;
+            bool isMasked = options.IsMaskedWith(_promised);
 
             // A region's parent merges the columns.
             Study study = needs is null
-                ? new Study([], [.. tables.Select(each => each.Site)]) { IsMasked = isMasked, Seed = run.Options.Seed }
-                : new StudyAgreement(run.Options, isMasked).Reach(needs, tables);
+                ? new Study([], [.. tables.Select(each => each.Site)]) { IsMasked = isMasked, Seed = options.Seed }
+                : new StudyAgreement(options, isMasked).Reach(needs, tables);
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
-                SitesWithOneClass = CountWithOneClass(run, sites, isMasked),
+                SitesWithOneClass = CountWithOneClass(sites, isMasked),
                 Description = $"{run.Lane.Tables.DescriptionDigest}",
                 Permissions = needs is null ? default : StudyPolicy.Required(needs, study.IsMasked),
                 Table = needs is null ? StudyDescription.OfRegion(tables) : null,
@@ -218,9 +218,9 @@ internal sealed class FixCohortStep : IRunStep
     }
 
     /// <summary>Stores what a newcomer's units are compared with, and says which sites the run cannot do without.</summary>
-    private static void KeepForNewcomers(RunScope run, Study study)
+    private void KeepForNewcomers(RunScope run, Study study)
     {
-        if (!run.Options.Run.SelectsAll)
+        if (!options.Run.SelectsAll)
         {
             return;
         }
@@ -249,13 +249,13 @@ internal sealed class FixCohortStep : IRunStep
         };
     }
 
-    private static void LogFixed(RunScope run, Study study)
+    private void LogFixed(RunScope run, Study study)
     {
         string sites = string.Join(", ", study.Sites);
         run.Log.Event(LogLevel.Information, "cohort",
             $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "with" : "without")} secure aggregation",
             ("run", run.Name), ("sites", sites), ("masked", study.IsMasked));
-        if (run.Options.Run.Sites.Count == 0 && study.Core is null
+        if (options.Run.Sites.Count == 0 && study.Core is null
             && string.Join(", ", Connected(run).Except(study.Sites).Order(StringComparer.Ordinal)) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "cohort",

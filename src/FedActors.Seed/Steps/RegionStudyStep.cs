@@ -3,7 +3,7 @@ namespace FedActors.Seed.Steps;
 /// <summary>
 /// A region's part in an analysis run: it fixes its own set of sites, joins the parent's cohort and forwards each query.
 /// </summary>
-internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunStep
+internal sealed class RegionStudyStep(RunAbove above, StudyAbove study, StudyOptions own) : IRunStep
 {
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
@@ -32,7 +32,7 @@ internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunSt
     private async Task<IReadOnlyList<string>> JoinCohortAsync(RunScope run, CancellationToken cancellation)
     {
         using var left = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var fixing = new FixCohortStep();
+        var fixing = new FixCohortStep(own);
         Task gathering = fixing.RunAsync(run, left.Token);
         try
         {

@@ -5,7 +5,7 @@ namespace FedActors.Seed.Steps;
 /// leader knows each site that the journal lists.
 /// </summary>
 /// <param name="study">The study with which the run began.</param>
-internal sealed class StudyNewcomers(RunScope run, Study study) : INewcomers
+internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study study) : INewcomers
 {
     private readonly Lock _gate = new();
     private volatile Newcomer[] _answered = Newcomer.Load(run.Store, run.Name);
@@ -78,7 +78,7 @@ internal sealed class StudyNewcomers(RunScope run, Study study) : INewcomers
     {
         try
         {
-            StudyAddition addition = new StudyAgreement(run.Options, study.IsMasked).ReviewNewcomer(
+            StudyAddition addition = new StudyAgreement(options, study.IsMasked).ReviewNewcomer(
                 study, StoredChecks.Load(run.Store, run.Name), Admitted.Select(each => each.Site), site, table);
             return new Newcomer(site, client, addition);
         }

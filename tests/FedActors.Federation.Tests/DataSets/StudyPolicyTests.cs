@@ -70,7 +70,7 @@ public sealed class StudyPolicyTests
     {
         var plan = new StudyPlan([new AnalysisSpec("cox", "cox", new Dictionary<string, IReadOnlyList<string>>())]);
         RunDescription run = RunDescription.Of(new StudyOptions(FederationSettings.Defaults, plan));
-        StudyPolicy.Validate(run, new AnalysisNeeds("", ["time"]) { Permissions = needed }, Rules(node, dataSet),
+        StudyPolicy.Validate(run, plan, new AnalysisNeeds("", ["time"]) { Permissions = needed }, Rules(node, dataSet),
             out string? forOperator);
         return forOperator;
     }

@@ -1,7 +1,7 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>What the sites' descriptions decide for an exact or private study, on any host.</summary>
-internal sealed class StudyAgreement(FederationOptions run, bool isMasked)
+internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
 {
     private bool MayChange => run.Run is { SelectsAll: true, IsRegion: false };
 
@@ -12,7 +12,7 @@ internal sealed class StudyAgreement(FederationOptions run, bool isMasked)
     {
         Study study = run.PrivateStudy() is { } declared
             ? SitePrivacy.Merge(declared, isMasked, sites, MayChange)
-            : StudyMerge.Run(run.Study!, needs, sites) with { Core = ChooseCore(sites) };
+            : StudyMerge.Run(run.Plan, needs, sites) with { Core = ChooseCore(sites) };
         string[] features = [.. study.Columns.Select(column => column.Name).Where(name => name != study.Label)];
         Finding[] findings =
         [
@@ -67,7 +67,7 @@ internal sealed class StudyAgreement(FederationOptions run, bool isMasked)
     private Study Announce(Study study, Finding[] findings)
     {
         study = study.AddFindings(findings);
-        return findings is [] || run.Study!.HoldsOut ? study
+        return findings is [] || run.Plan.HoldsOut ? study
             : study with { Notes = [.. study.Notes ?? [], .. findings.Select(finding => finding.Describe().TrimEnd('.'))] };
     }
 }

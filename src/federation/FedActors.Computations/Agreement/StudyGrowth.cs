@@ -2,7 +2,7 @@ namespace FedActors.Computations.Agreement;
 
 /// <summary>Compares a newcomer's table with a model's study that has begun. Its columns stay, and can gain levels.</summary>
 /// <param name="study">The study with which the run began.</param>
-internal sealed class StudyGrowth(FederationOptions run, Study study)
+internal sealed class StudyGrowth(StudyOptions run, Study study)
 {
     private const string NewRun = "Start a new run while that site is connected";
 
@@ -121,7 +121,7 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
         }
 
         EditionAgreement.RequireEdition(study, table);
-        if (table.HoldOut is { IsNeeded: true } && run.Study!.HoldsOut && !study.Uses(Capability.SharedHoldOut))
+        if (table.HoldOut is { IsNeeded: true } && run.Plan.HoldsOut && !study.Uses(Capability.SharedHoldOut))
         {
             throw new AgreementException($"its groups or repeated rows need data.split = shared. {NewRun}.");
         }
@@ -142,7 +142,7 @@ internal sealed class StudyGrowth(FederationOptions run, Study study)
                 + $"and the run's values of \"{column.Name}\" in data.csv.categories", IsAtSite: true);
         }
 
-        if (run.Model.From is not null || StudyNeeds.For(run.Study!.Levels, column.Name) is not null)
+        if (run.Model.From is not null || StudyNeeds.For(run.Plan.Levels, column.Name) is not null)
         {
             return new("the run's settings or model.from determine them", "Start a new run that has them");
         }

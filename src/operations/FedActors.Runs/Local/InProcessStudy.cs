@@ -32,7 +32,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
     }
 
     protected override QueryOutcome Compute(
-        FederationOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
+        StudyOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop)
     {
         if (output is null)
@@ -86,7 +86,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
     }
 
     /// <summary>All sites answer every query. Two are enough for masks only if their consent is signed with an empty core.</summary>
-    private static RunOptions PlanQueries(FederationOptions options, StudyRehearsal study)
+    private static RunOptions PlanQueries(StudyOptions options, StudyRehearsal study)
     {
         ClientId[] sites = [.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))];
         bool needsConsent = study.Study is { IsMasked: true, Core: [] } && sites.Length < SecAggSetting.CohortMin;
@@ -112,7 +112,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
     }
 
     private QueryOutcome Compute(
-        FederationOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
+        StudyOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
         StoredRun? stored, CancellationToken stop)
     {
         RunOptions run = PlanQueries(options, study);

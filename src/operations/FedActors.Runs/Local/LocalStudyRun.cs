@@ -43,13 +43,13 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     /// <param name="source">Asks the study's queries.</param>
     /// <param name="observe">Receives the events of the rounds.</param>
     protected abstract QueryOutcome Compute(
-        FederationOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
+        StudyOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop);
 
     /// <summary>Adds to the facts of a result what only this place knows.</summary>
     protected virtual StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) => facts;
 
-    private static byte[] WriteModel(StoredStudy study, FederationOptions options)
+    private static byte[] WriteModel(StoredStudy study, StudyOptions options)
     {
         IReadOnlyList<string>? missingWords = options.Data.Csv.Table.MissingWords;
         return StudyModels.Find(study.Result, missingWords)?.ToBytes()
@@ -59,9 +59,8 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     private LocalStudyResult Execute(Action<Instant, RunEvent> observe, CancellationToken stop)
     {
         using StudyFile file = LoadTables();
-        FederationOptions options = file.Options;
-        RunKind kind = options.Study!.TrainsModel ? RunKind.Trees : RunKind.Analysis;
-        var lifecycle = new LocalLifecycle(options.Name, kind, new RunPlan(RunPlan.OfAnalysis));
+        StudyOptions options = file.Options;
+        var lifecycle = new LocalLifecycle(options.Name, options.Kind, new RunPlan(RunPlan.OfAnalysis));
         StudyRehearsal? study = null;
         WatchedSource? source = null;
         QueryOutcome? outcome = null;
@@ -98,7 +97,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 
         StudyResult estimates = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
         var stored = new StoredStudy(estimates, CompleteFacts(CollectFacts(file, outcome.End, bytes), estimates));
-        StudyPlan plan = options.Study!;
+        StudyPlan plan = options.Plan;
         bool hasModel = StudyModels.Find(estimates) is not null || FittedModelFile.Models(plan, estimates, run: null) is [_];
         if (hasModel && file.ListRows(estimates.Study) is [_, ..] rows)
         {
@@ -121,7 +120,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     private StudyFacts CollectFacts(StudyFile file, RunEnd end, byte[] result) => new(file.Options.Name, Host)
     {
         Purpose = file.Options.Description is { Length: > 0 } purpose ? purpose : null,
-        Plan = file.Options.Study,
+        Plan = file.Options.Plan,
         Data = file.Options.Data.Request,
         Permissions = file.Needs.Permissions,
         Rounds = end.CommittedRounds,
@@ -146,7 +145,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
     }
 }
 
-internal sealed record LocalStudyResult(FederationOptions Options, RunEnd End, RunOutcome Outcome)
+internal sealed record LocalStudyResult(StudyOptions Options, RunEnd End, RunOutcome Outcome)
     : RunResult(Options.Name, Outcome, End.CommittedRounds)
 {
     /// <summary>The estimates or trees, and how they were computed; null if the run has no result.</summary>

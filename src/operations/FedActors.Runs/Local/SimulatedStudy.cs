@@ -57,7 +57,7 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
     }
 
     protected override QueryOutcome Compute(
-        FederationOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
+        StudyOptions options, StudyRehearsal study, IQuerySource source, Action<Instant, RunEvent> observe,
         CancellationToken stop)
     {
         ClientId[] Number(IEnumerable<string> sites) =>

@@ -22,7 +22,7 @@ internal sealed class StudyFile : IDisposable
         HostSettings.RejectUnknown(root);
         SettingFile? simulator = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;
         SettingWarnings.Report(IneffectiveSettings.In(place, root, options, simulator), messages);
-        Needs = StudyNeeds.Of(options.Study!, options.Methods);
+        Needs = StudyNeeds.Of(options.Plan, options.Methods);
         _regions = simulator is null ? 0 : Math.Max(0, root.Int("cluster.regions", 0));
         _kits = new SiteKits(changes.Ledgers, messages);
         LocalTables? tables = Locate(options, () =>
@@ -114,7 +114,7 @@ internal sealed class StudyFile : IDisposable
             ConfigSection[] sections =
             [
                 Root.Section(StudySettings.One), Root.Section("model.trees"),
-                .. Options.Study!.Analyses.Select(each => StudyReader.SectionOf(Root, each.Name)),
+                .. Options.Plan.Analyses.Select(each => StudyReader.SectionOf(Root, each.Name)),
             ];
             throw sections.First(section => section.HasValue(setting)).Error(setting, error.Message);
         }
@@ -127,7 +127,7 @@ internal sealed class StudyFile : IDisposable
     /// <summary>Returns a failure's message with the file and line, or null if no setting is at fault.</summary>
     public string? Locate(AnalysisFailedException failure)
     {
-        bool namesSetting = failure.Cause.Setting is { } setting && Options.Study!.Analyses
+        bool namesSetting = failure.Cause.Setting is { } setting && Options.Plan.Analyses
             .Any(analysis => analysis.Name == failure.Analysis && analysis.Settings.ContainsKey(setting));
         return namesSetting ? Place(failure.Analysis, failure.Cause).Message : null;
     }
@@ -156,7 +156,7 @@ internal sealed class StudyFile : IDisposable
 
             // A column that no site has is a mistake in the run file.
             if (sites.All(site => site.Part.Refusal?.Error is DataRequestException)
-                && LocateColumn(Options.Study!, (DataRequestException)sites[0].Part.Refusal!.Error!) is { } located)
+                && LocateColumn(Options.Plan, (DataRequestException)sites[0].Part.Refusal!.Error!) is { } located)
             {
                 throw located;
             }
@@ -167,7 +167,7 @@ internal sealed class StudyFile : IDisposable
     }
 
     /// <summary>Reads tables, and attributes a missing column to the line of the run file that names it.</summary>
-    private T Locate<T>(FederationOptions options, Func<T> read)
+    private T Locate<T>(StudyOptions options, Func<T> read)
     {
         try
         {
@@ -176,7 +176,7 @@ internal sealed class StudyFile : IDisposable
         catch (Exception error)
         {
             _kits.Dispose();
-            if (error is DataRequestException missing && LocateColumn(options.Study!, missing) is { } located)
+            if (error is DataRequestException missing && LocateColumn(options.Plan, missing) is { } located)
             {
                 throw located;
             }
@@ -193,7 +193,7 @@ internal sealed class StudyFile : IDisposable
     /// Returns the number of sites to divide a single table among, or null to create one site for each distinct value of the
     /// key column.
     /// </summary>
-    private int? CountSites(FederationOptions options)
+    private int? CountSites(StudyOptions options)
     {
         (CsvOptions csv, PartitionKind kind) = (options.Data.Csv, options.Partition.Kind);
         if (csv.Files.Count > 0 && FindDividingSetting(options) is { } dividing)
@@ -222,7 +222,7 @@ internal sealed class StudyFile : IDisposable
     }
 
     /// <summary>Returns a setting that divides one table among the sites, or null.</summary>
-    private string? FindDividingSetting(FederationOptions options)
+    private string? FindDividingSetting(StudyOptions options)
     {
         if (options.Data.Csv.Table.Key is not null)
         {

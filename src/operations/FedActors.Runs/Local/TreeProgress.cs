@@ -16,7 +16,7 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
     /// <summary>Starts reporting a study's progress. Returns null if the study does not train trees.</summary>
     public static TreeProgress? Follow(StudyRehearsal study, ExportedRun run, string? progressPath, MessageSink messages)
     {
-        if (!run.Options.Study!.TrainsModel)
+        if (!run.Options.TrainsModel)
         {
             return null;
         }

@@ -25,7 +25,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
     /// </param>
     /// <param name="directory">A directory that overrides the configured location of the files; null for no override.</param>
     /// <exception cref="MalformedInputException">A table is missing or damaged, or does not match the analyses.</exception>
-    public static LocalTables Read(FederationOptions options, AnalysisNeeds needs, int? count, string? directory)
+    public static LocalTables Read(StudyOptions options, AnalysisNeeds needs, int? count, string? directory)
     {
         List<SiteRows> sources = [];
         SiteRows FindSource(int site) => sources is [var shared] ? shared : sources[site];
@@ -39,7 +39,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         }
 
         DataOptions data = PrivateTable.Source(options.Data) with { Request = DataRequest.None };
-        LocalTables read = Read(new StudyOptions(options, new([])) { Data = data }, new("", []), count, directory, sources);
+        LocalTables read = Read(options with { Plan = new([]), Data = data }, new("", []), count, directory, sources);
         PrivateTable[] files = [.. sources.Select(source => PrivateTable.Read(source.Table, study))];
         PrivateTable[] people =
             files is [var all] ? [.. read.Sites.Select(site => all.Only(site.Table.Lines.ToHashSet()))] : files;
@@ -60,14 +60,14 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
     }
 
     private static LocalTables Read(
-        FederationOptions options, AnalysisNeeds needs, int? count, string? directory, List<SiteRows> opened)
+        StudyOptions options, AnalysisNeeds needs, int? count, string? directory, List<SiteRows> opened)
     {
         var notes = new List<string>();
         SiteRows Open(string file)
         {
             // Keep the key column available to analyses, because a single process does not need to hide it from other sites.
             CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
-            DataOptions data = StudyNeeds.Prepare(options.Data with { Csv = csv }, options.Study!, needs);
+            DataOptions data = StudyNeeds.Prepare(options.Data with { Csv = csv }, options.Plan, needs);
             return Note(SiteRows.OpenLocalForStudy(data, directory, needs.Columns, needs.UsesFeatures));
         }
 
@@ -83,17 +83,17 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             return new([.. NamesOf(files).Zip(files).OrderBy(each => each.First, StringComparer.Ordinal).Select(each =>
             {
                 using SiteRows own = Open(each.Second);
-                return (each.First, StudyTable.Read(own, options.Study!, needs, permissions: OfAuthor));
+                return (each.First, StudyTable.Read(own, options.Plan, needs, permissions: OfAuthor));
             })], notes);
         }
 
         using SiteRows all = Open(options.Data.Csv.File);
         notes.AddRange(options.Partition.WarnOfKey(options.Data.Csv.Table.Key, count ?? 1));
         var division = new SiteDivision(options, all.Table, count);
-        StudyTable table = StudyTable.Read(all, options.Study!, needs, division.ReadKeys(), OfAuthor);
+        StudyTable table = StudyTable.Read(all, options.Plan, needs, division.ReadKeys(), OfAuthor);
         return new([.. division.Divide(table, needs)
             .Select(site => (site.Site, Table: site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))
-            .Select(site => options.Study!.CountsPeople ? (site.Site, site.Table.OnePerPerson()) : site)], notes);
+            .Select(site => options.Plan.CountsPeople ? (site.Site, site.Table.OnePerPerson()) : site)], notes);
     }
 
     /// <summary>Names each site after its file, or after the file's folder if the file names are not distinct.</summary>

@@ -27,7 +27,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
     public ISecretRandomness Noise { get; private init; } = SystemRandomness.Instance;
 
     /// <summary>Returns the sites of the tables that a run file names.</summary>
-    public static StudyMember[] FromTables(FederationOptions run, RunDescription description, LocalTables tables)
+    public static StudyMember[] FromTables(StudyOptions run, RunDescription description, LocalTables tables)
     {
         // The file's own data.csv.ignored has been applied as it was read.
         description = description with { Data = description.Data with { Ignored = run.Data.Request.Ignored } };
@@ -47,7 +47,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
     /// <summary>Returns the site of a C# program.</summary>
     /// <exception cref="MalformedInputException">Its data are missing or damaged, or do not match the analyses.</exception>
     public static StudyMember FromProgram(
-        FederationOptions run, AnalysisNeeds needs, RunDescription description, RehearsedSite site)
+        StudyOptions run, AnalysisNeeds needs, RunDescription description, RehearsedSite site)
     {
         var open = new OpenSite(site.Name, site.Own with { Methods = run.Methods }, site.Rules);
         if (run.PrivateStudy() is { } study)
@@ -55,8 +55,8 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
             return FromPrivateProgram(study, description, site, open) with { Noise = site.Noise ?? SystemRandomness.Instance };
         }
 
-        using SiteRows rows = StudyReview.OpenRows(run.Study!, needs, site.Own.Data, description.Data, cache: null).Retain();
-        StudyTable table = StudyTable.Read(rows, run.Study!, needs, permissions: site.Rules.Permissions);
+        using SiteRows rows = StudyReview.OpenRows(run.Plan, needs, site.Own.Data, description.Data, cache: null).Retain();
+        StudyTable table = StudyTable.Read(rows, run.Plan, needs, permissions: site.Rules.Permissions);
         return new(site.Name, open.JoinStudy(description, table), table.Rows)
         {
             Notes = [.. LocalTables.Describe(rows)], ListRows = () => OwnRows.FromStudy(site.Name, rows, table),
@@ -65,7 +65,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
 
     /// <summary>Returns the site of a kit, which may decline.</summary>
     public static StudyMember FromKit(
-        FederationOptions run, AnalysisNeeds needs, RunDescription description, RehearsedSite site, SiteKits kits)
+        StudyOptions run, AnalysisNeeds needs, RunDescription description, RehearsedSite site, SiteKits kits)
     {
         SiteRun part = kits.Review(site.Name, site.Kit!, description);
         var member = new StudyMember(site.Name, part, Rows: 0)
@@ -90,7 +90,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
         }
 
         StudyTable table = data.Study!.Table;
-        SiteRows Open() => StudyReview.OpenRows(run.Study!, needs, site.Own.Data, description.Data, cache: null).Retain();
+        SiteRows Open() => StudyReview.OpenRows(run.Plan, needs, site.Own.Data, description.Data, cache: null).Retain();
         return member with
         {
             Rows = table.Rows, ListRows = () => OwnRows.FromStudy(site.Name, Open(), table),

@@ -6,7 +6,7 @@ namespace FedActors.Runs.Rehearsal;
 /// </summary>
 internal sealed class StudyRehearsal
 {
-    private readonly FederationOptions _options;
+    private readonly StudyOptions _options;
     private readonly IReadOnlyList<StudyMember> _sites;
     private readonly StudyAgreement _agreement;
     private readonly Func<int, string>? _regionOf;
@@ -23,7 +23,7 @@ internal sealed class StudyRehearsal
     /// <exception cref="AnalysisFailedException">An analysis does not match the tables' columns.</exception>
     /// <exception cref="MalformedInputException">A site refuses the agreed study.</exception>
     public StudyRehearsal(
-        FederationOptions options, AnalysisNeeds needs, IReadOnlyList<StudyMember> sites, Func<int, string>? regionOf = null,
+        StudyOptions options, AnalysisNeeds needs, IReadOnlyList<StudyMember> sites, Func<int, string>? regionOf = null,
         LateSites? late = null)
     {
         (_options, _sites, _regionOf) = (options, sites, regionOf);
@@ -95,7 +95,7 @@ internal sealed class StudyRehearsal
             return _agreement.Reach(needs, described);
         }
 
-        if (_options.Study!.Privacy is not null)
+        if (_options.Plan.Privacy is not null)
         {
             throw new AgreementException("person-privacy does not support regions. Remove them.");
         }
@@ -135,7 +135,7 @@ internal sealed class StudyRehearsal
             return StudyRelease.JoinPrivately(part, brief, site.Noise, site.Log);
         }
 
-        bool compares = SiteCount > 1 && _options.Study!.ComparesOnTestRows();
+        bool compares = SiteCount > 1 && _options.Plan.ComparesOnTestRows();
         var host = new StudySite(_regionOf?.Invoke(number) ?? site.Name)
         {
             Threads = new PoolRangeRunner(Math.Max(1, _options.ThreadCount / SiteCount)),

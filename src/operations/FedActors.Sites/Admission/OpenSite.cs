@@ -15,9 +15,9 @@ internal sealed class OpenSite(string name, FederationOptions own, DataSetRules 
     public bool HasRaisedThreshold => rules.CellMin > DataSetRules.CellMinDefault;
 
     /// <summary>Returns a site for a table that a study's run file names. The file's author consents to everything.</summary>
-    public static OpenSite ForAuthor(string name, FederationOptions run) => new(name, run, new DataSetRules
+    public static OpenSite ForAuthor(string name, StudyOptions run) => new(name, run, new DataSetRules
     {
-        Permissions = AllPermissions, Colluders = run.Study!.Privacy?.Colluders ?? PersonPrivacy.ColludersDefault,
+        Permissions = AllPermissions, Colluders = run.Plan.Privacy?.Colluders ?? PersonPrivacy.ColludersDefault,
     });
 
     /// <exception cref="MalformedInputException">The data are missing or damaged, or do not fit the run.</exception>

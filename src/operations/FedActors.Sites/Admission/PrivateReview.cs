@@ -7,17 +7,17 @@ namespace FedActors.Sites.Admission;
 /// column names. No threshold or history of rows applies, because a refusal would reveal something without noise.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
-internal sealed class PrivateReview(SiteContext site, string lane, RunDescription run)
+internal sealed class PrivateReview(SiteContext site, string lane, RunDescription run, StudyPlan plan)
 {
     /// <summary>Null if the run has no project, or if the standing offer admits it.</summary>
     public ProjectReview? Project { get; private set; }
 
     private string Listing => "the site must allow private runs, for example with node.policy { runs = [\"*\"], analyses = ["
-        + $"{SafeText.Line(string.Join(", ", run.Study!.Analyses.Select(each => each.Kind).Distinct()))}] }}";
+        + $"{SafeText.Line(string.Join(", ", plan.Analyses.Select(each => each.Kind).Distinct()))}] }}";
 
     public SiteRun Examine(NodeOptions options, bool hasPlace)
     {
-        bool isOffer = run.Study!.CountsPeople && options.Rules.CountOffer is not null;
+        bool isOffer = plan.CountsPeople && options.Rules.CountOffer is not null;
         Project = ProjectReview.Open(site, isOffer ? ForOffer(options) : options, run, out RunRefusal? refusal);
         isOffer &= Project?.Verdict is null;
         (options, Project) = isOffer ? (ForOffer(options), null) : (options, Project);
@@ -28,9 +28,9 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
         try
         {
-            refusal = new StudyReview(run, options, site).Validate()
+            refusal = new StudyReview(run, plan, options, site).Validate()
                 ?? (hasPlace ? null : RunRefusal.Busy(options.RunsMax));
-            return refusal is null ? Decide(options, new(run.Study, run.Data, options.Federation.Methods), isOffer)
+            return refusal is null ? Decide(options, new(plan, run.Data, options.Federation.Methods), isOffer)
                 : Decline(options, refusal);
         }
         catch (Exception error) when (error is AnalysisException or FormatException)

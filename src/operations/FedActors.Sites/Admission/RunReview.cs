@@ -42,9 +42,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             };
         }
 
-        if (description?.Study?.Privacy is not null)
+        if (description?.Study is { Privacy: not null } declared)
         {
-            var review = new PrivateReview(site, lane, description);
+            var review = new PrivateReview(site, lane, description, declared);
             (SiteRun part, _project) = (review.Examine(options, hasPlace), review.Project);
             return part;
         }
@@ -59,7 +59,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         bool bringsCode = !hasTrainer && BroughtCode.IsNeeded(description, options.Federation);
         bool mayReadFiles = options.State == site.Options.State && _project?.Terms.Columns is null;
         options = bringsCode ? BroughtCode.OptionsFor(description!, options, mayReadFiles) : options;
-        _study = description?.Study is null ? null : new StudyReview(description, options, site);
+        _study = description?.Study is { } plan ? new StudyReview(description, plan, options, site) : null;
         RunRefusal? ofPolicy = _study is not null ? _study.Validate()
             : ValidatePolicy(options, run, description) is not { } broken ? GuardPrivateResults(options, description)
             : new(DeclineCause.Policy, $"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}");

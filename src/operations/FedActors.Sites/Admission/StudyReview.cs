@@ -3,14 +3,13 @@ namespace FedActors.Sites.Admission;
 /// <summary>
 /// The steps of a <see cref="RunReview"/> that are specific to a run of analyses. <c>fedactors check</c> also uses them.
 /// </summary>
-internal sealed class StudyReview(RunDescription description, NodeOptions options, SiteContext site)
+internal sealed class StudyReview(RunDescription description, StudyPlan plan, NodeOptions options, SiteContext site)
 {
-    private readonly StudyPlan _plan = description.Study!;
     private readonly MethodCatalogue _methods = options.Federation.Methods;
 
     public bool MayCountOverAllSites => description.Protection.IsMasked && options.Rules.CellMinScope == ThresholdScope.AllSites;
 
-    public AnalysisNeeds Needs => field ??= StudyNeeds.Of(_plan, _methods);
+    public AnalysisNeeds Needs => field ??= StudyNeeds.Of(plan, _methods);
 
     /// <summary>
     /// Returns the reason for declining the run that can be determined without reading the site's data, or null if there is no
@@ -24,7 +23,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
                 DeclineCause.NotListed, "it is not in run.sites", "this site is not listed in the run's settings (run.sites)");
         }
 
-        if (_plan.Analyses.FirstOrDefault(analysis => _methods.Find(analysis.Kind) is null) is { } unknown)
+        if (plan.Analyses.FirstOrDefault(analysis => _methods.Find(analysis.Kind) is null) is { } unknown)
         {
             string lacks = $"has not installed the analysis method \"{SafeText.Line(unknown.Kind)}\"";
             return new RunRefusal(DeclineCause.Misfit,
@@ -33,7 +32,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
 
         try
         {
-            return StudyPolicy.Validate(description, Needs, options.Rules, out string? forOperator) is { } broken
+            return StudyPolicy.Validate(description, plan, Needs, options.Rules, out string? forOperator) is { } broken
                 ? new RunRefusal(DeclineCause.Policy, forOperator!, $"policy, rule {broken.Rule}: {broken.Detail}") : null;
         }
         catch (Exception error)
@@ -73,7 +72,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
 
     private RunData Read(DataRequest request, bool selectsNone)
     {
-        SiteRows rows = OpenRows(_plan, Needs, options.Federation.Data, request, site.Tables);
+        SiteRows rows = OpenRows(plan, Needs, options.Federation.Data, request, site.Tables);
         RunData? read = null;
         try
         {
@@ -87,17 +86,17 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
 
     private RunData Read(SiteRows rows, bool selectsNone)
     {
-        StudyTable table = StudyTable.Read(rows, _plan, Needs, permissions: options.Rules.Permissions);
+        StudyTable table = StudyTable.Read(rows, plan, Needs, permissions: options.Rules.Permissions);
         table = selectsNone ? table.Subset([]) : table;
 
         // The history compares studies that share a column, and a count reads none.
-        string[] columns = _plan.CountsPeople ? [Study.GroupColumn]
+        string[] columns = plan.CountsPeople ? [Study.GroupColumn]
             : [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
         bool isMasked = description.Protection.IsMasked;
         string selected = RowHistory.Digest(selectsNone ? [] : rows.Fingerprints);
         var entry = new AnsweredStudy(description.Run, selected, columns, isMasked, !isMasked || UsesSite)
         {
-            Rows = table.Incomplete == 0 && !_plan.CountsPeople ? selected : RowHistory.Digest(table.Fingerprints),
+            Rows = table.Incomplete == 0 && !plan.CountsPeople ? selected : RowHistory.Digest(table.Fingerprints),
         };
         IEnumerable<string> skipped = table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {column.Reason}");
         RowKeys? keys = table.Sides is null ? null : site.Ledgers.HoldOuts(options).Identify(rows);
@@ -117,7 +116,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         string[] required = [.. columns.Where(name => Needs.UsesAllColumns || DataRequest.Names(Needs.Columns, name)
             || DataRequest.Names([study.Table.Options.Label ?? ""], name))];
         string[] summaries =
-            [.. _plan.Analyses.Select(each => _methods.Find(each.Kind)!.Needs(new AnalysisSettings(each.Settings)).Summary)];
+            [.. plan.Analyses.Select(each => _methods.Find(each.Kind)!.Needs(new AnalysisSettings(each.Settings)).Summary)];
         return request with
         {
             Columns = columns,

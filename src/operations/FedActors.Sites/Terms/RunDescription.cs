@@ -66,7 +66,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     }
 
     /// <summary>Describes a study that promises its sites this many of them.</summary>
-    public static RunDescription OfStudy(FederationOptions options, int sites) => Of((options with
+    public static RunDescription OfStudy(StudyOptions options, int sites) => Of((options with
     {
         Run = options.Run with { CohortSize = sites, UploadsMin = sites, MembersMin = sites, SelectsAll = false },
     }).ForStudyOf(sites));

@@ -13,10 +13,11 @@ internal static class StudyPolicy
     /// <param name="forOperator">
     /// A clause for the seed node that names the setting. It discloses nothing about the site's rows.
     /// </param>
-    public static PolicyRefusal? Validate(RunDescription run, AnalysisNeeds needs, DataSetRules rules, out string? forOperator)
+    public static PolicyRefusal? Validate(
+        RunDescription run, StudyPlan plan, AnalysisNeeds needs, DataSetRules rules, out string? forOperator)
     {
-        (string Rule, string Problem)? broken = OwnRule(run.Study!, Required(needs, run.Protection.IsMasked), rules)
-            ?? OverlapRule(run, Math.Min(rules.SitesPerPerson, run.Sites?.Count ?? int.MaxValue));
+        (string Rule, string Problem)? broken = OwnRule(plan, Required(needs, run.Protection.IsMasked), rules)
+            ?? OverlapRule(plan, Math.Min(rules.SitesPerPerson, run.Sites?.Count ?? int.MaxValue));
         PolicyRefusal? refusal = rules.Policy?.JudgeName(run.Run);
         if (refusal is null && broken is var (rule, problem))
         {
@@ -26,7 +27,7 @@ internal static class StudyPolicy
 
         // An empty run history is sufficient here. Only the privacy budget check reads the history, and a policy with a budget
         // has already rejected this run above.
-        refusal ??= ForQueries(rules.Policy, run.Study!.Privacy is not null) is { } policy
+        refusal ??= ForQueries(rules.Policy, plan.Privacy is not null) is { } policy
             ? run.Protection.Judge(policy, run.Run, new SiteMemory(() => default))
             : null;
         forOperator = refusal is null ? null : $"policy: {refusal.Rule}";
@@ -115,8 +116,8 @@ internal static class StudyPolicy
         _ => null,
     };
 
-    private static (string Rule, string Problem)? OverlapRule(RunDescription run, int least) =>
-        run.Study!.Privacy?.SitesPerPerson < least
+    private static (string Rule, string Problem)? OverlapRule(StudyPlan plan, int least) =>
+        plan.Privacy?.SitesPerPerson < least
             ? ("sites-per-person", $"the site shares people with others; set person-privacy.sites-per-person = {least}") : null;
 
     private static bool Lists(SitePolicy policy, string kind) =>
