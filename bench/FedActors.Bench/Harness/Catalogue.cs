@@ -101,6 +101,7 @@ internal static class Catalogue
         new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
             DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },
         new("actors", "messages between actors of one process", ActorsBench.Throughput),
+        new("rehearsal", "folders from init with tiny sites, errors and policies, in simulate and up", RehearsalBench.Run),
         new("simulator", "protocol-only events per second with a million sites", SimulatorBench.Million, SimulatorBench.BareHeap),
         new("regions", "ten regions of 100 sites against 1,000 sites on one seed node: an identical model with a tenth of the "
             + "traffic", RegionsBench.Run),

@@ -31,7 +31,8 @@ internal static class TestRows
         StudyOptions options = FederationReader.ReadLocalStudy(ConfigurationLoader.Load(runFile, []));
         AnalysisNeeds needs = StudyNeeds.Of(options.Plan, options.Methods);
         LocalTables tables = LocalTables.Read(options, needs, count: null, directory: null);
-        Study study = new StudyRehearsal(options, needs, StudyMember.FromTables(options, RunDescription.Of(options), tables)).Study;
+        IReadOnlyList<StudyMember> members = StudyMember.FromTables(options, RunDescription.Of(options), tables);
+        Study study = new StudyRehearsal(options, needs, members).Study;
         return [.. tables.Sites.SelectMany(site =>
         {
             var trees = new TreeOptions(study.Label!, isRegression) { TestShare = site.Table.TestShare };

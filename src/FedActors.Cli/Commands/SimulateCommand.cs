@@ -149,8 +149,10 @@ internal static class SimulateCommand
                 $"{Repeat(summary.Seed)}   repeat the run, with identical results",
                 $"{Repeat(summary.Seed, "--report", $"runs/{training.Options.Name}-report")}   repeat the run and write a "
                 + "report with charts",
-                .. suggestsSaving ? [$"{Repeat(summary.Seed, "--out", $"runs/{training.Options.Name}-simulated")}   repeat the run and "
-                    + "save its model"] : Array.Empty<string>(),
+                .. suggestsSaving
+                    ? [$"{Repeat(summary.Seed, "--out", $"runs/{training.Options.Name}-simulated")}   repeat the run and save "
+                        + "its model"]
+                    : Array.Empty<string>(),
                 // "fedactors run" does not support regions. Regions are either simulated or deployed as separate clusters.
                 .. training.HasRegions ? Array.Empty<string>() : [$"{CommandText.Of(inRealTime)}   {what} in real time"],
             ],

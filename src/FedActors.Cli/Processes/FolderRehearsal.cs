@@ -2,7 +2,7 @@ using FedActors.Hocon.Values;
 
 namespace FedActors.Cli.Processes;
 
-/// <summary>Reads the sites of a folder from <c>init</c>, so that <c>run</c> and <c>simulate</c> can stand in for their nodes.</summary>
+/// <summary>Reads the sites of a folder from <c>init</c>, for <c>run</c> and <c>simulate</c>.</summary>
 internal sealed class FolderRehearsal(LocalFederation federation)
 {
     // The settings of a node that every rehearsal applies, or that only connect its process.
@@ -21,7 +21,8 @@ internal sealed class FolderRehearsal(LocalFederation federation)
 
     /// <summary>Returns the run file that a command's argument names, and adds the sites if it names a folder.</summary>
     /// <param name="isLive">Whether real nodes will run, which apply all of their settings.</param>
-    public static (string Path, ScenarioOverrides Overrides) Open(string argument, ScenarioOverrides overrides, bool isLive = false)
+    public static (string Path, ScenarioOverrides Overrides) Open(
+        string argument, ScenarioOverrides overrides, bool isLive = false)
     {
         var federation = new LocalFederation(argument);
         return File.Exists(federation.SeedFile)

@@ -202,7 +202,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
 
         // The draft's notes include its findings.
-        IEnumerable<string> findings = agreement.Checks.ListFindings(schema).Except(draft.Findings).Select(each => each.Describe());
+        IEnumerable<string> findings =
+            agreement.Checks.ListFindings(schema).Except(draft.Findings).Select(each => each.Describe());
         foreach (string note in draft.Notes.Concat(findings).Append(agreement.SeriesWarning).OfType<string>())
         {
             run.Log.Event(LogLevel.Warning, "columns", note);

@@ -58,7 +58,8 @@ internal sealed class ScoreStep : IRunStep
             await EvaluateAsync(run, sites, last.ClosedAt - last.StartedAt, cancellation);
         (string, JudgedModel)[] named = [.. evaluated.Select(site => (run.Lane.NameOf(site.Key), site.Value))];
         StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name).Add(named));
-        var sum = ScoreSum.Plan(run.Options.Run, evaluated, run.Store.Reports.Of(run.Name), (last.Best?.Round ?? last.Round).Value);
+        int exported = (last.Best?.Round ?? last.Round).Value;
+        var sum = ScoreSum.Plan(run.Options.Run, evaluated, run.Store.Reports.Of(run.Name), exported);
         if (sum.Problem is null)
         {
             await AddAsync(run, last, sum, cancellation);

@@ -2,7 +2,7 @@ using Shared;
 
 namespace FedActors.Cli.Tests.Rehearsal;
 
-/// <summary>A folder from <c>init</c> with tiny sites, rare levels, typing errors and policies, drawn from a random seed.</summary>
+/// <summary>A folder from <c>init</c> with tiny sites, rare levels, typing errors and policies, drawn from a seed.</summary>
 internal sealed class DrawnFolder : IDisposable
 {
     public const string Name = "study";

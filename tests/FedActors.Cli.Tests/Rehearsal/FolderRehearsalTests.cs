@@ -210,9 +210,12 @@ public sealed class FolderRehearsalTests : IDisposable
 
     private LocalStudyResult Rehearse(string name, string? ledgers, params string[] settings)
     {
-        (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(
-            _directory["study"], new() { Settings = [$"name={name}", .. settings], Ledgers = ledgers is null ? null : _directory[ledgers] });
-        var runner = new SimulationRunner(new MessageSink((kind, text) => _warnings.AddRange(kind == MessageKind.Warning ? [text] : [])));
+        (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(_directory["study"], new()
+        {
+            Settings = [$"name={name}", .. settings], Ledgers = ledgers is null ? null : _directory[ledgers],
+        });
+        var runner = new SimulationRunner(
+            new MessageSink((kind, text) => _warnings.AddRange(kind == MessageKind.Warning ? [text] : [])));
         using LocalRunHandle run = runner.Start(new RunJob { File = path, Overrides = overrides }, Cancellation);
         run.ComparesSites = false;
         return (LocalStudyResult)run.Wait(cancellation: Cancellation);
@@ -226,8 +229,9 @@ public sealed class FolderRehearsalTests : IDisposable
         File.WriteAllLines(_directory[$"{site}.csv"], lines.Prepend("age,pressure,died"));
     }
 
-    private string HashFolder() => string.Join('\n', Directory.GetFileSystemEntries(_directory["study"], "*", SearchOption.AllDirectories)
-        .Order().Select(path => File.Exists(path) ? $"{path} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))}" : path));
+    private string HashFolder() => string.Join('\n',
+        from path in Directory.GetFileSystemEntries(_directory["study"], "*", SearchOption.AllDirectories).Order()
+        select File.Exists(path) ? $"{path} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))}" : path);
 
     private JsonNode ReadJson(string file) => JsonNode.Parse(File.ReadAllText(_directory[file]))!;
 

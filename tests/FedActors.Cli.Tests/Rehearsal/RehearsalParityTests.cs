@@ -6,7 +6,7 @@ using Shared;
 
 namespace FedActors.Cli.Tests.Rehearsal;
 
-/// <summary>Compares <c>simulate</c> with <c>up</c> on drawn folders. FEDACTORS_FOLDERS=1-40 chooses other random seeds.</summary>
+/// <summary>Compares <c>simulate</c> with <c>up</c> on drawn folders. FEDACTORS_FOLDERS=1-40 chooses other seeds.</summary>
 public sealed class RehearsalParityTests
 {
     private const string Results = $"{DrawnFolder.Name}/results/{DrawnFolder.Name}";
@@ -66,7 +66,7 @@ public sealed class RehearsalParityTests
     }
 
     // The beginning of a message names the run, or a file by the path that its reader was given.
-    private static string TakeEnd(string message) => message.Trim().TrimEnd('.') is var text ? text[^Math.Min(60, text.Length)..] : "";
+    private static string TakeEnd(string message) => string.Concat(message.Trim().TrimEnd('.').TakeLast(60));
 
     private static string ReadLogs(DrawnFolder folder)
     {

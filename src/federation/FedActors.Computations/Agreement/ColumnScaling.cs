@@ -17,7 +17,8 @@ internal sealed class ColumnScaling(SchemaDraft draft, IReadOnlyList<SiteTable> 
             return null;
         }
 
-        string cause = giving == 0 ? "no site discloses column sums" : "too few sites disclose column sums for secure aggregation";
+        string cause =
+            giving == 0 ? "no site discloses column sums" : "too few sites disclose column sums for secure aggregation";
         return $"{cause}: each site scales numeric columns using only its own rows, which makes the model worse if the sites' "
             + "data differs. To disclose column sums, a site needs \"column-sums\" in node.policy.metrics and at least "
             + "node.policy.cell-min rows. Alternatively, set data.schema to a schema with means and standard deviations.";

@@ -43,7 +43,8 @@ internal sealed record UnscoredRun(
         ModelScores? test = Model is null ? null : ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
         DisclosedResult? disclosed = DiscloseScores();
         CentresSummary sites = disclosed?.Sites
-            ?? CentreSurvey.Take(Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
+            ?? CentreSurvey.Take(
+                Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
         ModelMetrics? pooled = disclosed is null ? test?.Metrics(Task.ClassNames) : sites.Metrics;
         RunSummary summary = Summary.Measured(pooled, "test").With(DescribeSites(sites));
 
@@ -101,7 +102,8 @@ internal sealed record UnscoredRun(
         int round = Summary.Best?.Round ?? Summary.CommittedRounds;
         CentresSummary unscored = CentreSurvey.Take(Task, Participation, model: null, Contributions, Summary.Threads);
         unscored = unscored with { Rows = [.. unscored.Rows.Select(row => row with { Name = NameSite(row.Centre) })] };
-        DisclosedResult result = disclose(CentreSurvey.Evaluate(Task, Run, Model, round, Summary.Threads, Personal), unscored, round);
+        DisclosedResult result =
+            disclose(CentreSurvey.Evaluate(Task, Run, Model, round, Summary.Threads, Personal), unscored, round);
         return WithholdsSiteScores ? result with { Sites = result.Sites.With(unscored.Rows, "test") } : result;
     }
 

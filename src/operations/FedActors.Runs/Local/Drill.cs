@@ -31,7 +31,8 @@ internal static class Drill
         messages.Inform($"Drill: {straggler} is {Slowdown} times slower, {newcomer} starts at {JoinSeconds} s, {victim} dies at "
             + $"{DeathSeconds} s, and the leader is killed at {LeaderSeconds} s.");
         ScenarioOverrides tried = Script(file, faults, QueriesPerSecond, overrides);
-        return Script(file, faults, QueriesPerSecond * MeasureLength(new LocalJob(path, tried with { Ledgers = null })), overrides);
+        var trial = new LocalJob(path, tried with { Ledgers = null });
+        return Script(file, faults, QueriesPerSecond * MeasureLength(trial), overrides);
     }
 
     private static ScenarioOverrides Script(

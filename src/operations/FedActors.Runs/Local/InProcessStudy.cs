@@ -85,7 +85,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
         return given with { OutputDirectory = path };
     }
 
-    /// <summary>All sites answer every query. Two are enough for masks only if their consent is signed with an empty core.</summary>
+    /// <summary>All sites answer every query. Two suffice for masks only if they sign their consent with an empty core.</summary>
     private static RunOptions PlanQueries(StudyOptions options, StudyRehearsal study)
     {
         ClientId[] sites = [.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))];

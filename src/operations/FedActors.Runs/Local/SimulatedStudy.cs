@@ -46,7 +46,8 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
         string[] accepting = [.. names.Except(file.Declining)];
         bool isMasked = names.Count >= SecAggSetting.CohortMin && file.IsMasked;
         _gathering = Gathering.Play(_cluster!, names, isMasked, stop);
-        while (_gathering is { Sites: var first } && first.Count < accepting.Length && file.CountWithOneClass(first) == first.Count)
+        while (_gathering is { Sites: var first } && first.Count < accepting.Length
+            && file.CountWithOneClass(first) == first.Count)
         {
             _cluster = _cluster! with { Run = _cluster.Run with { MembersMin = first.Count + 1 } };
             _gathering = Gathering.Play(_cluster, names, isMasked, stop);

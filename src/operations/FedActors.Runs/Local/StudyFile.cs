@@ -143,7 +143,7 @@ internal sealed class StudyFile : IDisposable
     private RunDescription Describe(int sites) => RunDescription.OfStudy(
         ChooseMasks() with { MasksByDefault = false }, IsMasked ? Math.Max(sites, SecAggSetting.CohortMin) : sites);
 
-    /// <summary>Lets the real sites decide on a run among this many. Regions have kits of their own, which a folder lacks.</summary>
+    /// <summary>Lets the real sites decide on a run among this many. A folder lacks the kits of regions.</summary>
     private StudyMember[] Review(int promised)
     {
         RunDescription run = Describe(promised);

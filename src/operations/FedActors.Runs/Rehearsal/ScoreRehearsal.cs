@@ -73,7 +73,8 @@ internal sealed class ScoreRehearsal(FederationOptions run, SiteRun[] parts, Sit
         {
             (ClientId site, SiteRun part) = (new(number), parts[number]);
             MetricsPolicy metrics = part.Rules.Metrics.For(task.ExpectedExamplesOf(site));
-            if (!IsMasked && ScoreRelease.Report(own!, metrics, new SeededSecrets(run.Seed, 0, number)) is { IsEmpty: false } told)
+            var noise = new SeededSecrets(run.Seed, 0, number);
+            if (!IsMasked && ScoreRelease.Report(own!, metrics, noise) is { IsEmpty: false } told)
             {
                 reports[site] = told;
             }
@@ -87,7 +88,8 @@ internal sealed class ScoreRehearsal(FederationOptions run, SiteRun[] parts, Sit
         var evaluated = offers.ToDictionary(site => site.Key, site => ScoreRelease.Announce(parts[site.Key.Value], site.Value));
         var released = new Released(reports, PooledMetrics.Of(round, List(reports)))
         {
-            Reversed = [.. evaluated.Where(site => site.Value.IsReversed).Select(site => parts[site.Key.Value].Options.SiteName!)],
+            Reversed =
+                [.. evaluated.Where(site => site.Value.IsReversed).Select(site => parts[site.Key.Value].Options.SiteName!)],
         };
         var sum = ScoreSum.Plan(run.Run, evaluated, List(reports), round);
         return sum.Problem is null ? AddSum(released, sum, offers, task.ClassNames, round) : released;
@@ -108,7 +110,8 @@ internal sealed class ScoreRehearsal(FederationOptions run, SiteRun[] parts, Sit
         }
 
         AddingTrainer Contribute(ClientId site) => ScoreRelease.Contribute(parts[site.Value], offers[site], sum.HasPowers);
-        if (!sum.Shape.HasScores || ScoreDigits.Read(AddingTrainer.AddUp([.. sum.Cohort.Keys.Select(Contribute)])) is not { } total)
+        if (!sum.Shape.HasScores
+            || ScoreDigits.Read(AddingTrainer.AddUp([.. sum.Cohort.Keys.Select(Contribute)])) is not { } total)
         {
             return released;
         }

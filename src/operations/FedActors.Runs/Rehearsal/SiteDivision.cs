@@ -72,19 +72,22 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
     private PartitionInput InputOf(StudyTable rows, AnalysisNeeds needs, int[] dealt)
     {
         string[]? keys = _place is null ? null : Array.ConvertAll(dealt, row => _keys[row]);
-        if (options.Partition.Kind is not (PartitionKind.Dirichlet or PartitionKind.InnerDirichlet or PartitionKind.Pathological or PartitionKind.Shards))
+        if (options.Partition.Kind is not (PartitionKind.Dirichlet or PartitionKind.InnerDirichlet
+            or PartitionKind.Pathological or PartitionKind.Shards))
         {
             return PartitionInput.Unlabelled(dealt.Length, keys);
         }
 
         ValueColumn? outcome =
             rows.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], needs.Outcome ?? ""))?.AsCategory();
-        return outcome is { Words.Count: > 0 and <= 100 and var classes }
-            ? PartitionInput.Labelled(
-                [.. dealt.Select(row => double.IsNaN(outcome.Values[row]) ? 0 : (int)outcome.Values[row])], classes, keys)
-            : throw new MalformedInputException(
-                "partition.kind",
-                    $"{SettingType.Kebab(options.Partition.Kind)} partitions by class, so the first outcome in the run's "
-                    + "analyses must have at most 100 distinct values. Use iid, quantity, natural or continuous.");
+        if (outcome is not { Words.Count: > 0 and <= 100 and var classes })
+        {
+            throw new MalformedInputException("partition.kind",
+                $"{SettingType.Kebab(options.Partition.Kind)} partitions by class, so the first outcome in the run's "
+                + "analyses must have at most 100 distinct values. Use iid, quantity, natural or continuous.");
+        }
+
+        return PartitionInput.Labelled(
+            [.. dealt.Select(row => double.IsNaN(outcome.Values[row]) ? 0 : (int)outcome.Values[row])], classes, keys);
     }
 }

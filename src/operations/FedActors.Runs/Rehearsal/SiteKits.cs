@@ -40,7 +40,7 @@ internal sealed class SiteKits : IDisposable
         }
     });
 
-    /// <summary>Returns the site's decision, with its data if it accepts. The part is valid until this object is disposed.</summary>
+    /// <summary>Returns the site's decision, with its data if it accepts. The part is valid until it is released.</summary>
     /// <exception cref="UsageException">The directory for kept ledgers holds something else.</exception>
     public SiteRun Review(string name, NodeOptions kit, RunDescription run)
     {
@@ -89,7 +89,8 @@ internal sealed class SiteKits : IDisposable
 
     private string CreateDirectory()
     {
-        DirectoryInfo directory = _kept is null ? Directory.CreateTempSubdirectory("fedactors-") : Directory.CreateDirectory(_kept);
+        DirectoryInfo directory =
+            _kept is null ? Directory.CreateTempSubdirectory("fedactors-") : Directory.CreateDirectory(_kept);
         string marker = Path.Combine(directory.FullName, MarkerName);
         if (!File.Exists(marker) && directory.EnumerateFileSystemInfos().Any())
         {

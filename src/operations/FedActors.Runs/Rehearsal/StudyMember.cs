@@ -98,7 +98,8 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
         };
     }
 
-    private static StudyMember FromPrivateProgram(PrivateStudy study, RunDescription description, RehearsedSite site, OpenSite open)
+    private static StudyMember FromPrivateProgram(
+        PrivateStudy study, RunDescription description, RehearsedSite site, OpenSite open)
     {
         using SiteRows? rows = study.Pictures is null ? OpenForPeople(site) : null;
         PrivateTable people = rows is null ? study.ReadSite(site.Own.Data) : PrivateTable.Read(rows.Table, study);

@@ -72,7 +72,7 @@ internal sealed class StudyRehearsal
 
     public IQueryAnswerer FindAnswerer(ClientId site) => _answers[site.Value]?.Answerer ?? new Outsider();
 
-    /// <summary>Returns the sums that a site with a kit accepts; null for other sites. Its peers have numbers for names.</summary>
+    /// <summary>Returns the sums that a site with a kit accepts; null for other sites. Peers have numbers for names.</summary>
     public QuerySite? FindTerms(ClientId site)
     {
         if (_answers[site.Value]?.Terms is not { ReviewCohort: { } review } terms)

@@ -45,7 +45,8 @@ internal sealed class OpenSite(string name, FederationOptions own, DataSetRules 
 
     public SiteRun JoinPrivateStudy(RunDescription run, PrivateStudy study, PrivateTable table)
     {
-        var cost = new PaidRun(run.Run, study.Subject, study.Privacy.Epsilon, study.Privacy.Delta, run.Protection.IsMasked, false);
+        var cost = new PaidRun(
+            run.Run, study.Subject, study.Privacy.Epsilon, study.Privacy.Delta, run.Protection.IsMasked, false);
         int colluders = rules.ChooseColluders(study.Plan);
         var terms = new SitePrivacy(colluders, Before: null, After: null, new Dictionary<string, DateOnly>())
         {

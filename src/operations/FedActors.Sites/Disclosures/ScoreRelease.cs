@@ -1,6 +1,8 @@
 namespace FedActors.Sites.Disclosures;
 
-/// <summary>What a site discloses about a model's scores on its test rows. A node logs and sends it; a rehearsal passes it on.</summary>
+/// <summary>
+/// What a site discloses about a model's scores on its test rows. A node logs and sends it; a rehearsal passes it on.
+/// </summary>
 internal static class ScoreRelease
 {
     /// <summary>Returns the part of an evaluation that may leave the site unmasked.</summary>

@@ -37,7 +37,7 @@ internal static class TableRelease
         }
     }
 
-    /// <summary>An open site below its threshold adds zeros. A node must not, because they would hide nothing under masks.</summary>
+    /// <summary>An open site below its threshold adds zeros. A node must not, because zeros hide nothing under masks.</summary>
     public static bool GivesSums(SiteRun part) => part.Data?.Rows is { } rows
         && (part.IsOpen || rows.Table.Profile.Rows >= part.Rules.RowsMin)
         && part.Description is not { AgreesOnColumns: false } && part.Rules.ExampleBudget is null
