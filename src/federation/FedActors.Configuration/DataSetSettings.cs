@@ -2,9 +2,6 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration;
 
-/// <summary>A named data set that a node offers to runs.</summary>
-internal sealed record NamedDataSet(string Name, DataOptions Data, DataSetRules Rules);
-
 /// <summary>Declares the rules of a node's data sets and the <c>node.data-sets</c> section.</summary>
 internal static class DataSetSettings
 {

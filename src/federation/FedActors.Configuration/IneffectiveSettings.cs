@@ -1,12 +1,5 @@
 namespace FedActors.Configuration;
 
-/// <summary>A setting that appears in a file in which it has no effect.</summary>
-/// <param name="Problem">Why the setting has no effect, and where it belongs.</param>
-internal sealed record IneffectiveSetting(string Path, HoconOrigin Origin, string Problem)
-{
-    public override string ToString() => $"{Origin}: {Path} {Problem}";
-}
-
 /// <summary>Checks the settings of a configuration against their declared scopes.</summary>
 internal static class IneffectiveSettings
 {

@@ -1,4 +1,4 @@
-namespace FedActors.Computations.Agreement;
+namespace FedActors.Computations.Statistics;
 
 /// <summary>Turns the sums of the sites' columns into the scales of a schema, on any host.</summary>
 /// <param name="giving">The tables of the sites that contribute their sums; at least one.</param>
