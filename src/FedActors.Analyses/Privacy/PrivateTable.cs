@@ -6,6 +6,9 @@ namespace FedActors.Analyses.Privacy;
 /// <param name="People">Each person's rows, as <see cref="IAnswersByRow.Encode"/> receives them.</param>
 internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
 {
+    private const string CopiesWarning = "many rows are duplicates, as if the table had been appended twice, so their people "
+        + "get less protection than epsilon states: remove the copies, or set data.csv.group";
+
     /// <summary>The line number of each person's first row.</summary>
     public IReadOnlyList<long> Lines { get; init; } = [];
 
@@ -18,7 +21,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
     /// <summary>How well the rows fit the declarations. This must not leave the site.</summary>
     public string Note { get; init; } = "";
 
-    /// <summary>Whether cells may have been misread, as <see cref="Note"/> explains. This must not leave the site.</summary>
+    /// <summary>Whether <see cref="Note"/> warns of misread cells or copied rows. This must not leave the site.</summary>
     public bool HasDoubts { get; init; }
 
     /// <summary>What one of <see cref="People"/> is in the site's table.</summary>
@@ -88,10 +91,13 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         }
 
         int surplus = complete - people.Values.Sum(person => person.Rows.Count);
+        bool hasCopies = table.Options.Group is null
+            && RepeatedRows.AreCopies([.. people.Keys.Select(each => RowFingerprints.Hash(each.Key))]);
         string?[] notes =
         [
             $"people selected: {people.Count}",
             table.Options.Group is null ? "each row counts as a person, because data.csv.group is not set" : null,
+            hasCopies ? CopiesWarning : null,
             surplus > 0 ? $"rows without a group or beyond rows-per-person: {surplus}" : null,
             .. columns.Zip(outside, (column, count) =>
                 count == 0 ? null : $"values of \"{column.Name}\" outside its bounds: {count}"),
@@ -102,7 +108,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
         return new([.. people.Values.Select(person => person.Rows.ToArray())])
         {
             Lines = [.. people.Values.Select(person => person.Line)], Note = string.Join("; ", notes.OfType<string>()),
-            HasDoubts = unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal), Draws = draws,
+            HasDoubts = hasCopies || unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal), Draws = draws,
             Offered = [.. table.Profile.Columns.Select(column => column.Name).Except(table.Options.Ignored)],
         };
     }

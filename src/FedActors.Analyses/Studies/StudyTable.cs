@@ -76,8 +76,8 @@ internal sealed class StudyTable
     /// <summary>Each row's side in the <see cref="HoldOut"/>; null for an analysis, and for a split by time.</summary>
     public Side[]? Sides { get; private set; }
 
-    /// <inheritdoc cref="SiteRows.TestsOnCopies"/>
-    public bool TestsOnCopies { get; private init; }
+    /// <summary>Whether the source looks appended to itself, and that flatters the study's scores or standard errors.</summary>
+    public bool HasCopies { get; private init; }
 
     /// <summary><see cref="Fingerprints"/> with those of the incomplete rows.</summary>
     public ulong[] AllFingerprints => _fingerprints.Value;
@@ -135,7 +135,7 @@ internal sealed class StudyTable
             Times = rows.TimesOf(table.Lines), SeriesColumn = rows.SeriesColumn,
             RowsPerPerson = plan.CountsPeople ? 1 : rows.RowsPerPerson,
             Sides = drawsSides ? rows.DrawSides(siteColumn) : null,
-            TestsOnCopies = drawsSides && rows.TestsOnCopies,
+            HasCopies = plan.HoldsOut ? rows.TestsOnCopies : !plan.CountsPeople && rows.HasCopies,
         };
 
         // A table that a key divides among sites needs all its rows until it is divided.
@@ -204,7 +204,7 @@ internal sealed class StudyTable
         Options = Options, Skipped = Skipped, TestShare = TestShare, RowsPerPerson = RowsPerPerson, SeriesColumn = SeriesColumn,
         Times = Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
         Series = Series is { } series ? Array.ConvertAll(rows, row => series[row]) : null,
-        Sides = Sides is { } sides ? Array.ConvertAll(rows, row => sides[row]) : null, TestsOnCopies = TestsOnCopies,
+        Sides = Sides is { } sides ? Array.ConvertAll(rows, row => sides[row]) : null, HasCopies = HasCopies,
     };
 
     private static double[][] TermsOf(Table table, AnalysisNeeds needs)

@@ -12,8 +12,8 @@ internal partial record Finding
         public static Finding[] Find(IReadOnlyList<string> tables) => tables is [] ? [] : [new CopiedRows(tables)];
 
         public override string Describe() =>
-            $"many rows of {string.Join(", ", Tables)} are duplicates, as if a table had been appended twice, so the scores can "
-            + "be too optimistic. Remove the copies, or set data.csv.group to the column that identifies a person.";
+            $"many rows of {string.Join(", ", Tables)} are duplicates, as if a table had been appended twice, so scores and "
+            + "intervals can be too optimistic. Remove the copies, or set data.csv.group to the column that identifies a person.";
     }
 
     /// <summary>Nodes of an earlier release keep the run from the shared hold-out, although its tables need it.</summary>

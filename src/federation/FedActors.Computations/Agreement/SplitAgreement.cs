@@ -2,21 +2,22 @@ namespace FedActors.Computations.Agreement;
 
 /// <summary>What a node that knows the <see cref="HoldOut"/> says about its table.</summary>
 /// <param name="IsNeeded">Whether groups or frequent identical rows make the earlier split of studies wrong.</param>
-/// <param name="HasCopies">See <see cref="SiteRows.TestsOnCopies"/>.</param>
+/// <param name="HasCopies">Whether the table looks appended to itself.</param>
 internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies, bool HasGroups = false)
 {
-    public static SiteHoldOut Describe(StudyTable table, int cellMin)
+    /// <summary>Returns null for an analysis of a table without copies.</summary>
+    public static SiteHoldOut? Describe(StudyTable table, int cellMin)
     {
-        bool hasGroups = table.Groups is not null;
-        if (table.Sides is null)
-        {
-            return new(IsNeeded: false, HasCopies: false, hasGroups);
-        }
-
         // Few people and nobody must give the same description.
         bool mayTell = table.People.All >= cellMin;
-        bool hasEqualPeople = mayTell && !table.TestsOnCopies && RepeatedRows.AreFrequent(HashRows(table));
-        return new(hasGroups || hasEqualPeople, mayTell && table.TestsOnCopies, hasGroups);
+        (bool hasGroups, bool hasCopies) = (table.Groups is not null, mayTell && table.HasCopies);
+        if (table.Sides is null)
+        {
+            return table.Options.Label is null && !hasCopies ? null : new(IsNeeded: false, hasCopies, hasGroups);
+        }
+
+        bool hasEqualPeople = mayTell && !hasCopies && RepeatedRows.AreFrequent(HashRows(table));
+        return new(hasGroups || hasEqualPeople, hasCopies, hasGroups);
     }
 
     private static ulong[] HashRows(StudyTable table)
@@ -43,7 +44,7 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
     {
         if (!plan.HoldsOut)
         {
-            return study;
+            return ReportCopiesInAnalysis(study);
         }
 
         var editions = new EditionAgreement(plan, sites);
@@ -55,6 +56,11 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
     /// <summary>In rounds, an earlier node keeps its own split, which differs only if its table has groups.</summary>
     public Finding[] CheckRounds() =>
         [.. FindCopies(), .. Finding.EarlierSplit.Find(Name(table => table is { HoldOut: null, GroupSize: not null }))];
+
+    /// <summary>An analysis has no summary of a model to show its findings, so its reports take them from the notes.</summary>
+    private Study ReportCopiesInAnalysis(Study study) => FindCopies() is [var copies]
+        ? study.AddFindings([copies]) with { Notes = [.. study.Notes ?? [], copies.Describe().TrimEnd('.')] }
+        : study;
 
     private Finding[] FindCopies() => Finding.CopiedRows.Find(Name(table => table.HoldOut is { HasCopies: true }));
 

@@ -31,7 +31,7 @@ internal static class StudyDescription
         HasDependentRows = table is { Options.Label: null, Sides: null } ? null
             : table.Groups is not null || table.Times is not null,
         GroupName = table.Series is null ? null : table.Options.Group,
-        HoldOut = table is { Options.Label: null, Sides: null } ? null : SiteHoldOut.Describe(table, cellMin),
+        HoldOut = SiteHoldOut.Describe(table, cellMin),
     }, table);
 
     /// <summary>
