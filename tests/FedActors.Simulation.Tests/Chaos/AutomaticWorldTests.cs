@@ -8,7 +8,7 @@ public sealed class AutomaticWorldTests
     private static readonly Dictionary<int, KnownGap> Gaps =
         KnownGaps.All.Where(gap => gap is { Check: "chaos", Subject: "automatic" }).ToDictionary(gap => gap.Seed);
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 40).Union([1055, 3142, 4870]).Union(Gaps.Keys)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 40).Union(FailedDraws.ListSeeds("chaos", "automatic"))];
 
     [Theory]
     [MemberData(nameof(Seeds))]
