@@ -47,6 +47,7 @@ show_failures() {
 }
 
 # show_skips OUTPUT: counts the skipped tests by class and reason. The file of known gaps has the reasons of those.
+# It also counts the common checks that have no good model, and pass because a message names the cause.
 show_skips() {
   awk '
     /^skipped / {
@@ -55,9 +56,12 @@ show_skips() {
       if (reason ~ /^known gap: /) gaps++
       else if (!counts[class ": " reason]++) order[++kinds] = class ": " reason
     }
+    /^(passed|failed|skipped) / { is_common_check = /^passed .*The_promise_holds/ }
+    is_common_check && /^ *passes only through a warning: / { warned++ }
     END {
       for (i = 1; i <= kinds; i++) print "  skipped " counts[order[i]] " in " order[i]
       if (gaps) print "  skipped as known gaps, which tests/gaps.txt lists: " gaps
+      if (warned) print "  passed only through a warning, as the log shows: " warned
     }' "$1"
 }
 

@@ -22,6 +22,8 @@ internal static class CapabilityTable
 
         text.Append("\nA number gives the reason why a promise does not apply:\n\n");
         text.AppendJoin("", Exemptions.Select((exemption, index) => $"{index + 1}. {exemption.Reason}\n"));
+        text.Append("\n## Promises that are kept only by a warning\n\n| Check | What happens |\n|---|---|\n");
+        text.AppendJoin("", ListWarnedPasses());
         text.Append("\n## Known gaps\n\n");
         text.Append(ListGaps().Any() ? "| Check | Kinds | What goes wrong |\n|---|---|---|\n" : "The common checks have none.\n");
         return text.AppendJoin("", ListGaps()).ToString();
@@ -34,8 +36,16 @@ internal static class CapabilityTable
             return $"({Exemptions.IndexOf(exemption) + 1})";
         }
 
-        return new Cell(check, kind).Gaps is [] ? "yes" : "**gap**";
+        return new Cell(check, kind) switch
+        {
+            { Gaps: not [] } => "**gap**",
+            { WarnedPass: not null } => "*warns*",
+            _ => "yes",
+        };
     }
+
+    private static IEnumerable<string> ListWarnedPasses() =>
+        from check in Check.All where check.WarnedPass is not null select $"| `{check.Name}` | {check.WarnedPass?.Description} |\n";
 
     private static IEnumerable<string> ListGaps() =>
         from check in Check.All

@@ -29,6 +29,27 @@ public sealed class CapabilityTests
     }
 
     [Fact]
+    public void Every_gap_is_among_the_draws_that_stay_after_its_fix() => Assert.All(KnownGaps.All, gap => Assert.True(
+        FailedDraws.ListSeeds(gap.Check, gap.Subject).Contains(gap.Seed),
+        $"Add \"{gap.Check} | {gap.Subject} | {gap.Seed}\" to {FailedDraws.FileName}."));
+
+    // A renamed check or a new exemption would otherwise drop a draw in silence. AutomaticWorldTests runs those of chaos.
+    [Fact]
+    public void Every_draw_that_has_ever_failed_is_run()
+    {
+        IEnumerable<FailedDraw> run =
+            from draw in CommonCheckTests.UsualDraws select new FailedDraw(draw.Cell.Check.Name, draw.Cell.Kind.Name, draw.Seed);
+
+        Assert.All(FailedDraws.All.Except(run), draw => Assert.Equal(("chaos", "automatic"), (draw.Check, draw.Subject)));
+    }
+
+    [Fact]
+    public void Every_variant_of_every_check_is_run() => Assert.All(
+        CommonCheckTests.UsualDraws.GroupBy(draw => draw.Cell.Check),
+        draws => Assert.Empty(draws.SelectMany(draw => draws.Key.Variants.List(draw.Cell.Kind))
+            .Except(draws.Select(draw => draws.Key.Variants.Choose(draw.Cell.Kind, draw.Seed)))));
+
+    [Fact]
     public void The_manual_has_the_generated_table()
     {
         string path = Repository.Locate("docs/reference/capabilities.md");

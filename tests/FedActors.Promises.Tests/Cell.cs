@@ -14,8 +14,14 @@ internal sealed record Cell(Check Check, Kind Kind)
 
     public KnownGap[] Gaps => [.. KnownGaps.All.Where(gap => gap.Check == Check.Name && gap.Subject == Kind.Name)];
 
-    /// <summary>The seeds of every test run: the first ones, and those of the gaps.</summary>
-    public IEnumerable<int> UsualSeeds => Enumerable.Range(1, Check.CountSeeds(Kind)).Union(Gaps.Select(gap => gap.Seed));
+    /// <summary>
+    /// The seeds of every test run: the first ones, one for each variant that no earlier kind has, and all that have ever failed.
+    /// </summary>
+    public IEnumerable<int> UsualSeeds => Enumerable.Range(1, Check.CountSeeds(Kind))
+        .Union(ListSeedsOfNewVariants()).Union(FailedDraws.ListSeeds(Check.Name, Kind.Name));
+
+    /// <summary>Null unless a variant of this cell passes only through a warning.</summary>
+    public WarnedPass? WarnedPass => Check.WarnedPass is { } pass && pass.Covers(Kind) ? pass : null;
 
     public static Cell Find(string check, string kind) =>
         Applicable.Single(cell => cell.Check.Name == check && cell.Kind.Name == kind);
@@ -48,7 +54,7 @@ internal sealed record Cell(Check Check, Kind Kind)
     public void Verify(int seed)
     {
         Kind.RequireTools();
-        Exception? error = Record.Exception(() => Check.Run(Kind, seed));
+        Exception? error = Record.Exception(() => Check.Variants.Run(Kind, seed));
         string? reason = (error as BrokenPromiseException)?.Reason.ToString();
         string found = reason is null ? $"{error}" : $"{reason}: {error!.Message}";
         string detail = $"To repeat: {Variable}={Check.Name}/{Kind.Name}/{seed} ./fedactors test CommonCheck\n{found}";
@@ -61,7 +67,24 @@ internal sealed record Cell(Check Check, Kind Kind)
             Array.Find(Gaps, gap => gap.Reason == reason)?.Confirm(reason, detail);
         }
 
+        bool isKnownToWarn = Check.Variants.Choose(Kind, seed).Equals(WarnedPass?.Variant);
+        if (error is BrokenPromiseException { Reason: Reason.OnlyWarned })
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine(WarnedPass.Marker + error.Message);
+            Assert.True(isKnownToWarn || !UsualSeeds.Contains(seed), $"The manual must say so: add a WarnedPass. {detail}");
+            return;
+        }
+
         Assert.True(error is null, detail);
+        Assert.False(isKnownToWarn, $"The check passes without a warning, so narrow or delete its WarnedPass. {detail}");
+    }
+
+    /// <summary>The first kinds train fastest, so they draw the most variants.</summary>
+    private IEnumerable<int> ListSeedsOfNewVariants()
+    {
+        IEnumerable<Kind> earlier = Kind.All.TakeWhile(kind => kind != Kind).Where(kind => Check.FindExemption(kind) is null);
+        object[] own = Check.Variants.List(Kind);
+        return own.Except(earlier.SelectMany(Check.Variants.List)).Select(variant => 1 + Array.IndexOf(own, variant));
     }
 
     private static string[] SelectNames(string text, string[] known)

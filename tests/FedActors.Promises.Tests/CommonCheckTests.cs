@@ -3,11 +3,15 @@ namespace FedActors.Promises.Tests;
 /// <summary>Every kind of model meets every promise.</summary>
 public sealed class CommonCheckTests
 {
+    /// <summary>The draws of a complete test run, including the sample in the default tests.</summary>
+    internal static IEnumerable<(Cell Cell, int Seed)> UsualDraws =>
+        Cell.Applicable.SelectMany(cell => cell.UsualSeeds, ValueTuple.Create);
+
     public static TheoryData<string, string, int> ListDraws()
     {
         IEnumerable<(Cell Cell, int Seed)> draws = Environment.GetEnvironmentVariable(Cell.Variable) is { Length: > 0 } chosen
             ? chosen.Split(' ').SelectMany(Cell.Select)
-            : Cell.Applicable.SelectMany(cell => cell.UsualSeeds, ValueTuple.Create).Except(SampledCheckTests.Draws);
+            : UsualDraws.Except(SampledCheckTests.Draws);
         return new(draws.Select(draw => (draw.Cell.Check.Name, draw.Cell.Kind.Name, draw.Seed)));
     }
 

@@ -2,31 +2,37 @@ namespace FedActors.Promises.Tests.Checks;
 
 /// <summary>A promise, written once for all kinds of model.</summary>
 /// <param name="Title">The promise in the manual's table.</param>
-/// <param name="Run">
-/// Takes a kind and a random seed, and throws <see cref="BrokenPromiseException"/> if the promise is broken.
-/// </param>
-internal sealed record Check(string Name, string Title, Action<Kind, int> Run, params Exemption[] Exemptions)
+internal sealed record Check(string Name, string Title, Variants Variants, params Exemption[] Exemptions)
 {
+    /// <param name="run">
+    /// Takes a kind and a random seed, and throws <see cref="BrokenPromiseException"/> if the promise is broken.
+    /// </param>
+    public Check(string name, string title, Action<Kind, int> run, params Exemption[] exemptions)
+        : this(name, title, Variants.Create<string>(_ => ["the only one"], (kind, seed, _) => run(kind, seed)), exemptions)
+    {
+    }
+
     public static IReadOnlyList<(string Subject, Check[] Checks)> BySubject { get; } =
     [
         ("Tables",
         [
-            new("ordinary", "Is close to a pooled fit on ordinary data", TableChecks.LearnsOrdinaryRows),
-            new("awkward", "The same on awkward data", TableChecks.LearnsAwkwardRows) { CountSeeds = CountShapes },
+            new("ordinary", "Is close to a pooled fit, and beats any single site", TableChecks.LearnsOrdinaryRows),
+            new("awkward", "The same on awkward data", TableChecks.LearnsAwkwardRows) { CountSeeds = CountTables },
+            new("program", "The same as a C# job on files", TableChecks.LearnsInProgram),
             new("program-rows", "The same on a program's arrays and one-hot vectors", TableChecks.LearnsFromPrograms,
-                Exemption.NoColumns, Exemption.NamedColumns),
+                Exemption.NoColumns, Exemption.NamedColumns) { CountSeeds = _ => 2 },
         ]),
         ("Scores",
         [
             new("score", "Its stated score holds on fresh rows", ScoreChecks.ScoreHolds, Exemption.NoTestRows)
             {
-                CountSeeds = CountShapes,
+                CountSeeds = CountTables,
             },
             new("own-metric", "A TorchSharp loop's own metric is right", ScoreChecks.OwnMetricHolds, Exemption.NoLoop),
             new("same-test-rows", "Has the test rows of the other kinds", ScoreChecks.TestRowsAreShared,
                 Exemption.NoColumns, Exemption.NoTestRows, Exemption.OwnSplit),
             new("stable-test-rows", "Keeps its test rows when the data change", ScoreChecks.TestRowsStay,
-                Exemption.NoTestRows, Exemption.OwnSplit),
+                Exemption.NoTestRows, Exemption.OwnSplit) { CountSeeds = kind => kind == Kind.Trees ? 3 : 1 },
             new("seen-rows", "Says if a later score is on rows that it may have seen", ScoreChecks.NamesSeenRows,
                 Exemption.NoColumns),
         ]),
@@ -34,7 +40,7 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
         [
             new("leakage", "Names a leaking column", FindingChecks.NamesLeakage, Exemption.NoColumns),
             new("copies", "Names a site whose table was appended twice", FindingChecks.NamesCopies,
-                Exemption.NoColumns, Exemption.NoTestRows, Exemption.OwnSplit),
+                Exemption.NoColumns, Exemption.LatestRows),
             new("reversed-label", "Names a site with a reversed label", FindingChecks.NamesReversedLabel, Exemption.NoClasses),
             new("other-unit", "Names a site with another unit", FindingChecks.NamesOtherUnit, Exemption.NoColumns),
         ]),
@@ -42,19 +48,25 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
         [
             new("straggler", "Survives a straggler", AttendanceChecks.Survives(FaultKind.Straggler)),
             new("dropout", "Survives a dropout", AttendanceChecks.Survives(FaultKind.Dropout), Exemption.FixedSites),
-            new("newcomer", "Learns from a newcomer", AttendanceChecks.Survives(FaultKind.Newcomer), Exemption.FixedSites),
+            new("newcomer", "Learns from a newcomer", AttendanceChecks.LearnsFromNewcomer, Exemption.FixedSites)
+            {
+                WarnedPass = WarnedPass.NewClass,
+            },
             new("absent-site", "Starts without a site that never comes", AttendanceChecks.StartsWithoutSite,
                 Exemption.FixedSites),
             new("turns", "Trains if the sites are never all online", AttendanceChecks.Survives(FaultKind.Turns),
                 Exemption.FixedSites),
             new("failover", "Survives a killed leader", AttendanceChecks.Survives(FaultKind.KilledLeader)),
             new("several-faults", "Survives two or three faults together", AttendanceChecks.SurvivesSeveral,
-                Exemption.FixedSites) { CountSeeds = kind => kind == Kind.Linear ? 6 : 1 },
+                Exemption.FixedSites),
         ]),
         ("Rehearsal",
         [
             new("events", "The simulator shows these events", RehearsalChecks.ShowsEvents),
-            new("same-method", "The simulator trains as a cluster does", RehearsalChecks.MatchesCluster),
+            new("same-method", "The simulator trains as a cluster does", RehearsalChecks.MatchesCluster)
+            {
+                CountSeeds = kind => Exemption.FixedSites.Covers(kind) ? 1 : 2,
+            },
         ]),
         ("Disclosure",
         [
@@ -79,10 +91,19 @@ internal sealed record Check(string Name, string Title, Action<Kind, int> Run, p
 
     public static IEnumerable<Check> All => BySubject.SelectMany(each => each.Checks);
 
-    /// <summary>Returns the number of seeds that every test run draws.</summary>
+    /// <summary>Returns how many of the first seeds every test run draws. <see cref="Cell.UsualSeeds"/> adds others.</summary>
     public Func<Kind, int> CountSeeds { get; init; } = _ => 1;
+
+    /// <summary>Null if every usual draw keeps the promise without a warning.</summary>
+    public WarnedPass? WarnedPass { get; init; }
 
     public Exemption? FindExemption(Kind kind) => Array.Find(Exemptions, exemption => exemption.Covers(kind));
 
-    private static int CountShapes(Kind kind) => kind is TorchKind ? 1 : kind.Shapes.Length - 1;
+    /// <summary>The later seeds repeat the awkward tables with specialties. One kind of each engine draws those.</summary>
+    private static int CountTables(Kind kind) => kind switch
+    {
+        TorchKind => 1,
+        _ when kind == Kind.Trees => TableChecks.ListAwkwardTables(kind).Length,
+        _ => kind.Shapes.Length - 1,
+    };
 }

@@ -22,6 +22,9 @@ internal sealed record Exemption(Predicate<Kind> Covers, string Reason)
         kind => kind is ForecastKind or PrivateKind,
         "A forecast is tested on its latest rows, and a private run's split is part of its guarantee.");
 
+    public static readonly Exemption LatestRows = new(
+        kind => kind is ForecastKind, "A forecast is tested on its latest rows, so no test row has a copy in training.");
+
     public static readonly Exemption NoClasses =
         new(kind => kind is ForecastKind, "A forecast of a number has no classes to swap.");
 

@@ -6,7 +6,7 @@ internal static class FindingChecks
     /// <summary>Converts creatinine from mg/dl to µmol/l.</summary>
     private const double UnitFactor = 88.4;
 
-    private const string Leak = nameof(Row.Aftercare);
+    private const string Leak = nameof(Row.Aftercare), Copies = "duplicates";
 
     public static void NamesLeakage(Kind kind, int seed)
     {
@@ -24,7 +24,8 @@ internal static class FindingChecks
 
     public static void NamesReversedLabel(Kind kind, int seed)
     {
-        Problem clean = kind.Draw(Shape.Ordinary, seed);
+        // Trees and networks can learn a reversed label from a ward that few sites have, so these sites are alike.
+        Problem clean = kind.Draw(Shape.Ordinary, seed, hasSpecialties: false);
         string[] classes = clean.Classes;
         Row Reverse(Row row) =>
             row with { Outcome = classes.FirstOrDefault(name => name != row.Outcome, ""), Died = 1 - row.Died };
@@ -45,7 +46,20 @@ internal static class FindingChecks
         string culprit = Draws.Start(seed, "copies").Choose(Problem.SiteNames);
         Problem doubled = kind.Draw(Shape.Ordinary, seed).ChangeSites(
             $"twice at {culprit}", site => site.Name == culprit ? site with { Rows = [.. site.Rows, .. site.Rows] } : site);
-        RequireNamed(Trial.Run(kind, doubled, kind.TakesRounds ? 1 : null), culprit, "duplicates");
+        if (kind is not PrivateKind)
+        {
+            RequireNamed(Trial.Run(kind, doubled, kind.TakesRounds ? 1 : null), culprit, Copies);
+            return;
+        }
+
+        // No noise covers this fact about a site's rows, so only the person who holds the table may learn it.
+        string[] warnings = [.. FolderTrial.Prepare(kind, new TrialPlan(doubled)).Warnings.Split("fedactors: ")
+            .Where(warning => warning.Contains(Copies, StringComparison.Ordinal))];
+        bool isNamed = warnings.All(warning => warning.Contains(culprit, StringComparison.Ordinal))
+            && warnings.Any(warning => warning.Contains("epsilon", StringComparison.Ordinal));
+        Promise.Require(isNamed, Reason.NotNamed, $"init must warn of {culprit}'s guarantee alone: {string.Concat(warnings)}");
+        RunFinding? told = Trial.Run(kind, doubled).FindNaming(Copies);
+        Promise.Require(told is null, Reason.Disclosed, $"A private result says: {told?.Message}");
     }
 
     /// <summary>A series has no other number than its label.</summary>

@@ -8,22 +8,40 @@ internal static class RehearsalChecks
     // Nodes draw other batches than simulated sites, which moves the end of a run. Another method moves it much further.
     private const double RoundsFactorMax = 3;
 
-    public static void ShowsEvents(Kind kind, int seed)
+    private enum Attendance { AllSites, AbsentSite }
+
+    public static Variants ShowsEvents { get; } = Variants.Create(ListSetups, ShowsEventsIn);
+
+    public static Variants MatchesCluster { get; } = Variants.Create(_ => Enum.GetValues<Attendance>(), CompareWithCluster);
+
+    /// <summary>Returns the setups of the checks of changing sites, so that their runs are shared.</summary>
+    private static (Setup Staying, Setup Changing)[] ListSetups(Kind kind)
+    {
+        IEnumerable<Setup> ListOnFiles(FaultKind fault) =>
+            AttendanceChecks.ListSetups(kind, fault).Select(setup => setup with { Source = Source.File });
+        return [.. ListOnFiles(FaultKind.Straggler).Zip(ListOnFiles(FaultKind.Dropout))];
+    }
+
+    private static void ShowsEventsIn(Kind kind, int seed, (Setup Staying, Setup Changing) setups)
     {
         FaultKind[] ofFixedSites = [FaultKind.Straggler, FaultKind.KilledLeader];
         foreach (FaultKind each in kind is FormulaKind ? ofFixedSites : [.. ofFixedSites, FaultKind.Dropout, FaultKind.Newcomer])
         {
-            (_, Trial trial, Fault[] faults, _) = AttendanceChecks.Draw(kind, seed, each);
-            Promise.Require(IsShown(faults[0], trial), Reason.NotShown, $"{trial}: the result does not show the event.");
+            Setup setup = ofFixedSites.Contains(each) ? setups.Staying : setups.Changing;
+            (_, Trial trial, TrialPlan plan) = AttendanceChecks.Draw(kind, seed, setup, each);
+            Promise.Require(IsShown(plan.Faults[0], trial), Reason.NotShown, $"{trial}: the result does not show the event.");
         }
 
-        string page = File.ReadAllText($"{ClusterTrial.Run(kind, kind.Draw(Shape.Ordinary, seed)).Rehearsal}/index.html");
+        string page = File.ReadAllText($"{ClusterTrial.Prepare(kind, kind.Draw(Shape.Ordinary, seed)).Rehearsal}/index.html");
         Promise.Require(
             page.Contains("id=\"timeline\"", StringComparison.Ordinal), Reason.NotShown, "The report has no timeline.");
     }
 
-    public static void MatchesCluster(Kind kind, int seed) =>
-        Draws.TakeInTurn<Action<Kind, int>>(seed, CompareWithAllSites, CompareWithAbsentSite)(kind, (seed + 1) / 2);
+    private static void CompareWithCluster(Kind kind, int seed, Attendance attendance)
+    {
+        Action<Kind, int> compare = attendance == Attendance.AllSites ? CompareWithAllSites : CompareWithAbsentSite;
+        compare(kind, (seed + 1) / 2);
+    }
 
     private static void CompareWithAbsentSite(Kind kind, int seed)
     {

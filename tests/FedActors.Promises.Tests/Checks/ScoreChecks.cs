@@ -10,29 +10,13 @@ internal static class ScoreChecks
     private const double NewRowTolerance = 0.02;
     private const double Rounding = 1e-3;
 
-    private enum Change { FurtherVisit, IgnoredColumn, NewPerson }
+    private enum Change { FurtherVisit, IgnoredColumn, NewPerson, NewImage }
 
-    public static void ScoreHolds(Kind kind, int seed)
-    {
-        // These are the runs on awkward tables. That of a rare class is on a cluster, so the ordinary table takes its turn.
-        // A forecast's score is for all steps of its horizon.
-        Shape shape = Draws.TakeInTurn(seed, kind.Shapes[1..]) switch
-        {
-            Shape.RareClass => Shape.Ordinary,
-            Shape.RandomWalk => Shape.WholeWalk,
-            var other => other,
-        };
-        var trial = Trial.Run(kind, kind.Draw(shape, seed));
-        Dictionary<string, double> fresh = Measure(trial.Problem, trial.Predictions);
-        KeyValuePair<string, Score>[] stated =
-            [.. trial.Result.Scores.Where(each => fresh.ContainsKey(each.Key) && each.Value.Lower is not null)];
-        Promise.Require(stated is not [], Reason.NoScore, $"{trial}: no score has an interval.");
-        foreach ((string name, Score score) in stated)
-        {
-            Promise.Require(Covers(score, fresh[name]), Reason.WrongScore,
-                $"{trial}: {name} is {score}, but {fresh[name]:G4} on fresh rows.");
-        }
-    }
+    public static Variants ScoreHolds { get; } = Variants.Create(TableChecks.ListAwkwardTables, ScoreHoldsOn);
+
+    public static Variants TestRowsStay { get; } = Variants.Create<Change>(
+        kind => kind is CnnKind ? [Change.NewImage] : [Change.FurtherVisit, Change.IgnoredColumn, Change.NewPerson],
+        TestRowsStayAfter);
 
     public static bool Covers(Score score, double value) =>
         Math.Abs(value - score.Value) <= Widening * Math.Max(score.Upper!.Value - score.Value, score.Value - score.Lower!.Value);
@@ -55,15 +39,52 @@ internal static class ScoreChecks
         RequireSame($"{kind.Name} and {other.Name}", ReadSignature(kind, problem), ReadSignature(other, problem), Rounding);
     }
 
-    public static void TestRowsStay(Kind kind, int seed)
+    /// <summary>A model's test rows stay new to it when rows are added, but another share of test rows includes others.</summary>
+    public static void NamesSeenRows(Kind kind, int seed)
     {
-        if (kind is CnnKind)
+        var trial = Trial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+        Problem later = trial.Problem.ChangeSites("more rows", site => site with { Rows = [.. site.Rows, .. site.Fresh] });
+        bool Warns(params (string, object)[] settings)
+        {
+            var scoring = new TrialPlan(later) { Settings = [("model.from", trial.ModelFile), ("run.rounds", 0), .. settings] };
+            return Trial.Simulate(kind, scoring).Findings.Any(finding => finding.Kind == "seen-rows");
+        }
+
+        Promise.Require(Warns(("data.test-share", 0.9)), Reason.NotNamed, $"{trial}: training rows are scored without a word.");
+        bool hasSeenAll = Exemption.NoTestRows.Covers(kind);
+        Promise.Require(hasSeenAll || !Warns(), Reason.FalseAlarm, $"{trial}: its own test rows count as seen.");
+    }
+
+    private static void ScoreHoldsOn(Kind kind, int seed, TableChecks.AwkwardTable table)
+    {
+        // These are the runs on awkward tables. That of a rare class is on a cluster, so the ordinary table takes its turn.
+        // A forecast's score is for all steps of its horizon.
+        Shape shape = table.Shape switch
+        {
+            Shape.RareClass => Shape.Ordinary,
+            Shape.RandomWalk => Shape.WholeWalk,
+            var other => other,
+        };
+        var trial = Trial.Run(kind, kind.Draw(shape, seed, table.HasSpecialties || shape == Shape.Ordinary));
+        Dictionary<string, double> fresh = Measure(trial.Problem, trial.Predictions);
+        KeyValuePair<string, Score>[] stated =
+            [.. trial.Result.Scores.Where(each => fresh.ContainsKey(each.Key) && each.Value.Lower is not null)];
+        Promise.Require(stated is not [], Reason.NoScore, $"{trial}: no score has an interval.");
+        foreach ((string name, Score score) in stated)
+        {
+            Promise.Require(Covers(score, fresh[name]), Reason.WrongScore,
+                $"{trial}: {name} is {score}, but {fresh[name]:G4} on fresh rows.");
+        }
+    }
+
+    private static void TestRowsStayAfter(Kind kind, int seed, Change change)
+    {
+        if (change == Change.NewImage)
         {
             TestImagesStay(kind, seed);
             return;
         }
 
-        Change change = Draws.TakeInTurn(seed, Enum.GetValues<Change>());
         Problem before = DrawSigned(kind, seed);
         if (change == Change.FurtherVisit)
         {
@@ -80,28 +101,16 @@ internal static class ScoreChecks
         RequireSame($"before and after {change}", ReadSignature(kind, before), ReadSignature(kind, after), tolerance);
     }
 
-    /// <summary>A model's test rows stay new to it when rows are added, but another share of test rows includes others.</summary>
-    public static void NamesSeenRows(Kind kind, int seed)
-    {
-        var trial = Trial.Run(kind, kind.Draw(Shape.Ordinary, seed));
-        Problem later = trial.Problem.ChangeSites("more rows", site => site with { Rows = [.. site.Rows, .. site.Fresh] });
-        Job job = kind.CreateJob(later).With("model.from", trial.ModelFile).With("run.rounds", 0);
-        bool Warns(Job scoring) => Trial.Score(later, scoring).Findings.Any(finding => finding.Kind == "seen-rows");
-
-        Promise.Require(
-            Warns(job.With("data.test-share", 0.9)), Reason.NotNamed, $"{trial}: training rows are scored without a word.");
-        bool hasSeenAll = Exemption.NoTestRows.Covers(kind);
-        Promise.Require(hasSeenAll || !Warns(job), Reason.FalseAlarm, $"{trial}: its own test rows count as seen.");
-    }
-
     /// <summary>
     /// Images have no number as their label, so their signature is the test loss of a model that no longer learns.
     /// </summary>
     private static void TestImagesStay(Kind kind, int seed)
     {
         var first = Trial.Run(kind, kind.Draw(Shape.UnlikeSites, seed));
-        Job frozen = kind.CreateJob(first.Problem).With("model.from", first.ModelFile) with { Rounds = 1, LearningRate = 1e-9 };
-        var later = Trial.Simulate("with new images", kind, first.Problem.ChangeSites("new images", AddPerson), frozen);
+        var later = Trial.Run(kind, new TrialPlan(first.Problem.ChangeSites("new images", AddPerson), Rounds: 1)
+        {
+            Settings = [("model.from", first.ModelFile), ("training.learning-rate", 1e-9)],
+        });
         RequireSame(
             "before and after new images", Read(first, "log-loss").Value, Read(later, "log-loss").Value, 5 * NewRowTolerance);
     }

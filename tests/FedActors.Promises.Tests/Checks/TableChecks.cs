@@ -1,69 +1,86 @@
 namespace FedActors.Promises.Tests.Checks;
 
-/// <summary>The model is close to a pooled fit of its family, or a finding says why not.</summary>
+/// <summary>The model is close to a pooled fit of its family and beats each single site, or a finding says why not.</summary>
 internal static class TableChecks
 {
     // These name a cause. A finding that the model is no better than a constant names none.
     private static readonly string[] Explanations = ["training-problem", "words-left-out"];
 
+    // The other tables have no wards, or are no tables of patients.
+    private static readonly Shape[] WithWards =
+        [Shape.Interaction, Shape.OnlyCategories, Shape.RareOutcome, Shape.TwoPeaks, Shape.LongTail, Shape.SeveralVisits];
+
+    public static Variants LearnsAwkwardRows { get; } = Variants.Create(ListAwkwardTables, LearnsAwkwardTable);
+
+    public static Variants LearnsFromPrograms { get; } =
+        Variants.Create<Source>(_ => [Source.ReaderWithArray, Source.OneHotView], LearnsFromSource);
+
+    public static AwkwardTable[] ListAwkwardTables(Kind kind) =>
+    [
+        .. kind.Shapes[1..].Select(shape => new AwkwardTable(shape, HasSpecialties: false)),
+        .. kind.Shapes.Intersect(WithWards).Select(shape => new AwkwardTable(shape, HasSpecialties: true)),
+    ];
+
     public static void LearnsOrdinaryRows(Kind kind, int seed) => RequireGood(kind, kind.Draw(Shape.Ordinary, seed));
 
-    public static void LearnsAwkwardRows(Kind kind, int seed)
+    public static void LearnsInProgram(Kind kind, int seed) =>
+        RequireGood(kind, kind.Draw(Shape.Ordinary, seed).SupplyAs(kind.RunsInProgram ? Source.File : Source.FileInProgram));
+
+    public static void RequireGood(Kind kind, ClusterTrial trial) => Quality.RequireGood(
+        $"{trial}", trial.Problem, kind.Family, kind.Predict(FederatedModel.Load(trial.ModelFile), trial.Problem));
+
+    private static void LearnsAwkwardTable(Kind kind, int seed, AwkwardTable table)
     {
-        Shape shape = Draws.TakeInTurn(seed, kind.Shapes[1..]);
-        if (shape != Shape.RareClass)
+        Problem problem = kind.Draw(table.Shape, seed, table.HasSpecialties);
+        if (table.Shape != Shape.RareClass)
         {
-            RequireGood(kind, kind.Draw(shape, seed));
+            RequireGood(kind, problem);
             return;
         }
 
-        // Only a real node withholds a rare class.
-        RequireGood(kind, ClusterTrial.Run(kind, kind.Draw(shape, seed)));
+        // A real node must withhold a rare class, and still train.
+        RequireGood(kind, ClusterTrial.Run(kind, problem));
     }
 
     /// <summary>A column that cannot be used must be named, in a refusal or a finding.</summary>
-    public static void LearnsFromPrograms(Kind kind, int seed)
+    private static void LearnsFromSource(Kind kind, int seed, Source source)
     {
-        (Source source, string column) = Draws.TakeInTurn(
-            seed, (Source.ReaderWithArray, nameof(VectorRow.Readings)), (Source.OneHotView, nameof(Row.Ward)));
+        string column = source == Source.OneHotView ? nameof(Row.Ward) : nameof(VectorRow.Readings);
         Problem problem = kind.Draw(Shape.Ordinary, 1 + ((seed - 1) / 2));
         Trial trial;
         try
         {
             trial = Trial.Run(kind, problem.SupplyAs(source), kind.BriefRounds);
         }
-        catch (Exception error) when (error is InvalidJobException or BrokenPromiseException)
+        catch (BrokenPromiseException broken)
         {
-            Promise.Require(error.Message.Contains(column, StringComparison.Ordinal), Reason.NotNamed, error.Message);
-            return;
+            bool isNamed = broken.Message.Contains(column, StringComparison.Ordinal);
+            throw new BrokenPromiseException(isNamed ? Reason.OnlyWarned : Reason.NotNamed, broken.Message);
         }
 
-        if (trial.FindNaming(column) is null)
+        if (trial.FindNaming(column) is { } finding)
         {
-            FederatedModel model = kind.AttachCode(trial.Result.Model);
-            double[][] predictions = Kind.ReadAnswers(model, problem, model.PredictAll(SiteSources.Flatten(problem)));
-            Quality.RequireClose($"{trial}", problem, predictions, Quality.FitPooled(problem, kind.Family));
+            throw new BrokenPromiseException(Reason.OnlyWarned, $"{trial}: {finding.Message}");
         }
-    }
 
-    public static void RequireGood(Kind kind, ClusterTrial trial)
-    {
-        Problem problem = trial.Problem;
-        double[][] predictions = kind.Predict(FederatedModel.Load(trial.ModelFile), problem);
-        Quality.RequireClose($"{trial}", problem, predictions, Quality.FitPooled(problem, kind.Family));
+        FederatedModel model = kind.AttachCode(trial.Result.Model);
+        double[][] predictions = Kind.ReadAnswers(model, problem, model.PredictAll(SiteSources.Flatten(problem)));
+        Quality.RequireGood($"{trial}", problem, kind.Family, predictions);
     }
 
     private static void RequireGood(Kind kind, Problem problem)
     {
         var trial = Trial.Run(kind, problem);
-        bool isExplained = trial.Result.Findings.Any(finding => Explanations.Contains(finding.Kind));
+        RunFinding? cause = trial.Result.Findings.FirstOrDefault(finding => Explanations.Contains(finding.Kind));
         try
         {
-            Quality.RequireClose($"{trial}", problem, trial.Predictions, Quality.FitPooled(problem, kind.Family));
+            Quality.RequireGood($"{trial}", problem, kind.Family, trial.Predictions);
         }
-        catch (BrokenPromiseException broken) when (isExplained && broken.Reason == Reason.PoorModel)
+        catch (BrokenPromiseException broken) when (cause is not null && broken.Reason == Reason.PoorModel)
         {
-            TestContext.Current.TestOutputHelper?.WriteLine("A finding says why the model is poor.");
+            throw new BrokenPromiseException(Reason.OnlyWarned, $"{broken.Message} {cause.Message}");
         }
     }
+
+    internal sealed record AwkwardTable(Shape Shape, bool HasSpecialties);
 }

@@ -9,9 +9,6 @@ internal static class Draws
     public static Random Start(int seed, string purpose) =>
         new(BitConverter.ToInt32(SHA256.HashData(Encoding.UTF8.GetBytes($"{purpose} {seed}"))));
 
-    /// <summary>The seeds from 1 on take the choices in turn, so that few seeds cover all of them.</summary>
-    public static T TakeInTurn<T>(int seed, params IReadOnlyList<T> choices) => choices[(seed - 1) % choices.Count];
-
     public static T Choose<T>(this Random random, params IReadOnlyList<T> choices) => choices[random.Next(choices.Count)];
 
     public static double NextNormal(this Random random) =>

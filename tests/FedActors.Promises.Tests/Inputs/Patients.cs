@@ -7,37 +7,42 @@ internal sealed class Patients
 
     public static readonly string[] Numbers = [nameof(Row.Age), nameof(Row.Pressure), nameof(Row.Creatinine), nameof(Row.Bill)];
 
-    private const int FreshRows = 400, Visits = 4;
+    private const int FreshRows = 400, Visits = 4, CommonWards = 3, CostlyWard = 2;
 
     private static readonly string[] Categories = [nameof(Row.Ward), nameof(Row.Sex)];
-    private static readonly string[] Wards = ["cardiology", "geriatrics", "surgery"];
+    private static readonly string[] Wards = ["cardiology", "geriatrics", "surgery", "neurology", "oncology"];
 
     private readonly Shape _shape;
     private readonly Target _target;
+    private readonly bool _hasSpecialties;
     private readonly Random _random;
     private readonly double[] _effects;
 
-    private Patients(Shape shape, Target target, int seed)
+    private Patients(Shape shape, Target target, bool hasSpecialties, int seed)
     {
-        (_shape, _target, _random) = (shape, target, Draws.Start(seed, "patients"));
+        (_shape, _target, _hasSpecialties, _random) = (shape, target, hasSpecialties, Draws.Start(seed, "patients"));
         _effects = Draws.Repeat(4, () => _random.Choose(-1, 1) * (1 + (0.5 * _random.NextDouble())));
     }
 
     private bool HasFiveClasses => _shape is Shape.UnlikeSites or Shape.FiveClasses;
 
     /// <param name="rows">The number of rows at each site.</param>
+    /// <param name="hasSpecialties">Null to give them only to the ordinary table.</param>
     /// <param name="target">Null for the usual label of this shape.</param>
-    public static Problem Draw(Shape shape, int seed, int rows, Target? target = null)
+    public static Problem Draw(Shape shape, int seed, int rows, bool? hasSpecialties, Target? target = null)
     {
+        hasSpecialties ??= false;
+        string table = hasSpecialties.Value ? $"{shape} {seed} with specialties" : $"{shape} {seed}";
         target ??= shape is Shape.TwoPeaks or Shape.LongTail ? Target.Number : Target.Class;
-        var patients = new Patients(shape, target.Value, seed);
+        var patients = new Patients(shape, target.Value, hasSpecialties.Value, seed);
 
         // What a model can learn depends on the number of events or people, and not on the number of rows.
         int count = shape is Shape.RareOutcome or Shape.SeveralVisits ? 3 * rows : rows;
         SiteRows[] sites = [.. Problem.SiteNames.Select((name, site) => patients.DrawSite(name, site, count))];
-        return new Problem($"{shape} {seed}", target.Value, patients.ListColumns(), sites)
+        return new Problem(table, target.Value, patients.ListColumns(), sites)
         {
             HasGroups = shape == Shape.SeveralVisits,
+            HasSpecialties = hasSpecialties.Value,
         };
     }
 
@@ -85,7 +90,7 @@ internal sealed class Patients
     private Row DrawPerson(int site)
     {
         double[] z = Draws.Repeat(Numbers.Length, _random.NextNormal);
-        (int ward, int sex) = (_random.Next(Wards.Length), _random.Next(2));
+        (int ward, int sex) = (DrawWard(site), _random.Next(2));
         if (!HasFiveClasses)
         {
             return AddLabel(CreateRow(z, ward, sex), ComputeRisk(z, ward, sex));
@@ -98,6 +103,8 @@ internal sealed class Patients
         z[1] = (0.45 * z[1]) + (1.25 * Math.Sin(angle));
         return CreateRow(z, ward, sex) with { Outcome = NameClass(number) };
     }
+
+    private int DrawWard(int site) => _hasSpecialties ? (site + _random.Next(2)) % Wards.Length : _random.Next(CommonWards);
 
     private Row CreateRow(double[] z, int ward, int sex) => new()
     {
@@ -112,7 +119,9 @@ internal sealed class Patients
 
     private double ComputeRisk(double[] z, int ward, int sex)
     {
-        double ofCategories = (1.5 * _effects[0] * (ward - 1)) + (_effects[1] * (sex - 0.5));
+        // Specialties have high and low risks in turn, so a site's own wards say nothing about the others.
+        int level = _hasSpecialties ? (2 * (ward % 2)) - 1 : ward - 1;
+        double ofCategories = (1.5 * _effects[0] * level) + (_effects[1] * (sex - 0.5));
         double linear = ofCategories + (_effects[2] * z[0]) + (_effects[3] * z[2]);
         return _shape switch
         {
@@ -142,7 +151,7 @@ internal sealed class Patients
             return row with { Amount = Math.Round(1000 * Math.Exp((0.3 * risk) + (0.5 * noise))) };
         }
 
-        double peak = row.Ward == Wards[^1] ? 9000 : 200;
+        double peak = row.Ward == Wards[CostlyWard] ? 9000 : 200;
         return row with { Amount = Math.Round(peak * Math.Exp((0.05 * risk) + (0.2 * noise))) };
     }
 }

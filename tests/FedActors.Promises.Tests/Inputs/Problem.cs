@@ -12,6 +12,9 @@ internal sealed record Problem(string Name, Target Target, string[] Columns, Sit
     /// <summary>Whether the sites declare <see cref="Row.Pseudonym"/> as the person.</summary>
     public bool HasGroups { get; init; }
 
+    /// <summary>Whether each site has only two of five wards, so that no site can learn the risks of all rows alone.</summary>
+    public bool HasSpecialties { get; init; }
+
     /// <summary>The columns that the user has told the run to leave out.</summary>
     public string[] Ignored { get; init; } = [];
 
@@ -60,8 +63,8 @@ internal sealed record Forecast(string Horizon, Func<DateOnly, int>? FindPhase);
 
 internal enum Target { Class, Number, Survival }
 
-/// <summary>How a site hands over its rows.</summary>
-internal enum Source { File, ReaderWithArray, OneHotView, VectorView, Dataset }
+/// <summary>How a site hands over its rows. All but the first are sources of a C# program.</summary>
+internal enum Source { File, FileInProgram, ReaderWithArray, OneHotView, VectorView, Dataset }
 
 internal enum Shape
 {

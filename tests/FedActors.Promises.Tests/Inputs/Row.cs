@@ -1,8 +1,13 @@
+using System.Reflection;
+
 namespace FedActors.Promises.Tests.Inputs;
 
 /// <summary>One example. Its <see cref="Problem"/> says which properties are columns.</summary>
 internal sealed record Row
 {
+    private static readonly Dictionary<string, PropertyInfo> Columns =
+        typeof(Row).GetProperties().ToDictionary(each => each.Name);
+
     public string Pseudonym { get; init; } = "";
 
     public double Age { get; init; }
@@ -39,7 +44,7 @@ internal sealed record Row
     /// <summary>1 if the survival time has ended with the event, and 0 if it is censored.</summary>
     public int Died { get; init; }
 
-    public static bool IsNumber(string column) => typeof(Row).GetProperty(column)!.PropertyType == typeof(double);
+    public static bool IsNumber(string column) => Columns[column].PropertyType == typeof(double);
 
-    public object? Read(string column) => typeof(Row).GetProperty(column)!.GetValue(this);
+    public object? Read(string column) => Columns[column].GetValue(this);
 }

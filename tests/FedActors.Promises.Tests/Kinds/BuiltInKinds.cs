@@ -17,27 +17,29 @@ internal sealed class ForecastKind() : Kind("forecast", Family.Seasonal)
     public static Row[] ListInput(Problem problem) =>
         [.. problem.Sites.SelectMany(site => site.History), .. problem.Fresh.Select(row => row with { Amount = null })];
 
-    public override Problem Draw(Shape shape, int seed) => new Series(shape, seed).Draw();
+    public override Problem Draw(Shape shape, int seed, bool? hasSpecialties = null) => new Series(shape, seed).Draw();
 
     public override Job CreateJob(Problem problem)
     {
         Job job = CreateTableJob(problem, ModelType.Auto).With("model.horizon", problem.Forecast!.Horizon)
             .With("data.time-column", nameof(Row.Day)).With("model.series", nameof(Row.Shop));
-
-        // A column can leak into a forecast only if the user declares it as known in advance.
-        string[] known = [.. problem.Columns.Intersect([nameof(Row.Aftercare)]).Except(problem.Ignored)];
-        return known is [] ? job : job.With("model.known", known);
+        return ListKnown(problem) is [_, ..] known ? job.With("model.known", known) : job;
     }
 
     public override string[] ListOptions(Problem problem) =>
     [
         "--label", problem.Label, "--horizon", problem.Forecast!.Horizon,
         "--set", $"data.time-column={nameof(Row.Day)}", "--set", $"model.series={nameof(Row.Shop)}",
+        .. SetColumns("model.known", ListKnown(problem)), .. SetColumns("data.ignored", problem.Ignored),
     ];
 
     /// <summary>A day without a forecast counts as closed.</summary>
     public override double[][] Predict(FederatedModel model, Problem problem) =>
         [.. model.PredictAll(ListInput(problem)).TakeLast(problem.Fresh.Length).Select(answer => new[] { answer.Value ?? 0 })];
+
+    /// <summary>A column can leak into a forecast only if the user declares it as known in advance.</summary>
+    private static string[] ListKnown(Problem problem) =>
+        [.. problem.Columns.Intersect([nameof(Row.Aftercare)]).Except(problem.Ignored)];
 }
 
 internal sealed class PrivateKind() : Kind("private", Family.Linear)
@@ -97,7 +99,8 @@ internal sealed class CoxKind() : FormulaKind("cox")
 
     public override Shape[] Shapes => [.. base.Shapes.Except([Shape.TwoPeaks, Shape.LongTail])];
 
-    public override Problem Draw(Shape shape, int seed) => Patients.Draw(shape, seed, RowsPerSite, Target.Survival);
+    public override Problem Draw(Shape shape, int seed, bool? hasSpecialties = null) =>
+        Patients.Draw(shape, seed, RowsPerSite, hasSpecialties, Target.Survival);
 
     public override Job CreateJob(Problem problem) => Job.Cox(WriteFormula(Response, problem));
 

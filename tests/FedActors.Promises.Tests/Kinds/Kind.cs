@@ -16,6 +16,9 @@ internal abstract class Kind(string name, Family family)
     public static readonly Kind Dense =
         new TableKind("dense", ModelType.Dense, "mlp", Family.Network) { Models = [ModelKind.Mlp] };
 
+    public static readonly Kind Trees =
+        new TableKind("trees", ModelType.Trees, "trees", Family.Trees) { Models = [ModelKind.Trees], Method = "trees" };
+
     public static IReadOnlyList<Kind> All { get; } =
     [
         Linear,
@@ -23,7 +26,7 @@ internal abstract class Kind(string name, Family family)
         new CnnKind { Models = [ModelKind.Cnn, ModelKind.Resnet18, ModelKind.Lstm] },
         new LoopKind { Models = [ModelKind.Module, ModelKind.Torchscript] },
         new ScriptKind { Models = [ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare] },
-        new TableKind("trees", ModelType.Trees, "trees", Family.Trees) { Models = [ModelKind.Trees], Method = "trees" },
+        Trees,
         new TableKind("auto", ModelType.Auto, "auto", Family.Trees) { Models = [ModelKind.Auto], Method = "auto" },
         new ForecastKind { Method = "auto" },
         new PrivateKind { Method = "private-model" },
@@ -54,9 +57,24 @@ internal abstract class Kind(string name, Family family)
     /// <summary>The rounds of a check that is not about training; null to leave them to the run.</summary>
     public virtual int? BriefRounds => null;
 
+    /// <summary>Whether its simulated runs are C# jobs even on files. Other kinds start from <c>init</c>.</summary>
+    public virtual bool RunsInProgram => false;
+
+    /// <summary>Null unless a test has planted a fault in this kind's simulated runs.</summary>
+    public Func<TrialPlan, TrialPlan>? Defect { get; private set; }
+
     protected virtual int RowsPerSite => 240;
 
-    public virtual Problem Draw(Shape shape, int seed) => Patients.Draw(shape, seed, RowsPerSite);
+    /// <param name="hasSpecialties">Null to give them only to the ordinary table.</param>
+    public virtual Problem Draw(Shape shape, int seed, bool? hasSpecialties = null) =>
+        Patients.Draw(shape, seed, RowsPerSite, hasSpecialties);
+
+    public Kind Plant(Func<TrialPlan, TrialPlan>? defect)
+    {
+        var copy = (Kind)MemberwiseClone();
+        copy.Defect = defect;
+        return copy;
+    }
 
     /// <summary>Skips the test if the kind needs a tool that is missing.</summary>
     public virtual void RequireTools()
@@ -96,6 +114,12 @@ internal abstract class Kind(string name, Family family)
         return problem.Ignored is [] ? job : job.With("data.ignored", problem.Ignored);
     }
 
-    protected static string[] ListLabelOptions(Problem problem) =>
-        problem.Target == Target.Class ? ["--label", problem.Label] : ["--label", problem.Label, "--regression"];
+    protected static string[] ListLabelOptions(Problem problem)
+    {
+        string[] regression = problem.Target == Target.Class ? [] : ["--regression"];
+        return ["--label", problem.Label, .. regression, .. SetColumns("data.ignored", problem.Ignored)];
+    }
+
+    protected static string[] SetColumns(string setting, string[] columns) =>
+        columns is [] ? [] : ["--set", $"{setting}=[{string.Join(", ", columns)}]"];
 }

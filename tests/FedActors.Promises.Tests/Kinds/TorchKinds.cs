@@ -35,7 +35,9 @@ internal sealed class CnnKind() : TorchKind("cnn")
 {
     public override Shape[] Shapes => [Shape.Ordinary, Shape.UnlikeSites];
 
-    public override Problem Draw(Shape shape, int seed) => Images.Draw(shape, seed, RowsPerSite);
+    public override bool RunsInProgram => true;
+
+    public override Problem Draw(Shape shape, int seed, bool? hasSpecialties = null) => Images.Draw(shape, seed, RowsPerSite);
 
     public override Job CreateJob(Problem problem) =>
         problem.Layers is null ? Job.ClassifyImages() : Job.ClassifyImages().With("model.layers", problem.Layers);
@@ -64,6 +66,8 @@ internal abstract class OwnCodeKind(string name) : TorchKind(name)
 internal sealed class LoopKind() : OwnCodeKind("loop")
 {
     private static readonly string Assembly = BuiltProgram.PathOf("My.Loop");
+
+    public override bool RunsInProgram => true;
 
     protected override string Configuration =>
         $"model {{ kind = module, assembly = \"{Assembly}\", class = {typeof(TableLoop).FullName} }}";

@@ -16,7 +16,8 @@ internal static class PooledFit
 {
     private const int StepsMax = 300, Patience = 10, HiddenUnits = 16;
 
-    public static double[][] Predict(Problem problem, Family family)
+    /// <param name="rows">The rows to learn from; null for those of all sites.</param>
+    public static double[][] Predict(Problem problem, Family family, Row[]? rows = null)
     {
         if (family == Family.Seasonal)
         {
@@ -24,7 +25,7 @@ internal static class PooledFit
         }
 
         // A fifth of the people decide when to stop.
-        ILookup<bool, Row> sides = problem.Pooled.ToLookup(row => row.Pseudonym.Sum(letter => letter) % 5 == 0);
+        ILookup<bool, Row> sides = (rows ?? problem.Pooled).ToLookup(row => row.Pseudonym.Sum(letter => letter) % 5 == 0);
         Row[] training = [.. sides[false]], validation = [.. sides[true]];
         double[][] table = [.. training.Concat(validation).Concat(problem.Fresh).Select(new Features(problem).Encode)];
         (Objective fitted, Objective watched) = (Objective.Create(problem, training), Objective.Create(problem, validation));

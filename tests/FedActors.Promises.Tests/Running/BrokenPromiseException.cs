@@ -8,6 +8,8 @@ internal enum Reason
     NoModel,
     PoorModel,
     ClassLost,
+    JoiningDoesNotPay,
+    TrainingStopped,
     NewcomerIgnored,
     NoScore,
     WrongScore,
@@ -20,6 +22,9 @@ internal enum Reason
     Disclosed,
     Refused,
     WrongOutput,
+
+    /// <summary>The model is poor or missing, but a message names the cause. The check then passes, and says how.</summary>
+    OnlyWarned,
 }
 
 /// <summary>FedActors has broken a promise. Any other exception is a fault of the check, and can never be a known gap.</summary>

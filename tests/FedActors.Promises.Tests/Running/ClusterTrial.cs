@@ -7,26 +7,23 @@ namespace FedActors.Promises.Tests.Running;
 /// </summary>
 internal sealed class ClusterTrial
 {
-    private const string RunName = "first";
+    private const string RunName = Folder.RunName;
     private const int SiteCount = 3, WaitSeconds = 5;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
-    private static readonly Memo<ClusterTrial> Done = new();
+    private static readonly Memo<ClusterTrial> Prepared = new(), Done = new();
 
-    private readonly string _folder = Scratch.CreatePath(RunName);
+    private readonly string _folder;
 
     /// <param name="absent">The number of further sites, whose nodes never start.</param>
     private ClusterTrial(Kind kind, Problem problem, string[] settings, int absent = 0)
     {
         Problem = problem with { Sites = problem.Sites[..SiteCount] };
-        IEnumerable<string> sites =
-            problem.Sites.Take(SiteCount + absent).Select(site => $"{site.Name}={Scratch.Write(problem, site.Rows)}");
 
         // Automatic pacing follows the clock, so the model would depend on the machine's load.
         string[] pacing = kind.Method is null ? ["--set", "run.deadline=10m"] : [];
-        string[] options = [.. kind.ListOptions(problem), .. pacing, .. settings];
-        Command.Run(["init", "--to", _folder, "--port", $"{FreePorts.Take()}", .. sites, .. options])
-            .RequireSuccess(Reason.Refused);
+        string[] options = ["--port", $"{FreePorts.Take()}", .. pacing, .. settings];
+        _folder = Folder.Create(kind, problem, problem.Sites.Take(SiteCount + absent), options).Path;
     }
 
     public Problem Problem { get; }
@@ -43,7 +40,11 @@ internal sealed class ClusterTrial
 
     /// <param name="settings">Further options of <c>init</c>.</param>
     public static ClusterTrial Run(Kind kind, Problem problem, params string[] settings) =>
-        Done.Get($"{kind.Name} on {problem.Name}", () => new ClusterTrial(kind, problem, settings).Train());
+        Done.Get($"{kind.Name} on {problem.Name}", () => Prepare(kind, problem, settings).Train());
+
+    /// <summary>Returns the federation without starting its cluster, for its <see cref="Rehearsal"/>.</summary>
+    public static ClusterTrial Prepare(Kind kind, Problem problem, params string[] settings) =>
+        Prepared.Get($"{kind.Name} on {problem.Name}", () => new ClusterTrial(kind, problem, settings));
 
     public static ClusterTrial RunWithAbsentSite(Kind kind, Problem problem) => Done.Get(
         $"{kind.Name} on {problem.Name} with an absent site",

@@ -11,7 +11,7 @@ public sealed class Scratch : IDisposable
     internal static string CreatePath(string name) => Path.Combine(Root.CreateSubdirectory($"{++_count}").FullName, name);
 
     /// <summary>Writes rows as a CSV file or a folder of images, and returns its path.</summary>
-    internal static string Write(Problem problem, IEnumerable<Row> rows)
+    internal static string Write(Problem problem, IEnumerable<Row> rows, string name = "rows")
     {
         if (problem.HasImages)
         {
@@ -23,7 +23,7 @@ public sealed class Scratch : IDisposable
         string[] columns = [.. person, .. problem.Columns, problem.Label, .. status];
         static string Format(object? cell) => cell is DateOnly day ? $"{day:O}" : $"{cell}";
         IEnumerable<string> lines = rows.Select(row => string.Join(',', columns.Select(row.Read).Select(Format)));
-        string path = CreatePath("rows.csv");
+        string path = CreatePath($"{name}.csv");
         File.WriteAllLines(path, lines.Prepend(string.Join(',', columns)));
         return path;
     }

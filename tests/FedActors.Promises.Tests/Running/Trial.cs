@@ -1,6 +1,3 @@
-using FedActors.Core.Edges;
-using Microsoft.Extensions.Logging.Abstractions;
-
 namespace FedActors.Promises.Tests.Running;
 
 /// <summary>A simulated run of a kind on a problem. Checks that ask for the same run share it.</summary>
@@ -19,54 +16,42 @@ internal sealed class Trial(string name, Kind kind, Problem problem, RunResult r
 
     /// <param name="rounds">Null to leave them to the run.</param>
     /// <exception cref="BrokenPromiseException">The run has ended without a model.</exception>
-    public static Trial Run(Kind kind, Problem problem, int? rounds = null, params Fault[] faults)
-    {
-        string[] stated = rounds is null ? [] : [$"{rounds} rounds"];
-        string name = string.Join(", ", [$"{kind.Name} on {problem.Name}", .. stated, .. faults.Select(fault => $"{fault}")]);
-        return Done.Get(name, () => Simulate(name, kind, problem, kind.CreateJob(problem) with { Rounds = rounds }, faults));
-    }
+    public static Trial Run(Kind kind, Problem problem, int? rounds = null, params Fault[] faults) =>
+        Run(kind, new TrialPlan(problem, rounds, faults));
 
-    /// <inheritdoc cref="Run"/>
-    public static Trial Simulate(string name, Kind kind, Problem problem, Job job, params Fault[] faults)
+    /// <exception cref="BrokenPromiseException">The run has ended without a model.</exception>
+    public static Trial Run(Kind kind, TrialPlan plan)
     {
-        Site CreateSite(SiteRows rows)
+        string name = $"{kind.Name} on {plan}";
+        if (kind.Defect is { } defect)
         {
-            Site site = SiteSources.Create(problem, rows) with { Noise = new SeededNoise($"{problem.Name} {rows.Name}") };
-            return faults.Aggregate(site, (changed, fault) => fault.Apply(changed));
+            return new Trial(name, kind, plan.Problem, Run(kind.Plant(null), defect(plan)).Result);
         }
 
-        var federation = new SimulatedFederation(problem.Sites.Select(CreateSite)) { Logger = NullLogger.Instance };
-        foreach (Fault fault in faults.Where(fault => fault.Kind == FaultKind.KilledLeader))
+        return Done.Get(name, () =>
         {
-            federation = federation.KillLeader(fault.Round);
-        }
-
-        try
-        {
-            RunResult result = federation.RunAsync(job, TestContext.Current.CancellationToken).GetAwaiter().GetResult();
+            RunResult result = Simulate(kind, plan);
             Promise.Require(result.HasModel, Reason.NoModel, $"{name}: the result has no model.");
-            return new Trial(name, kind, problem, result);
-        }
-        catch (RunFailedException error)
-        {
-            throw new BrokenPromiseException(Reason.NoModel, $"{name}: {error.Message}");
-        }
+            return new Trial(name, kind, plan.Problem, result);
+        });
     }
 
-    /// <summary>Runs a job that only scores a saved model.</summary>
-    /// <exception cref="BrokenPromiseException">The job is refused.</exception>
-    public static RunResult Score(Problem problem, Job job)
+    /// <exception cref="BrokenPromiseException">The job is refused, or the run fails.</exception>
+    public static RunResult Simulate(Kind kind, TrialPlan plan)
     {
-        var federation =
-            new SimulatedFederation(
-                problem.Sites.Select(rows => SiteSources.Create(problem, rows))) { Logger = NullLogger.Instance };
+        bool startsFromInit = plan.Problem.Source == Source.File && !kind.RunsInProgram;
         try
         {
-            return federation.RunAsync(job, TestContext.Current.CancellationToken).GetAwaiter().GetResult();
+            Run run = startsFromInit ? FolderTrial.Start(kind, plan) : ProgramTrial.Start(kind, plan);
+            return run.GetResultAsync(TestContext.Current.CancellationToken).GetAwaiter().GetResult();
         }
         catch (InvalidJobException error)
         {
-            throw new BrokenPromiseException(Reason.Refused, error.Message);
+            throw new BrokenPromiseException(Reason.Refused, $"{kind.Name} on {plan}: {error.Message}");
+        }
+        catch (RunFailedException error)
+        {
+            throw new BrokenPromiseException(Reason.NoModel, $"{kind.Name} on {plan}: {error.Message}");
         }
     }
 
@@ -83,12 +68,5 @@ internal sealed class Trial(string name, Kind kind, Problem problem, RunResult r
         string path = Scratch.CreatePath("model.safetensors");
         result.Model.Save(path);
         return path;
-    }
-
-    private sealed class SeededNoise(string purpose) : ISecretRandomness
-    {
-        private readonly Random _random = Draws.Start(1, purpose);
-
-        public void Fill(Span<byte> destination) => _random.NextBytes(destination);
     }
 }
