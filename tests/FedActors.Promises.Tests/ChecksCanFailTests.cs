@@ -28,6 +28,33 @@ public sealed class ChecksCanFailTests
     }
 
     [Fact]
+    public void No_single_site_passes_for_the_federation()
+    {
+        Problem problem = Kind.Linear.Draw(Shape.Ordinary, seed: 1);
+
+        Quality.RequireGood("the pooled fit", problem, Family.Linear, Quality.FitPooled(problem, Family.Linear));
+        Assert.All(problem.Sites.Select(site => Quality.FitAlone(problem, Family.Linear, site)), alone =>
+        {
+            var broken = Assert.Throws<BrokenPromiseException>(() => Quality.RequireJoiningPays("", problem, Family.Linear, alone));
+            Assert.Equal(Reason.JoiningDoesNotPay, broken.Reason);
+        });
+    }
+
+    [Fact]
+    public void A_usual_draw_passes_through_a_warning_only_if_the_manual_says_so()
+    {
+        var warning = new Check("ordinary", "", (_, _) => Promise.Require(false, Reason.OnlyWarned, "planted"));
+        var listed = new WarnedPass(kind => kind == Kind.Dense, warning.Variants.Choose(Kind.Dense, seed: 1), "");
+        var sound = new Check("ordinary", "", (_, _) => { });
+
+        Assert.Throws<TrueException>(() => new Cell(warning, Kind.Dense).Verify(seed: 1));
+        Assert.Throws<TrueException>(() => new Cell(warning with { WarnedPass = listed }, Kind.Linear).Verify(seed: 1));
+        Assert.Throws<FalseException>(() => new Cell(sound with { WarnedPass = listed }, Kind.Dense).Verify(seed: 1));
+        new Cell(warning with { WarnedPass = listed }, Kind.Dense).Verify(seed: 1);
+        Assert.Contains(WarnedPass.Marker, TestContext.Current.TestOutputHelper!.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_lost_class_fails_unless_its_site_is_exempt()
     {
         Problem problem = Kind.Linear.Draw(Shape.UnlikeSites, seed: 1);

@@ -31,7 +31,7 @@ internal sealed class Patients
     /// <param name="target">Null for the usual label of this shape.</param>
     public static Problem Draw(Shape shape, int seed, int rows, bool? hasSpecialties, Target? target = null)
     {
-        hasSpecialties ??= false;
+        hasSpecialties ??= shape == Shape.Ordinary;
         string table = hasSpecialties.Value ? $"{shape} {seed} with specialties" : $"{shape} {seed}";
         target ??= shape is Shape.TwoPeaks or Shape.LongTail ? Target.Number : Target.Class;
         var patients = new Patients(shape, target.Value, hasSpecialties.Value, seed);
