@@ -75,21 +75,16 @@ internal static class UseChecks
         PredictsAlike(kind, ordinary);
         WarnsOfShift(kind, ordinary);
         Explains(kind, ordinary);
+        RequireSameAmountsInOnnx(kind, Adapt(Shape.LongTail));
         RequireSameInOnnx(kind is FormulaKind ? ordinary : Adapt(Shape.UnlikeSites));
-
-        // Layers add large amounts in float32, so a prediction near zero has too few digits for this comparison.
-        if (kind.Family == Family.Trees || kind is FormulaKind)
-        {
-            RequireSameInOnnx(Adapt(Shape.LongTail));
-        }
-
         string shown = Command.Run("model", "show", ordinary.ModelFile).RequireSuccess(Reason.Refused).Output;
         Promise.Require(shown.Contains("No privacy guarantee", StringComparison.Ordinal), Reason.NotNamed, shown);
     }
 
     public static void Exports(Kind kind, int seed) => RequireSameInOnnx(Train(kind, seed));
 
-    public static void RequireSameInOnnx(Trial trial)
+    /// <param name="errorFloor">The difference that is allowed however small a prediction is.</param>
+    public static void RequireSameInOnnx(Trial trial, double errorFloor = Rounding)
     {
         string file = Scratch.CreatePath("model.onnx");
         Command.Run("model", "export", "--model", trial.ModelFile, "--to", file).RequireSuccess(Reason.Refused);
@@ -100,7 +95,7 @@ internal static class UseChecks
             session.Run([.. session.InputMetadata.Select(input => Feed(input.Key, input.Value.ElementType, rows))]);
         NamedOnnxValue scores = trial.Problem.Target == Target.Class ? outputs[^1] : outputs[0];
         double[] values = [.. ((System.Collections.IEnumerable)scores.Value).Cast<object>().Select(Convert.ToDouble)];
-        RequireEqual("ONNX Runtime", [.. values.Chunk(values.Length / rows.Length)], trial.Predictions);
+        RequireEqual("ONNX Runtime", [.. values.Chunk(values.Length / rows.Length)], trial.Predictions, errorFloor);
     }
 
     /// <summary>The tables have not changed, so the model gets the score of its own run again.</summary>
@@ -142,6 +137,16 @@ internal static class UseChecks
         }
     }
 
+    /// <summary>
+    /// Layers and trees add terms of the usual amount's size in float32. If those cancel, their rounding error remains.
+    /// </summary>
+    private static void RequireSameAmountsInOnnx(Kind kind, Trial trial)
+    {
+        const int StepsMax = 4;
+        var usual = (float)trial.Predictions.Average(row => Math.Abs(row[0]));
+        RequireSameInOnnx(trial, kind is FormulaKind ? Rounding : StepsMax * (MathF.BitIncrement(usual) - usual));
+    }
+
     /// <summary>A paid score has new noise.</summary>
     private static void RequireWithinNoise(JsonNode later, double earlier)
     {
@@ -166,14 +171,14 @@ internal static class UseChecks
         };
     }
 
-    private static void RequireEqual(string source, double[][] found, double[][] expected)
+    private static void RequireEqual(string source, double[][] found, double[][] expected, double errorFloor = Rounding)
     {
         (double[] ours, double[] theirs) = ([.. found.SelectMany(row => row)], [.. expected.SelectMany(row => row)]);
         Promise.Require(ours.Length == theirs.Length, Reason.WrongOutput,
             $"{source} gives {ours.Length} numbers instead of {theirs.Length}.");
         foreach ((double value, double wanted) in ours.Zip(theirs))
         {
-            bool isEqual = Math.Abs(value - wanted) <= Rounding * Math.Max(1, Math.Abs(wanted));
+            bool isEqual = Math.Abs(value - wanted) <= Math.Max(errorFloor, Rounding * Math.Abs(wanted));
             Promise.Require(isEqual, Reason.WrongOutput, $"{source} gives {value} instead of {wanted}.");
         }
     }
