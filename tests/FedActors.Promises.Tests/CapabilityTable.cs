@@ -45,7 +45,9 @@ internal static class CapabilityTable
     }
 
     private static IEnumerable<string> ListWarnedPasses() =>
-        from check in Check.All where check.WarnedPass is not null select $"| `{check.Name}` | {check.WarnedPass?.Description} |\n";
+        from check in Check.All
+        where check.WarnedPass is not null
+        select $"| `{check.Name}` | {check.WarnedPass?.Description} |\n";
 
     private static IEnumerable<string> ListGaps() =>
         from check in Check.All

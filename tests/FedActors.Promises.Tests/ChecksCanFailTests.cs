@@ -35,7 +35,8 @@ public sealed class ChecksCanFailTests
         Quality.RequireGood("the pooled fit", problem, Family.Linear, Quality.FitPooled(problem, Family.Linear));
         Assert.All(problem.Sites.Select(site => Quality.FitAlone(problem, Family.Linear, site)), alone =>
         {
-            var broken = Assert.Throws<BrokenPromiseException>(() => Quality.RequireJoiningPays("", problem, Family.Linear, alone));
+            var broken =
+                Assert.Throws<BrokenPromiseException>(() => Quality.RequireJoiningPays("", problem, Family.Linear, alone));
             Assert.Equal(Reason.JoiningDoesNotPay, broken.Reason);
         });
     }

@@ -20,12 +20,15 @@ internal static class AttendanceChecks
     public static Variants LearnsFromNewcomer { get; } =
         Variants.Create(kind => ListSetups(kind, FaultKind.Newcomer), LearnsFromNewcomerIn);
 
+    /// <summary>This needs a cluster, because simulated sites agree on their columns even if they are absent.</summary>
+    public static Variants StartsWithoutSite { get; } = Variants.Create(kind => kind.ClusterMixes, (kind, seed, mix) =>
+    {
+        Problem problem = kind.Draw(Shape.Ordinary, Draws.ShareSeed(seed, kind.ClusterMixes.Length), mix);
+        TableChecks.RequireGood(kind, ClusterTrial.RunWithAbsentSite(kind, problem));
+    });
+
     public static Variants Survives(FaultKind fault) => Variants.Create(
         kind => ListSetups(kind, fault), (kind, seed, setup) => RequireGood(kind, Draw(kind, seed, setup, fault)));
-
-    /// <summary>This needs a cluster, because simulated sites agree on their columns even if they are absent.</summary>
-    public static void StartsWithoutSite(Kind kind, int seed) =>
-        TableChecks.RequireGood(kind, ClusterTrial.RunWithAbsentSite(kind, kind.Draw(Shape.Ordinary, seed)));
 
     /// <summary>Returns each shape with and without stated rounds, and for a loop also as a data set.</summary>
     /// <param name="fault">Null for several faults.</param>

@@ -25,7 +25,7 @@ internal static class FindingChecks
     public static void NamesReversedLabel(Kind kind, int seed)
     {
         // Trees and networks can learn a reversed label from a ward that few sites have, so these sites are alike.
-        Problem clean = kind.Draw(Shape.Ordinary, seed, hasSpecialties: false);
+        Problem clean = kind.Draw(Shape.Ordinary, seed, SiteMix.Alike);
         string[] classes = clean.Classes;
         Row Reverse(Row row) =>
             row with { Outcome = classes.FirstOrDefault(name => name != row.Outcome, ""), Died = 1 - row.Died };

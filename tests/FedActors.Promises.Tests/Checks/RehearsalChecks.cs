@@ -12,7 +12,10 @@ internal static class RehearsalChecks
 
     public static Variants ShowsEvents { get; } = Variants.Create(ListSetups, ShowsEventsIn);
 
-    public static Variants MatchesCluster { get; } = Variants.Create(_ => Enum.GetValues<Attendance>(), CompareWithCluster);
+    public static Variants MatchesCluster { get; } = Variants.Create(ListClusters, CompareWithCluster);
+
+    private static (SiteMix Mix, Attendance Attendance)[] ListClusters(Kind kind) =>
+        [.. kind.ClusterMixes.SelectMany(_ => Enum.GetValues<Attendance>(), ValueTuple.Create)];
 
     /// <summary>Returns the setups of the checks of changing sites, so that their runs are shared.</summary>
     private static (Setup Staying, Setup Changing)[] ListSetups(Kind kind)
@@ -32,18 +35,18 @@ internal static class RehearsalChecks
             Promise.Require(IsShown(plan.Faults[0], trial), Reason.NotShown, $"{trial}: the result does not show the event.");
         }
 
-        string page = File.ReadAllText($"{ClusterTrial.Prepare(kind, kind.Draw(Shape.Ordinary, seed)).Rehearsal}/index.html");
+        string page = File.ReadAllText($"{ClusterTrial.Prepare(kind, kind.DrawForCluster(seed)).Rehearsal}/index.html");
         Promise.Require(
             page.Contains("id=\"timeline\"", StringComparison.Ordinal), Reason.NotShown, "The report has no timeline.");
     }
 
-    private static void CompareWithCluster(Kind kind, int seed, Attendance attendance)
+    private static void CompareWithCluster(Kind kind, int seed, (SiteMix Mix, Attendance Attendance) cluster)
     {
-        Action<Kind, int> compare = attendance == Attendance.AllSites ? CompareWithAllSites : CompareWithAbsentSite;
-        compare(kind, (seed + 1) / 2);
+        Action<Kind, Problem> compare = cluster.Attendance == Attendance.AllSites ? CompareWithAllSites : CompareWithAbsentSite;
+        compare(kind, kind.Draw(Shape.Ordinary, Draws.ShareSeed(seed, ListClusters(kind).Length), cluster.Mix));
     }
 
-    private static void CompareWithAbsentSite(Kind kind, int seed)
+    private static void CompareWithAbsentSite(Kind kind, Problem problem)
     {
         static bool GivesModel(Action run)
         {
@@ -58,16 +61,15 @@ internal static class RehearsalChecks
             }
         }
 
-        Problem problem = kind.Draw(Shape.Ordinary, seed);
         var absence = new Fault(FaultKind.NeverComes, Problem.SiteNames[^1], Round: 1);
         bool real = GivesModel(() => ClusterTrial.RunWithAbsentSite(kind, problem));
         bool simulated = GivesModel(() => Trial.Run(kind, problem, kind.BriefRounds, absence));
         Promise.Require(real == simulated, Reason.OtherMethod, $"Only the {(real ? "cluster" : "simulator")} gives a model.");
     }
 
-    private static void CompareWithAllSites(Kind kind, int seed)
+    private static void CompareWithAllSites(Kind kind, Problem problem)
     {
-        var trial = ClusterTrial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+        var trial = ClusterTrial.Run(kind, problem);
         TableChecks.RequireGood(kind, trial);
         JsonNode rehearsed = JsonNode.Parse(File.ReadAllText($"{trial.Rehearsal}/output.json"))!;
         if (kind is { Method: not null } and not PrivateKind)

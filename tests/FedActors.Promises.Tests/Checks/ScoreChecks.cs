@@ -65,7 +65,7 @@ internal static class ScoreChecks
             Shape.RandomWalk => Shape.WholeWalk,
             var other => other,
         };
-        var trial = Trial.Run(kind, kind.Draw(shape, seed, table.HasSpecialties || shape == Shape.Ordinary));
+        var trial = Trial.Run(kind, kind.Draw(shape, seed, shape == Shape.Ordinary ? null : table.Mix));
         Dictionary<string, double> fresh = Measure(trial.Problem, trial.Predictions);
         KeyValuePair<string, Score>[] stated =
             [.. trial.Result.Scores.Where(each => fresh.ContainsKey(each.Key) && each.Value.Lower is not null)];

@@ -17,8 +17,8 @@ internal static class TableChecks
 
     public static AwkwardTable[] ListAwkwardTables(Kind kind) =>
     [
-        .. kind.Shapes[1..].Select(shape => new AwkwardTable(shape, HasSpecialties: false)),
-        .. kind.Shapes.Intersect(WithWards).Select(shape => new AwkwardTable(shape, HasSpecialties: true)),
+        .. kind.Shapes[1..].Select(shape => new AwkwardTable(shape, SiteMix.Alike)),
+        .. kind.Shapes.Intersect(WithWards).Select(shape => new AwkwardTable(shape, SiteMix.Specialties)),
     ];
 
     public static void LearnsOrdinaryRows(Kind kind, int seed) => RequireGood(kind, kind.Draw(Shape.Ordinary, seed));
@@ -31,7 +31,7 @@ internal static class TableChecks
 
     private static void LearnsAwkwardTable(Kind kind, int seed, AwkwardTable table)
     {
-        Problem problem = kind.Draw(table.Shape, seed, table.HasSpecialties);
+        Problem problem = kind.Draw(table.Shape, seed, table.Mix);
         if (table.Shape != Shape.RareClass)
         {
             RequireGood(kind, problem);
@@ -46,7 +46,7 @@ internal static class TableChecks
     private static void LearnsFromSource(Kind kind, int seed, Source source)
     {
         string column = source == Source.OneHotView ? nameof(Row.Ward) : nameof(VectorRow.Readings);
-        Problem problem = kind.Draw(Shape.Ordinary, 1 + ((seed - 1) / 2));
+        Problem problem = kind.Draw(Shape.Ordinary, Draws.ShareSeed(seed, variants: 2));
         Trial trial;
         try
         {
@@ -82,5 +82,5 @@ internal static class TableChecks
         }
     }
 
-    internal sealed record AwkwardTable(Shape Shape, bool HasSpecialties);
+    internal sealed record AwkwardTable(Shape Shape, SiteMix Mix);
 }

@@ -101,7 +101,7 @@ internal static class UseChecks
     /// <summary>The tables have not changed, so the model gets the score of its own run again.</summary>
     public static void IsScoredAtSites(Kind kind, int seed)
     {
-        var trial = ClusterTrial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+        var trial = ClusterTrial.Run(kind, kind.DrawForCluster(seed));
         static double[] ListScores(JsonNode results) =>
             [.. results["summary"]?["scores"]?.AsArray().Select(score => (double)score!["estimate"]!) ?? []];
         JsonNode later = trial.ScoreAtSites();
@@ -121,7 +121,7 @@ internal static class UseChecks
 
     public static void ReachesSites(Kind kind, int seed)
     {
-        var trial = ClusterTrial.Run(kind, kind.Draw(Shape.Ordinary, seed));
+        var trial = ClusterTrial.Run(kind, kind.DrawForCluster(seed));
         byte[] exported = File.ReadAllBytes(trial.ModelFile);
         PredictionFile Apply(object? file) => new(kind, $"{file}", trial.Problem);
         foreach (JsonNode model in trial.ListSiteModels())

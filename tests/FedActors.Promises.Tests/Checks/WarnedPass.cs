@@ -4,7 +4,7 @@ namespace FedActors.Promises.Tests.Checks;
 /// <param name="Description">What happens, for the manual.</param>
 internal sealed record WarnedPass(Predicate<Kind> Covers, object Variant, string Description)
 {
-    /// <summary>Begins the line of such a draw in its test's output. The test runner and the benchmark count these lines.</summary>
+    /// <summary>Begins a line in the output of such a draw. The test runner counts these lines.</summary>
     public const string Marker = "passes only through a warning: ";
 
     public static readonly WarnedPass NewClass = new(

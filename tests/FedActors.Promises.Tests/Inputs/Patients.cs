@@ -27,14 +27,14 @@ internal sealed class Patients
     private bool HasFiveClasses => _shape is Shape.UnlikeSites or Shape.FiveClasses;
 
     /// <param name="rows">The number of rows at each site.</param>
-    /// <param name="hasSpecialties">Null to give them only to the ordinary table.</param>
+    /// <param name="mix">Null to give specialties only to the ordinary table.</param>
     /// <param name="target">Null for the usual label of this shape.</param>
-    public static Problem Draw(Shape shape, int seed, int rows, bool? hasSpecialties, Target? target = null)
+    public static Problem Draw(Shape shape, int seed, int rows, SiteMix? mix, Target? target = null)
     {
-        hasSpecialties ??= shape == Shape.Ordinary;
-        string table = hasSpecialties.Value ? $"{shape} {seed} with specialties" : $"{shape} {seed}";
+        bool hasSpecialties = mix is null ? shape == Shape.Ordinary : mix == SiteMix.Specialties;
+        string table = hasSpecialties ? $"{shape} {seed} with specialties" : $"{shape} {seed}";
         target ??= shape is Shape.TwoPeaks or Shape.LongTail ? Target.Number : Target.Class;
-        var patients = new Patients(shape, target.Value, hasSpecialties.Value, seed);
+        var patients = new Patients(shape, target.Value, hasSpecialties, seed);
 
         // What a model can learn depends on the number of events or people, and not on the number of rows.
         int count = shape is Shape.RareOutcome or Shape.SeveralVisits ? 3 * rows : rows;
@@ -42,7 +42,7 @@ internal sealed class Patients
         return new Problem(table, target.Value, patients.ListColumns(), sites)
         {
             HasGroups = shape == Shape.SeveralVisits,
-            HasSpecialties = hasSpecialties.Value,
+            HasSpecialties = hasSpecialties,
         };
     }
 

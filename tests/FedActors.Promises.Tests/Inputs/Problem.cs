@@ -63,6 +63,9 @@ internal sealed record Forecast(string Horizon, Func<DateOnly, int>? FindPhase);
 
 internal enum Target { Class, Number, Survival }
 
+/// <summary>Which wards the sites have; see <see cref="Problem.HasSpecialties"/>.</summary>
+internal enum SiteMix { Alike, Specialties }
+
 /// <summary>How a site hands over its rows. All but the first are sources of a C# program.</summary>
 internal enum Source { File, FileInProgram, ReaderWithArray, OneHotView, VectorView, Dataset }
 

@@ -17,7 +17,7 @@ internal sealed class ForecastKind() : Kind("forecast", Family.Seasonal)
     public static Row[] ListInput(Problem problem) =>
         [.. problem.Sites.SelectMany(site => site.History), .. problem.Fresh.Select(row => row with { Amount = null })];
 
-    public override Problem Draw(Shape shape, int seed, bool? hasSpecialties = null) => new Series(shape, seed).Draw();
+    public override Problem Draw(Shape shape, int seed, SiteMix? mix = null) => new Series(shape, seed).Draw();
 
     public override Job CreateJob(Problem problem)
     {
@@ -99,8 +99,8 @@ internal sealed class CoxKind() : FormulaKind("cox")
 
     public override Shape[] Shapes => [.. base.Shapes.Except([Shape.TwoPeaks, Shape.LongTail])];
 
-    public override Problem Draw(Shape shape, int seed, bool? hasSpecialties = null) =>
-        Patients.Draw(shape, seed, RowsPerSite, hasSpecialties, Target.Survival);
+    public override Problem Draw(Shape shape, int seed, SiteMix? mix = null) =>
+        Patients.Draw(shape, seed, RowsPerSite, mix, Target.Survival);
 
     public override Job CreateJob(Problem problem) => Job.Cox(WriteFormula(Response, problem));
 

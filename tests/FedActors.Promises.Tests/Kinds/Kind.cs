@@ -54,6 +54,9 @@ internal abstract class Kind(string name, Family family)
         Shape.LongTail, Shape.SeveralVisits, Shape.RareClass,
     ];
 
+    /// <summary>The sites of its clusters. The checks that share a cluster use the first.</summary>
+    public virtual SiteMix[] ClusterMixes => [SiteMix.Specialties];
+
     /// <summary>The rounds of a check that is not about training; null to leave them to the run.</summary>
     public virtual int? BriefRounds => null;
 
@@ -65,9 +68,11 @@ internal abstract class Kind(string name, Family family)
 
     protected virtual int RowsPerSite => 240;
 
-    /// <param name="hasSpecialties">Null to give them only to the ordinary table.</param>
-    public virtual Problem Draw(Shape shape, int seed, bool? hasSpecialties = null) =>
-        Patients.Draw(shape, seed, RowsPerSite, hasSpecialties);
+    /// <param name="mix">Null to give specialties only to the ordinary table.</param>
+    public virtual Problem Draw(Shape shape, int seed, SiteMix? mix = null) =>
+        Patients.Draw(shape, seed, RowsPerSite, mix);
+
+    public Problem DrawForCluster(int seed) => Draw(Shape.Ordinary, seed, ClusterMixes[0]);
 
     public Kind Plant(Func<TrialPlan, TrialPlan>? defect)
     {

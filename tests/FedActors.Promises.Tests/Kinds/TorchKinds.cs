@@ -13,6 +13,9 @@ internal abstract class TorchKind(string name) : Kind(name, Family.Network)
 
     public override int? BriefRounds => 6;
 
+    /// <summary>Images are no table, and for your own code <c>init</c> would start a trainer before each run.</summary>
+    public override bool RunsInProgram => true;
+
     protected override int RowsPerSite => 100;
 
     public override void RequireTools() => Assert.SkipWhen(WhyMissing.Value is not null, WhyMissing.Value ?? "");
@@ -35,9 +38,7 @@ internal sealed class CnnKind() : TorchKind("cnn")
 {
     public override Shape[] Shapes => [Shape.Ordinary, Shape.UnlikeSites];
 
-    public override bool RunsInProgram => true;
-
-    public override Problem Draw(Shape shape, int seed, bool? hasSpecialties = null) => Images.Draw(shape, seed, RowsPerSite);
+    public override Problem Draw(Shape shape, int seed, SiteMix? mix = null) => Images.Draw(shape, seed, RowsPerSite);
 
     public override Job CreateJob(Problem problem) =>
         problem.Layers is null ? Job.ClassifyImages() : Job.ClassifyImages().With("model.layers", problem.Layers);
@@ -50,6 +51,9 @@ internal sealed class CnnKind() : TorchKind("cnn")
 
 internal abstract class OwnCodeKind(string name) : TorchKind(name)
 {
+    /// <summary>Specialties meet known gaps, which must not hide other failures.</summary>
+    public override SiteMix[] ClusterMixes => [SiteMix.Alike, SiteMix.Specialties];
+
     /// <summary>The settings that name the code.</summary>
     protected abstract string Configuration { get; }
 
@@ -66,8 +70,6 @@ internal abstract class OwnCodeKind(string name) : TorchKind(name)
 internal sealed class LoopKind() : OwnCodeKind("loop")
 {
     private static readonly string Assembly = BuiltProgram.PathOf("My.Loop");
-
-    public override bool RunsInProgram => true;
 
     protected override string Configuration =>
         $"model {{ kind = module, assembly = \"{Assembly}\", class = {typeof(TableLoop).FullName} }}";
