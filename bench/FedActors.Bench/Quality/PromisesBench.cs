@@ -9,11 +9,15 @@ namespace FedActors.Bench.Quality;
 internal static class PromisesBench
 {
     private const string Variable = "FEDACTORS_CHECKS";
-    private const string Short = "awkward,score,several-faults/linear/1-20";
+
+    // Every check for the fast kinds, and the quality of the other built-in ones. It takes about ten minutes.
+    private const string Short = "all/linear,glm,cox/2-3 awkward,score,several-faults/linear/15-42 "
+        + "ordinary,dropout,newcomer/dense,trees,auto,forecast,private/3";
 
     // The slower a kind trains, the fewer seeds it gets.
     private const string Full = "several-faults/linear/13-300 all/linear,glm,cox/1-12 "
         + "awkward,score,several-faults/dense,trees,auto,forecast,private/9-32 all/dense,trees,auto,forecast,private/2-4 "
+        + "straggler,dropout,newcomer,turns,failover/dense,trees/5-6 "
         + "awkward,score,several-faults/cnn,loop,script/2-8";
 
     public static void Run(BenchReport report)
@@ -37,7 +41,7 @@ internal static class PromisesBench
         using Process tests = Process.Start(start)!;
         string output = tests.StandardOutput.ReadToEnd();
         double? Read(string pattern) => int.TryParse(Regex.Match(output, pattern).Groups[1].Value, out int count) ? count : null;
-        double gaps = Read(@"known gaps.*: (\d+)") ?? 0;
+        double gaps = Read(@"known gaps.*: (\d+)") ?? 0, warned = Read(@"only through a warning.*: (\d+)") ?? 0;
         double? passed = Read(@"(?m)^(\d+) passed, "), failed = Read(@", (\d+) failed, "), skipped = Read(@", (\d+) skipped\n");
         if (skipped > gaps)
         {
@@ -49,7 +53,8 @@ internal static class PromisesBench
             return;
         }
 
-        report.Ours($"{draws}: passed", passed, "draws");
+        report.Ours($"{draws}: passed", passed - warned, "draws");
+        report.Ours($"{draws}: passed only through a warning", warned, "draws");
         report.Ours($"{draws}: known gaps", gaps, "draws");
         report.Ours($"{draws}: other failures", failed, "draws", atMost: 0);
     }
