@@ -1,4 +1,4 @@
-using FedActors.Cli.Commands;
+using FedActors.Cli.Processes;
 using FedActors.Jobs;
 using FedActors.Runs.Jobs;
 using FedActors.Runs.Local;
@@ -30,8 +30,8 @@ internal static class FolderTrial
 
     public static Run Start(Kind kind, TrialPlan plan) => JobErrors.Translate(() =>
     {
-        (string file, ScenarioOverrides overrides) = SimulateCommand.Open(
-            Prepare(kind, plan).Path, new ScenarioOverrides { Settings = [.. ListSettings(plan)] }, isLive: false);
+        (string file, ScenarioOverrides overrides) = FolderRehearsal.Open(
+            Prepare(kind, plan).Path, new ScenarioOverrides { Settings = [.. ListSettings(plan)] });
         Site[] sites = [.. overrides.Sites.Select(site => plan.Script(Site.FromLoadData(site.Name)))];
         overrides = overrides with
         {
