@@ -1,7 +1,4 @@
-using System.Diagnostics;
-using System.Text.RegularExpressions;
 using FedActors.Bench.Harness;
-using FedActors.Bench.Rounds;
 
 namespace FedActors.Bench.Quality;
 
@@ -33,16 +30,10 @@ internal static class PromisesBench
     /// <summary>Each failure appears on standard error, with the command that repeats it.</summary>
     private static void Check(BenchReport report, string draws)
     {
-        var start = new ProcessStartInfo(Repository.Find("fedactors"), ["test", "CommonCheck"])
-        {
-            RedirectStandardOutput = true,
-            Environment = { [Variable] = draws },
-        };
-        using Process tests = Process.Start(start)!;
-        string output = tests.StandardOutput.ReadToEnd();
-        double? Read(string pattern) => int.TryParse(Regex.Match(output, pattern).Groups[1].Value, out int count) ? count : null;
-        double gaps = Read(@"known gaps.*: (\d+)") ?? 0, warned = Read(@"only through a warning.*: (\d+)") ?? 0;
-        double? passed = Read(@"(?m)^(\d+) passed, "), failed = Read(@", (\d+) failed, "), skipped = Read(@", (\d+) skipped\n");
+        var run = SuiteRun.Run("CommonCheck", Variable, draws);
+        double gaps = run.ReadCount(@"known gaps.*: (\d+)") ?? 0;
+        double warned = run.ReadCount(@"only through a warning.*: (\d+)") ?? 0;
+        (double? passed, double? failed, double? skipped) = (run.Passed, run.Failed, run.Skipped);
         if (skipped > gaps)
         {
             report.Skip($"{draws}: {skipped - gaps} draws", "libtorch or PyTorch is missing; ./fedactors test --all installs them");
