@@ -7,7 +7,7 @@ internal static class PromisesBench
 {
     private const string Variable = "FEDACTORS_CHECKS";
 
-    // Every check for the fast kinds, and the quality of the other built-in ones. It takes about ten minutes.
+    // Every check for the fast kinds, and the quality of the other built-in ones. It takes at most ten minutes.
     private const string Short = "all/linear,glm,cox/2-3 awkward,score,several-faults/linear/15-42 "
         + "ordinary,dropout,newcomer/dense,trees,auto,forecast,private/3";
 
