@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Network.Client;
 using FedActors.Sites.Records;
 using Microsoft.Extensions.DependencyInjection;

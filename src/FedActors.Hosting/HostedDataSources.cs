@@ -1,5 +1,5 @@
 using System.Data.Common;
-using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Data.Sources;
 using FedActors.Data.Sql;
 using Microsoft.Extensions.DependencyInjection;

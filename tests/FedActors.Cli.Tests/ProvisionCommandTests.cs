@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FedActors.Cli.Failures;
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sections;
 using FedActors.Network.Identity;

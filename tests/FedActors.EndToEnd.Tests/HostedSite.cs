@@ -1,5 +1,6 @@
 using System.Text.Json;
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Daemon;
 using FedActors.Daemon.Logging;

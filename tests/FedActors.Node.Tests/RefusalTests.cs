@@ -1,4 +1,5 @@
 using Contracts;
+using FedActors.Configuration.Options;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;

@@ -1,4 +1,5 @@
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 

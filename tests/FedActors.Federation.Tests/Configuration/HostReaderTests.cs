@@ -1,5 +1,6 @@
 using Contracts;
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Core;
 using FedActors.Core.Identity;

@@ -1,5 +1,6 @@
 using Contracts;
 using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Configuration.Declarations;
 using FedActors.Configuration.Reading;
 using FedActors.Hocon;
