@@ -18,8 +18,18 @@ internal static class RunEnding
         void Say(string text) => console.Profile.Out.Writer.WriteLine(Screen.Printable(text));
         string detail = summary.EndDetail.Length == 0 ? "the run ended" : summary.EndDetail.TrimEnd('.');
         Say($"{summary.Scenario}: {detail} ({summary.EndReason}; {summary.CommittedRounds} of {summary.Rounds} rounds)");
-        Say(SiteScoreText.Headline(summary.Accuracy, summary.Loss, summary.IsOfCentres, MetricText.Basis(summary)));
-        PrintMetrics(console, summary.Metrics, Say);
+        if (summary is { Quality: { Scores: not [] } widest, MeasuredRound: { } round }
+            && widest.Rows > summary.Metrics?.Examples)
+        {
+            // More sites have given their accuracy than their counts by class.
+            Say($"{SummaryText.Headline(widest)} on {SummaryText.Basis(widest)}, {MetricText.Model(round)}");
+        }
+        else
+        {
+            Say(SiteScoreText.Headline(summary.Accuracy, summary.Loss, summary.IsOfCentres, MetricText.Basis(summary)));
+            PrintMetrics(console, summary.Metrics, Say);
+        }
+
         if (summary.Named.Tested().ByLabel() is { } named)
         {
             Say($"{MetricText.Named(named)} on test data, {MetricText.Model(summary.Best?.Round ?? summary.CommittedRounds)}");

@@ -139,7 +139,10 @@ internal partial record Finding
             IEnumerable<CentreRow> trainers = scores.Rows.Where(site => site.Counted > 0);
             if (scores.MetricsSites is { } scored)
             {
-                return [.. trainers.Select(site => site.Name!).Where(name => !scored.Contains(name))];
+                // A site that withholds only its counts by class is still in the pooled accuracy.
+                bool GaveAccuracy(CentreRow site) =>
+                    site is { Accuracy: not null, TestRows: > 0 } && site.Round == scores.ExportedRound;
+                return [.. trainers.Where(site => !GaveAccuracy(site)).Select(site => site.Name!).Except(scored)];
             }
 
             // A masked total does not list its sites, but it lacks those that have left.

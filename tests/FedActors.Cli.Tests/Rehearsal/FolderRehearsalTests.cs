@@ -46,11 +46,36 @@ public sealed class FolderRehearsalTests : IDisposable
             Assert.Contains("scored on 60 test rows", output);
             Assert.Contains("the rows of east are not used", output);
             Assert.Contains(Unknown, output);
+            Assert.DoesNotContain("east withholds a few", output);
         });
         string[] directories = ["ran", "simulated", "study/results/study"];
         Assert.Single(directories.Select(each => $"{ReadJson($"{each}/result.json")["modelDigest"]!}").Distinct());
         Assert.All(directories, each => Run($"predict --model {each}/model.safetensors --data north.csv"));
         Assert.False(Directory.Exists(_directory["ran/ledgers"]));
+    }
+
+    [Fact]
+    public void A_site_that_withholds_only_its_counts_by_class_is_in_the_score()
+    {
+        Write("south", 70);
+        Write("east", 4);
+        Init(Linear);
+
+        string output = Run("simulate study");
+
+        Assert.Contains("Only 1 of 3 sites gave counts by class", output);
+        Assert.Contains("% on 37 test rows of 2 of 3 sites, the model of round", output);
+        Assert.Contains("the score omits the test rows of east.", output);
+    }
+
+    [Fact]
+    public void A_drill_does_not_count_a_tiny_site()
+    {
+        Write("east", 4);
+        Init(Trees);
+
+        Assert.Contains("but found 2. Sites that decline or have too few rows do not count: east.",
+            Try("simulate study --drill").Errors);
     }
 
     [Theory]

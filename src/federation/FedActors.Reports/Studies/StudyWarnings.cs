@@ -11,7 +11,7 @@ internal static class StudyWarnings
 
     public static IEnumerable<string> Of(Study study, Participants participants) =>
     [
-        .. participants.Sites.Where(site => site.HoldsBack).Select(site =>
+        .. participants.Sites.Where(site => site.HoldsBack && !IsIdle(study, site.Site)).Select(site =>
             $"{site.Site} withholds a few complete rows to protect them: this result, alone or compared with earlier ones, "
             + "could otherwise reveal fewer rows than the site's disclosure threshold (node.policy.cell-min)."),
         .. participants.Sites.Where(site => site is { Analysed: 0, Incomplete: 0 or null, HoldsBack: false }).Select(site =>
@@ -19,6 +19,10 @@ internal static class StudyWarnings
         .. (participants.WithRareLevels ?? []).Select(column => DescribeRare(study, column)),
         .. (study.Notes ?? []).Select(note => $"{StudyNumbers.Capitalised(note).TrimEnd('.')}."),
     ];
+
+    /// <summary>An idle site holds back all of its rows, and has a finding of its own.</summary>
+    private static bool IsIdle(Study study, string site) =>
+        study.Findings?.OfType<Finding.SitesIdle>().Any(idle => idle.Sites.Contains(site)) == true;
 
     private static string DescribeRare(Study study, string column) => column == study.Label
         ? StudyNumbers.Capitalised(RareClasses.InStudy(column, study.CellMin).ReportLeftOut().Describe())

@@ -73,8 +73,13 @@ internal static class MetricText
         + (exported is { } other && other != round ? $" (`model export` returns the model of round {other})" : "");
 
     /// <summary>Describes the rows and the model that a summary's metrics refer to, or returns null if unknown.</summary>
-    public static string? Basis(RunSummary summary) => Rows(summary.MeasuredOn, summary.Metrics?.Examples) is not { } rows ? null
-        : summary.MeasuredRound is { } round ? $"{rows}, {Model(round)}" : rows;
+    public static string? Basis(RunSummary summary)
+    {
+        string? rows = summary is { Metrics: { } metrics, Centres: { } sites } && sites.MetricsCentres < sites.Centres
+            ? Coverage(sites, metrics)
+            : Rows(summary.MeasuredOn, summary.Metrics?.Examples);
+        return rows is not null && summary.MeasuredRound is { } round ? $"{rows}, {Model(round)}" : rows;
+    }
 
     /// <summary>
     /// Describes the test rows that a cluster's pooled metrics cover, naming the sites if not all of them contributed.

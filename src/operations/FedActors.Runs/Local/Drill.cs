@@ -15,10 +15,13 @@ internal static class Drill
     public static ScenarioOverrides AddTo(string path, ScenarioOverrides overrides, MessageSink messages)
     {
         using StudyFile file = Load(path, overrides);
-        List<string> sites = file.SiteNames;
-        if (sites.Count < SitesMin)
+        string[] sites = file.Contributing;
+        if (sites.Length < SitesMin)
         {
-            throw new UsageException($"--drill needs {SitesMin} or more sites, but found {sites.Count}.");
+            string[] others = [.. file.SiteNames.Except(sites)];
+            string cause =
+                others is [] ? "" : $" Sites that decline or have too few rows do not count: {string.Join(", ", others)}.";
+            throw new UsageException($"--drill needs {SitesMin} or more sites, but found {sites.Length}.{cause}");
         }
 
         (string newcomer, string victim, string straggler) = (sites[0], sites[^2], sites[^1]);
@@ -47,7 +50,8 @@ internal static class Drill
             [
                 $"fleet.sites=[{string.Join(", ", sites.Select(Describe))}]",
                 $"faults.script=[{{ at = {LeaderSeconds}s, kind = aggregator-crash, duration = 1s }}]",
-                $"run.members-expected={sites.Count - 1}", "run.deadline-min=100ms", "devices.overhead=0s", "network.latency=1ms",
+                $"run.members-expected={sites.Count - file.Declining.Length - 1}",
+                "run.deadline-min=100ms", "devices.overhead=0s", "network.latency=1ms",
                 .. overrides.Settings,
             ],
         };

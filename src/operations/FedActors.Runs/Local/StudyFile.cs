@@ -57,6 +57,9 @@ internal sealed class StudyFile : IDisposable
 
     public string[] Declining => [.. _sites.Where(site => !site.Accepts).Select(site => site.Name)];
 
+    /// <summary>The sites that accept the run, and have enough rows for their threshold.</summary>
+    public string[] Contributing => [.. Accepting.Where(site => site.Table.IdleConsent is null).Select(site => site.Name)];
+
     /// <summary>Whether the sites, or their regions, use secure aggregation.</summary>
     public bool IsMasked => ChooseMasks().Run.Encryption is not null;
 
