@@ -60,9 +60,12 @@ public sealed class MissingScoreTests : LibraryTest
     {
         Site[] sites = [.. Patient.DrawSites(400).Select(site => site.With("node.policy.cell-min", 60))];
         Site[] alone = [.. sites.Select(site => site.With("node.policy.cell-min-scope", "site"))];
+        Site[] milder = [.. Patient.DrawSites(400).Select(site => site.With("node.policy.cell-min", 41))];
 
-        Assert.Contains("accuracy", (await RunAsync(Mortality, sites)).Scores.Keys);
-        RequireReason(await RunAsync(Mortality, alone), "none of 3 sites gave scores");
+        // As on a cluster, the total of 120 test rows gives no accuracy if a class is below the threshold.
+        Assert.Equal(["log-loss"], (await RunAsync(Mortality, sites)).Scores.Keys);
+        Assert.Contains("accuracy", (await RunAsync(Mortality, milder)).Scores.Keys);
+        RequireReason(await RunAsync(Mortality, alone), "too few sites gave scores");
     }
 
     [Fact]
