@@ -14,7 +14,7 @@ public sealed class ConsentTests
     [InlineData("a", "", "bcde")]
     [InlineData("abcd", "node.policy.permissions = [changed-sites]", "abe")]
     [InlineData("abcde", "node.policy { runs = [\"*\"], analyses = [trees], metrics = [columns, examples], cohort-min = 3 }", "abe")]
-    [InlineData("abcde", "node.policy.cell-min = 41", null)]
+    [InlineData("abcde", "node.policy.cell-min = 41", "")]
     public void Sites_without_consent_form_a_core_of_at_least_three(string consenting, string settingOfE, string? core)
     {
         using var sites = new ChangingSites(consenting);
