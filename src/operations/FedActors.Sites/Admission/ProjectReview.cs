@@ -13,8 +13,9 @@ internal sealed class ProjectReview(SiteContext site, NodeOptions options, RunDe
     public string By => request.By;
 
     /// <summary>Null once the signer's certificate is revoked. A run may outlast that certificate's expiry.</summary>
-    public CodeSigner? Signer =>
-        site.VerifySigner(request.Certificate, _signer.Since) == By ? new(Terms.Name, _signer.Person) : null;
+    public CodeSigner? Signer => site.VerifySigner(request.Certificate, _signer.Since) is { } name && name == By
+        ? new(Terms.Name, _signer.Person)
+        : null;
 
     /// <summary>Whether close questions are flagged or put to the steward, instead of losing rows.</summary>
     public bool IsExact => Terms.CloseQuestions != CloseQuestionRule.HoldBack;
