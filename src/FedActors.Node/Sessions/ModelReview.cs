@@ -31,6 +31,9 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
     /// <summary>Receives the run's name, its exported model and the site's last task, before the model is evaluated.</summary>
     public Action<string, ModelVector, TrainingTask>? Exported { get; init; }
 
+    /// <summary>Completes when the evaluation in progress has ended.</summary>
+    public Task Idle => _gate.Read(() => _work);
+
     /// <summary>Observes a client effect without blocking.</summary>
     public void Observe(ClientEffect effect)
     {

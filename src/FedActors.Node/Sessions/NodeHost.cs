@@ -30,6 +30,9 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly TaskCompletionSource _stepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isLeaving, _hasRunEnded, _weighsClasses;
 
+    // The work after the run's end, which writes to the site's state.
+    private volatile Task _ending = Task.CompletedTask;
+
     // The joined run, if the site compares its model with its own. Cross-validation does that itself, on more rows.
     private volatile string? _comparedRun;
 
@@ -138,6 +141,13 @@ internal sealed class NodeHost : IAsyncDisposable
         await _client.StopAsync(EndMax);
         WriteReceipts();
         await _link.DisposeAsync();
+        if (_node.Process.IsRequested)
+        {
+            // The owner of a stopped node may move or delete its state at once. Closing the link has ended all downloads.
+            await Task.WhenAll(_ending, _review?.Idle ?? Task.CompletedTask).WaitAsync(EndMax)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         FinishScript();
         _training?.Dispose();
         _answering?.Dispose();
@@ -294,7 +304,9 @@ internal sealed class NodeHost : IAsyncDisposable
         _stepEnded.TrySetResult();
     }
 
-    private async Task EndReviewAsync()
+    private Task EndReviewAsync() => _ending = ReviewLastModelAsync();
+
+    private async Task ReviewLastModelAsync()
     {
         _hasRunEnded = true;
         _run.Ending?.Invoke();
