@@ -35,6 +35,9 @@ public sealed class KeptUpdates
 
     public int Dimension => _rows[0].Length;
 
+    /// <summary>Where each row came from. Only an <see cref="IOwnRule"/> reads it.</summary>
+    internal IReadOnlyList<FoldOrder> Origins { get; init; } = [];
+
     /// <summary>Returns a copy of one whole update.</summary>
     internal float[] Copy(int row)
     {

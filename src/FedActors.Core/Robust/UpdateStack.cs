@@ -95,8 +95,10 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
     /// The previous round's model, from which the last change is computed. The change is zero for elements beyond the model's
     /// parameters.
     /// </param>
+    /// <param name="origins">The order with which each update was stored, for an <see cref="IOwnRule"/>.</param>
     public void Combine(
-        IRobustRule rule, ulong seed, RoundNumber round, IRangeRunner? runner = null, ReadOnlySpan<float> model = default, ReadOnlySpan<float> before = default)
+        IRobustRule rule, ulong seed, RoundNumber round, IRangeRunner? runner = null, ReadOnlySpan<float> model = default,
+        ReadOnlySpan<float> before = default, IEnumerable<FoldOrder>? origins = null)
     {
         Invariant.Require(!_isCombined && Count >= rule.UpdatesMin);
         if (_aggregate.Length == 0)
@@ -111,7 +113,11 @@ internal sealed class UpdateStack : IClosedSum, IDisposable
             Widened.AddScaled(before, -1, _aggregate.AsSpan(0, before.Length));
         }
 
-        rule.Combine(new KeptUpdates([.. _rows.Values], runner ?? InlineRangeRunner.Instance, seed, round), _aggregate);
+        var updates = new KeptUpdates([.. _rows.Values], runner ?? InlineRangeRunner.Instance, seed, round)
+        {
+            Origins = [.. (origins ?? []).OrderBy(origin => origin.Key)],
+        };
+        rule.Combine(updates, _aggregate);
         _isCombined = true;
         Release();
     }

@@ -3,6 +3,7 @@ namespace FedActors.Core.Training;
 /// <summary>Holds a round's individual updates until the round closes and the robust rule combines them.</summary>
 internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, AggregatorPorts ports) : ISumWork
 {
+    private readonly List<FoldOrder> _origins = [];
     private UpdateStack? _stack;
     private float _valueMax;
 
@@ -29,11 +30,20 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
     {
         _stack ??= new UpdateStack(dimension, Math.Max(options.SlotsMax, options.Versions?.BufferSize ?? 0), ports.StackDirectory);
         _stack.Reset();
+        _origins.Clear();
         _valueMax = attempt.Scale.ValueMax;
     }
 
-    public string? Add(FoldOrder order, IUpdateSource body) =>
-        _stack!.Fold(order.Key, body, order.Weight, _valueMax, ports.Ranges).Refusal;
+    public string? Add(FoldOrder order, IUpdateSource body)
+    {
+        FoldOutcome outcome = _stack!.Fold(order.Key, body, order.Weight, _valueMax, ports.Ranges);
+        if (outcome.IsFolded)
+        {
+            _origins.Add(order);
+        }
+
+        return outcome.Refusal;
+    }
 
     /// <summary>Returns the aggregate that the rule computed. Valid only after <see cref="Combine"/> has run.</summary>
     public IClosedSum Total() => _stack!;
@@ -48,7 +58,7 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
 
         if (!rule.StartsFromLastChange || Before is not { } digest)
         {
-            stack.Combine(rule, options.Seed, plan.Round, ports.Ranges);
+            stack.Combine(rule, options.Seed, plan.Round, ports.Ranges, origins: _origins);
             return;
         }
 

@@ -31,10 +31,13 @@ internal sealed record InstalledCode(
         StrategyCatalogue catalogue = Strategies.Aggregate(
             StrategyCatalogue.BuiltIn,
             (others, type) => StrategyAssembly.Add(others, type, NameStrategy(type), type.Name, failed));
+        string NameSender(FoldOrder origin) => origin.IsRegion
+            ? $"region {origin.Client.Value}"
+            : nameOf?.Invoke(origin.Client) ?? $"site {origin.Client.Value}";
         return catalogue with
         {
             Selections = [.. Selections.Select(selection => new UserSelection(selection, failed).Describe(nameOf))],
-            Rules = [.. Rules.Select(rule => new UserRule(rule, failed))],
+            Rules = [.. Rules.Select(rule => new UserRule(rule, failed, NameSender))],
         };
     }
 

@@ -34,6 +34,11 @@ internal sealed class AggregatorHost
             run = run with { Selection = run.Selection with { Own = named } };
         }
 
+        if (run.Rule is IOwnRule rule)
+        {
+            run = run with { Rule = rule.WithNames(options.NameOf) };
+        }
+
         var machine = new RunMachine(run, options.Task.Strategy, CohortSamplers.For(run, SystemRandomness.Instance), federation.Configuration);
         Receipts = run.Receipts == ReceiptDemand.Off ? null : new OfferedReceipts(run.RunId, options.OpenBook);
         AggregatorPorts ports = Ports();

@@ -12,7 +12,9 @@ public sealed class ClusterTests : LibraryTest
     public async Task A_job_gives_on_a_cluster_the_model_of_its_run_file_and_nearly_that_of_this_process()
     {
         await using var federation = new Federation(seedRun: "", nodeRun: "node.policy.cell-min-scope = all-sites\n");
-        await federation.SeedAsync(seed => seed.AddStrategy<Damped>().AddSelection(new LeastUsed(2)).AddRule(new MiddleValue()));
+        var byRows = new WeightedMean(update => update.Examples);
+        await federation.SeedAsync(
+            seed => seed.AddStrategy<Damped>().AddSelection(new LeastUsed(2)).AddRule(new MiddleValue()).AddRule(byRows));
         await StartNodesAsync(federation, (node, rows) => node.AddRows(Rows.From(rows)).AddStrategy<Damped>());
         await using ClusterFederation cluster =
             await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
@@ -36,6 +38,9 @@ public sealed class ClusterTests : LibraryTest
             Assert.Equal(local.Scores.Keys, remote.Scores.Keys);
             Assert.InRange(Predict(local).Zip(Predict(remote), (first, second) => Math.Abs(first - second)).Average(), 0, 0.05);
         }
+
+        await cluster.RunAsync(Fixed.WithRule(byRows) with { Name = "by-rows", Rounds = 1 }, Cancellation);
+        Assert.Equal(["east", "north", "south"], byRows.Seen[0].Updates.Select(update => update.Site));
 
         var missing = await Assert.ThrowsAsync<InvalidJobException>(
             () => cluster.StartAsync(Fixed.WithSelection(new Broken()), Cancellation));

@@ -27,6 +27,21 @@ public sealed class MiddleValue : IAggregationRule
     }
 }
 
+public sealed class WeightedMean(Func<SiteUpdate, long> weigh) : IAggregationRule
+{
+    public List<(int Round, SiteUpdate[] Updates)> Seen { get; } = [];
+
+    public void Combine(IReadOnlyList<SiteUpdate> updates, int round, Span<double> result)
+    {
+        Seen.Add((round, [.. updates]));
+        double total = updates.Sum(weigh);
+        for (int index = 0; index < result.Length; index++)
+        {
+            result[index] = updates.Sum(update => update.Values[index] * (weigh(update) / total));
+        }
+    }
+}
+
 public sealed class Damped(IStrategySettings settings) : AveragingStrategy(settings.Number("share", 0.5, 0, 1))
 {
     public override string Name => "damped";

@@ -16,6 +16,9 @@ public sealed record FoldOrder(RoundNumber Into, int Attempt, TaskKey Key, Clien
     /// <summary>The digest of the keys with which the answer to a query must be masked; null if there are no keys.</summary>
     internal Sha256Digest? Keys { get; init; }
 
+    /// <summary>The number of training examples that the update's note reports.</summary>
+    internal long Examples { get; init; }
+
     /// <summary>Whether the update is a region's sum.</summary>
     public bool IsRegion { get; init; }
 

@@ -315,6 +315,7 @@ public sealed class RoundMachine
         Emit(new RoundEffect.Fold(new FoldOrder(Plan.Round, Plan.Attempt, key, client, note.Body, weight)
         {
             Receipt = Receipts.ReceiptOf(key, client, note),
+            Examples = note.Examples,
             IsRegion = note.Region is not null,
             Keys = Plan.Keys,
         }));
