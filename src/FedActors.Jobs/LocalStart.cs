@@ -9,7 +9,8 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
     private const string WaitForAll = "run.deadline=1d";
 
     private readonly MessageSink _messages = LoggedMessages.For(logger);
-    private readonly UserFailure _failure = new();
+
+    public UserFailure Failure { get; init; } = new();
 
     public IReadOnlyList<Cue> LeaderCues { get; init; } = [];
 
@@ -19,21 +20,43 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
 
     private bool HasImages => sites is [{ Content: SiteContent.Files { AreImages: true } }, ..];
 
-    public Run Begin(CancellationToken cancellation) => _failure.Translate(() =>
+    public Run Begin(CancellationToken cancellation) => Failure.Translate(() =>
     {
         sites = Array.ConvertAll(sites, ChooseContent);
-        using CancellationTokenRegistration start = cancellation.Register(_failure.Reading.Cancel);
-        NamedCue[] cues =
-        [
-            .. sites.SelectMany((site, number) => site.Cues.Select(cue => new NamedCue(site.Name, cue with { Site = number }))),
-            .. LeaderCues.Select(cue => new NamedCue("the leader", cue)),
-        ];
+        using CancellationTokenRegistration start = cancellation.Register(Failure.Reading.Cancel);
+        NamedCue[] cues = ListCues();
         (string name, RunJob complete) = Compose([.. cues.Select(each => each.Cue)]);
         Runner runner = IsSimulated ? new SimulationRunner(_messages) : new InProcessRunner(output: null, _messages);
         var handle = (LocalRunHandle)runner.Start(complete, cancellation);
         handle.ComparesSites = false;
-        return new Run(name, handle, _failure, cues);
+        return new Run(name, handle, Failure, cues);
     });
+
+    /// <summary>Checks the job, and returns it as a candidate in a comparison.</summary>
+    /// <exception cref="InvalidJobException">The job is invalid, or an event depends on the job's rounds.</exception>
+    public ComparedPolicy Enter(string name)
+    {
+        sites = Array.ConvertAll(sites, ChooseContent);
+        NamedCue[] cues = ListCues();
+        string[] causes = [.. cues.Where(each => each.Cue.Round > 1).Select(
+            each => $"{each}, which each job of a comparison reaches at another time. State a time instead of a round.")];
+        if (causes is not [])
+        {
+            throw new InvalidJobException(causes);
+        }
+
+        LocalJob local = LocalJob.From(Compose([.. cues.Select(each => each.Cue)]).Job);
+        var policy = new ComparedPolicy(name, job.Settings, local.File, local.Overrides);
+        SettingWarnings.Report(Scenario.Ineffective(local.File, local.Overrides), _messages);
+        DownloadedImages.Require(policy.ReadOptions().Data, local.Overrides.DataDirectory, _messages);
+        return policy;
+    }
+
+    private NamedCue[] ListCues() =>
+    [
+        .. sites.SelectMany((site, number) => site.Cues.Select(cue => new NamedCue(site.Name, cue with { Site = number }))),
+        .. LeaderCues.Select(cue => new NamedCue("the leader", cue)),
+    ];
 
     /// <summary>Decides between a site's table or images and the network's LoadData, as a node does.</summary>
     private Site ChooseContent(Site site)
@@ -158,10 +181,10 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
 
     private RehearsedSite ReadSite(Site site)
     {
-        NodeOptions node = SiteNodes.Read(site, job, _failure, _messages.WarnOnce);
+        NodeOptions node = SiteNodes.Read(site, job, Failure, _messages.WarnOnce);
         _messages.WarnAll(node.Ineffective.Select(setting => $"{site.Name}: {setting}"));
         FederationOptions own = node.Federation;
-        CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, _failure, _messages);
+        CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, Failure, _messages);
         return new RehearsedSite(site.Name, own with { Trainer = own.Trainer with { Caller = caller } }, node.Rules)
         {
             Noise = site.Noise,
@@ -172,7 +195,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
     {
         RunJob translated = RunJobs.Translate(job, HasOwnData);
         StrategyCatalogue installed = job.Code.ToCatalogue(
-            _failure.Report, site => sites.ElementAtOrDefault(site.Value)?.Name ?? $"site {site.Value}");
+            Failure.Report, site => sites.ElementAtOrDefault(site.Value)?.Name ?? $"site {site.Value}");
         bool hasNoTables = job.NeedsImages || (HasOwnData && translated.Network is not null);
         var plan = new JobPlan(translated.File, RunJobs.ListSettings(translated, hasNoTables, "."), installed);
         string[] standby = LeaderCues.Count > 0 ? ["cluster.seeds=2"] : [];

@@ -35,5 +35,41 @@ public sealed class SimulatedFederation(params IEnumerable<Site> sites) : IFeder
         () => new LocalStart(job, _sites, SettingPlace.Simulate, Logger) { LeaderCues = LeaderCues }.Begin(cancellationToken),
         cancellationToken);
 
+    /// <summary>
+    /// Compares jobs that train in rounds, as <c>fedactors sweep --policy</c> does. Each gets the virtual time that the slowest
+    /// one needs for its rounds, and the same faults.
+    /// </summary>
+    /// <param name="jobs">The jobs and their names. The first one is the baseline, and gives the first random seed.</param>
+    /// <param name="seeds">The number of random seeds with which each job runs.</param>
+    /// <param name="cancellationToken">Stops the comparison.</param>
+    /// <exception cref="InvalidJobException">A job is invalid, or an event is scripted for a round instead of a time.</exception>
+    public Task<JobComparison> CompareAsync(
+        IEnumerable<(string Name, Job Job)> jobs, int seeds = PolicyComparison.SeedsUsual,
+        CancellationToken cancellationToken = default)
+    {
+        (string Name, Job Job)[] named = [.. jobs];
+        ArgumentOutOfRangeException.ThrowIfLessThan(seeds, 1);
+        if (named is [] || named.DistinctBy(each => each.Name).Count() < named.Length)
+        {
+            throw new ArgumentException("A comparison needs at least one job, and another name for each.", nameof(jobs));
+        }
+
+        return Task.Run(() => Compare(named, seeds, cancellationToken), cancellationToken);
+    }
+
+    private JobComparison Compare((string Name, Job Job)[] jobs, int seeds, CancellationToken cancellation)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var failure = new UserFailure { Stop = stop.Cancel };
+        using CancellationTokenRegistration reading = cancellation.Register(failure.Reading.Cancel);
+        ComparedPolicy Enter(string name, Job job) =>
+            new LocalStart(job, _sites, SettingPlace.Simulate, Logger) { LeaderCues = LeaderCues, Failure = failure }.Enter(name);
+        return failure.Translate(() =>
+        {
+            ComparedPolicy[] policies = Array.ConvertAll(jobs, each => Enter(each.Name, each.Job));
+            return new JobComparison(new PolicyComparison(policies, stop.Token) { Seeds = seeds }.Run());
+        });
+    }
+
     private SimulatedFederation Add(Cue cue) => new(_sites) { Logger = Logger, LeaderCues = [.. LeaderCues, cue] };
 }

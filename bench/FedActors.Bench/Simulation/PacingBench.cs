@@ -54,7 +54,7 @@ internal static class PacingBench
         PolicyResult[] Simulate(IEnumerable<string> policies, params string[] limits) => PolicyTrials.Run(
             path, new ScenarioOverrides { Settings = limits },
             [.. policies.Select(policy => (policy, (IReadOnlyList<string>)policy.Split(' ')))],
-            report.IsQuick ? [1] : [1, 2, 3, 4, 5], null, CancellationToken.None);
+            report.IsQuick ? [1] : [1, 2, 3, 4, 5], CancellationToken.None);
         PolicyResult[] pair = Simulate(["run.deadline=auto", "run.deadline=1d"]);
         double target = PolicyResult.TargetOf(pair);
         double Time(PolicyResult policy) => policy.Over(run => run.SecondsTo(target)).Median;

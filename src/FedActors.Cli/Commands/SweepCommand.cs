@@ -26,16 +26,17 @@ internal static class SweepCommand
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.01,0.1,1 --try training.epochs=1,5",
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.001..1:log --search halving --trials 27 --report runs/rates",
             "fedactors sweep hocon/scenarios/fleet.conf --policy auto --policy wait --policy run.deadline=3s --report runs/policies",
+            "fedactors sweep study --fleet measured.conf --policy fedavg --policy fedprox --policy fedbuff --report runs/own",
             "fedactors sweep second.conf --try training.learning-rate=0.01,0.1 --kit kits/olga")
         {
-            file, tries, search, trials, by, PolicySession.Policies, PolicySession.Seeds, PolicySession.Target, changes.Chosen,
-            kit, Options.Json, Options.Report, Options.TensorBoard,
+            file, tries, search, trials, by, PolicySession.Policies, PolicySession.Seeds, PolicySession.Target,
+            PolicySession.Fleet, changes.Chosen, kit, Options.Json, Options.Report, Options.TensorBoard,
         }.Does(parsed =>
         {
-            string path = ConfigurationFile.Require(parsed.GetValue(file)!);
+            string argument = parsed.GetValue(file)!;
             ScenarioOverrides overrides = changes.Of(parsed);
             IEnumerable<string> rest = parsed.Tokens.Select(token => token.Value)
-                .SkipWhile(word => word != parsed.GetValue(file)).Skip(1);
+                .SkipWhile(word => word != argument).Skip(1);
             (string[] policies, string[] tried) = (parsed.GetValue(PolicySession.Policies) ?? [], parsed.GetValue(tries) ?? []);
             (int? seeds, string? target) = (parsed.GetValue(PolicySession.Seeds), parsed.GetValue(PolicySession.Target));
             if (policies.Length + tried.Length == 0)
@@ -43,16 +44,24 @@ internal static class SweepCommand
                 throw new UsageException("--try is required, or --policy to compare policies.");
             }
 
-            if (policies.Length > 0 || seeds is not null || target is not null)
+            string? fleet = parsed.GetValue(PolicySession.Fleet);
+            if (policies.Length > 0 || seeds is not null || target is not null || fleet is not null)
             {
-                return ((Option[])[search, trials, by, kit, Options.TensorBoard]).FirstOrDefault(
-                    option => parsed.GetResult(option) is { Implicit: false }) is { } idle
-                    ? throw new UsageException(
-                        $"{idle.Name} does not apply to a comparison of policies, which runs in virtual time. Remove it.")
-                    : new PolicySession(parsed, path, overrides, CommandText.Of(["sweep", path, .. rest]))
-                        .Execute(policies, tried, seeds, target);
+                if (((Option[])[search, trials, by, kit, Options.TensorBoard]).FirstOrDefault(
+                    option => parsed.GetResult(option) is { Implicit: false }) is { } idle)
+                {
+                    throw new UsageException(
+                        $"{idle.Name} does not apply to a comparison of policies, which runs in virtual time. Remove it.");
+                }
+
+                (string compared, overrides) = FolderRehearsal.Open(argument, overrides);
+                string[] machines = fleet is null ? [] : PolicySession.ReadFleet(fleet);
+                overrides = overrides with { Settings = [.. machines, .. overrides.Settings] };
+                return new PolicySession(parsed, compared, overrides, CommandText.Of(["sweep", argument, .. rest]))
+                    .Execute(policies, tried, seeds, target);
             }
 
+            string path = ConfigurationFile.Require(argument);
             ModelMeasure? measure = parsed.GetValue(by) is { } name ? (ModelMeasure)ModelMeasures.Names.ToList().IndexOf(name) : null;
             string? cluster = parsed.GetValue(kit);
             SweepPlan plan = SweepPlan.Of(

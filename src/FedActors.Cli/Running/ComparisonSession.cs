@@ -47,7 +47,7 @@ internal sealed class ComparisonSession(ParseResult parsed) : Session(parsed)
 
         if (ReportDirectory is not null)
         {
-            Say($"report {ReportWriter.Write(ReportDirectory, comparison, repeat)}");
+            Say($"report {ReportWriter.Write(ReportDirectory, ComparisonTables.Page(comparison, repeat))}");
         }
     }
 

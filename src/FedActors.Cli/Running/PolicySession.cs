@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Running;
 
@@ -6,17 +7,49 @@ namespace FedActors.Cli.Running;
 internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOverrides overrides, string command)
     : Session(parsed)
 {
-    private const int SeedsUsual = 5;
+    private static readonly string[] MachineSections = ["fleet", "devices", "network"];
+
+    private IReadOnlyDictionary<string, string[]> Presets =>
+        field ??= PolicyPresets.ForSites(Scenario.ReadOptions(path, overrides).Options.Data.Centres);
 
     public static Option<string[]> Policies { get; } = Options.Several("--policy", "POLICY",
-        "A policy to compare by time: auto, wait, fedbuff, file, or changes to the file such as 'run.deadline=3s run.late=carry'. Prefix "
-        + "NAME: to label it.");
+        "A policy to compare in equal virtual time: auto, wait, fedbuff, fedasync, a strategy such as fedavg or fedprox, file, "
+        + "or changes to the file such as 'run.deadline=3s run.late=carry'. Prefix NAME: to label it. The first one is the "
+        + "baseline. With --rounds, each policy gets that many rounds instead.");
 
-    public static Option<int?> Seeds { get; } = Options.Count(
-        "--seeds", $"Compare the policies, or the combinations of --try, over this many random seeds. Default: {SeedsUsual}.");
+    public static Option<int?> Seeds { get; } = Options.Count("--seeds",
+        "Compare the policies, or the combinations of --try, over this many random seeds. "
+        + $"Default: {PolicyComparison.SeedsUsual}.");
+
+    public static Option<string?> Fleet { get; } = Options.Text("--fleet", "FILE",
+        "Compare the policies on the machines of this scenario, such as one that fedactors scenario has measured. The data "
+        + "and the model come from FILE.conf, which can also be a folder from init.");
 
     public static Option<string?> Target { get; } = Options.Text(
-        "--target", "ACCURACY", "The accuracy whose time is compared, such as 0.9. Default: 95 % of the best final accuracy.");
+        "--target", "ACCURACY",
+        "The accuracy whose time is compared, such as 0.9. Default: 95 % of the best final accuracy with the same random seed.");
+
+    /// <summary>Returns the settings that describe a scenario's machines and links.</summary>
+    public static string[] ReadFleet(string file)
+    {
+        ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(file), []);
+        string[] sections = [.. MachineSections.Where(root.HasValue)];
+        if (sections is [])
+        {
+            throw new UsageException($"--fleet is {file}, which has no fleet or devices. Write one with fedactors scenario.");
+        }
+
+        // A mistake is reported at its line. Each section then replaces the compared file's, instead of being merged with it.
+        FleetReader.Read(root);
+        string[] settings = [.. sections.SelectMany(name => (string[])[$"{name}=null", $"{name}={root.Json(name)}"])];
+        if (!root.HasValue("fleet.file"))
+        {
+            return settings;
+        }
+
+        string table = Path.Combine(Scenario.FindDirectory(file), root.RequiredString("fleet.file"));
+        return [.. settings, $"fleet.file={JsonValue.Create(table).ToJsonString()}"];
+    }
 
     public int Execute(string[] named, string[] tries, int? seeds, string? target) => Interruptible(stop =>
     {
@@ -28,17 +61,22 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         SettingWarnings.Report(IneffectiveSettings.InAll(Array.ConvertAll(policies, policy => Validate(policy.Settings, named))),
             Terminal.Errors);
         FederationOptions options = Scenario.ReadOptions(path, overrides).Options;
-        if ((long)policies.Length * (seeds ??= SeedsUsual) > Sweep.TrialsMax)
+        if ((long)policies.Length * (seeds ??= PolicyComparison.SeedsUsual) > Sweep.TrialsMax)
         {
             throw new UsageException($"a comparison has at most {Sweep.TrialsMax} runs; lower --seeds.");
         }
 
         DownloadedImages.Require(options.Data, overrides.DataDirectory, Terminal.Errors);
-        PolicyResult[] results = PolicyTrials.Run(
-            path, overrides, policies, Enumerable.Range(0, seeds.Value).Select(turn => options.Seed + (ulong)turn), Progress,
-            stop.Token);
-        Print(new PolicyReport(options.Name, results, wanted ?? PolicyResult.TargetOf(results), command));
-        return results.All(policy => policy.Runs.All(run => run.Failure is not null)) ? ExitCode.Failed : ExitCode.Done;
+        ComparedPolicy[] compared = Array.ConvertAll(policies, policy => new ComparedPolicy(
+            policy.Name, policy.Settings, path, overrides with { Settings = [.. overrides.Settings, .. policy.Settings] }));
+        bool statesLength = States(Scenario.SettingsOf(overrides), "run.rounds")
+            || policies.Any(policy => States(policy.Settings, "run.rounds") || States(policy.Settings, "run.time-budget"));
+        PolicyReport report = new PolicyComparison(compared, stop.Token)
+        {
+            Seeds = seeds.Value, KeepsLengths = statesLength, Target = wanted, Done = Progress,
+        }.Run();
+        Print(report);
+        return report.Policies.All(policy => policy.Runs.All(run => run.Failure is not null)) ? ExitCode.Failed : ExitCode.Done;
     });
 
     private (string Name, IReadOnlyList<string> Settings)[] Combine(string[] named, string[] tries)
@@ -72,19 +110,20 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
                 && settings.Take(own.Length).SequenceEqual(own)) is { } given ? $"--policy {given}" : $"--try {setting}";
     }
 
-    private static (string Name, string[] Settings) Parse(string policy)
+    private static bool States(IEnumerable<string> settings, string name) =>
+        settings.Any(setting => setting.Split('=')[0].Trim() == name);
+
+    private (string Name, string[] Settings) Parse(string policy)
     {
         string[] parts = policy.Split(':', 2) is [var label, _] split && !label.Contains('=') ? split : [policy, policy];
         return (parts[0],
             [.. parts[1].Split(' ', StringSplitOptions.RemoveEmptyEntries).SelectMany(word => word.Contains('=') ? [word]
-            : PolicyTrials.Presets.GetValueOrDefault(word) ?? throw new UsageException(
-                $"--policy has '{word}'; expected {string.Join(", ", PolicyTrials.Presets.Keys)} or path=value without spaces."))]);
+            : Presets.GetValueOrDefault(word) ?? throw new UsageException(
+                $"--policy has '{word}'; expected {string.Join(", ", Presets.Keys)} or path=value without spaces."))]);
     }
 
-    private void Progress(string policy, PolicyRun run) => Say(run is { Curve: [], Failure: null, Wasted: < 1 }
-        ? throw new UsageException(
-            $"{path} measures no accuracy, which a comparison needs. Give it a classifier and data with test rows.")
-        : $"random seed {run.Seed}  accuracy {Figures.Percent(run.Accuracy),7} after {Figures.Seconds(run.Seconds),8}  {policy}");
+    private void Progress(string policy, PolicyRun run) => Say($"random seed {run.Seed}  {run.By.Name()} "
+        + $"{SweepReport.Show(run.By, run.Score),7} after {Figures.Seconds(run.Seconds),8}  {policy}");
 
     private void Print(PolicyReport report)
     {
@@ -93,11 +132,8 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
             Console.Out.WriteLine(report.Json());
         }
 
-        string[][] rows = [report.Heads, .. report.Rows];
-        string Line(string[] row) =>
-            string.Join("  ", row.Select((cell, column) => cell.PadRight(rows.Max(each => each[column].Length)))).TrimEnd();
-        ((string[])["", .. rows.Select(Line), "", report.Method, .. report.Failures]).ToList().ForEach(Say);
-        Say(ReportDirectory is null ? "For the chart of accuracy against time, add --report DIR."
-            : $"report {ReportWriter.Write(ReportDirectory, report.Csv(), report.Json(), report.Page())}");
+        report.ToLines().ToList().ForEach(Say);
+        Say(ReportDirectory is null ? $"For the chart of {report.By.Name()} against time, add --report DIR."
+            : $"report {ReportWriter.Write(ReportDirectory, report.Page(command))}");
     }
 }

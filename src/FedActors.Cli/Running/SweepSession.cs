@@ -91,7 +91,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
 
         if (ReportDirectory is not null)
         {
-            Say($"report {ReportWriter.Write(ReportDirectory, report.Csv(), report.Json(), report.Page())}");
+            Say($"report {ReportWriter.Write(ReportDirectory, report.Page())}");
         }
     }
 }

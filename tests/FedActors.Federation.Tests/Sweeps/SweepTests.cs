@@ -57,7 +57,7 @@ public sealed class SweepTests
         SweptSetting[] settings = [SweptSetting.Parse("training.learning-rate=0.1..1")];
         TrialResult[] results = [.. Sweep.Halving(Sweep.Random(settings, 9, seed: 2), rounds: 18)
             .Run((trial, rounds) => TrialResult.Of(trial, rounds, trial.Number == 1 ? double.NaN : (trial.Number + rounds) / 100.0, null, null, null, 0, RunEndReason.RoundsDone))];
-        string page = new SweepReport("rates", "", 2, settings, results, "fedactors sweep").Page();
+        string page = new SweepReport("rates", "", 2, settings, results, "fedactors sweep").Page().Draw();
 
         Assert.Equal(11, Regex.Count(page, "<circle"));
         Assert.Contains("after 18 rounds, trial 9", Assert.Single(page.Split('\n'), line => line.Contains("<circle", StringComparison.Ordinal) && line.Contains("class=\"best\"", StringComparison.Ordinal)), StringComparison.Ordinal);

@@ -42,31 +42,20 @@ internal static class ComparisonTables
             }),
         }, AnonymousJson.Options);
 
-    /// <summary>Returns a self-contained HTML page.</summary>
-    public static string Page(Comparison comparison, string command)
+    public static ComparisonPage Page(Comparison comparison, string command)
     {
-        var page = new StringBuilder(ReportPage.Begin(Text(comparison.Scenario))).Append(CultureInfo.InvariantCulture, $"""
-            <header><h1>{Text(comparison.Scenario)}</h1><p>{Text(comparison.Description)}</p></header>
-            <section><h2>Accuracy of the last model</h2>
-            <p class="soft">Rows: {Text(comparison.RowSetting)}. Columns: {Text(comparison.ColumnSetting)}. Random seed {comparison.Seed}.</p>
-            <div class="scroll"><table>
-            <tr><th class="text"></th>
-            """);
-        page.AppendJoin("", comparison.Columns.Select(column => $"<th>{Text(column)}</th>")).Append("</tr>\n");
-        foreach (IGrouping<string, ComparedRun> row in comparison.Rows)
+        string axes = $"Rows: {comparison.RowSetting}. Columns: {comparison.ColumnSetting}. Random seed {comparison.Seed}.";
+        var table = new ComparisonTable(
+            "Accuracy of the last model", ["", .. comparison.Columns],
+            [.. comparison.Rows.Select(row => (string[])[row.Key, .. row.Select(Cell)])],
+            comparison.Runs.Any(run => RunSummary.IsIncomplete(run.Reason)) ? [axes, EarlyNote] : [axes]);
+        return new ComparisonPage(comparison.Scenario, comparison.Description)
         {
-            page.Append(CultureInfo.InvariantCulture, $"<tr><th class=\"text\">{Text(row.Key)}</th>")
-                .AppendJoin("", row.Select(run => $"<td>{Text(Cell(run))}</td>")).Append("</tr>\n");
-        }
-
-        string note = comparison.Runs.Any(run => RunSummary.IsIncomplete(run.Reason))
-            ? $"<p class=\"soft\">{Text(EarlyNote)}</p>" : "";
-        return page.Append($"</table></div>{note}</section>\n<section><h2>Run it "
-            + $"again</h2><p><code>{Text(command)}</code></p><p class=\"soft\">Data files in this folder: table.csv, "
-            + "summary.json.</p></section>\n</main>\n</body>\n</html>\n").ToString();
+            Tables = [table],
+            Files = [(ReportWriter.TableName, Csv(comparison)), (ReportWriter.SummaryName, Json(comparison) + "\n")],
+            Command = command,
+        };
     }
 
     private static double? Finite(double? value) => value is { } number && double.IsFinite(number) ? number : null;
-
-    private static string Text(string text) => ShownText.Escape(text);
 }

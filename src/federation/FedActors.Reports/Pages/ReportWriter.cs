@@ -11,11 +11,15 @@ internal static class ReportWriter
 
     public const string SummaryName = "summary.json";
 
+    public const string TableName = "table.csv", DifferencesName = "differences.csv";
+
+    public const string CurvesName = "curves.csv", ChartName = "curves.svg";
+
     private const string PartialEnding = ".partial";
 
     // The page is written last, so its presence implies that the other files exist.
     private static readonly string[] RunNames = ["rounds.csv", "rounds.jsonl", "timeline.csv", "centres.csv", SummaryName, PageName];
-    private static readonly string[] ComparisonNames = ["table.csv", SummaryName, PageName];
+    private static readonly string[] ComparisonNames = [TableName, DifferencesName, CurvesName, ChartName, SummaryName, PageName];
     private static readonly string[] Names = [.. RunNames.Union(ComparisonNames)];
 
     /// <summary>
@@ -57,14 +61,8 @@ internal static class ReportWriter
     /// <summary>Writes the report of a comparison, replacing any existing report.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
-    public static string Write(string directory, Comparison comparison, string command) => Write(
-        directory, ComparisonTables.Csv(comparison), ComparisonTables.Json(comparison), ComparisonTables.Page(comparison, command));
-
-    /// <summary>Writes a CSV table, a JSON document and an HTML page, using the same file names as a comparison report.</summary>
-    /// <returns>The full path of the page.</returns>
-    /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
-    public static string Write(string directory, string csv, string json, string page) =>
-        Write(directory, [.. ComparisonNames.Zip([csv, json + "\n", page])]);
+    public static string Write(string directory, ComparisonPage page) =>
+        Write(directory, [.. page.Files, (PageName, page.Draw())]);
 
     /// <summary>Writes the files in order, then deletes any other files of an earlier report.</summary>
     /// <returns>The full path of the page.</returns>

@@ -1,43 +1,51 @@
 namespace FedActors.Reports.Sweeps;
 
-/// <summary>Renders a comparison of policies as a table, a chart, CSV and JSON.</summary>
-internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Policies, double Target, string Command)
+/// <summary>Renders a comparison of policies as tables, a chart, CSV and JSON. The first policy is the baseline.</summary>
+/// <param name="EqualSeconds">The virtual time that every run had; null if each had its stated rounds instead.</param>
+/// <param name="StatedTarget">The score whose time is compared; null gives each random seed its own.</param>
+internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Policies, double? EqualSeconds, double? StatedTarget)
 {
-    private const double Width = 760, Height = 380, Left = 58, Right = 190, Top = 14, Bottom = 40;
-    private const int Points = 120;
+    private static readonly MetricGoal TimeToTarget = new("seconds-to-target", IsMoreBetter: false);
 
-    // The Okabe-Ito palette, which colour-blind readers can tell apart.
-    private static readonly string[] Colours = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#777777"];
+    // A random seed also draws the data, so one target for all would be out of reach with some of them.
+    private readonly Dictionary<ulong, double> _targets = Policies[0].Runs.Index().ToDictionary(
+        each => each.Item.Seed,
+        each => StatedTarget
+            ?? PolicyResult.TargetOf([.. Policies.Select(policy => policy with { Runs = [policy.Runs[each.Index]] })]));
 
-    public string[] Heads =>
-        ["policy", $"time to {Figures.Percent(Target)}", "final accuracy", "worst site", "wasted work", "duration"];
+    public ModelMeasure By => Policies[0].Runs[0].By;
 
-    public string Method =>
-        $"Medians of {Figures.Count(Policies[0].Runs.Count, "random seed")} in virtual time, with their range.";
+    /// <summary>A run that misses the target counts with all of its time, so a difference in time is never overstated.</summary>
+    public IReadOnlyList<PairedDifference> Differences =>
+    [
+        .. Policies.Skip(1).SelectMany(policy => (PairedDifference?[])
+        [
+            PairedDifference.Estimate(
+                policy, Policies[0], TimeToTarget, run => Math.Min(FindTime(run), EqualSeconds ?? double.PositiveInfinity)),
+            PairedDifference.Estimate(policy, Policies[0], MetricGoal.Of(By), run => run.Score),
+        ]).OfType<PairedDifference>(),
+    ];
 
-    public IEnumerable<string[]> Rows => Policies.OrderBy(policy => policy.Over(run => run.SecondsTo(Target)).Median)
-        .ThenByDescending(policy => policy.Over(run => run.Accuracy).Median).Select(policy => new[]
-    {
-        policy.Name,
-        Range(
-            policy.Over(run => run.SecondsTo(Target)), seconds => double.IsFinite(seconds) ? Figures.Seconds(seconds) : "never"),
-        Range(policy.Over(run => run.Accuracy), share => Figures.Percent(share)),
-        Figures.Percent(policy.Over(run => run.WorstSite ?? double.NaN).Median),
-        Figures.Percent(policy.Over(run => run.Wasted).Median),
-        Figures.Seconds(policy.Over(run => run.Seconds).Median),
-    });
+    private int Seeds => Policies[0].Runs.Count;
 
-    public IEnumerable<string> Failures => Policies.SelectMany(policy => policy.Runs.Where(run => run.Failure is not null).Take(1)
-        .Select(run => $"{policy.Name} failed with random seed {run.Seed}: {run.Failure}"));
+    private string Method => $"Medians of {Figures.Count(Seeds, "random seed")}, with their range.";
 
-    public string Csv() => "policy,seed,seconds_to_target,accuracy,worst_site,wasted,seconds\n" + string.Concat(
-        Policies.SelectMany(policy => policy.Runs, (policy, run) =>
-            $"{ReportTables.Quote(policy.Name)},{run.Seed},{Reached(run)},{run.Accuracy},{run.WorstSite},{run.Wasted},{run.Seconds}\n"));
+    private (double Median, double Min, double Max) Targets => Policies[0].Over(run => _targets[run.Seed]);
+
+    private string TimeHead => StatedTarget is { } target ? $"time to {Show(target)}" : "time to target";
+
+    private string ScoreHead => $"final {By.Name()}";
+
+    private IReadOnlyList<ComparisonTable> Tables => Differences is [] ? [Rank()] : [Rank(), TabulateDifferences()];
+
+    public IEnumerable<string> ToLines() => Tables.SelectMany(table => table.ToLines().Prepend(""));
 
     public string Json() => JsonSerializer.Serialize(new
     {
         scenario = Name,
-        target = Target,
+        target = Finite(Targets.Median),
+        by = By.Name(),
+        equalSeconds = EqualSeconds,
         policies = Policies.Select(policy => new
         {
             name = policy.Name,
@@ -45,64 +53,166 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
             runs = policy.Runs.Select(run => new
             {
                 seed = run.Seed,
-                secondsToTarget = Reached(run),
-                accuracy = run.Accuracy,
+                target = Finite(_targets[run.Seed]),
+                secondsToTarget = Finite(FindTime(run)),
+                accuracy = Finite(run.Accuracy),
+                loss = FindLoss(run),
                 worstSite = run.WorstSite,
                 wasted = run.Wasted,
                 seconds = run.Seconds,
+                rounds = run.Rounds,
                 failure = run.Failure,
             }),
+            curve = SampleCurve(policy).Select(
+                point => new { seconds = point.Seconds, median = point.Median, min = point.Min, max = point.Max }),
+        }),
+        differences = Differences.Select(difference => new
+        {
+            policy = difference.Policy,
+            baseline = Policies[0].Name,
+            measure = difference.Measure.Name,
+            mean = difference.Mean,
+            low = Finite(difference.Mean - difference.Margin),
+            high = Finite(difference.Mean + difference.Margin),
+            wins = difference.Wins,
+            withinChance = difference.IsWithinChance,
         }),
     }, AnonymousJson.Options);
 
-    public string Page() => $"""
-        {ReportPage.Begin(ShownText.Escape(Name))}<header><h1>{ShownText.Escape(Name)}</h1><p>{Method}</p></header>
-        <section><h2>Accuracy against time</h2><div class="scroll broad">{Chart()}</div></section>
-        <section><h2>Policies,
-        fastest first</h2>{ReportPage.Table(Heads, Rows.Select(row => row.Select(cell => ShownText.Escape(cell))))}
-        {string.Concat(Failures.Select(failure => $"<p>{ShownText.Escape(failure)}</p>"))}</section>
-        <section><h2>Run it again</h2><p><code>{ShownText.Escape(Command)}</code></p></section>
-        </main>
-        </body>
-        </html>
+    /// <param name="command">The command that repeats the comparison, or null.</param>
+    public ComparisonPage Page(string? command)
+    {
+        var chart = new SpreadChart(
+            [.. Policies.Select(policy => (policy.Name, SampleCurve(policy)))], Targets.Median,
+            isShare: By == ModelMeasure.Accuracy);
+        string svg = chart.Draw(By.Name(), Method);
+        return new ComparisonPage(Name, Method)
+        {
+            MainChart = ($"The {By.Name()} against time", svg),
+            Tables = Tables,
+            Files =
+            [
+                (ReportWriter.ChartName, svg), (ReportWriter.CurvesName, WriteCurves()), (ReportWriter.TableName, WriteRuns()),
+                (ReportWriter.DifferencesName, WriteDifferences()), (ReportWriter.SummaryName, Json() + "\n"),
+            ],
+            Command = command,
+        };
+    }
 
-        """;
+    private static double? Finite(double value) => double.IsFinite(value) ? value : null;
+
+    private static double? FindLoss(PolicyRun run) => run.By == ModelMeasure.Loss ? Finite(run.Score) : null;
+
+    private static string ShowTime(double seconds) => double.IsFinite(seconds) ? Figures.Seconds(seconds) : "never";
 
     private static string Range((double Median, double Min, double Max) over, Func<double, string> show) =>
         show(over.Median) + (over.Min == over.Max ? "" : $" ({show(over.Min)} to {show(over.Max)})");
 
-    private double? Reached(PolicyRun run) => run.SecondsTo(Target) is var seconds && double.IsFinite(seconds) ? seconds : null;
+    private static string WriteRow(params IEnumerable<object?> cells) => string.Join(',', cells.Select(
+        cell => cell is string text ? ReportTables.Quote(text) : Convert.ToString(cell, CultureInfo.InvariantCulture))) + "\n";
 
-    private string Chart()
+    private string Show(double score) => SweepReport.Show(By, score);
+
+    private double FindTime(PolicyRun run) => run.SecondsTo(_targets[run.Seed]);
+
+    private CurvePoint[] SampleCurve(PolicyResult policy) =>
+        policy.SampleCurve(EqualSeconds ?? policy.Over(run => run.Seconds).Median);
+
+    private ComparisonTable Rank()
     {
-        var along =
-            new Axis(Left, Width - Right, 0, Policies.Max(policy => policy.Over(run => run.Seconds).Median), 6, isTight: true);
-        var up = new Axis(Height - Bottom, Top, 0, 1, 5);
-        var svg = new SvgCanvas(Width, Height, "Accuracy against time", Method);
-        foreach (double tick in up.Ticks)
+        int sign = By.IsMoreBetter() ? -1 : 1;
+        IEnumerable<string[]> rows = Policies.OrderBy(policy => policy.Over(FindTime).Median)
+            .ThenBy(policy => sign * policy.Runs.Average(run => run.Score)).Select(policy => new[]
         {
-            svg.Line(Left, up[tick], Width - Right, up[tick], "grid");
-            svg.Text(Left - 8, up[tick] + 4, "tick end", $"{tick * 100:0} %");
-        }
-
-        along.Ticks.ToList().ForEach(tick => svg.Text(along[tick], Height - Bottom + 18, "tick middle", $"{tick:0.##}"));
-        svg.Text((Left + Width - Right) / 2, Height - 4, "label middle", "virtual seconds; the grey line is the target");
-        svg.Line(Left, up[Target], Width - Right, up[Target], "axis");
-        foreach ((int index, PolicyResult policy) in Policies.Index())
-        {
-            double end = policy.Over(run => run.Seconds).Median, y = Top + 10 + (18 * index);
-            var curve = Enumerable.Range(0, Points + 1).Select(point => end * point / Points)
-                .Select(at => (X: along[at], Over: policy.Over(run => run.AccuracyAt(at)))).ToList();
-            svg.Group(Colours[index % Colours.Length], () =>
-            {
-                svg.Path(curve.Select(p => (p.X, up[p.Over.Max])).Concat(curve.Select(p => (p.X, up[p.Over.Min])).Reverse()),
-                    "spread");
-                svg.Path(curve.Select(p => (p.X, up[p.Over.Median])), "roc");
-                svg.Line(Width - Right + 12, y, Width - Right + 30, y, "roc");
-                svg.Text(Width - Right + 36, y + 4, "label", ShownText.Shorten(policy.Name, 26));
-            });
-        }
-
-        return svg.Finish();
+            policy.Name,
+            Range(policy.Over(FindTime), ShowTime),
+            Range(policy.Over(run => run.Score), Show),
+            Figures.Percent(policy.Over(run => run.WorstSite ?? double.NaN).Median),
+            Figures.Percent(policy.Over(run => run.Wasted).Median),
+            $"{Math.Round(policy.Over(run => run.Rounds).Median)}",
+            Figures.Seconds(policy.Over(run => run.Seconds).Median),
+        });
+        return new ComparisonTable(
+            "Policies, fastest first", ["policy", TimeHead, ScoreHead, "worst site", "wasted work", "rounds", "duration"],
+            [.. rows], [.. ListNotes()]);
     }
+
+    private IEnumerable<string> ListNotes()
+    {
+        yield return EqualSeconds is { } seconds
+            ? $"{Method} Every run had {Figures.Seconds(seconds)} of virtual time."
+            : $"{Method} Each run had its stated length, so the virtual times can differ.";
+        if (StatedTarget is null)
+        {
+            yield return $"The target is 5 % short of the best final {By.Name()} with the same random seed: "
+                + $"{Range(Targets, Show)}.";
+        }
+
+        foreach (PolicyResult policy in Policies)
+        {
+            if (policy.Runs.FirstOrDefault(run => run.Failure is not null) is { } failed)
+            {
+                yield return $"{policy.Name} failed with random seed {failed.Seed}: {failed.Failure}";
+            }
+
+            if (policy.Runs.FirstOrDefault(run => run.OwnEnd is not null) is { } early)
+            {
+                yield return $"{policy.Name} ended by itself after {Figures.Seconds(early.Seconds)} with random seed "
+                    + $"{early.Seed}: {early.OwnEnd}";
+            }
+
+            if (policy.Runs.FirstOrDefault(WasStoppedTooEarly) is { } stopped)
+            {
+                yield return $"{policy.Name} ran out of rounds after {Figures.Seconds(stopped.Seconds)}, before another policy "
+                    + "reached the target. For equal times, state no rounds in the command.";
+            }
+        }
+    }
+
+    private bool WasStoppedTooEarly(PolicyRun run) => run.IsOutOfRounds && double.IsInfinity(FindTime(run))
+        && Policies.SelectMany(policy => policy.Runs)
+            .Any(other => other.Seed == run.Seed && Finite(FindTime(other)) > run.Seconds);
+
+    private ComparisonTable TabulateDifferences() => new(
+        "Is the difference chance?", [$"against {Policies[0].Name}", "in", "difference", "better with", "verdict"],
+        [
+            .. Differences.Select(difference => new[]
+            {
+                difference.Policy, difference.Measure == TimeToTarget ? TimeHead : ScoreHead, ShowDifference(difference),
+                $"{difference.Wins} of {Seeds}", difference.Verdict,
+            }),
+        ],
+        ["Mean differences within a random seed, with their 95 % confidence intervals."]);
+
+    private string ShowDifference(PairedDifference difference)
+    {
+        string Signed(double value) => (value < 0 ? "-" : "+") + (difference.Measure == TimeToTarget, By) switch
+        {
+            (true, _) => Figures.Seconds(Math.Abs(value)),
+            (_, ModelMeasure.Accuracy) => $"{100 * Math.Abs(value):0.0}",
+            _ => Figures.Loss(Math.Abs(value)),
+        };
+        (double mean, double margin) = (difference.Mean, difference.Margin);
+        string unit = difference.Measure == MetricGoal.Of(ModelMeasure.Accuracy) ? " points" : "";
+        return Signed(mean) + unit + (double.IsFinite(margin) ? $" ({Signed(mean - margin)} to {Signed(mean + margin)})" : "");
+    }
+
+    private string WriteRuns() => "policy,seed,seconds_to_target,accuracy,worst_site,wasted,seconds,rounds,loss\n"
+        + string.Concat(Policies.SelectMany(policy => policy.Runs, (policy, run) => WriteRow(
+            policy.Name, run.Seed, Finite(FindTime(run)), Finite(run.Accuracy), run.WorstSite, run.Wasted, run.Seconds,
+            run.Rounds, FindLoss(run))));
+
+    private string WriteCurves() =>
+        $"policy,seconds,median,min,max{string.Concat(Policies[0].Runs.Select(run => $",seed_{run.Seed}"))}\n"
+        + string.Concat(Policies.SelectMany(SampleCurve, (policy, point) => WriteRow(
+        [
+            policy.Name, point.Seconds, point.Median, point.Min, point.Max,
+            .. policy.Runs.Select(run => run.ScoreAt(point.Seconds)),
+        ])));
+
+    private string WriteDifferences() => "policy,baseline,measure,mean,low,high,wins,verdict\n"
+        + string.Concat(Differences.Select(difference => WriteRow(
+            difference.Policy, Policies[0].Name, difference.Measure.Name, difference.Mean,
+            Finite(difference.Mean - difference.Margin), Finite(difference.Mean + difference.Margin), difference.Wins,
+            difference.Verdict)));
 }

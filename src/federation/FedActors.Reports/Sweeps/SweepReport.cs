@@ -70,32 +70,44 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         }),
     }, AnonymousJson.Options);
 
-    public string Page()
+    public ComparisonPage Page()
     {
-        var page = new StringBuilder(ReportPage.Begin(Text(Name))).Append(CultureInfo.InvariantCulture, $"""
-            <header><h1>{Text(Name)}</h1><p>{Text(Description)}</p></header>
-            <section><h2>Trials, best first</h2>
-            <p class="soft">Ranked by {Text(Goal.Name)}{(Goal.IsMoreBetter ? "" : ", lower is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" All trials use random seed {Seed}.")} {Text(string.Join(' ', Doubts()))}</p>
-
-            """);
-        bool allDone = Results.All(result => result.Reason == RunEndReason.RoundsDone);
-        page.Append(ReportPage.Table(
-            [Text(Goal.Name), .. Settings.Select(setting => Text(setting.Path)), .. By == ModelMeasure.Loss ? Array.Empty<string>() : ["loss"], "rounds", "trial", .. allDone ? Array.Empty<string>() : ["ended"]],
-            Ranked.Select(result => (IEnumerable<string>)
-            [
-                Show(result.Value), .. Enumerable.Range(0, Settings.Count).Select(i => Text(ValueOf(result.Trial, i))), .. By == ModelMeasure.Loss ? Array.Empty<string>() : [Figures.Loss(result.Loss)],
-                $"{result.Rounds}", $"{result.Trial.Number}", .. allDone ? Array.Empty<string>() : [Text(result.EndReason)],
-            ])));
         TrialResult[] shown = [.. Results.Where(result => result.Value is not null)];
-        page.Append("</section>\n<div class=\"pair\">\n");
-        for (int i = 0; i < Settings.Count; i++)
+        return new ComparisonPage(Name, Description)
         {
-            page.Append(
-                CultureInfo.InvariantCulture, $"<section><h2>{Text(Settings[i].Path)}</h2>\n{Draw(i, shown)}</section>\n");
+            Tables = [Tabulate()],
+            Charts = [.. Settings.Select((setting, index) => (setting.Path, Draw(index, shown)))],
+            Files = [(ReportWriter.TableName, Csv()), (ReportWriter.SummaryName, Json() + "\n")],
+            Command = Command,
+        };
+    }
+
+    private ComparisonTable Tabulate()
+    {
+        List<(string Head, Func<TrialResult, string> Cell)> columns = [(Goal.Name, result => Show(result.Value))];
+        foreach ((int index, SweptSetting setting) in Settings.Index())
+        {
+            columns.Add((setting.Path, result => ValueOf(result.Trial, index)));
         }
 
-        return page.Append($"</div>\n<section><h2>Run it again</h2><p><code>{Text(Command)}</code></p><p class=\"soft\">Data "
-            + "files in this folder: table.csv, summary.json.</p></section>\n</main>\n</body>\n</html>\n").ToString();
+        if (By != ModelMeasure.Loss)
+        {
+            columns.Add(("loss", result => Figures.Loss(result.Loss)));
+        }
+
+        columns.Add(("rounds", result => $"{result.Rounds}"));
+        columns.Add(("trial", result => $"{result.Trial.Number}"));
+        if (Results.Any(result => result.Reason != RunEndReason.RoundsDone))
+        {
+            columns.Add(("ended", result => result.EndReason));
+        }
+
+        string order = Goal.IsMoreBetter ? "" : ", lower is better";
+        string seed = Settings.Any(setting => setting.Path == "seed") ? "" : $" All trials use random seed {Seed}.";
+        return new ComparisonTable(
+            "Trials, best first", [.. columns.Select(column => column.Head)],
+            [.. Ranked.Select(result => columns.Select(column => column.Cell(result)).ToArray())],
+            [$"Ranked by {Goal.Name}{order}.{seed}", .. Doubts()]);
     }
 
     /// <summary>Draws a scatter plot of the metric against one setting. Runs that trained longer have larger dots.</summary>
@@ -148,6 +160,4 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
     }
 
     private static double? Finite(double? value) => value is { } number && double.IsFinite(number) ? number : null;
-
-    private static string Text(string text) => ShownText.Escape(text);
 }

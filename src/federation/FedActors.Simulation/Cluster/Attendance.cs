@@ -35,6 +35,34 @@ internal sealed class Attendance(SimulatedCluster cluster)
         {
             ScheduleMembership(membership);
         }
+
+        if (cluster.Options.Vanish is { Probability: > 0, Interval: { } interval })
+        {
+            foreach (ClientId client in Enumerable.Range(0, cluster.Centres).Select(site => new ClientId(site)))
+            {
+                var random = new SeededRandom(cluster.Options.Run.Seed, 2, client.Value, RandomPurpose.Membership);
+                ScheduleVanishing(client, interval, random);
+            }
+        }
+    }
+
+    /// <summary>Decides whether the site vanishes in the interval that begins now, and then considers the next one.</summary>
+    private void ScheduleVanishing(ClientId client, TimeSpan interval, SeededRandom random)
+    {
+        VanishOptions vanish = cluster.Options.Vanish;
+        if (!random.NextBool(vanish.Probability))
+        {
+            cluster.Loop.After(interval, () => ScheduleVanishing(client, interval, random));
+            return;
+        }
+
+        TimeSpan delay = interval * random.NextDouble();
+        cluster.Loop.After(delay, () =>
+        {
+            cluster.YoungestOf(client)?.Crash();
+            cluster.StayAway(client, vanish.ReturnsAfter);
+        });
+        cluster.Loop.After(delay + vanish.ReturnsAfter, () => ScheduleVanishing(client, interval, random));
     }
 
     private void ScheduleMembership(MembershipOptions membership)

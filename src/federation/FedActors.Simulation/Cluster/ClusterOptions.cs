@@ -100,4 +100,10 @@ internal sealed record VanishOptions
     public double Probability { get; init; }
 
     public TimeSpan ReturnsAfter { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// If this is set, the probability applies to each such interval instead of each task, so that the dropouts do not depend
+    /// on the run's rounds. This is not a setting.
+    /// </summary>
+    public TimeSpan? Interval { get; init; }
 }

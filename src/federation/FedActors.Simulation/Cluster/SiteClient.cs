@@ -210,7 +210,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     private void MayVanish(ClientMessage.TrainTask task)
     {
         VanishOptions vanish = _cluster.Options.Vanish;
-        if (_cluster.FaultsAreOver || !_random.NextBool(vanish.Probability))
+        if (_cluster.FaultsAreOver || vanish.Interval is not null || !_random.NextBool(vanish.Probability))
         {
             return;
         }

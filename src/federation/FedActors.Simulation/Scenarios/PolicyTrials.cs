@@ -1,55 +1,74 @@
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>
-/// Simulates one scenario under several policies. All policies meet the same data and machines for a random seed.
-/// </summary>
-internal static class PolicyTrials
+/// <summary>A candidate in a comparison.</summary>
+/// <param name="Settings">What distinguishes it, for the report. <paramref name="Overrides"/> already has these.</param>
+internal sealed record ComparedPolicy(string Name, IReadOnlyList<string> Settings, string? Path, ScenarioOverrides Overrides)
 {
-    private static readonly string[] Plain =
-        ["run.mode=rounds", "run.over-selection=1", "run.late=null", "run.task-sizing.enabled=false",
-            "run.adaptive-deadline.enabled=false"];
+    public FederationOptions ReadOptions() => Scenario.ReadRuns(Path, Overrides)[0].Options;
+}
 
-    /// <summary>The policies that need no settings.</summary>
-    public static IReadOnlyDictionary<string, string[]> Presets { get; } = new Dictionary<string, string[]>
-    {
-        ["file"] = [],
-        ["auto"] = [.. Plain, "run.deadline=auto"],
-        ["wait"] = [.. Plain, "run.deadline=1d"],
-        ["fedbuff"] = [.. Plain, "run.deadline=null", "run.cohort=null", "run.uploads-min=1", "run.mode=fedbuff", "run.fedbuff.buffer=3"],
-    };
+/// <summary>Simulates one run after another, and reuses the data of the last one if they are the same.</summary>
+internal sealed class PolicyTrials(CancellationToken stop)
+{
+    private Scenario? _last;
 
-    /// <param name="done">Called with the policy's name after each simulation.</param>
+    /// <summary>Simulates each policy as its settings say, whatever time that takes.</summary>
     public static PolicyResult[] Run(
         string path, ScenarioOverrides overrides, IReadOnlyList<(string Name, IReadOnlyList<string> Settings)> policies,
-        IEnumerable<ulong> seeds, Action<string, PolicyRun>? done, CancellationToken stop)
+        IReadOnlyList<ulong> seeds, CancellationToken stop)
     {
-        List<PolicyRun>[] runs = [.. policies.Select(_ => new List<PolicyRun>())];
-        Scenario? scenario = null;
-        foreach (ulong seed in seeds)
-        {
-            foreach ((int index, (string name, IReadOnlyList<string> settings)) in policies.Index())
-            {
-                scenario = Scenario.Load(
-                    path, overrides with { Seed = seed, Settings = [.. overrides.Settings, .. settings] }, scenario);
-                runs[index].Add(Simulate(scenario, stop));
-                done?.Invoke(name, runs[index][^1]);
-            }
-        }
-
-        return [.. policies.Zip(runs, (policy, own) => new PolicyResult(policy.Name, policy.Settings, own))];
+        var trials = new PolicyTrials(stop);
+        PolicyRun Simulate(IReadOnlyList<string> settings, ulong seed) =>
+            trials.Simulate(path, overrides with { Seed = seed, Settings = [.. overrides.Settings, .. settings] });
+        return
+        [
+            .. policies.Select(policy =>
+                new PolicyResult(policy.Name, policy.Settings, [.. seeds.Select(seed => Simulate(policy.Settings, seed))])),
+        ];
     }
 
-    private static PolicyRun Simulate(Scenario scenario, CancellationToken stop)
+    public PolicyRun Simulate(string? path, ScenarioOverrides overrides)
     {
+        // Sites with their own data review each run anew.
+        _last = Scenario.Load(path, overrides, overrides.Sites is [] ? _last : null);
         var log = new RunLog(() => 0, barsMax: 0);
-        RunSummary summary = ScenarioRun.Run(scenario, log, stop).Summary;
+        (RunEnd end, RunSummary summary) = ScenarioRun.Run(_last, log, stop);
         stop.ThrowIfCancellationRequested();
+
         IEnumerable<SiteEstimate> sites = log.Sites.Fleet.Sites.Values;
+        double wasted = sites.Sum(site => site.WastedSeconds), useful = sites.Sum(site => site.UsefulSeconds);
+        ModelMeasure by = log.Rows.Any(row => row.Accuracy is not null) ? ModelMeasure.Accuracy : ModelMeasure.Loss;
+        bool hasFailed = summary.Outcome == RunOutcome.Failed;
+        bool isOutOfRounds = end.Reason == RunEndReason.RoundsDone && end.CommittedRounds >= _last.Run.RoundsMax;
+        bool endedItself = !hasFailed && !isOutOfRounds && end.Reason != RunEndReason.TimeSpent;
         return new PolicyRun(
-            summary.Seed,
-            [.. log.Rows.Where(row => row.Accuracy is not null).Select(row => (row.ClosedSeconds, row.Accuracy!.Value))],
-            summary.VirtualSeconds, summary.Centres?.Accuracy?.Worst,
-            sites.Sum(site => site.WastedSeconds) / Math.Max(1e-9, sites.Sum(site => site.WastedSeconds + site.UsefulSeconds)),
-            summary.Outcome == RunOutcome.Failed ? summary.EndDetail : null);
+            summary.Seed, [.. ListScores(log, by)], summary.VirtualSeconds, summary.Centres?.Accuracy?.Worst,
+            wasted / Math.Max(1e-9, wasted + useful), hasFailed ? summary.EndDetail : null)
+        {
+            By = by,
+            Rounds = end.CommittedRounds,
+            IsOutOfRounds = isOutOfRounds,
+            OwnEnd = endedItself ? end.Detail : null,
+            TaskInterval = MeasureTaskInterval(log, summary.VirtualSeconds),
+        };
+    }
+
+    /// <summary>The loss of a model that has diverged is infinite.</summary>
+    private static IEnumerable<(double Seconds, double Score)> ListScores(RunLog log, ModelMeasure by)
+    {
+        foreach (ReportedRound row in log.Rows)
+        {
+            if ((by == ModelMeasure.Accuracy ? row.Accuracy : row.EvaluatedLoss ?? row.LocalLoss) is { } score)
+            {
+                yield return (row.ClosedSeconds, double.IsNaN(score) ? double.PositiveInfinity : score);
+            }
+        }
+    }
+
+    private static TimeSpan? MeasureTaskInterval(RunLog log, double seconds)
+    {
+        long tasks = log.Rows.Sum(row => (long)row.Counted + row.Carried + row.Stragglers + row.Dropouts + row.Refused);
+        double siteSeconds = seconds * log.Rows.Select(row => row.Members).DefaultIfEmpty().Average();
+        return tasks > 0 && siteSeconds > 0 ? TimeSpan.FromSeconds(siteSeconds / tasks) : null;
     }
 }

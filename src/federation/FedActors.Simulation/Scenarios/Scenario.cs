@@ -165,6 +165,7 @@ internal sealed class Scenario
         FederationOptions options = AddSites(FederationReader.Read(root, rules, overrides.Installed), overrides.Sites);
         StudyRun.RequireTraining(root, options);
         ClusterOptions cluster = ScenarioReader.Read(root, options, FindDirectory(path), rules) with { Cues = overrides.Cues };
+        cluster = cluster with { Vanish = cluster.Vanish with { Interval = overrides.VanishInterval } };
         HostSettings.RejectUnknown(root);
         return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }
@@ -239,6 +240,9 @@ internal sealed record ScenarioOverrides
 
     /// <summary>What a program has scripted for the simulator.</summary>
     public IReadOnlyList<Cue> Cues { get; init; } = [];
+
+    /// <inheritdoc cref="VanishOptions.Interval"/>
+    public TimeSpan? VanishInterval { get; init; }
 
     /// <summary>Settings in the form <c>path=value</c>. Later entries override earlier ones.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];
