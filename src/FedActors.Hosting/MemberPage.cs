@@ -40,7 +40,7 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
 
     public Task TellAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageData}{context.Request.QueryString}");
 
-    /// <summary>Serves the study report. The seed node refuses this request if it is made with a node's certificate.</summary>
+    /// <summary>Serves a run's report. The seed node refuses this request if it is made with a node's certificate.</summary>
     public Task ReportAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageReport}{context.Request.QueryString}");
 
     /// <summary>
@@ -117,11 +117,14 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
     }
 
     /// <summary>
-    /// Disables the run controls. A viewer of the hosted dashboard is not an operator, even if the program is a seed node.
+    /// Disables the run controls and the download of models and settings. A viewer of the hosted dashboard is not an operator,
+    /// even if the program is a seed node.
     /// </summary>
     private static byte[] WithoutWishes(byte[] body)
     {
-        JsonNode data = JsonNode.Parse(body)!;
+        JsonObject data = JsonNode.Parse(body)!.AsObject();
+        data.Remove("hasModel");
+        data.Remove("settings");
         data["mayWish"] = false;
         return System.Text.Encoding.UTF8.GetBytes(data.ToJsonString());
     }

@@ -126,7 +126,8 @@ internal sealed class PrivateSource(PrivateStudy run, Study study) : IStudySourc
         Study measured = StageOf(state).Study;
         var result = new StudyResult(state.Roster?.Extend(measured) ?? measured, new(null, null), results)
         {
-            Attendance = state.Roster?.Attendance,
+            // A site that left during the survey of the scales is in no census of the fit.
+            Attendance = state.Roster?.Attendance.Conclude([.. state.Roster.Counted.Select(each => each.Site)]),
         };
         return JsonSerializer.SerializeToUtf8Bytes(result, ResultJson.Default.StudyResult);
     }

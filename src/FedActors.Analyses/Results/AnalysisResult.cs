@@ -47,6 +47,9 @@ public sealed record AnalysisResult(string Title)
     /// <summary>What only the method knows about its model, for the rules of findings. It is not stored.</summary>
     internal ModelEvidence? Evidence { get; init; }
 
+    /// <summary>The sites whose rows have fitted the model; null if those of every sum have. It is not stored.</summary>
+    internal IReadOnlyList<string>? FittedSites { get; init; }
+
     /// <summary>The method's own warnings about its fit, without the sentences of the findings.</summary>
     internal IEnumerable<string> MethodWarnings => (Warnings ?? []).SkipLast(Findings?.Count ?? 0);
 

@@ -142,7 +142,10 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
                 isMerged: sites.Coarse > 0),
         };
         summary = state.Units?.Apply(summary) ?? summary;
-        summary = summary.Covering(sites.Absent == 0 ? all : (int)sites.Scoring, all, Causes);
+
+        // A site without test rows is not behind the scores, but they omit nothing of it.
+        int covered = sites.Absent + sites.Scoring == 0 ? all : (int)sites.Scoring;
+        summary = summary.Covering(covered, sites.Absent == 0 ? covered : all, Causes);
         int away = study.Sites.Count - PresentCount;
         if (away == 0 || !HasScores(state))
         {

@@ -142,6 +142,11 @@ internal sealed class StudySource : IStudySource
             unnamed = [unnamed[0] with { Warnings = [.. unknown.Select(DescribeUnknown)] }];
         }
 
+        if (last.Attendance?.Conclude(unnamed is [var model] ? model.FittedSites : null) is { } attendance)
+        {
+            last = last with { Attendance = attendance, Participants = last.Participants!.Restrict(attendance.ListFitted()) };
+        }
+
         Study study = _revisions.Find(last).Study;
         AnalysisResult[] results = Each(i =>
         {

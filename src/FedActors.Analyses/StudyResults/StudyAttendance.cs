@@ -21,6 +21,16 @@ internal sealed record StudyAttendance(IReadOnlyList<Attendee> Cohort, int Sums,
     public double? MeasureWork(string site) =>
         Sites.FirstOrDefault(each => each.Site == site) is { Sums: > 0 } own ? own.Work / own.Sums : null;
 
+    /// <summary>Returns the sites whose rows are in the result.</summary>
+    public string[] ListFitted() =>
+        [.. Sites.Where(site => (site.Sums > 0 || Sums == 0) && !site.IsUnfitted).Select(site => site.Site)];
+
+    /// <param name="fitted">The sites whose rows have fitted the model; null if those of every sum have.</param>
+    public StudyAttendance Conclude(IReadOnlyList<string>? fitted) => this with
+    {
+        Sites = [.. Sites.Select(site => site with { IsUnfitted = site.Sums > 0 && fitted?.Contains(site.Site) == false })],
+    };
+
     public CohortChange Compare(IReadOnlyList<Attendee> cohort)
     {
         string[] trained = [.. Sites.Where(site => site.Sums > 0).Select(site => site.Site)];
@@ -65,4 +75,9 @@ internal sealed record StudyAttendance(IReadOnlyList<Attendee> Cohort, int Sums,
 /// <param name="Sums">The number of the fit's sums that include the site.</param>
 /// <param name="Work">The same, with each sum weighted by the share of the work that the site did.</param>
 /// <param name="Scored">Whether the site was asked for the final scores.</param>
-internal sealed record SiteAttendance(string Site, int Sums = 0, double Work = 0, bool Scored = false);
+internal sealed record SiteAttendance(string Site, int Sums = 0, double Work = 0, bool Scored = false)
+{
+    /// <summary>Whether the site's sums only prepared the features, or fitted candidates that lost.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnfitted { get; init; }
+}

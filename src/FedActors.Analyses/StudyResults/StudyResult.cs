@@ -31,7 +31,7 @@ internal sealed record StudyResult(Study Study, Participants Participants, IRead
 /// <summary>
 /// The counts of analysed and excluded rows. A count is null if the disclosure threshold or a site's policy withholds it.
 /// </summary>
-/// <param name="Analysed">The total number of complete rows across all sites. Only a run of <c>count</c> withholds it.</param>
+/// <param name="Analysed">The total number of complete rows at the sites that are in the result.</param>
 /// <param name="Incomplete">The number of rows that are excluded because a required value is missing.</param>
 internal sealed record Participants(long? Analysed, long? Incomplete)
 {
@@ -50,8 +50,24 @@ internal sealed record Participants(long? Analysed, long? Incomplete)
     /// </summary>
     public IReadOnlyList<string>? WithRareLevels { get; init; }
 
-    /// <summary>Returns the number of sites behind the counts. A study may list others, which never trained.</summary>
-    public int CountSites(Study study) => Sites is [] ? study.Sites.Count : Sites.Count;
+    /// <summary>Returns the counts of some of the sites. A total is withheld unless those sites' own counts give it.</summary>
+    public Participants Restrict(IReadOnlyList<string> sites)
+    {
+        SiteParticipants[] kept = [.. Sites.IntersectBy(sites, each => each.Site)];
+        if (kept.Length == Sites.Count)
+        {
+            return this;
+        }
+
+        long? AddUp(Func<SiteParticipants, long?> count) => kept.All(site => count(site) is not null) ? kept.Sum(count) : null;
+        return this with
+        {
+            Analysed = AddUp(site => site.Analysed),
+            Incomplete = Incomplete == 0 ? 0 : AddUp(site => site.Incomplete),
+            Sites = kept,
+            Missing = Missing.ToDictionary(column => column.Key, _ => (long?)null),
+        };
+    }
 }
 
 internal sealed record SiteParticipants(string Site, long? Analysed, long? Incomplete)

@@ -14,8 +14,8 @@ internal static class ResultsCommand
         Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and print what it is waiting for.");
         Option<string?> report = Options.Text("--report", "DIR", "Write the report to this directory: an HTML page, and its "
             + "tables as CSV.");
-        Option<string?> to = Options.Text("--to", "DIR", "Write the JSON result, the fitted models and the report to this "
-            + "directory. For a network, it writes only the report; fedactors model export fetches the model.");
+        Option<string?> to = Options.Text("--to", "DIR", "Write the models, the report and a study's JSON result to this "
+            + "directory.");
         return new DocumentedCommand(
             "results", "Fetch a run's results from a cluster: a model's scores, estimates, tables, the report and the fitted "
                 + "models.",
@@ -36,21 +36,41 @@ internal static class ResultsCommand
             }
 
             (StoredStudy? study, ScoredNetwork? network) = Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
-            if (study is null)
+            if (network is not null)
             {
-                TrainedResult.Print(parsed, network!, directory, page);
+                var trained = new ClusterRun(connection, network.Run.RunId);
+                NetworkFiles files = directory is not null
+                    ? NetworkFiles.Fetch(trained, directory)
+                    : new NetworkFiles(Model: null, page is null ? null : trained.FetchReport());
+                FinishNetwork(parsed, network, study, files, directory, page);
                 return;
             }
 
-            string command = CommandText.Of("results", "--run", study.Facts.Run, "--report", page ?? "report");
+            string command = CommandText.Of("results", "--run", study!.Facts.Run, "--report", page ?? "report");
             StudyFacts facts = study.Facts with { Command = command };
             string[] written =
             [
                 .. directory is null ? [] : StudyFiles.Write(directory, study.Result, facts),
                 .. page is null ? [] : (string[])[StudyReport.Write(page, study.Result, facts)],
             ];
-            Print(parsed, study, written, summary: network?.Summary);
+            Print(parsed, study, written);
         }, isForNodes: true);
+    }
+
+    /// <summary>Writes a network's reports, and prints its result.</summary>
+    /// <param name="validation">Null unless the network was cross-validated.</param>
+    public static void FinishNetwork(
+        ParseResult parsed, ScoredNetwork network, StoredStudy? validation, NetworkFiles files, string? directory, string? report)
+    {
+        string[] pages = files.WriteReports(directory, report);
+        if (validation is null)
+        {
+            TrainedResult.Print(parsed, network, pages, files.Model);
+            return;
+        }
+
+        string[] saved = directory is null ? [] : [StudyFiles.WriteResult(directory, validation.Result), files.Model!];
+        Print(parsed, validation, [.. saved, .. pages], summary: network.Summary);
     }
 
     private static (StoredStudy?, ScoredNetwork?) Fetch(ClusterConnection connection, string? run, bool waits)
@@ -91,7 +111,7 @@ internal static class ResultsCommand
         }
 
         string last = written.Length > 0 ? $"Written: {string.Join(", ", written)}"
-            : $"To save the report{(study.Result.IsOfTraining ? "" : " and the fitted models")}: "
+            : $"To save the report and the {(study.Result.IsOfTraining ? "model" : "fitted models")}: "
                 + $"{CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
         IEnumerable<string> lines =
         [

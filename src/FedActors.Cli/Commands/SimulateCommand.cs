@@ -78,7 +78,7 @@ internal static class SimulateCommand
 
         return new TrainingSession(parsed, terminal) { ModelDirectory = output }.Execute(
             (LocalTrainingRun)run,
-            backend => Describe((SimulatedTraining)backend, path, overrides, runner.MeasuresContributions, output));
+            backend => Describe((SimulatedTraining)backend, path, overrides, parsed, output));
     }
 
     /// <summary>Simulates a comparison of runs, or concurrent runs.</summary>
@@ -125,10 +125,10 @@ internal static class SimulateCommand
     }
 
     private static TrainingJob Describe(
-        SimulatedTraining training, string path, ScenarioOverrides overrides, bool wantsContributions, string? output)
+        SimulatedTraining training, string path, ScenarioOverrides overrides, ParseResult parsed, string? output)
     {
         bool suggestsSaving = overrides.Folder is not null && output is null;
-        string[] asked = wantsContributions ? ["--contributions"] : [];
+        string[] asked = parsed.GetValue(Options.Contributions) ? ["--contributions"] : [];
         string Repeat(ulong? seed, params string[] more) => CommandText.Of(
         [
             "simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides with { Seed = seed ?? overrides.Seed }),
@@ -147,8 +147,10 @@ internal static class SimulateCommand
             NextSteps = summary =>
             [
                 $"{Repeat(summary.Seed)}   repeat the run, with identical results",
-                $"{Repeat(summary.Seed, "--report", $"runs/{training.Options.Name}-report")}   repeat the run and write a "
-                + "report with charts",
+                .. parsed.GetValue(Options.Report) is null
+                    ? [$"{Repeat(summary.Seed, "--report", $"runs/{training.Options.Name}-report")}   repeat the run and write a "
+                        + "report with charts"]
+                    : Array.Empty<string>(),
                 .. suggestsSaving
                     ? [$"{Repeat(summary.Seed, "--out", $"runs/{training.Options.Name}-simulated")}   repeat the run and save "
                         + "its model"]

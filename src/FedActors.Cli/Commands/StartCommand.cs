@@ -144,6 +144,10 @@ internal static class StartCommand
         }
 
         output.WriteLine(Screen.Printable($"Written: {model}"));
+        foreach (string page in new NetworkFiles(model, run.FetchReport()).WriteReports(directory, report: null))
+        {
+            output.WriteLine(Screen.Printable($"Report: {page}"));
+        }
     }
 
     private static void PrintEnd(ParseResult parsed, RunStatus ended, IReadOnlyList<SiteShare>? shares)

@@ -47,7 +47,7 @@ internal sealed class LiveFolder : Session
             federation.Imitate(site, _folder.NodeFileOf(site));
         }
 
-        (StoredStudy? Study, ScoredNetwork? Network) result = default;
+        (StoredStudy? Study, ScoredNetwork? Network, NetworkFiles? Files) result = default;
         if (live.Play(federation, (cluster, run) => result = Fetch(cluster, run, output, stop.Token), stop.Token) is { } stuck)
         {
             ErrorLine.Print(stuck);
@@ -55,35 +55,30 @@ internal sealed class LiveFolder : Session
         }
 
         Say("");
-        if (result.Study is { } study)
+        if (result.Files is { } files)
         {
-            ResultsCommand.Print(_parsed, study, [.. StudyFiles.Write(output, study.Result, study.Facts, ReportDirectory)]);
+            ResultsCommand.FinishNetwork(_parsed, result.Network!, result.Study, files, output, ReportDirectory);
         }
         else
         {
-            TrainedResult.Print(_parsed, result.Network!, output, ReportDirectory, Path.Combine(output, SavedModel.FileName));
+            StoredStudy study = result.Study!;
+            ResultsCommand.Print(_parsed, study, [.. StudyFiles.Write(output, study.Result, study.Facts, ReportDirectory)]);
         }
 
         return ExitCode.Done;
     });
 
-    private static (StoredStudy? Study, ScoredNetwork? Network) Fetch(
+    private static (StoredStudy? Study, ScoredNetwork? Network, NetworkFiles? Files) Fetch(
         ClusterConnection cluster, RunStatus status, string output, CancellationToken stop)
     {
-        string model = Path.Combine(output, SavedModel.FileName);
-        File.Delete(model);
+        File.Delete(Path.Combine(output, SavedModel.FileName));
         if (status.Phase != RunPhase.Ended)
         {
             return default;
         }
 
         (StoredStudy? study, ScoredNetwork? network) = ClusterResults.Fetch(cluster, status.RunId, waits: true, stop);
-        if (network is not null)
-        {
-            new ClusterRun(cluster, status.RunId).SaveModel(model, stop);
-        }
-
-        return (study, network);
+        return (study, network, network is null ? null : NetworkFiles.Fetch(new ClusterRun(cluster, status.RunId), output, stop));
     }
 
     private ScenarioRunOptions ReadRun(ScenarioOverrides overrides)

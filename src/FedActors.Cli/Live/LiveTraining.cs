@@ -102,18 +102,13 @@ internal sealed class LiveTraining(
     {
         IReadOnlyList<RoundRecord> records = store.OpenJournal(new SeedIncarnation("reader", Guid.Empty)).Read(scenario.Name);
         FleetEstimate fleet = store.Steering.FleetOf(scenario.Name) ?? new();
-        log.Recall(records, fleet);
-        log.Timeline = new TimelineRecorder(StoredTimeline.Read(store, scenario.Name).Timeline);
+        var history = new ClusterHistory(records, fleet, StoredTimeline.Read(store, scenario.Name).Timeline);
+        history.Replay(log);
         LifecycleState.Ended? ended = store.Records.Find(scenario.Name)?.End;
         var end = new RunEnd(
             ended?.Reason ?? RunEndReason.Failed, records.Count, records is [.., var last] ? last.NextModel : default,
             stuck ?? ended?.Detail ?? "");
-        RunSummary summary = log.Summarise(scenario.Name, scenario.Run, end, events: 0, scenario.Threads) with
-        {
-            FailedAttempts = records.Sum(record => record.Attempt - 1),
-            LateUpdates = log.Rows.Sum(row => row.Carried),
-            Joins = fleet.Sites.Values.Sum(site => site.Presence.Where((at, change) => at > 0 && change % 2 == 0).Count()),
-        };
+        RunSummary summary = history.Complete(log.Summarise(scenario.Name, scenario.Run, end, events: 0, scenario.Threads));
         ModelVector? model = store.Blobs.Find(log.Best?.Model ?? end.Model) is { } file
             ? new WeightsFile(file).Read(scenario.Federated.Shape) : null;
         return new UnscoredRun(scenario.Run, scenario.Federated, log, end, summary, model)

@@ -43,24 +43,22 @@ internal sealed class UpResults(
 
     private void Save(RunStatus run)
     {
-        string directory = federation.ResultsOf(run.RunId);
-        string[] ofRun = ["--kit", federation.OperatorKit, "--run", run.RunId];
-        if (run is { IsStudy: false, Committed: > 0 })
-        {
-            Directory.CreateDirectory(directory);
-            string model = Path.Combine(directory, "model.safetensors");
-            Execute(ModelExportCommand.Build(), [.. ofRun, "--to", model]);
-            ShowPredict(model);
-        }
-
+        string directory = federation.ResultsOf(run.RunId), model = Path.Combine(directory, SavedModel.FileName);
         try
         {
-            Execute(ResultsCommand.Build(), [.. ofRun, "--to", directory]);
+            Execute(ResultsCommand.Build(), ["--kit", federation.OperatorKit, "--run", run.RunId, "--to", directory]);
         }
-        catch (ProblemException error) when (!error.Problem.Retryable
-            && (!run.IsStudy || error.Problem.Reason == Reasons.NoResult))
+        catch (ProblemException error) when (error.Problem is { Retryable: false, Reason: Reasons.NoResult })
         {
-            Print([run.IsStudy ? error.Problem.Detail : "The learning curve and each site's scores are on the dashboard."]);
+            Print([error.Problem.Detail]);
+        }
+        finally
+        {
+            // A partial result ends the command with an exception, after it has saved the model.
+            if (!run.IsStudy && File.Exists(model))
+            {
+                ShowPredict(model);
+            }
         }
     }
 

@@ -101,6 +101,10 @@ internal sealed class PageRelay : IDisposable
             SeedAnswer shown = await _page.ShowAsync(context.RequestAborted);
             await TellAsync(context, _site is null ? shown : shown with { Body = SitePage.WithLink(shown.Body) });
         }
+        else if (request.Method == "GET" && FindModelRun(context) is { } run)
+        {
+            await SendModelAsync(context, run);
+        }
         else if (IsOfPage(request.Method, path))
         {
             // Forward the undecoded request target, because a run's name can contain any character and must remain one path
@@ -112,6 +116,11 @@ internal sealed class PageRelay : IDisposable
             await RefuseAsync(context, "Page not found.", 404);
         }
     }
+
+    /// <summary>Returns the run whose model file is requested, or null for any other request.</summary>
+    private static string? FindModelRun(HttpContext context) =>
+        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('/')
+            is ["", "v1", "runs", var run, "model.safetensors"] ? Uri.UnescapeDataString(run) : null;
 
     private static bool IsOfPage(string method, string path) => method switch
     {
@@ -132,6 +141,23 @@ internal sealed class PageRelay : IDisposable
         }
 
         await TellAsync(context, await _page.AskAsync(new HttpMethod(context.Request.Method), target, body, context.RequestAborted));
+    }
+
+    /// <summary>Streams the file, because a model can be too large for memory.</summary>
+    private async Task SendModelAsync(HttpContext context, string run)
+    {
+        try
+        {
+            using HttpResponseMessage model = await _page.OpenModelAsync(run, context.RequestAborted);
+            context.Response.ContentType = "application/octet-stream";
+            context.Response.ContentLength = model.Content.Headers.ContentLength;
+            context.Response.Headers.CacheControl = "no-store";
+            await model.Content.CopyToAsync(context.Response.Body, context.RequestAborted);
+        }
+        catch (Exception error) when (error is NoSeedException or ProblemException)
+        {
+            await RefuseAsync(context, error.Message, (error as ProblemException)?.Problem.Status ?? 502);
+        }
     }
 
     private Task RefuseAsync(HttpContext context, string sentence, int status = 403) =>

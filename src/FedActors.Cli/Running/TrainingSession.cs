@@ -20,7 +20,7 @@ internal sealed class TrainingSession(ParseResult parsed, Terminal terminal) : S
         stop.SayGoodbye = () => screen.SayAfterAll($"stopped; {Committed(Last(), job)}\n{job.HowToGoOn(Last())}");
         RunSummary summary = Follow(screen, job, log, () => run.Wait(cancellation: stop.Token).Summary);
         job = job with { ModelPath = SaveModel(run, summary, stop.IsRequested) ?? job.ModelPath };
-        string? page = WriteReport(job, log, summary, backend, out string? trouble);
+        string? page = WriteReport(job, run, summary, out string? trouble);
         int code = Finish(screen, job, log, summary, page, stop.IsRequested);
         if (trouble is not null)
         {
@@ -46,7 +46,7 @@ internal sealed class TrainingSession(ParseResult parsed, Terminal terminal) : S
     }
 
     // Writes the report. A failure is returned instead of thrown, so that the run's result is still printed.
-    private string? WriteReport(TrainingJob job, RunLog log, RunSummary summary, TrainingBackend backend, out string? trouble)
+    private string? WriteReport(TrainingJob job, LocalTrainingRun run, RunSummary summary, out string? trouble)
     {
         trouble = null;
         if (ReportDirectory is null)
@@ -56,9 +56,7 @@ internal sealed class TrainingSession(ParseResult parsed, Terminal terminal) : S
 
         try
         {
-            return ReportWriter.Write(ReportDirectory, ReportContents.Of(
-                job.Options.Run, log, summary, job.Description, job.RepeatCommand(summary), job.IsVirtualTime,
-                backend.PartitionSvg));
+            return ReportWriter.Write(ReportDirectory, run.CollectReport(summary, job.RepeatCommand(summary)));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -101,7 +101,7 @@ internal partial record Finding
             }
 
             string[] sites = ListOmittedSites(evidence.Sites, last);
-            if (sites.Length > omittedCount)
+            if (sites.Length > omittedCount || sites.Length > evidence.Summary?.SitesInRun - evidence.Summary?.Sites)
             {
                 // Some of these sites have been scored after all, and it is unknown which.
                 sites = [];

@@ -37,6 +37,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             Sites = [.. DescribeSites(found)],
             Analyses = found.Analyses,
             SiteModels = (handle as LocalRunHandle)?.SiteModels,
+            ListReportFiles = stop => ListReportFiles(ended, stop),
         };
     }
 
@@ -69,6 +70,16 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
     private static CentresSummary? ListSites(StoredStudy? study) => study?.Facts.Course is { } course
         ? CentresSummary.Of(centres: 0, new()) with { Participation = course.Participation }
         : null;
+
+    private IReadOnlyList<(string Name, string Text)>? ListReportFiles(Runs.Runners.RunResult ended, CancellationToken stop) =>
+        ended switch
+        {
+            LocalTrainingResult local => ReportWriter.ListFiles(((LocalTrainingRun)handle).CollectReport(local.Summary, null)),
+            LocalStudyResult { Study: { } study } => StudyReport.Files(study.Result, study.Facts),
+            ClusterResult { Study: { } study } => StudyReport.Files(study.Result, study.Facts),
+            ClusterResult => ((ClusterRun)handle).FetchReport(stop),
+            _ => null,
+        };
 
     private IEnumerable<SiteParticipation> DescribeSites(Evidence found)
     {

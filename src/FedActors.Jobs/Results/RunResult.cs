@@ -62,6 +62,22 @@ public sealed class RunResult
 
     internal LocalSiteModels? SiteModels { get; init; }
 
+    internal Func<CancellationToken, IReadOnlyList<(string Name, string Text)>?> ListReportFiles { get; init; } = _ => null;
+
+    /// <summary>
+    /// Writes the report that <c>--report</c> writes, and replaces an earlier one. A cluster's federation must still be open.
+    /// </summary>
+    /// <returns>The full path of its page.</returns>
+    /// <exception cref="InvalidOperationException">The run has no report, such as a study that was stopped early.</exception>
+    /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
+    public string SaveReport(string directory, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(directory);
+        return ListReportFiles(cancellationToken) is { Count: > 0 } files
+            ? ReportWriter.Write(directory, files)
+            : throw new InvalidOperationException($"Run {Name} has no report.");
+    }
+
     /// <summary>
     /// Returns a site's model, which combines the run's model with what the site's own rows add. The first call for a site trains
     /// on the calling thread, with the rows that the run has read.

@@ -65,6 +65,14 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
     public StudyCourse? FindCourse(string run, StudyAttendance? attendance) =>
         Shares(run, attendance) is { } shares ? StudyCourse.Create(shares, FindTimeline(run)) : null;
 
+    public ClusterHistory ReadHistory(string run)
+    {
+        IReadOnlyList<RoundRecord> records = runs.Journal().Read(run);
+        return records is [.., { Privacy: not null }]
+            ? new ClusterHistory(records, new FleetEstimate(), Timeline: null)
+            : new ClusterHistory(records, FleetOf(run) ?? new FleetEstimate(), FindTimeline(run) ?? RunTimeline.Empty);
+    }
+
     /// <inheritdoc cref="ISeedView.Scenario"/>
     public RunOrder? Scenario(string run, out Problem? problem)
     {
@@ -76,7 +84,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
             ? null : new(MeasuredScenario.Of(options, fleet!, NamesOf(runs.Store.Sites.All())));
     }
 
-    private static Func<int, string> NamesOf(IReadOnlyList<RegisteredSite> sites)
+    public static Func<int, string> NamesOf(IReadOnlyList<RegisteredSite> sites)
     {
         Dictionary<int, string> names = sites.ToDictionary(site => site.Site.Client.Value, site => site.Site.Name);
         return site => names.GetValueOrDefault(site) ?? $"site-{site}";

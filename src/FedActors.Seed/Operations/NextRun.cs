@@ -6,13 +6,14 @@ internal static class NextRun
     // The maximum length of a run name without its numeric suffix. The full name is limited to 200 characters.
     private const int StemMax = 188;
 
-    /// <summary>
-    /// Returns the current run's settings with an unused run name. Settings that seed nodes generate or read from their
-    /// configuration file are omitted.
-    /// </summary>
-    public static string Settings(FederationOptions present, Func<string, bool> isTaken) => ChangedSettings.AsText(present with
+    /// <summary>Returns the current run's settings with an unused run name.</summary>
+    public static string Settings(FederationOptions present, Func<string, bool> isTaken) =>
+        WriteRunFile(present, NameAfter(present.Name, isTaken));
+
+    /// <summary>Omits the settings that seed nodes generate or read from their configuration file.</summary>
+    public static string WriteRunFile(FederationOptions present, string name) => ChangedSettings.AsText(present with
     {
-        Name = NameAfter(present.Name, isTaken),
+        Name = name,
         SignedRequest = null,
         Run = present.Run with { StartedBy = null },
         Data = present.Data with { AgreedSchema = null },

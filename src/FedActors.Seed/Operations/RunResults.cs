@@ -23,11 +23,17 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         return [.. records.Take(countMax).Select((record, at) => RoundRow.Of(record) with
         {
             Sites = RoundSites.List(record, site => names.GetValueOrDefault(site) ?? $"site {site.Value}"),
-            NamedMetrics = (TestedOf(record, records.ElementAtOrDefault(at + 1))?.Metrics ?? [])
-                .Concat(record.Metrics.Named.Trained()).ByLabel(),
+            NamedMetrics = ListNamedMetrics(record, records.ElementAtOrDefault(at + 1)).ByLabel(),
         })];
+    }
 
-        PooledMetrics? TestedOf(RoundRecord record, RoundRecord? next)
+    /// <summary>Returns the scripts' metrics of a round's training and of its model.</summary>
+    /// <param name="next">Null for the last round.</param>
+    public NamedMetric[] ListNamedMetrics(RoundRecord record, RoundRecord? next)
+    {
+        return [.. FindTested()?.Metrics ?? [], .. record.Metrics.Named.Trained()];
+
+        PooledMetrics? FindTested()
         {
             if (next is not null)
             {

@@ -44,6 +44,15 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
         return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
     }
 
+    /// <summary>Adds the tables of rounds and tasks, which only a report needs.</summary>
+    public StoredStudy AddTables(StoredStudy study) => study with
+    {
+        Facts = study.Facts with
+        {
+            Course = study.Facts.Course?.AddTables(measured.ReadHistory(study.Facts.Run).Replay(new RunLog(() => 0))),
+        },
+    };
+
     /// <summary>Returns the result of a study that has trained or scored a model; null for any other run.</summary>
     public StudyResult? FindModel(string run) =>
         runs.OptionsOf(run) is StudyOptions { Plan.HoldsOut: true } ? Find(run)?.Result : null;
@@ -55,10 +64,11 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
         problem = null;
         if (run is null)
         {
+            // `results` learns from this answer that it must ask for a network instead.
             problem = new Problem(404, Reasons.NotFound,
                 "The cluster has no analysis run. `fedactors start FILE.conf` starts one; see docs/models/analyses.md "
                 + "for an example file.",
-                Retryable: false);
+                Retryable: false) { IsRoutine = true };
             return null;
         }
 
@@ -74,7 +84,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
         RunStatus? status = caller.Filter(runs.StatusOf(run));
         if (Find(run, allowsPartial) is { } found)
         {
-            return JsonSerializer.SerializeToDocument(found, StoredStudyJson.Default.StoredStudy);
+            return JsonSerializer.SerializeToDocument(AddTables(found), StoredStudyJson.Default.StoredStudy);
         }
 
         problem = runs.Deleted(run) ?? (runs.OptionsOf(run) is { } options ? WhyNone(options, status) : null);

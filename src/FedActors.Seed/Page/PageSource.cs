@@ -15,16 +15,15 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
     public string NextSettings(PeerIdentity who, string? run) =>
         (run ?? view.CallerOf(who).CurrentRun()) is { } seen ? view.Catalog.NextSettings(seen) : "";
 
-    public byte[]? Report(PeerIdentity who, string run)
+    public RunReport? Report(PeerIdentity who, string run)
     {
-        if (view.Studies.Find(run) is not { } study)
+        RunReport? report = new RunDownloads(view).Find(run);
+        if (report?.Files is { Count: > 0 })
         {
-            return null;
+            view.Auditing.Fetch(run, who.Name, "result");
         }
 
-        view.Auditing.Fetch(run, who.Name, "result");
-        return JsonSerializer.SerializeToUtf8Bytes(
-            new PageReport(StudyReport.Files(study.Result, study.Facts).ToDictionary()), PageJson.Options);
+        return report;
     }
 
     public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation)

@@ -21,6 +21,8 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
 
     public Appraisal? Appraisal { get; init; }
 
+    public ContestFits? Fits { get; init; }
+
     private ModelLoss Loss => field ??= new ModelLoss(_plan.Label, model.Link);
 
     public AnalysisResult Build()
@@ -38,7 +40,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
         };
         string choice = IsDecided ? ContestText.DescribeWinner(contest, problem.Study) : ContestText.DescribeLeader(contest);
         string[] warnings = [.. ListWarnings()];
-        return new AnalysisResult($"Automatic model for {_plan.Label.Column.Name}{(Summary is null ? " (partial)" : "")}")
+        var result = new AnalysisResult($"Automatic model for {_plan.Label.Column.Name}{(Summary is null ? " (partial)" : "")}")
         {
             Method = string.Join(' ', [choice, .. FeatureText.Describe(_plan, model.IsSimple), .. ExplainAbsence()]),
             Statistics = new Dictionary<string, double> { ["trainingRows"] = state.Survey.Roll?.Rows ?? state.Labels.Rows },
@@ -49,6 +51,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
             Warnings = warnings is [] ? null : warnings,
             Model = new AutoModel(model.Weights is [] ? WithoutText(_plan) : _plan, model).ToJson(),
         };
+        return Fits?.Select(state.Winner!.Kind).AddTo(result, state.Survey.Roll!.Sites) ?? result;
     }
 
     private static FeaturePlan WithoutText(FeaturePlan plan) =>

@@ -7,6 +7,10 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <param name="Scores">The state of test scoring; null until the contest has ended, or if no rows are held out.</param>
 internal sealed record AutoTrainingState(ContestState Contest, HeldOutState? Scores, Appraisal? Appraisal)
 {
+    /// <summary>Null if the sites are fixed, and in a state that an earlier release has begun.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ContestFits? Fits { get; init; }
+
     /// <summary>The contest, once it has ended.</summary>
     internal Decided Decided => (Decided)Contest;
 }
@@ -30,7 +34,8 @@ internal sealed class AutoTraining(ContestProblem problem)
         new(problem, _ => throw new InvariantBrokenException("The training describes the result."));
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Raw.Classes);
 
-    public AutoTrainingState Start() => new(_contest.Start(), null, null);
+    public AutoTrainingState Start() =>
+        new(_contest.Start(), null, null) { Fits = problem.HasFixedSites ? null : ContestFits.None };
 
     public AutoTrainingQuery? Ask(AutoTrainingState state)
     {
@@ -96,7 +101,8 @@ internal sealed class AutoTraining(ContestProblem problem)
     {
         if (state.Scores is not { } scores)
         {
-            return Enter(_contest.Update(state.Contest, total));
+            ContestState next = _contest.Update(state.Contest, total);
+            return Enter(next) with { Fits = state.Fits?.Add(problem, state.Contest, next) };
         }
 
         HeldOutScoring scoring = CreateScoring();
@@ -110,7 +116,7 @@ internal sealed class AutoTraining(ContestProblem problem)
     }
 
     public AutoTrainingState? Regroup(AutoTrainingState state, CohortChange change) =>
-        _contest.Regroup(state.Contest, change) is { } next ? Enter(next) : null;
+        _contest.Regroup(state.Contest, change) is { } next ? Enter(next) with { Fits = state.Fits } : null;
 
     public bool IsScoring(AutoTrainingState state) => state.Contest is Decided;
 
@@ -122,6 +128,7 @@ internal sealed class AutoTraining(ContestProblem problem)
             state.Scores is { } scores ? scoring.Summarise(scores, problem.Raw.Label.Levels) : ModelSummaries.NoTestRows;
         return new AutoResult(problem, new(contest.Setup, contest.Ranking), LoadWinner(contest))
         {
+            Fits = state.Fits,
             Summary = summary,
             Test = scoring.DetailTest(state.Scores),
             Appraisal = summary.Rows >= state.Appraisal?.Rows ? state.Appraisal : null,
@@ -129,7 +136,10 @@ internal sealed class AutoTraining(ContestProblem problem)
     }
 
     public AnalysisResult? FinishEarly(AutoTrainingState state) => new BestSoFar(problem).Find(state.Contest) is { } best
-        ? new AutoResult(problem, new(best.Setup, best.Ranking), LoadWinner(best)) { IsDecided = IsScoring(state) }.Build()
+        ? new AutoResult(problem, new(best.Setup, best.Ranking), LoadWinner(best))
+        {
+            IsDecided = IsScoring(state), Fits = state.Fits,
+        }.Build()
         : null;
 
     /// <summary>

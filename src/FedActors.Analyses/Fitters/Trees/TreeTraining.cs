@@ -4,7 +4,11 @@ using FedActors.Analyses.SavedModels.TreeModels;
 namespace FedActors.Analyses.Fitters.Trees;
 
 /// <param name="Scores">The state of test scoring; null until the last tree is grown, or if no site scores test rows.</param>
-internal sealed record TreeTrainingState(BoostState Boost, HeldOutState? Scores);
+internal sealed record TreeTrainingState(BoostState Boost, HeldOutState? Scores)
+{
+    /// <summary>Null if the sites are fixed, and in a state that an earlier release has begun.</summary>
+    public FittedSites? Fit { get; init; }
+}
 
 /// <param name="Model">The final model without node statistics; set together with <paramref name="Scores"/>.</param>
 internal sealed record TreeTrainingQuery(BoostQuery? Boost, JsonElement? Model, HeldOutQuery? Scores);
@@ -25,7 +29,8 @@ internal sealed class TreeTraining(TreeProblem problem)
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Classes);
     private JsonElement? _forSites;
 
-    public TreeTrainingState Start() => new(_boost.Start(), null);
+    public TreeTrainingState Start() =>
+        new(_boost.Start(), null) { Fit = problem.Study.Cohort is null ? null : FittedSites.None };
 
     public TreeTrainingQuery? Ask(TreeTrainingState state) =>
         state.Scores is not { } scores ? _boost.Ask(state.Boost) is { } growth ? new(growth, null, null) : null
@@ -60,11 +65,12 @@ internal sealed class TreeTraining(TreeProblem problem)
 
         BoostState next = _boost.Update(state.Boost, total);
         Report(state.Boost, next);
-        return Enter(next);
+        long? rows = next.Training?.Cohort is { IsCounted: true } counted ? counted.Rows : null;
+        return Enter(next) with { Fit = state.Boost.Training is null ? state.Fit : state.Fit?.Add(problem.Study.Cohort!, rows) };
     }
 
     public TreeTrainingState? Regroup(TreeTrainingState state, CohortChange change) =>
-        _boost.Regroup(state.Boost, change) is { } next ? Enter(next) : null;
+        _boost.Regroup(state.Boost, change) is { } next ? Enter(next) with { Fit = state.Fit } : null;
 
     public bool IsScoring(TreeTrainingState state) => state.Scores is not null;
 
@@ -81,14 +87,20 @@ internal sealed class TreeTraining(TreeProblem problem)
             (summary, test) = (ModelSummary.None("the smallest sites have too few test rows. Raise data.test-share"), null);
         }
 
-        AnalysisResult result = TreeResult.Of(problem, outcome, test);
+        AnalysisResult result = Describe(state, outcome, test, partial: null);
         summary = summary with { IsOptimistic = problem.Options.BestBy is not null };
         return result with { Training = result.Training! with { Summary = summary } };
     }
 
     public AnalysisResult? FinishEarly(TreeTrainingState state) =>
         state.Boost.Training is not null && _boost.Outcome(state.Boost) is { Trained: > 0 } outcome
-            ? TreeResult.Of(problem, outcome, test: null, new PartialTrees(outcome.Trained, _boost.CountOf(state.Boost))) : null;
+            ? Describe(state, outcome, test: null, new PartialTrees(outcome.Trained, _boost.CountOf(state.Boost))) : null;
+
+    private AnalysisResult Describe(TreeTrainingState state, BoostOutcome outcome, ValidationResult? test, PartialTrees? partial)
+    {
+        AnalysisResult result = TreeResult.Of(problem, outcome, test, partial);
+        return state.Fit?.AddTo(result, problem.Study.Sites) ?? result;
+    }
 
     private TreeTrainingState Enter(BoostState boost)
     {

@@ -58,11 +58,16 @@ internal sealed record UnscoredRun(
         var model = new ModelFacts(evidence, Task.Card, IsFinal: test is not null)
         {
             Measured = ChooseMeasurement(summary),
+            ReadCounted = () => Log.Counted,
             MeasureReliance = () => ColumnReliance.Measure(Task.Card, () => Model),
             ProbeTrainer = () => test?.Counts is null ? null : ProbeTrainer(Model!),
         };
-        ModelResult result = RunView.Build(new RunFacts(new RunActivity().Finish(End)) { Model = model }).Result!;
-        return summary with { Quality = result.RenderSummary(), Leak = result.Leak, Approximate = result.Approximate };
+        RunView view = RunView.Build(new RunFacts(new RunActivity().Finish(End)) { Model = model });
+        ModelResult result = view.Result!;
+        return summary with
+        {
+            Quality = result.RenderSummary(), Leak = result.Leak, Approximate = result.Approximate, Basis = view.Basis,
+        };
     }
 
     /// <summary>Prefers the pooled test rows. If they are very few, the sites' own metrics are more reliable.</summary>

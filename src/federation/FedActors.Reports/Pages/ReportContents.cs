@@ -11,8 +11,8 @@ internal sealed record ReportContents
     /// <summary>Whether times are simulated.</summary>
     public required bool IsVirtualTime { get; init; }
 
-    /// <summary>The command that repeats or resumes the run; shown at the bottom of the page.</summary>
-    public required string Command { get; init; }
+    /// <summary>The command that repeats or resumes the run; null if no single command does.</summary>
+    public required string? Command { get; init; }
 
     /// <summary>The committed rounds in order.</summary>
     public required IReadOnlyList<ReportedRound> Rows { get; init; }
@@ -33,7 +33,7 @@ internal sealed record ReportContents
 
     /// <summary>Collects the report's contents from the log of a finished run.</summary>
     public static ReportContents Of(
-        RunOptions run, RunLog log, RunSummary summary, string description, string command, bool isVirtualTime,
+        RunOptions run, RunLog log, RunSummary summary, string description, string? command, bool isVirtualTime,
         string? partitionSvg) => new()
         {
             Summary = summary,

@@ -107,6 +107,12 @@ internal sealed class ReportPage(ReportContents contents)
             Fact("best model", $"round {best.Round}", $"{MetricText.Title(best.By)} {best.Value:0.####}; the run's final model");
         }
 
+        if (Summary.Basis is { } basis)
+        {
+            Fact("fitted to", Figures.Count(basis.Sites, "site"),
+                basis.TrainingRows is { } rows ? Figures.Count(rows, "training row") : "their rows are withheld");
+        }
+
         Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds),
             $"{Figures.Seconds(Summary.WallSeconds)} wall-clock");
         Fact("updates counted", Figures.Count(Summary.ClientUpdates), $"{Figures.Count(Summary.LateUpdates)} arrived late");
@@ -265,8 +271,8 @@ internal sealed class ReportPage(ReportContents contents)
 
     private void DrawFoot()
     {
-        _html.Append(
-            CultureInfo.InvariantCulture, $"<section><h2>Run it again</h2>\n<p><code>{Text(contents.Command)}</code></p>\n");
+        _html.Append(contents.Command is { } command
+            ? $"<section><h2>Run it again</h2>\n<p><code>{Text(command)}</code></p>\n" : "<section><h2>Files</h2>\n");
         _html.Append(CultureInfo.InvariantCulture,
             $"<p class=\"soft\">Model {SharedStyle.Code(Summary.ModelDigest)} (SHA-256 of its safetensors file). ");
         _html.Append("Data files in this folder: rounds.csv, rounds.jsonl, timeline.csv, centres.csv, "

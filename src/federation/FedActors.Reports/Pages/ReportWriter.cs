@@ -9,7 +9,7 @@ internal static class ReportWriter
     /// <summary>The file name of the page, relative to the report's directory.</summary>
     public const string PageName = "index.html";
 
-    public const string SummaryName = "summary.json";
+    public const string SummaryName = "summary.json", RoundsName = "rounds.csv", TasksName = "timeline.csv";
 
     public const string TableName = "table.csv", DifferencesName = "differences.csv";
 
@@ -18,8 +18,8 @@ internal static class ReportWriter
     private const string PartialEnding = ".partial";
 
     // The page is written last, so its presence implies that the other files exist.
-    private static readonly string[] RunNames = ["rounds.csv", "rounds.jsonl", "timeline.csv", "centres.csv", SummaryName, PageName];
     private static readonly string[] ComparisonNames = [TableName, DifferencesName, CurvesName, ChartName, SummaryName, PageName];
+    private static readonly string[] RunNames = [RoundsName, "rounds.jsonl", TasksName, "centres.csv", SummaryName, PageName];
     private static readonly string[] Names = [.. RunNames.Union(ComparisonNames)];
 
     /// <summary>
@@ -52,11 +52,17 @@ internal static class ReportWriter
     /// <summary>Writes the report, replacing any existing one.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
-    public static string Write(string directory, ReportContents contents) => Write(directory,
+    public static string Write(string directory, ReportContents contents) => Write(directory, ListFiles(contents));
+
+    /// <summary>Returns the files of a training report; the page is last.</summary>
+    public static IReadOnlyList<(string Name, string Text)> ListFiles(ReportContents contents) =>
     [
         .. ResultCsv.Files([new AnalysisResult("") { Name = "model", Validation = contents.Summary.Validation }]),
         .. RunNames.Zip(Draw(contents)),
-    ]);
+    ];
+
+    /// <summary>Whether a report can have a file of this name.</summary>
+    public static bool IsName(string name) => Names.Contains(name) || ResultCsv.IsName(name);
 
     /// <summary>Writes the report of a comparison, replacing any existing report.</summary>
     /// <returns>The full path of the page.</returns>

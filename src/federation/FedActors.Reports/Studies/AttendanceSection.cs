@@ -16,11 +16,19 @@ internal static class AttendanceSection
             site.Site, $"{site.Sums} of {attendance.Sums}", Figures.Percent(attendance.MeasureWork(site.Site)),
             site.Scored ? "yes" : "no",
         ];
+        string unfitted = string.Join(", ", attendance.Sites.Where(site => site.IsUnfitted).Select(site => site.Site));
+        string?[] notes =
+        [
+            attendance.Restarts == 0 ? null : "The fit began again when its sites changed. Only the last fit counts here.",
+            unfitted.Length == 0 ? null
+                : $"The model was not fitted to the rows of {unfitted}, which took part only in other steps, such as preparing "
+                    + "the features.",
+        ];
         return new ResultTable(
             "Who trained and who scored", ["site", "steps trained", "work per step", "scored"],
             [.. attendance.Sites.Select(Describe)])
         {
-            Note = attendance.Restarts == 0 ? null : "The fit began again when its sites changed. Only the last fit counts here.",
+            Note = notes is [null, null] ? null : string.Join(' ', notes.OfType<string>()),
         };
     }
 

@@ -67,9 +67,10 @@ internal static class StudyPage
 
         int warnings = result.Analyses.Sum(analysis => analysis.Warnings?.Count ?? 0)
             + StudyWarnings.Of(result.Study, result.Participants).Count();
+        ModelBasis basis = ModelBasis.Read(result);
         page.Paragraph(
-            $"{(result.Participants.Analysed is { } analysed ? Count(analysed) : "A withheld number of")} rows "
-            + $"analysed at {Figures.Count(result.Study.Sites.Count, "site")}."
+            $"{(basis.Rows is { } analysed ? Count(analysed) : "A withheld number of")} rows "
+            + $"analysed at {Figures.Count(basis.Sites, "site")}."
             + (facts.Finished is { } finished && result.Partial is null ? $" Finished on {finished.UtcDateTime:d MMMM yyyy}."
                 : "")
             + (warnings > 0 ? $" The results include {Figures.Count(warnings, "warning")}." : ""), "soft");

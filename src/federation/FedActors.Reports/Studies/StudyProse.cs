@@ -8,11 +8,13 @@ internal static class StudyProse
 {
     public static string Methods(StudyResult result, StudyFacts facts)
     {
+        ModelBasis basis = ModelBasis.Read(result);
+        int omitted = result.Study.Sites.Count - basis.Sites;
         string?[] sentences =
         [
-            $"We analysed {(result.Participants.Analysed is { } rows ? StudyNumbers.Count(rows) : "a withheld number of")} "
-            + "rows from "
-                + $"{Figures.Count(result.Study.Sites.Count, "site")} with FedActors.",
+            $"We analysed {(basis.Rows is { } rows ? StudyNumbers.Count(rows) : "a withheld number of")} rows from "
+                + $"{Figures.Count(basis.Sites, "site")} with FedActors.",
+            omitted > 0 ? $"The fit does not include the rows of {Figures.Count(omitted, "further site")}." : null,
             facts.Data?.Derive is { } derived ? $"Derived variables were {DerivedColumn.Describe(derived)}." : null,
             facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,
             StudyWarnings.FewerRows(result.Participants),
@@ -90,7 +92,7 @@ internal static class StudyProse
         (string Name, string? Text, bool IsCode)[] entries =
         [
             ("Name", facts.Run, false), ("Federation", facts.Federation, false), ("Started by", facts.RequestedBy, false),
-            ("Sites", string.Join(", ", result.Study.Sites), false), ("Data set", facts.Data?.Set, false),
+            ("Sites", string.Join(", ", ModelBasis.Read(result).Names), false), ("Data set", facts.Data?.Set, false),
             ("Row filter", facts.Data?.Where, true),
             .. (facts.Plan?.Analyses ?? []).Select(analysis => ($"Analysis {analysis.Name}", (string?)Settings(analysis), true)),
             ("Fold column", facts.Plan?.Validation?.FoldColumn, false),

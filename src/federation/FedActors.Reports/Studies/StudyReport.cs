@@ -19,6 +19,8 @@ internal static class StudyReport
             .. result.IsOfTraining ? [] : new[] { ResultCsv.File(result.Participants) },
             .. page.MethodTables.Select(table => ResultCsv.File(table.Key, table.Value)),
             .. ResultCsv.Files(result.Analyses),
+            .. facts.Course is { RoundsCsv: { } rounds, TasksCsv: { } tasks }
+                ? new[] { (ReportWriter.RoundsName, rounds), (ReportWriter.TasksName, tasks) } : [],
             (ReportWriter.PageName, page.ToString()),
         ];
     }

@@ -10,7 +10,7 @@ internal static class StudyText
 
     public static IEnumerable<string> Lines(StudyResult result, params string[] heading) =>
         [.. Paragraph(StudyWarnings.FewerRows(result.Participants)), .. heading, .. Paragraph(result.Partial?.Notice()),
-            .. result.IsOfTraining ? [] : result.Study.Privacy is null ? Lines(result.Participants, result.Study)
+            .. result.IsOfTraining ? [] : result.Study.Privacy is null ? ListParticipants(result)
                 : GuaranteeText.Paragraphs(result.Study).SelectMany(Paragraph),
             .. AttendanceSection.Tabulate(result.Attendance) is { } attendance ? Lines(attendance, "") : [],
             .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
@@ -57,8 +57,9 @@ internal static class StudyText
         ["", .. Paragraph(table.Title == heading ? null : table.Title), .. Table([table.Header, .. table.Rows]),
             .. Paragraph(table.Note)];
 
-    private static IEnumerable<string> Lines(Participants participants, Study study)
+    private static IEnumerable<string> ListParticipants(StudyResult result)
     {
+        (Study study, Participants participants, _) = result;
         static string Shown(long? count) => count is { } known ? StudyNumbers.Count(known) : "withheld";
         IReadOnlyList<SiteParticipants> sites = participants.Sites.Count is > 1 and <= SitesShownMax ? participants.Sites : [];
         string missing = string.Join(", ", participants.Missing.Select(each => $"{each.Key} {Shown(each.Value)}"));
@@ -66,7 +67,7 @@ internal static class StudyText
             || sites.Any(site => site.Analysed is null || site.Incomplete is null);
         return
         [
-            $"Participants at {Figures.Count(participants.CountSites(study), "site")} "
+            $"Participants at {Figures.Count(ModelBasis.Read(result).Sites, "site")} "
             + $"({(study.IsMasked ? "masked sums" : "no secure aggregation")})",
             .. Table(
             [

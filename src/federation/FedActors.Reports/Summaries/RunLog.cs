@@ -39,6 +39,8 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>Each site's participation in the committed rounds.</summary>
     public ParticipationBook Participation { get; } = new();
 
+    public CountedUpdates Counted { get; } = new();
+
     /// <summary>Measures the sites in the rounds that this process has seen.</summary>
     public SiteTracker Sites { get; } = new();
 
@@ -132,6 +134,14 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             _dropouts += record.Dropouts.Count;
             _refused += record.Refused.Count;
         }
+    }
+
+    /// <summary>Adds tasks whose events this process has not seen.</summary>
+    public void Recall(IReadOnlyList<TimelineBar> bars)
+    {
+        int kept = Math.Min(bars.Count, barsMax - _bars.Count);
+        _bars.AddRange(bars.Take(kept));
+        BarsLeftOut += bars.Count - kept;
     }
 
     /// <summary>Converts a time of this process to the time since the run began.</summary>
@@ -248,6 +258,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     {
         _last = record;
         _metrics.Add(record.Metrics);
+        Counted.Enter(record);
     }
 
     private void OnSlotEnded(RunEvent.SlotEnded ended)

@@ -46,6 +46,10 @@ internal sealed record RunSummary
     [JsonPropertyName("summary"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelSummary? Quality { get; init; }
 
+    /// <summary>The sites and rows behind the final model; null if they are secret.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ModelBasis? Basis { get; init; }
+
     /// <summary>The cross-validated scores; null without <c>validation.folds</c>.</summary>
     [JsonIgnore]
     public IReadOnlyList<ValidationResult>? Validation { get; init; }

@@ -36,6 +36,7 @@ internal sealed class FiniteNumberConverter : JsonConverter<double>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(FiniteNumberConverter)])]
 [JsonSerializable(typeof(RunSummary))]
 [JsonSerializable(typeof(ReportedRound))]
+[JsonSerializable(typeof(ModelBasis))]
 [JsonSerializable(typeof(PrivacyPlan))]
 [JsonSerializable(typeof(ExamplePlan))]
 internal sealed partial class ReportJson : JsonSerializerContext;

@@ -11,6 +11,9 @@ internal sealed record RunFacts(RunActivity Activity)
 
     /// <summary>Null if the caller needs only the state, or if the run has no model.</summary>
     public ModelFacts? Model { get; init; }
+
+    /// <summary>Null unless the run is a study with a result.</summary>
+    public StudyResult? Study { get; init; }
 }
 
 /// <summary>What a seed node knows about a run's sites.</summary>
@@ -44,6 +47,9 @@ internal sealed record ModelFacts(ModelEvidence Evidence, ModelCard Card, bool I
 {
     /// <summary>The best available metrics of the model; null if there are none.</summary>
     public Measurement? Measured { get; init; }
+
+    /// <summary>Returns the updates in the committed rounds; null if the caller needs no <see cref="ModelBasis"/>.</summary>
+    public Func<CountedUpdates?> ReadCounted { get; init; } = () => null;
 
     /// <summary>Measures the columns on which the model relies. That is slow, and only a nearly perfect score needs it.</summary>
     public Func<ColumnReliance?> MeasureReliance { get; init; } = () => null;

@@ -8,6 +8,9 @@ namespace FedActors.Reports.Views;
 /// <param name="Result">Null unless the facts describe a model.</param>
 internal sealed record RunView(RunCondition State, Advice? Advice, ModelResult? Result)
 {
+    /// <summary>Null unless the facts describe a model or a study's result, and if the sites are secret.</summary>
+    public ModelBasis? Basis { get; init; }
+
     public IEnumerable<NextStep> NextSteps => Advice?.Steps ?? [];
 
     /// <summary>A pure function: it reads no clock, takes no lock and changes nothing.</summary>
@@ -16,6 +19,6 @@ internal sealed record RunView(RunCondition State, Advice? Advice, ModelResult? 
         RunCondition state = RunCondition.Derive(facts);
         Advice? advice = facts.Cluster is null ? null : new OperatorAdvice(facts, facts.Cluster, state).Advise();
         ModelResult? result = facts.Model is null ? null : ModelResult.Assess(facts.Model, state.PartialCause);
-        return new RunView(state, advice, result);
+        return new RunView(state, advice, result) { Basis = ModelBasis.Find(facts) };
     }
 }

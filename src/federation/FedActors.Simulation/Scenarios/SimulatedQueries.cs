@@ -33,7 +33,7 @@ internal static class SimulatedQueries
         };
         long? endedAt = null;
         run.Ended = _ => endedAt = cluster.Loop.Microseconds;
-        var log = new RunLog(wallSeconds: () => 0, barsMax: 0);
+        var log = new RunLog(wallSeconds: () => 0);
         log.SetOrigin(default);
         RunRecorder.Record(run, log, addNames: sentence => sentence);
         if (computation.ShortStartAt is { } expiry)
@@ -71,7 +71,7 @@ internal static class SimulatedQueries
             FindWork = findWork,
         };
         SiteShare[]? shares = report.Shares(Enumerable.Range(0, run.Task.Centres).Select(site => (site, 0L)));
-        return StudyCourse.Create(shares, log.Timeline.Snapshot(default(Instant) + elapsed));
+        return StudyCourse.Create(shares, log.Timeline.Snapshot(default(Instant) + elapsed))?.AddTables(log);
     }
 
     private static (string Setting, string Error)? Validate(ClusterOptions world, SimulatedComputation computation) =>

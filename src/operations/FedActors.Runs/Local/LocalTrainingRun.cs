@@ -91,6 +91,14 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         return content.ToArray();
     }
 
+    /// <param name="command">The command that repeats the run, or null.</param>
+    public ReportContents CollectReport(RunSummary summary, string? command)
+    {
+        TrainingBackend backend = _steps!.Backend;
+        return ReportContents.Of(
+            backend.Options.Run, Log, summary, backend.Options.Description, command, backend.IsVirtualTime, backend.PartitionSvg);
+    }
+
     public override void Dispose()
     {
         _steps?.Dispose();

@@ -61,7 +61,7 @@ internal static class ClusterResults
     private static bool MayBeNetwork(Problem refusal, bool isNamed) =>
         isNamed ? refusal.Reason is Reasons.BadSettings or Reasons.RunEnded : refusal.Reason == Reasons.NotFound;
 
-    /// <summary>Returns null if the run trains no network, has no summary yet, or is hidden from the caller.</summary>
+    /// <summary>Returns null if the run trains no network, has no result yet, or is hidden from the caller.</summary>
     private static ScoredNetwork? FindNetwork(ClusterConnection cluster, string? name, bool waits, CancellationToken cancellation)
     {
         try
@@ -82,7 +82,8 @@ internal static class ClusterResults
             CentresSummary scores = run.WaitForScores(cancellation);
             cancellation.ThrowIfCancellationRequested();
             WarnOfSites(scores, cluster.Messages);
-            return scores.Summary is { } summary ? new ScoredNetwork(status, summary) : null;
+            bool hasModel = status is { Phase: RunPhase.Ended, Committed: > 0, IsFailing: false };
+            return scores.Summary is not null || hasModel ? new ScoredNetwork(status, scores.Summary) : null;
         }
         catch (ProblemException error) when (!error.Problem.Retryable)
         {
@@ -103,4 +104,5 @@ internal static class ClusterResults
 }
 
 /// <summary>A run that has trained a network, and the summary of its exported model.</summary>
-internal sealed record ScoredNetwork(RunStatus Run, ModelSummary Summary);
+/// <param name="Summary">Null if the sites hold no test rows of their own.</param>
+internal sealed record ScoredNetwork(RunStatus Run, ModelSummary? Summary);

@@ -169,6 +169,31 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         }
     }
 
+    /// <summary>Returns the files of an ended run's report; null if the seed nodes are too old to have one.</summary>
+    public IReadOnlyList<(string Name, string Text)>? FetchReport(CancellationToken cancellation = default)
+    {
+        Dictionary<string, string> files;
+        try
+        {
+            files = new ClusterPoller(cluster.Messages).Poll(AskForFiles, cancellation);
+        }
+        catch (ProblemException error) when (error.Problem.Status == 404)
+        {
+            cluster.Messages.Warn($"the seed nodes have no report of run {name}. Those of release 0.7.0 must be upgraded.");
+            return null;
+        }
+
+        // A name from the network must not choose where a file is written.
+        return [.. files.Where(file => ReportWriter.IsName(file.Key)).Select(file => (file.Key, file.Value))];
+
+        Dictionary<string, string>? AskForFiles()
+        {
+            RunReport report = cluster.Ask(client => client.RunReportAsync(name, cancellation));
+            cancellation.WaitHandle.WaitOne(report.Files is null ? ScoresPause : TimeSpan.Zero);
+            return report.Files;
+        }
+    }
+
     /// <summary>Returns where a round's network is kept, or null if the run's model is in the result of an analysis.</summary>
     /// <param name="round">Null for the best round if the run tracks one, and otherwise the last.</param>
     public ModelPlace? FindNetwork(int? round, CancellationToken cancellation = default)

@@ -12,8 +12,7 @@ internal static class StudyFiles
     public static IReadOnlyList<string> Write(
         string directory, StudyResult result, StudyFacts facts, string? report = null, IReadOnlyList<string>? missingWords = null)
     {
-        List<(string Name, byte[] Bytes)> files =
-            [("result.json", Encoding.UTF8.GetBytes(StudyJson.ToObject(result).ToJsonString()))];
+        List<(string Name, byte[] Bytes)> files = [];
         if (facts.Plan is { } plan)
         {
             files.AddRange(FittedModelFile.All(plan, result, facts.Run, missingWords));
@@ -24,7 +23,7 @@ internal static class StudyFiles
             files.Add((SavedModel.FileName, trees.ToBytes()));
         }
 
-        Directory.CreateDirectory(directory);
+        string json = WriteResult(directory, result);
         foreach ((string name, byte[] bytes) in files)
         {
             WriteFile(Path.Combine(directory, name), bytes);
@@ -32,7 +31,16 @@ internal static class StudyFiles
 
         report ??= Path.Combine(directory, "report");
         string page = Path.Combine(report, Path.GetFileName(StudyReport.Write(report, result, facts)));
-        return [.. files.Select(file => Path.Combine(directory, file.Name)), page];
+        return [json, .. files.Select(file => Path.Combine(directory, file.Name)), page];
+    }
+
+    /// <returns>The path of the JSON file.</returns>
+    public static string WriteResult(string directory, StudyResult result)
+    {
+        string file = Path.Combine(directory, "result.json");
+        Directory.CreateDirectory(directory);
+        WriteFile(file, Encoding.UTF8.GetBytes(StudyJson.ToObject(result).ToJsonString()));
+        return file;
     }
 
     /// <summary>Writes the run's trees, or the one model that it has fitted.</summary>

@@ -39,7 +39,7 @@ internal static class AdminPaths
     /// <summary>The route for the configuration that the dashboard proposes for the next run.</summary>
     public const string PageNextRun = "/v1/page/next-run";
 
-    /// <summary>The route for the report files of a finished analysis run.</summary>
+    /// <summary>The route for the <see cref="RunReport"/> of an ended run.</summary>
     public const string PageReport = "/v1/page/report";
     public const string Health = "/healthz";
     public const string Metrics = "/metrics";
@@ -48,6 +48,10 @@ internal static class AdminPaths
 
     /// <param name="counted">Whether to also return the last round in which the calling site's update was counted.</param>
     public static string Model(string run, int? round = null, bool counted = false) => $"{Runs}/{Uri.EscapeDataString(run)}/model{(round is not null ? $"?round={round}" : counted ? "?counted=true" : "")}";
+
+    public static string ModelFile(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/model.safetensors";
+
+    public static string Report(string run) => $"{PageReport}?run={Uri.EscapeDataString(run)}";
 
     public static string FinalModel(string run, string? analysis) =>
         $"{Runs}/{Uri.EscapeDataString(run)}/final-model"

@@ -220,6 +220,13 @@ internal sealed class SeedClient
         await FinalModelFetch.SaveAsync(response, path, cancellation);
     }
 
+    /// <summary>Returns the response with a run's model file, whose body has not been read.</summary>
+    public Task<HttpResponseMessage> OpenModelAsync(string run, CancellationToken cancellation) => AskEachAsync(
+        Seeds, seed => FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.ModelFile(run)), cancellation), cancellation);
+
+    public Task<RunReport> RunReportAsync(string run, CancellationToken cancellation) =>
+        AskAsync(AdminPaths.Report(run), AdminJson.Default.RunReport, cancellation);
+
     /// <summary>Forwards a request to the first reachable seed node and returns its response unchanged, even a refusal.</summary>
     public Task<SeedAnswer> PassOnAsync(HttpMethod method, string path, byte[]? body, CancellationToken cancellation = default) =>
         AskEachAsync(Seeds, seed => SendAsync(seed, method, path, Json(body), isRefusalPassedOn: true, cancellation), cancellation);

@@ -33,6 +33,10 @@ internal sealed class SeedPage(PeerTransport transport, IReadOnlyList<string> se
     /// <returns>The reason why the dashboard is unavailable; null if it is available.</returns>
     public async Task<string?> PrepareAsync(CancellationToken cancellation) => TroubleOf(await AskAsync(HttpMethod.Get, AdminPaths.PageData, null, cancellation));
 
+    /// <inheritdoc cref="SeedClient.OpenModelAsync"/>
+    public Task<HttpResponseMessage> OpenModelAsync(string run, CancellationToken cancellation) =>
+        _seeds.OpenModelAsync(run, cancellation);
+
     /// <summary>Forwards a request from the dashboard.</summary>
     /// <returns>The seed node's unmodified response, or a problem response that explains the failure.</returns>
     public async Task<SeedAnswer> AskAsync(HttpMethod method, string target, byte[]? body, CancellationToken cancellation)

@@ -83,11 +83,11 @@ internal sealed class PageEndpoint(IPageSource source)
 
     private async Task Report(HttpContext context)
     {
-        byte[]? files;
+        RunReport? report;
         try
         {
             string run = context.Request.Query["run"].ToString();
-            files = await Task.Run(() => source.Report(Peer.Of(context).Identity, run), context.RequestAborted);
+            report = await Task.Run(() => source.Report(Peer.Of(context).Identity, run), context.RequestAborted);
         }
         catch (IOException)
         {
@@ -97,8 +97,9 @@ internal sealed class PageEndpoint(IPageSource source)
             return;
         }
 
-        await (files is not null ? Tell(context, files, "application/json")
-            : context.Refuse(new Problem(404, Reasons.NotFound, "No finished analysis run has this name.", Retryable: false)));
+        await (report is not null
+            ? Tell(context, JsonSerializer.SerializeToUtf8Bytes(report, AdminJson.Default.RunReport), "application/json")
+            : context.Refuse(new Problem(404, Reasons.NotFound, "No ended run has this name.", Retryable: false)));
     }
 
     private static bool TryRead(string? text, long most, out long number)
@@ -129,10 +130,8 @@ internal interface IPageSource
     /// <param name="run">The run whose settings to copy; null for the queue's current run.</param>
     string NextSettings(PeerIdentity who, string? run);
 
-    /// <summary>
-    /// Returns the report's files by name as JSON, or null unless the run is a finished analysis run. Reads the store.
-    /// </summary>
-    byte[]? Report(PeerIdentity who, string run);
+    /// <summary>Returns null unless the run has ended. Reads the store.</summary>
+    RunReport? Report(PeerIdentity who, string run);
 
     /// <summary>Returns the dashboard's current data as JSON.</summary>
     /// <param name="who">
