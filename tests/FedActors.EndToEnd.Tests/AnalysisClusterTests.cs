@@ -62,6 +62,10 @@ public sealed class AnalysisClusterTests
         Assert.Equal(
             File.ReadAllText(Path.Combine(directory, "report", "coefficients.csv")),
             JsonElement.Parse(shown).GetProperty("files").GetProperty("coefficients.csv").GetString());
+        Assert.Contains("name = \"wards\"", JsonElement.Parse(shown).GetProperty("settings").GetString());
+        Assert.Equal(
+            File.ReadAllBytes(Directory.GetFiles(directory, "*.safetensors").Single()),
+            await browser.GetByteArrayAsync(new Uri(new Uri(page.Link), "/v1/runs/wards/model.safetensors"), stop));
     }
 
     [Fact]

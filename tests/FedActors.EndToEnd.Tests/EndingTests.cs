@@ -58,6 +58,15 @@ public sealed class EndingTests : IDisposable
         Assert.DoesNotContain("no pooled test score", Execute("results", "--run", "masked", "--wait").Output);
         Assert.True(seed.HasSaid("round"));
         Assert.Equal(3, _cluster.Ask("sites", "--run", "masked").GetProperty("metricsCentres").GetInt32());
+
+        // The report also has the rounds of the first leader, and the site that trained only under it.
+        _cluster.Ask("results", "--run", "masked", "--to", _cluster.PathOf("out"));
+        string Read(string name) => File.ReadAllText(_cluster.PathOf($"out/report/{name}"));
+        Assert.Contains("<h2>Timeline</h2>", Read("index.html"));
+        Assert.StartsWith("1,", Read("rounds.csv").Split('\n')[1]);
+        Assert.StartsWith("1,", Read("timeline.csv").Split('\n')[1]);
+        Assert.Equal(4, JsonElement.Parse(Read("summary.json")).GetProperty("basis").GetProperty("sites").GetInt32());
+        Assert.Contains("masked", OperatorCommand.Run("model", "show", _cluster.PathOf("out/model.safetensors")));
     }
 
     [Theory]

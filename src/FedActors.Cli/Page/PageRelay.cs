@@ -101,9 +101,9 @@ internal sealed class PageRelay : IDisposable
             SeedAnswer shown = await _page.ShowAsync(context.RequestAborted);
             await TellAsync(context, _site is null ? shown : shown with { Body = SitePage.WithLink(shown.Body) });
         }
-        else if (request.Method == "GET" && FindModelRun(context) is { } run)
+        else if (request.Method == "GET" && FindDownload(context) is { } download)
         {
-            await SendModelAsync(context, run);
+            await SendDownloadAsync(context, download);
         }
         else if (IsOfPage(request.Method, path))
         {
@@ -117,14 +117,21 @@ internal sealed class PageRelay : IDisposable
         }
     }
 
-    /// <summary>Returns the run whose model file is requested, or null for any other request.</summary>
-    private static string? FindModelRun(HttpContext context) =>
-        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('/')
-            is ["", "v1", "runs", var run, "model.safetensors"] ? Uri.UnescapeDataString(run) : null;
+    /// <summary>Returns the seed node's path of a requested report or model file, or null for any other request.</summary>
+    private static string? FindDownload(HttpContext context)
+    {
+        if (context.Request.Path == AdminPaths.PageReport)
+        {
+            return AdminPaths.Report(context.Request.Query["run"].ToString());
+        }
+
+        return context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('/')
+            is ["", "v1", "runs", var run, "model.safetensors"] ? AdminPaths.ModelFile(Uri.UnescapeDataString(run)) : null;
+    }
 
     private static bool IsOfPage(string method, string path) => method switch
     {
-        "GET" => path is AdminPaths.PageData or AdminPaths.PageNextRun or AdminPaths.PageReport or AdminPaths.Catalogue,
+        "GET" => path is AdminPaths.PageData or AdminPaths.PageNextRun or AdminPaths.Catalogue,
         "POST" => path is AdminPaths.Runs or AdminPaths.StartNow
             || (path.StartsWith($"{AdminPaths.Runs}/", StringComparison.Ordinal) && path.EndsWith("/wish", StringComparison.Ordinal)),
         _ => false,
@@ -143,18 +150,19 @@ internal sealed class PageRelay : IDisposable
         await TellAsync(context, await _page.AskAsync(new HttpMethod(context.Request.Method), target, body, context.RequestAborted));
     }
 
-    /// <summary>Streams the file, because a model can be too large for memory.</summary>
-    private async Task SendModelAsync(HttpContext context, string run)
+    /// <summary>Streams the body, because it can be too large for memory.</summary>
+    private async Task SendDownloadAsync(HttpContext context, string path)
     {
         try
         {
-            using HttpResponseMessage model = await _page.OpenModelAsync(run, context.RequestAborted);
-            context.Response.ContentType = "application/octet-stream";
-            context.Response.ContentLength = model.Content.Headers.ContentLength;
+            using HttpResponseMessage answer = await _page.OpenAsync(path, context.RequestAborted);
+            context.Response.ContentType = answer.Content.Headers.ContentType?.ToString();
+            context.Response.ContentLength = answer.Content.Headers.ContentLength;
+            context.Response.Headers.XContentTypeOptions = "nosniff";
             context.Response.Headers.CacheControl = "no-store";
-            await model.Content.CopyToAsync(context.Response.Body, context.RequestAborted);
+            await answer.Content.CopyToAsync(context.Response.Body, context.RequestAborted);
         }
-        catch (Exception error) when (error is NoSeedException or ProblemException)
+        catch (Exception error) when (error is NoSeedException or ProblemException or WireException)
         {
             await RefuseAsync(context, error.Message, (error as ProblemException)?.Problem.Status ?? 502);
         }

@@ -92,7 +92,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             ?? [];
         return sites.Select(site => site with
         {
-            HasTrained = attendance?.Sites.Any(each => each.Site == site.Name && each.Sums > 0) ?? site.RoundsCounted > 0,
+            HasTrained = attendance?.ListFitted().Contains(site.Name) ?? site.RoundsCounted > 0,
             HasScored = attendance?.Sites.Any(each => each.Site == site.Name && each.Scored)
                 ?? found.Sites?.MetricsSites?.Contains(site.Name),
         });

@@ -146,7 +146,7 @@ public sealed record RunFinding(string Kind, string Message);
 /// <param name="TaskShare">The mean share of a task that it completed, which is below 1 if its tasks were shortened.</param>
 public sealed record SiteParticipation(string Name, int RoundsCounted, int RoundsMissed, double? TaskShare)
 {
-    /// <summary>Whether the model has learnt from the site. A fit that begins again loses the sites that have left.</summary>
+    /// <summary>Whether the model has learnt from the site, which may have left before the fit began or began again.</summary>
     public bool HasTrained { get; init; }
 
     /// <summary>Whether the site took part in the final scores; null if the run does not record that.</summary>

@@ -68,7 +68,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
     public ClusterHistory ReadHistory(string run)
     {
         IReadOnlyList<RoundRecord> records = runs.Journal().Read(run);
-        return records is [.., { Privacy: not null }]
+        return runs.OptionsOf(run)?.Run.Privacy?.Mechanism == PrivacyMechanism.Central
             ? new ClusterHistory(records, new FleetEstimate(), Timeline: null)
             : new ClusterHistory(records, FleetOf(run) ?? new FleetEstimate(), FindTimeline(run) ?? RunTimeline.Empty);
     }

@@ -13,12 +13,13 @@ internal sealed class TrainingReport(SeedView view, TrainingOptions options, Run
     public IEnumerable<(string Name, string Text)> ListFiles()
     {
         RunLog log = _history.Replay(new RunLog(() => 0));
-        RunSummary summary = Summarise(log);
+        ReportedRound[] rounds = [.. log.Rows.Select(AddNamedMetrics)];
+        RunSummary summary = Summarise(log, rounds);
         var contents = ReportContents.Of(
             options.Run, log, summary, options.Description, command: null, isVirtualTime: false, partitionSvg: null);
         contents = contents with
         {
-            Rows = [.. log.Rows.Select(AddNamedMetrics)],
+            Rows = rounds,
             Timeline = _history.Timeline is { } timeline ? new TimelineView(timeline, _nameSite) : TimelineView.Secret,
         };
         return ReportWriter.ListFiles(contents)
@@ -38,7 +39,7 @@ internal sealed class TrainingReport(SeedView view, TrainingOptions options, Run
         Named = view.Results.ListNamedMetrics(_history.Records[at], _history.Records.ElementAtOrDefault(at + 1)).OrNull(),
     };
 
-    private RunSummary Summarise(RunLog log)
+    private RunSummary Summarise(RunLog log, ReportedRound[] rounds)
     {
         RoundRecord last = _history.Records[^1];
         var end = new RunEnd(record.End!.Reason, last.Round.Value, last.NextModel, LifecycleText.ExplainEnd(record.End));
@@ -51,7 +52,7 @@ internal sealed class TrainingReport(SeedView view, TrainingOptions options, Run
             WallSeconds = log.Seconds,
             MeasuredRound = sites.MetricsRound ?? summary.MeasuredRound,
             MeasuredOn = sites.Metrics is null ? summary.MeasuredOn : "test",
-            Named = AddNamedMetrics(log.Rows[evidence.ExportedRound - 1], evidence.ExportedRound - 1).Named,
+            Named = Array.Find(rounds, row => row.Round == evidence.ExportedRound)?.Named,
             Quality = sites.Summary,
             Leak = sites.Leak,
             Approximate = sites.Approximate,

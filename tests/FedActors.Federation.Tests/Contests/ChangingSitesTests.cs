@@ -1,6 +1,9 @@
+using FedActors.Analyses.Fitters.Contests;
+using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
 using FedActors.Core.Queries;
 using FedActors.Learning.Predictions;
+using FedActors.Reports.Views;
 using static FedActors.Federation.Tests.Contests.MadeUpTables;
 
 namespace FedActors.Federation.Tests.Contests;
@@ -44,6 +47,40 @@ public sealed class ChangingSitesTests
         Assert.InRange(MeasureError(trained, table(9)), 0.7, 1.5);
         Assert.Equal(cohort.Count(stride => stride != '0'), trained.Summary.Sites);
         Assert.All(trained.Study.Attendance!.Sites, site => Assert.True(site.Sums > 0));
+    }
+
+    [Theory]
+    [InlineData("trees", Number)]
+    [InlineData("auto", Number)]
+    [InlineData("auto", $"{Number}, {Linear}")]
+    [InlineData("auto", Linear)]
+    public void A_site_counts_among_the_rows_of_the_model_only_if_it_outlasts_the_preparation(string kind, string settings)
+    {
+        Func<int, string> table = settings == Linear ? site => Circle(site, 60, 0, 1) : Products;
+        var trial = new ContestTrial($"{settings}, data.test-share = 0", [.. Enumerable.Range(0, 4).Select(table)])
+        {
+            Kind = kind, CellMin = 1, Permissions = SitePermissions.FiguresBySite,
+        };
+        (int, long?, long?) CountAfterDeath(Func<Query, bool> isDue)
+        {
+            bool isDead = false;
+            ModelBasis basis = ModelBasis.Read(Run(trial, (_, query) => (isDead |= isDue(query)) ? "1110" : "1111").Study);
+            return (basis.Sites, basis.Rows, basis.TrainingRows);
+        }
+
+        Assert.Equal((3, 180, 180), CountAfterDeath(query => query.Purpose!.Contains("edges", StringComparison.Ordinal)));
+        Assert.Equal((4, 240, 240), CountAfterDeath(query => query.IsScoring));
+    }
+
+    [Fact]
+    public void Trees_that_win_alone_lack_a_site_that_fitted_only_the_linear_candidates()
+    {
+        var all = new FittedSites(["s0", "s1", "s2"], Rows: 180);
+        var fits = new ContestFits(Linear: all, Trees: new FittedSites(["s0", "s1"], Rows: 120));
+
+        Assert.Equal(120, fits.Select(CandidateKind.Trees).Rows);
+        Assert.Equal(180, fits.Select(CandidateKind.LinearAndTrees).Rows);
+        Assert.Null(fits.Trees.Add([new("s1"), new("s3")], rows: 120).Rows);
     }
 
     [Fact]

@@ -23,6 +23,25 @@ public sealed class StudyScenarioTests : LibraryTest
     }
 
     [Fact]
+    public async Task The_report_of_a_study_has_its_rounds_and_scores_no_site_that_is_too_small_for_test_rows()
+    {
+        RunResult result = await SimulateAsync(Trees, Sites[0], Site.From("tiny", Patient.Draw(9, 4)), Sites[2]);
+
+        Assert.Contains(" test rows of 2 sites,", File.ReadAllText(result.SaveReport(PathOf("report"))));
+        Assert.Equal(1 + result.Rounds.Count, File.ReadAllLines(PathOf("report/rounds.csv")).Length);
+        Assert.Contains(",counted,", File.ReadAllText(PathOf("report/timeline.csv")));
+    }
+
+    [Fact]
+    public async Task The_report_of_a_network_counts_the_sites_that_have_trained_it()
+    {
+        RunResult result =
+            await SimulateAsync(Mortality with { Rounds = 3 }, Sites[0], Sites[1], Sites[2].Joins(TimeSpan.FromDays(1)));
+
+        Assert.Contains("<dt>fitted to</dt><dd>2 sites<", File.ReadAllText(result.SaveReport(PathOf("report"))));
+    }
+
+    [Fact]
     public async Task A_straggler_is_named_and_its_time_follows_its_share_of_the_work()
     {
         // Trees with stated settings are exact, so every site does all of its work.

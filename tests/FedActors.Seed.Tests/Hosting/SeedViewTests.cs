@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Contracts;
 using FedActors.Computations.Scoring;
 using FedActors.Configuration;
@@ -57,6 +58,36 @@ public sealed class SeedViewTests : IDisposable
         Assert.Null(_view.Catalog.StatusOf("early"));
         Assert.Null(_view.Result("early", out Problem? problem));
         Assert.Equal(Reasons.NoResult, problem!.Reason);
+    }
+
+    [Theory]
+    [InlineData(false, 4, """{"sites":2,"names":["site-1","site-4"],"rows":null,"trainingRows":500}""")]
+    [InlineData(true, 0, null)]
+    public void A_report_has_the_tasks_and_sites_of_all_rounds_unless_the_selection_is_secret(
+        bool isSecret, int tasks, string? basis)
+    {
+        Open();
+        FederationOptions options = FederationReader.ReadText("name = trial", "run.conf");
+        var privacy = new ClientPrivacy { PopulationSize = 3, NoiseMultiplier = 1, EpsilonMax = 10, Delta = 1e-2 };
+        _view.OwnRun = options with { Run = options.Run with { Privacy = isSecret ? privacy : null } };
+        var leader = new SeedIncarnation("seed-1", Guid.NewGuid());
+        Epoch epoch = _door.Store.Lease.Claim(new LeaseClaim(leader, "https://localhost:7443", TimeSpan.FromMinutes(5))).Epoch;
+        RoundRecord? last = null;
+        foreach ((int round, int site) in ((int, int)[])[(1, 1), (2, 4)])
+        {
+            var update = new AcceptedUpdate(new(new(round), 1, 0), new(site), default, 100 * site, 1, default);
+            last = Records.Make(round, epoch, last, run: "trial") with { Accepted = [update] };
+            Assert.Equal(CommitOutcome.Committed, _door.Store.OpenJournal(leader).Append(last));
+        }
+
+        Assert.Null(new RunDownloads(_view).Find("trial"));
+        var ended = new RunRecord("trial", RunKind.Training) { State = LifecycleState.Ended.Of(RunEndReason.RoundsDone, "") };
+        Assert.True(_door.Store.Archive([ended], leader, epoch, keptMax: 2));
+
+        Dictionary<string, string> files = new RunDownloads(_view).Find("trial")!.Files!;
+
+        Assert.Equal((1 + 2, 1 + tasks), (files["rounds.csv"].Count('\n'), files["timeline.csv"].Count('\n')));
+        Assert.Equal(basis, JsonNode.Parse(files["summary.json"])!["basis"]?.ToJsonString());
     }
 
     [Fact]

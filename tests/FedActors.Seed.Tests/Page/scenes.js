@@ -21,7 +21,7 @@ window.answer = async (path, { body }) => {
   if (body) posted = `${path} ${body}`;
   const query = new URLSearchParams(path.split('?')[1]), run = seed.runs?.find(each => each.runId === query.get('show')) ?? seed.run, isKnown = query.get('run') === run.runId;
   if (path === 'v1/catalogue') return { ok: true, text: async () => JSON.stringify(seed.catalogue) };
-  if (path.startsWith('v1/page/report')) return { ok: !!seed.files, status: seed.files ? 200 : 503, json: async () => ({ files: seed.files }) };
+  if (path.startsWith('v1/page/report')) return { ok: !!seed.files, status: seed.files ? 200 : 503, json: async () => ({ files: seed.files, isOfStudy: seed.run.isStudy, ...seed.downloads }) };
   const told = path.endsWith('next-run') ? { settings: `name = ${seed.run.runId}-2\n` } : { ...seed, run, isInactive: !!run.isInactive, ...(isKnown && { rounds: { numbers: [] } }) };
   return { ok: true, json: async () => structuredClone(told) };
 };
@@ -141,6 +141,14 @@ const scenes = {
     seed.run = { ...usual().run, runId: 'next' };
     await look();
     equal(true, find('#report').hidden);
+  },
+  async 'an ended network offers its model, its report and its settings'() {
+    Object.assign(seed.run, { phase: 'ended', round: null });
+    Object.assign(seed, { files: { 'rounds.csv': 'round\n', 'index.html': '<h1>trial</h1>' }, downloads: { hasModel: true, settings: 'name = trial\n' } });
+    await look();
+    equal('trial-model.safetensors,trial-report.html,trial-settings.conf,trial-rounds.csv', [...find('#files').children].map(link => link.download).join());
+    equal('v1/runs/trial/model.safetensors', find('#files a').getAttribute('href'));
+    equal('false,true', ['#report', '#report iframe'].map(id => find(id).hidden).join());
   },
   async 'a run of trees shows how many are done and how good they are'() {
     Object.assign(seed, { measures: [], measure: null, judged: [] });

@@ -43,7 +43,7 @@ internal sealed class ReportPage(ReportContents contents)
         }
 
         DrawCurves("Accuracy", row => row.Accuracy, value => Figures.Percent(value), isShare: true,
-            "Accuracy was not measured in this run.");
+            $"Accuracy was not measured {(Summary.Accuracy is null ? "in this run" : "for individual rounds")}.");
         DrawCurves("Loss", row => row.Loss, value => Figures.Loss(value), isShare: false, "Loss was not measured in this run.");
         DrawMetrics();
         DrawOutcomes();

@@ -27,7 +27,7 @@ internal sealed record ModelBasis(int Sites, IReadOnlyList<string> Names, long? 
     private static ModelBasis? Read(ModelFacts model)
     {
         ModelEvidence evidence = model.Evidence;
-        if (evidence.Last is not { Privacy: null } || model.ReadCounted() is not { } counted)
+        if (evidence is not { Last: not null, Run.Privacy: null } || model.ReadCounted() is not { } counted)
         {
             return null;
         }

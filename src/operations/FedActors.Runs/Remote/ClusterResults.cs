@@ -82,7 +82,7 @@ internal static class ClusterResults
             CentresSummary scores = run.WaitForScores(cancellation);
             cancellation.ThrowIfCancellationRequested();
             WarnOfSites(scores, cluster.Messages);
-            bool hasModel = status is { Phase: RunPhase.Ended, Committed: > 0, IsFailing: false };
+            bool hasModel = status is { Phase: RunPhase.Ended, Committed: > 0 } and not { IsFailing: true, Partial: null };
             return scores.Summary is not null || hasModel ? new ScoredNetwork(status, scores.Summary) : null;
         }
         catch (ProblemException error) when (!error.Problem.Retryable)

@@ -16,6 +16,7 @@ internal sealed class SeedClient
 
     // The timeout for a request is AnswerTimeout, plus UploadTimeout for each mebibyte of the request body.
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10), UploadTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromMinutes(5);
 
     private readonly PeerTransport _transport;
 
@@ -220,12 +221,20 @@ internal sealed class SeedClient
         await FinalModelFetch.SaveAsync(response, path, cancellation);
     }
 
-    /// <summary>Returns the response with a run's model file, whose body has not been read.</summary>
-    public Task<HttpResponseMessage> OpenModelAsync(string run, CancellationToken cancellation) => AskEachAsync(
-        Seeds, seed => FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.ModelFile(run)), cancellation), cancellation);
+    /// <summary>Returns a response whose body can be of any size, and has not been read.</summary>
+    /// <exception cref="ProblemException">The seed node refused the request.</exception>
+    public Task<HttpResponseMessage> OpenAsync(string path, CancellationToken cancellation) =>
+        AskEachAsync(Seeds, seed => FinalModelFetch.AskAsync(_transport, seed.At(path), cancellation), cancellation);
 
-    public Task<RunReport> RunReportAsync(string run, CancellationToken cancellation) =>
-        AskAsync(AdminPaths.Report(run), AdminJson.Default.RunReport, cancellation);
+    /// <summary>The report of a long run is larger than other answers may be.</summary>
+    public Task<RunReport> RunReportAsync(string run, CancellationToken cancellation) => AskEachAsync(Seeds, async seed =>
+    {
+        using HttpResponseMessage response =
+            await FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.Report(run)), cancellation);
+        using var clock = new TransferClock(_transport.ForLink(ReportTimeout), cancellation);
+        await using Stream body = await response.Content.ReadAsStreamAsync(clock.Token);
+        return (await JsonSerializer.DeserializeAsync(body, AdminJson.Default.RunReport, clock.Token))!;
+    }, cancellation);
 
     /// <summary>Forwards a request to the first reachable seed node and returns its response unchanged, even a refusal.</summary>
     public Task<SeedAnswer> PassOnAsync(HttpMethod method, string path, byte[]? body, CancellationToken cancellation = default) =>

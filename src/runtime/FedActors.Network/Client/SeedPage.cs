@@ -33,9 +33,9 @@ internal sealed class SeedPage(PeerTransport transport, IReadOnlyList<string> se
     /// <returns>The reason why the dashboard is unavailable; null if it is available.</returns>
     public async Task<string?> PrepareAsync(CancellationToken cancellation) => TroubleOf(await AskAsync(HttpMethod.Get, AdminPaths.PageData, null, cancellation));
 
-    /// <inheritdoc cref="SeedClient.OpenModelAsync"/>
-    public Task<HttpResponseMessage> OpenModelAsync(string run, CancellationToken cancellation) =>
-        _seeds.OpenModelAsync(run, cancellation);
+    /// <inheritdoc cref="SeedClient.OpenAsync"/>
+    public Task<HttpResponseMessage> OpenAsync(string path, CancellationToken cancellation) =>
+        _seeds.OpenAsync(path, cancellation);
 
     /// <summary>Forwards a request from the dashboard.</summary>
     /// <returns>The seed node's unmodified response, or a problem response that explains the failure.</returns>
