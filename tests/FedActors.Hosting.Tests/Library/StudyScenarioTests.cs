@@ -11,11 +11,11 @@ public sealed class StudyScenarioTests : LibraryTest
     [Fact]
     public async Task A_result_says_who_came_who_went_who_trained_and_who_scored()
     {
-        RunResult result = await SimulateAsync(Trees, Sites[0].DropsOut(round: 10), Sites[1], Sites[2].Joins(round: 5));
+        RunResult result = await SimulateAsync(Trees, Sites[0].DropsOut(round: 25), Sites[1], Sites[2].Joins(round: 5));
 
         Assert.Equal(["north", "south"], result.Round(4).Contributors);
         Assert.Equal(["north", "south", "east"], result.Round(6).Contributors);
-        Assert.Equal(["north"], result.Round(10).Dropouts);
+        Assert.Equal(["north"], result.Round(25).Dropouts);
         Assert.Equal(
             ["east True True", "north True False", "south True True"],
             result.Sites.Select(site => $"{site.Name} {site.HasTrained} {site.HasScored}"));
@@ -25,9 +25,13 @@ public sealed class StudyScenarioTests : LibraryTest
     [Fact]
     public async Task The_report_of_a_study_has_its_rounds_and_scores_no_site_that_is_too_small_for_test_rows()
     {
-        RunResult result = await SimulateAsync(Trees, Sites[0], Site.From("tiny", Patient.Draw(9, 4)), Sites[2]);
+        Site tiny = Site.From("tiny", Patient.Draw(9, 4)).With("node.policy.cell-min", 5);
 
-        Assert.Contains(" test rows of 2 sites,", File.ReadAllText(result.SaveReport(PathOf("report"))));
+        RunResult result = await SimulateAsync(Trees, Sites[0], tiny, Sites[2]);
+
+        string page = File.ReadAllText(result.SaveReport(PathOf("report")));
+        Assert.Contains(" test rows of 2 sites,", page);
+        Assert.Equal("404 rows from 3 sites", page.Split("We analysed ")[1].Split(" with ")[0]);
         Assert.Equal(1 + result.Rounds.Count, File.ReadAllLines(PathOf("report/rounds.csv")).Length);
         Assert.Contains(",counted,", File.ReadAllText(PathOf("report/timeline.csv")));
     }
@@ -35,8 +39,7 @@ public sealed class StudyScenarioTests : LibraryTest
     [Fact]
     public async Task The_report_of_a_network_counts_the_sites_that_have_trained_it()
     {
-        RunResult result =
-            await SimulateAsync(Mortality with { Rounds = 3 }, Sites[0], Sites[1], Sites[2].Joins(TimeSpan.FromDays(1)));
+        RunResult result = await SimulateAsync(Mortality with { Rounds = 3 }, Sites[0], Sites[1], Sites[2].Joins(round: 9));
 
         Assert.Contains("<dt>fitted to</dt><dd>2 sites<", File.ReadAllText(result.SaveReport(PathOf("report"))));
     }

@@ -16,11 +16,12 @@ internal sealed record ModelBasis(int Sites, IReadOnlyList<string> Names, long? 
 
     public static ModelBasis Read(StudyResult result)
     {
-        IReadOnlyList<string> sites = result.Attendance?.ListFitted() ?? result.Study.Sites;
+        IEnumerable<string> idle = result.Participants.Sites.Where(site => site.Analysed == 0).Select(site => site.Site);
+        string[] sites = [.. result.Study.Sites.Intersect(result.Attendance?.ListFitted() ?? result.Study.Sites).Except(idle)];
         long? trainingRows =
             result.Analyses is [{ Statistics: { } statistics }] && statistics.TryGetValue("trainingRows", out double rows)
                 ? (long)rows : null;
-        return new ModelBasis(sites.Count, sites, result.Participants.Analysed, trainingRows);
+        return new ModelBasis(sites.Length, sites, result.Participants.Analysed, trainingRows);
     }
 
     /// <summary>Returns null before the first round, and if privacy hides which sites were selected.</summary>
