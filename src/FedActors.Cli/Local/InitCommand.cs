@@ -173,13 +173,8 @@ internal static class InitCommand
                 + "will therefore see each site's sums.";
         }
 
-        if (plan.Run is TrainingOptions { Run.Encryption: not null } && Steering.MaskedMin(plan.Run.Run) >= plan.Sites.Count)
-        {
-            yield return $"Secure aggregation needs all {plan.Sites.Count} sites to begin a round, so the run waits while one is "
-                + "absent. To survive a dropout, add a site.";
-        }
-
-        foreach (string line in InitDisclosure.Describe(plan, tables).Concat(InitPrivacy.Describe(plan)))
+        foreach (string line in QuorumNotice.Describe(plan.Run, plan.Sites.Count, plan.QuorumMin)
+            .Concat(InitDisclosure.Describe(plan, tables)).Concat(InitPrivacy.Describe(plan)))
         {
             yield return line;
         }

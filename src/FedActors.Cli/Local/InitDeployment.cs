@@ -25,6 +25,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         string[] notices = run is null ? [] :
         [
             $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.FirstMembers), "site")} to join.",
+            .. QuorumNotice.Describe(run, Math.Max(sites.Count, run.Run.FirstMembers)),
             .. PermissionNotice.DescribeRun(run, sites.Count),
             .. PermissionNotice.DescribeVisibility(run),
         ];

@@ -55,6 +55,9 @@ internal sealed class InitPlan
     /// </summary>
     public bool UsesSiteData { get; }
 
+    /// <summary>The lowest quorum that the sites' policies accept.</summary>
+    public int QuorumMin => ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1);
+
     public IReadOnlyList<string> Withheld => NodeOf(Sites[0]).Federation.Data.Csv.Table.Ignored;
 
     public FederationOptions Run { get; private set; }
@@ -185,11 +188,10 @@ internal sealed class InitPlan
 
     private string[] Defaults(ConfigSection stated, string name)
     {
-        int quorumMin = ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1);
         string[] names = [.. Sites.Select(site => site.Name)];
         string[] settings =
         [
-            $"name={HoconText.Quoted(name)}", .. RunDefaults.ChooseForSites(stated, names, names.Length, quorumMin, UsesSiteData),
+            $"name={HoconText.Quoted(name)}", .. RunDefaults.ChooseForSites(stated, names, names.Length, QuorumMin, UsesSiteData),
         ];
         bool hasNoData = !UsesSiteData && _runFile is null && !stated.HasValue("data.source");
         return hasNoData ? [.. settings, .. RunDefaults.ChooseGeneratedData(stated)] : settings;

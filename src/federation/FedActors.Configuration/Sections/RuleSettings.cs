@@ -87,6 +87,11 @@ internal static class RuleSettings
         .Rule(RuleKind.CenteredClipping, Centered)
         .Rule(RuleKind.NormClipping, Clipped);
 
+    /// <summary>Returns the number of updates that the stated rule needs, if a round combines at most this many.</summary>
+    public static int CountUpdatesMin(ConfigSection stated, int updatesMax) => Section
+        .Read(new ConfigSection(stated.Value).Section("aggregation"), RunSettings.Defaults with { CohortSize = updatesMax })
+        .Rule?.UpdatesMin ?? 1;
+
     /// <summary>Raises the default quorum to the number of updates that the rule needs.</summary>
     public static RunOptions WithQuorum(RunOptions run, bool isSet) =>
         run.Rule is not { } rule || isSet ? run : run with { UploadsMin = Math.Max(run.UploadsMin, Math.Min(rule.UpdatesMin, run.QuorumMax)) };

@@ -354,5 +354,9 @@ internal static class VersionSettings
         .Section("fedasync", Fedasync, o => o is { Mixes: true } ? o : FedasyncDefaults, (o, v) => o is { Mixes: true } ? v : o).CountsWhen(o => o is { Mixes: true })
             .In(When("run.mode = fedasync", o => o.Run.Versions is { Mixes: true }));
 
+    /// <summary>Returns the stated mode's settings, or null for synchronous rounds.</summary>
+    public static VersionOptions? ReadStated(ConfigSection stated) =>
+        Mode.Read(new ConfigSection(stated.Value).Section("run"), null);
+
     private static SettingScope Staleness(StalenessFunction function) => When("staleness", o => o.Run.Versions?.Discount.Function, function);
 }

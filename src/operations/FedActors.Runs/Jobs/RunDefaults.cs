@@ -9,8 +9,7 @@ internal static class RunDefaults
 
     private static readonly string[] FixedPacing = ["run.task-sizing.enabled", "run.adaptive-deadline.enabled"];
     private static readonly string[] CohortSizes = ["run.cohort", "run.members-min", "run.uploads-min"];
-    private static readonly string[] FixedCohort =
-        ["run.cohort", "run.over-selection", "privacy", "aggregation.rule", "selection"];
+    private static readonly string[] FixedCohort = ["run.cohort", "run.over-selection", "privacy", "selection"];
 
     public static IEnumerable<string> KeepUnstated(ConfigSection stated, IEnumerable<string> defaults) =>
         defaults.Where(setting => !stated.HasValue(setting.Split('=')[0]));
@@ -96,23 +95,29 @@ internal static class RunDefaults
             settings.Add("aggregation.dropout-rate=0");
         }
 
-        settings.Add(SelectsAll(stated)
-            ? $"run.members-expected={stated.Int("run.members-min", sites)}" : $"run.members-min={sites}");
+        // The accounting of client-level privacy counts on all sites being there to be sampled.
+        bool isPrivate = stated.String("privacy.mechanism", "none") != "none";
+        settings.Add(isPrivate ? $"run.members-min={sites}" : $"run.members-expected={stated.Int("run.members-min", sites)}");
         if (HasRounds(stated) && !FixedPacing.Any(path => stated.Bool(path, false)))
         {
             settings.Add("run.deadline=auto");
         }
 
-        if (HasRounds(stated) && !FixedCohort.Any(stated.HasValue))
+        if (HasRounds(stated) && !NeedsFixedCohort(stated))
         {
             settings.AddRange(SelectAllSites(stated, sites, quorumMin));
         }
         else if (!CohortSizes.Any(stated.HasValue))
         {
-            // A user's selection decides how many of the sites a round asks.
-            bool selectsSites = stated.String("selection.name", "").StartsWith(OwnSelection.Prefix, StringComparison.Ordinal);
-            int quorum = selectsSites ? Math.Min(sites, quorumMin) : sites;
+            int quorum = isPrivate ? sites : ChooseQuorumOfCohort(stated, sites, quorumMin);
             settings.AddRange([$"run.cohort={sites}", $"run.uploads-min={quorum}"]);
+        }
+
+        if (VersionSettings.ReadStated(stated)?.BufferSize > sites)
+        {
+            // The usual buffer would never fill.
+            int quorum = Math.Max(stated.Int("run.uploads-min", 1), ChooseQuorumOfCohort(stated, sites, quorumMin));
+            settings.Add($"run.fedbuff.buffer={quorum}");
         }
 
         return settings;
@@ -121,7 +126,10 @@ internal static class RunDefaults
     private static bool HasRounds(ConfigSection stated) => stated.String("run.mode", "rounds") == "rounds";
 
     private static bool SelectsAll(ConfigSection stated) =>
-        HasRounds(stated) && (!FixedCohort.Any(stated.HasValue) || stated.String("run.cohort", "") == "all");
+        HasRounds(stated) && (!NeedsFixedCohort(stated) || stated.String("run.cohort", "") == "all");
+
+    private static bool NeedsFixedCohort(ConfigSection stated) =>
+        FixedCohort.Any(stated.HasValue) || stated.String("aggregation.rule", "mean") != "mean";
 
     /// <summary>A private run's split is part of its guarantee, so such a run does not count.</summary>
     private static bool TrainsOnTables(FederationOptions run)
@@ -144,20 +152,40 @@ internal static class RunDefaults
             return ["training.learning-rate=0.003"];
         }
 
-        return isGenerated ? ["training.epochs=5", "training.learning-rate=0.01"] : [];
+        // A strategy that sends one gradient takes no local steps.
+        string[] epochs = run.Run.Local.GradientOnly ? [] : ["training.epochs=5"];
+        return isGenerated ? [.. epochs, "training.learning-rate=0.01"] : [];
+    }
+
+    private static int CountFirstSites(ConfigSection stated, int sites) =>
+        stated.Int("run.members-min", stated.Int("run.members-expected", sites));
+
+    /// <summary>Returns the usual quorum: a majority that can do without one site.</summary>
+    private static int ChooseQuorum(ConfigSection stated, int sites, int quorumMin)
+    {
+        int majority = Math.Min(sites - 1, (sites / 2) + 1);
+        return Math.Min(sites, Math.Max(quorumMin, Math.Min(majority, CountFirstSites(stated, sites))));
+    }
+
+    /// <summary>Returns the usual quorum, raised to what the run's rule needs, and limited to the updates of a round.</summary>
+    private static int ChooseQuorumOfCohort(ConfigSection stated, int sites, int quorumMin)
+    {
+        int updatesMax = Math.Min(sites, VersionSettings.ReadStated(stated)?.BufferSize ?? sites);
+
+        // A user's selection decides how many of the sites a round asks.
+        bool selectsSites = stated.String("selection.name", "").StartsWith(OwnSelection.Prefix, StringComparison.Ordinal);
+        int usual = selectsSites ? quorumMin : ChooseQuorum(stated, sites, quorumMin);
+        return Math.Min(updatesMax, Math.Max(usual, RuleSettings.CountUpdatesMin(stated, updatesMax)));
     }
 
     private static IEnumerable<string> SelectAllSites(ConfigSection stated, int sites, int quorumMin)
     {
-        int majority = Math.Min(sites - 1, (sites / 2) + 1);
-        int first = stated.Int("run.members-min", stated.Int("run.members-expected", sites));
-        int quorum = Math.Max(quorumMin, Math.Min(majority, first));
         yield return "run.cohort=all";
-        yield return $"run.uploads-min={Math.Min(sites, quorum)}";
+        yield return $"run.uploads-min={ChooseQuorum(stated, sites, quorumMin)}";
 
         // A user who has asked for fewer sites does not want the run to wait for the others' turn.
         int members = stated.Int("run.members-min", 1);
-        if (first >= sites)
+        if (CountFirstSites(stated, sites) >= sites)
         {
             yield return $"run.shift-min={Math.Max(quorumMin, Math.Max(members, stated.Int("run.uploads-min", 1)))}";
         }

@@ -23,7 +23,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         List<string> changes = Scenario.SettingsOf(job.CollectOverrides());
         StrategyCatalogue? installed = job.Overrides.Installed;
         FederationOptions run = job.File is { } file
-            ? ReadFile(ConfigurationLoader.Load(file, changes), cluster.Messages, installed)
+            ? ComposeFromFile(ConfigurationLoader.Load(file, changes), installed)
             : AddDefaults([.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes], installed);
         if (job.File is null || job.IsMasked)
         {
@@ -46,6 +46,19 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         return root.IsStated("run.wait-max") ? run : run with { Run = run.Run.WithAutomaticWait() };
     }
 
+    private FederationOptions ComposeFromFile(ConfigSection root, StrategyCatalogue? installed)
+    {
+        FederationOptions run = ReadFile(root, cluster.Messages, installed);
+
+        // Without data.centres, a file does not say how many sites there are.
+        if (root.HasValue("data.centres"))
+        {
+            QuorumNotice.Describe(run, run.Data.Centres).ToList().ForEach(cluster.Messages.ReportStatus);
+        }
+
+        return run;
+    }
+
     private FederationOptions AddDefaults(IReadOnlyList<string> stated, StrategyCatalogue? installed)
     {
         var plan = new RemoteRun(stated, installed);
@@ -65,12 +78,13 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         if (!run.HasFixedSites)
         {
             // A study waits for offline sites, because only those that have consented could join it later.
-            if (run is TrainingOptions { Run.SelectsAll: true } && !plan.StatesSiteCount)
+            if (run is TrainingOptions { Run.MembersExpected: not null } && !plan.StatesSiteCount)
             {
                 run = run with { Run = run.Run with { MembersExpected = CountFirstSites(run.Run, listed) } };
             }
 
             cluster.Messages.ReportStatus(DescribeBeginning(run));
+            QuorumNotice.Describe(run, Math.Max(sites, run.Run.FirstMembers)).ToList().ForEach(cluster.Messages.ReportStatus);
         }
 
         if (plan.BringsCode && RunCode.NamedBy(run.Model) is { } code)

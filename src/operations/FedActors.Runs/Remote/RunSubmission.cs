@@ -49,7 +49,7 @@ internal static class RunSubmission
                     case EarlierSeedRefusal.UnknownSetting { Path: "run.members-expected" }
                         when run.Run.MembersExpected is not null:
                         messages.Warn($"the seed node runs an earlier release, so the run needs {run.Run.FirstMembers} sites "
-                            + $"{(run is TrainingOptions ? "to begin" : "in every round")}.");
+                            + $"{(run is TrainingOptions { Run.SelectsAll: true } ? "to begin" : "in every round")}.");
                         return Send(
                             RequireSites(run), messages, send, withoutCode is null ? null : () => RequireSites(withoutCode()));
                     case EarlierSeedRefusal.UnknownSetting { Path: var path } when Contains(settings, path):
