@@ -57,7 +57,7 @@ public sealed partial class ExitTests
         [typeof(JudgedModel)] =
             "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasGroups HasMetrics IsReversed Magnitudes Outputs",
         [typeof(FedActors.Federation.Tasks.ColumnMagnitude)] = "Column IsLabel Magnitude",
-        [typeof(SiteDecision)] = "Cause Decision Flaw HasOwnData Run Threshold",
+        [typeof(SiteDecision)] = "Cause Decision Failure Flaw HasOwnData Run Threshold",
     };
 
     [Fact]

@@ -187,9 +187,18 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         }
         catch (Exception error) when (error is not (OutOfMemoryException or OperationCanceledException))
         {
+            string name = $"analysis \"{plan.Analyses[analysis].Name}\"";
+            if (error is DisclosureException or AnalysisException)
+            {
+                throw new QueryRefusedException($"{name}: {error.Message}");
+            }
+
+            // An analysis needs this site, and may be a user's own method. Its author is told at once which one has failed.
             throw new QueryRefusedException(
-                $"analysis \"{plan.Analyses[analysis].Name}\": " + (error is DisclosureException or AnalysisException
-                ? error.Message : $"the method \"{plan.Analyses[analysis].Kind}\" failed at the site: {site.Explain(error)}"));
+                $"{name}: the method \"{plan.Analyses[analysis].Kind}\" failed at the site: {site.Explain(error)}")
+            {
+                Failure = NodeFailures.FindShortage(error) ?? (plan.TrainsModel ? NodeFailure.Other : null),
+            };
         }
     }
 

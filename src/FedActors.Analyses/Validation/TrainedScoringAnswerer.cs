@@ -28,7 +28,8 @@ internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, Si
                     JsonSerializer.Deserialize(query.Span, TrainedScoringJson.Default.TrainedScoringQuery)!, cancellation);
             }
         }
-        catch (Exception error) when (error is not (QueryRefusedException or OperationCanceledException or OutOfMemoryException))
+        catch (Exception error)
+            when (error is not (QueryRefusedException or OperationCanceledException) && NodeFailures.FindShortage(error) is null)
         {
             throw new QueryRefusedException(error is DisclosureException ? error.Message
                 : "the query does not match the site's model");

@@ -144,7 +144,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
 
         if (run.BeganWithout is [_, ..] missing)
         {
-            yield return $"began without {string.Join(", ", missing)}, after waiting for run.wait-max";
+            yield return $"began without {string.Join(", ", missing)}";
         }
 
         if (run.Phase != RunPhase.Ended && ConsentNotice.DescribeCore(run) is { } core)

@@ -3,6 +3,7 @@ namespace FedActors.Core.Findings;
 // Findings on which sites and classes a model and its score cover.
 [JsonDerivedType(typeof(SitesDeparted), "sites-departed")]
 [JsonDerivedType(typeof(BeganWithout), "began-without")]
+[JsonDerivedType(typeof(NodeFailed), "node-failed")]
 [JsonDerivedType(typeof(ModelPredatesJoin), "model-predates-join")]
 [JsonDerivedType(typeof(ScoreIncomplete), "score-incomplete")]
 [JsonDerivedType(typeof(SitesLost), "sites-lost")]
@@ -58,13 +59,21 @@ internal partial record Finding
             + "To include all sites, repeat the run while they are connected.";
     }
 
-    /// <summary>The first wait has expired, and the run has begun with its quorum.</summary>
+    /// <summary>The run has begun with its quorum, after its first wait or because the other sites' nodes had failed.</summary>
     /// <param name="Sites">The missing sites, as far as their names are known.</param>
     public sealed record BeganWithout(IReadOnlyList<string> Sites) : Finding
     {
         public override string Describe() =>
             $"the run began without {(Sites is [] ? "some of the expected sites" : string.Join(", ", Sites))}, because "
-            + "run.wait-max had passed. The model may suit a missing site less. To insist on all sites, set run.members-min.";
+            + "a run waits no longer than run.wait-max, and not for a node that has failed. The model may suit a missing site "
+            + "less. To insist on all sites, set run.members-min.";
+    }
+
+    /// <summary>A site's node has left the run once or more, because it was unable to do its work.</summary>
+    public sealed record NodeFailed(string Site, NodeFailure Cause) : Finding
+    {
+        public override string Describe() =>
+            $"the run missed {Site} for some or all of its time, because {Cause.Describe()}. That node's log has the details.";
     }
 
     /// <summary>No model beat the best one after a site had joined or returned.</summary>

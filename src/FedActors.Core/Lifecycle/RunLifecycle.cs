@@ -107,6 +107,7 @@ internal sealed class RunLifecycle
                 _sites.Need = IsInStep || verdict.Decision != Acceptance.Accepted ? _sites.Need : null;
                 _sites.Hear(verdict);
                 NoteExclusion(verdict);
+                NoteFailure(verdict);
                 break;
             case LifecycleInput.Redescribed:
                 _sites.ForgetVerdicts();
@@ -169,6 +170,10 @@ internal sealed class RunLifecycle
         {
             _end = !IsOpen || _sites.HaveAnswered || clock.HasPassed(lostAt, AnswersMax) ? loss : null;
         }
+        else if (!HasRounds && _sites.LacksOnlyFailedSites && _sites.PlanShortStart() is { } start)
+        {
+            BeginShort(clock, start);
+        }
         else if (Record.State is LifecycleState.Waiting wait && (Wait is not null || wait.For == WaitReason.PrivacyBudget)
             && _allowance.Left is { } left && clock.HasPassed(stalledAt, left) && !IsRecovering(clock))
         {
@@ -212,6 +217,11 @@ internal sealed class RunLifecycle
             return;
         }
 
+        BeginShort(clock, start);
+    }
+
+    private void BeginShort(LifecycleClock clock, ShortStart start)
+    {
         Record = Record with { ShortStart = start, State = new LifecycleState.Queued(), Since = clock.Now, WaitEnds = null };
         (_sites.Quorum, _stalledAt, _enoughAt) = (start.Sites, clock.Now, null);
         _allowance.Renew();
@@ -251,6 +261,16 @@ internal sealed class RunLifecycle
         {
             IEnumerable<string> excluded = was ? Record.Excluded.Except([verdict.Site]) : Record.Excluded.Append(verdict.Site);
             Record = Record with { Excluded = [.. excluded] };
+        }
+    }
+
+    private void NoteFailure(SiteVerdict verdict)
+    {
+        Dictionary<string, NodeFailure> failures = new(Record.Failures ?? new Dictionary<string, NodeFailure>());
+        if (verdict.Failure is { } failure && !failures.Contains(new(verdict.Site, failure)))
+        {
+            failures[verdict.Site] = failure;
+            Record = Record with { Failures = failures };
         }
     }
 

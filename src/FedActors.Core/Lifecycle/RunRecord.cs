@@ -35,6 +35,10 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     /// <summary>The sites that have declined the run or not approved it yet. They get neither its model nor its schema.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
 
+    /// <summary>The latest failure of each site's node, even if it has recovered since; null until a node has failed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, NodeFailure>? Failures { get; init; }
+
     /// <summary>The sites that have accepted the run and not withdrawn; null until one has, and without a project.</summary>
     public IReadOnlyList<string>? Accepted { get; init; }
 

@@ -37,6 +37,9 @@ internal sealed class RunSites(RunPlan plan)
     public bool HaveAnswered => Eligible.Where(Roster.Connected.Contains)
         .All(site => VerdictOf(site) is { Decision: not Acceptance.Considering } || Ready.Contains(site));
 
+    /// <summary>Whether the run would have its number of sites, if the nodes that have failed were working.</summary>
+    public bool LacksOnlyFailedSites => Available < Quorum && Available + Eligible.Count(HasFailed) >= Quorum;
+
     private IReadOnlyList<string> Ready => Need?.Ready ?? [];
 
     private IReadOnlyList<string> Required => Need is { Required: [_, ..] cohort } ? cohort : plan.Sites;
@@ -107,6 +110,11 @@ internal sealed class RunSites(RunPlan plan)
     /// <param name="isUntried">Whether the run has no rounds, and the sites have had time to connect.</param>
     public LifecycleState.Ended? Loss(bool expectsNewcomers, bool isUntried)
     {
+        if (FindCommonFailure(expectsNewcomers) is { } failure)
+        {
+            return failure;
+        }
+
         SiteVerdict[] lost = [.. Eligible.Where(IsLost).Order(StringComparer.Ordinal).Select(site => VerdictOf(site)!)];
         int left = Eligible.Count() - lost.Length;
 #if FEDACTORS_PLANTED_BUG
@@ -130,6 +138,25 @@ internal sealed class RunSites(RunPlan plan)
             SitesLeft = isMistyped ? 0 : left,
         };
     }
+
+    /// <summary>If all nodes fail for one cause, the run is too large or faulty, and waiting would not help.</summary>
+    private LifecycleState.Ended? FindCommonFailure(bool expectsNewcomers)
+    {
+        SiteVerdict?[] left = [.. Eligible.Where(site => !IsLost(site)).Order(StringComparer.Ordinal).Select(VerdictOf)];
+        if (left is not [{ Failure: { } cause }, ..] || left.Any(site => site?.Failure != cause)
+            || (expectsNewcomers && left.Length < Min))
+        {
+            return null;
+        }
+
+        return new LifecycleState.Ended(RunOutcome.Failed, RunEndReason.Failed)
+        {
+            Lost = [.. left.OfType<SiteVerdict>().Take(NamedMax)],
+            SitesLeft = 0,
+        };
+    }
+
+    private bool HasFailed(string site) => VerdictOf(site) is { Failure: not null };
 
     private SiteVerdict? VerdictOf(string site) => Roster.Revoked.Contains(site)
         ? new SiteVerdict(site, Acceptance.Declined, DeclineCause.Revoked)

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Lifecycle;
 
-/// <summary>The beginning of a run whose wait for <c>run.members-expected</c> has expired.</summary>
+/// <summary>The beginning of a run whose wait for <c>run.members-expected</c> has expired or is in vain.</summary>
 /// <param name="Sites">The number of sites with which it begins. No other site is owed a turn.</param>
 /// <param name="Missing">The sites that it has waited for, as far as their names are known.</param>
 internal sealed record ShortStart(int Sites, IReadOnlyList<string> Missing)

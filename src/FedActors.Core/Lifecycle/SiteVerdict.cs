@@ -5,6 +5,9 @@ namespace FedActors.Core.Lifecycle;
 /// <param name="Text">The site's explanation. It is shown to people and never interpreted.</param>
 internal sealed record SiteVerdict(string Site, Acceptance Decision, DeclineCause? Cause = null, string? Text = null)
 {
+    /// <summary>Why the site's node is unable to do the run's work; null if it has not failed.</summary>
+    public NodeFailure? Failure { get; init; }
+
     /// <summary>Whether the site is not taking part at present.</summary>
     [JsonIgnore]
     public bool Objects => Decision is Acceptance.Waiting or Acceptance.Declined;

@@ -35,5 +35,8 @@ public abstract record TrainingOutcome
     {
         /// <summary>Whether training produced values that are not finite.</summary>
         internal bool HasDiverged { get; init; }
+
+        /// <inheritdoc cref="LocalUpdate.None.Failure"/>
+        internal NodeFailure? Failure { get; init; }
     }
 }

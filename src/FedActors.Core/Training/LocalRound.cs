@@ -37,7 +37,7 @@ internal static class LocalRound
             cancellation).Run(strategy);
         if (outcome is TrainingOutcome.Failed failed)
         {
-            return new LocalUpdate.None(failed.Reason);
+            return new LocalUpdate.None(failed.Reason) { Failure = failed.Failure };
         }
 
         var trained = (TrainingOutcome.Trained)outcome;

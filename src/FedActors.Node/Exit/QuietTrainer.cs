@@ -17,24 +17,28 @@ internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReas
         try
         {
             TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
-            return outcome is TrainingOutcome.Failed failed && !tellsReasons
-                ? Withhold(task, failed.Reason, failed.HasDiverged) : outcome;
+            return outcome is TrainingOutcome.Failed failed && !tellsReasons ? Withhold(task, failed) : outcome;
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
-            return Withhold(task, $"training in round {task.Round} broke: {error}");
+            return Withhold(task, new($"training in round {task.Round} broke: {error}")
+            {
+                Failure = NodeFailures.FindShortage(error) ?? NodeFailure.Trainer,
+            });
         }
     }
 
-    private TrainingOutcome.Failed Withhold(TrainingTask task, string reason, bool hasDiverged = false)
+    private TrainingOutcome.Failed Withhold(TrainingTask task, TrainingOutcome.Failed failed)
     {
-        log.Event(LogLevel.Warning, "trainer-trouble", reason, ("reason", reason));
+        log.Event(LogLevel.Warning, "trainer-trouble", failed.Reason, ("reason", failed.Reason));
 
         // Divergence is reported explicitly, because only the run's operator can fix it.
         string what = $"Training of {task.Client} in round {task.Round}";
-        return new TrainingOutcome.Failed(hasDiverged
+        string cause = failed.Failure is { } failure ? $": {failure.Describe()}" : "";
+        string told = failed.HasDiverged
             ? $"{what} diverged. Lower the learning rate (currently {task.Local.LearningRate}); the node's own log has the "
                 + "details."
-            : $"{what} failed; the node's own log has the reason.");
+            : $"{what} failed{cause}; the node's own log has the reason.";
+        return new TrainingOutcome.Failed(told) { Failure = failed.Failure };
     }
 }

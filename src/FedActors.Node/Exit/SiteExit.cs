@@ -43,6 +43,9 @@ internal sealed class SiteExit(
     /// <summary>The run's first <c>RunBrief</c>, if it came with the list of runs.</summary>
     public JsonElement? FirstStep { get; private init; }
 
+    /// <summary>Raised if the site's log cannot be written, so that no data may be sent.</summary>
+    public event Action<Exception>? WriteFailed;
+
     public bool IsConcurrent => lane.Length > 0;
 
     /// <summary>
@@ -110,6 +113,7 @@ internal sealed class SiteExit(
         var told = new SiteDecision
         {
             Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw, Cause = decision.Cause,
+            Failure = decision.Failure,
         };
         if (part is not null && told.Flaw is not null && _told != (part.Run, told))
         {
@@ -302,6 +306,7 @@ internal sealed class SiteExit(
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             Warn("site-log", $"this site sends no data, because its site log cannot be written: {error.Message}");
+            WriteFailed?.Invoke(error);
             return false;
         }
     }

@@ -56,7 +56,10 @@ internal sealed class UntrustedTrainer(NodeTask inner, MetricNames names, Action
 
         string kind = failed.HasDiverged ? $"diverged. Lower the learning rate (currently {task.Local.LearningRate})"
             : $"failed: {cause?.Kind.Describe() ?? "the code's answer does not fit the task"}";
-        return new TrainingOutcome.Failed($"Training of {task.Client} in round {task.Round} {kind}. {Release}.");
+        return new TrainingOutcome.Failed($"Training of {task.Client} in round {task.Round} {kind}. {Release}.")
+        {
+            Failure = failed.Failure,
+        };
     }
 
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => Filter(inner.Evaluator!.Evaluate(model));

@@ -232,7 +232,12 @@ internal static class NodeProgram
         }
 
         DataOptions data = options.Federation.Data;
-        if (options.HasDefaultDataSet && !hasTrainer && RunData.FollowsSchema(options))
+        if (!options.HasDefaultDataSet || hasTrainer || !RunData.FollowsSchema(options))
+        {
+            return;
+        }
+
+        try
         {
             _ = data.Source switch
             {
@@ -240,6 +245,12 @@ internal static class NodeProgram
                 DataSource.Pictures => (object)RunData.Open(options, DataRequest.None, label: null, hasTrainer: false),
                 _ => null,
             };
+        }
+        catch (Exception error) when (NodeFailures.FindShortage(error) is { } shortage)
+        {
+            // Only a node that is running can tell the operator why its site is missing.
+            log.Event(LogLevel.Warning, "data",
+                $"this site's data could not be read: {shortage.Describe()}. The node will try again when a run begins");
         }
     }
 

@@ -23,6 +23,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly NodeLines _lines;
     private readonly IFollowingFit? _fit;
     private readonly ExitSession _link;
+    private readonly FailureWatch _failures;
     private readonly SiteReceipts? _receipts;
     private readonly RunInbox<ClientInput> _client;
     private readonly WorkPool _work = new(1);
@@ -70,6 +71,7 @@ internal sealed class NodeHost : IAsyncDisposable
         _finished = task is null || run.IsOfFolds ? null : NodeClient.FinishedUpdates(node, task);
         _receipts = node.Site.Ledgers.Receipts(node.Options);
 
+        _failures = new FailureWatch(answersQueries: run.Queries is not null, DeclineAfterFailure);
         ClientMachine machine = NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved, gate.Part);
         _link.FollowUps = machine.Sum is not QueryClient sums ? null : new(
             run.Queries!.Value.Answerer, sums, _link,
@@ -79,7 +81,7 @@ internal sealed class NodeHost : IAsyncDisposable
         var executor = new ClientExecutor(
             machine, isLinkEmulated ? new EmulatedLink(_link, node.Options.Emulate, TimeProvider.System) : _link,
             _training?.Service ?? _answering!,
-            OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
+            OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take) { Watch = _failures.Observe };
         _client = node.Tree.StartClient(gate.Part?.Run ?? run.Name, executor, new ActorLimits(_work, MailboxMax, OnBroken));
         _client.Tell(new ClientInput.Start(LoadFinished()));
     }
@@ -102,7 +104,8 @@ internal sealed class NodeHost : IAsyncDisposable
 
         NodeHost host = Start(node, task, gate, run);
         Task ended = host._stepEnded.Task;
-        Task[] ends = [node.Stop.Requested, ended, gate.Closed, run.Over ?? ended, host._fit?.Wanted ?? ended];
+        Task[] ends =
+            [node.Stop.Requested, ended, gate.Closed, run.Over ?? ended, host._fit?.Wanted ?? ended, host._failures.Failed];
         int first;
         while ((first = Task.WaitAny(ends, CheckAgain)) < 0)
         {
@@ -119,6 +122,7 @@ internal sealed class NodeHost : IAsyncDisposable
             return (node.Stop.Wait().Exit, null);
         }
 
+        host._failures.Conclude();
         if (host._fit is { Wanted.IsCompleted: true } fit)
         {
             FederationOptions own = node.Options.Federation;
@@ -137,6 +141,8 @@ internal sealed class NodeHost : IAsyncDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        _node.Exit.WriteFailed -= _failures.ObserveWriteFailure;
+        _node.Site.Ledgers.WriteFailed -= _failures.ObserveWriteFailure;
         _review?.Dispose();
         await _client.StopAsync(EndMax);
         WriteReceipts();
@@ -179,6 +185,8 @@ internal sealed class NodeHost : IAsyncDisposable
             host._lines.LogStart(node.Kit.Identity, task!, node.Options.Seeds);
         }
 
+        node.Exit.WriteFailed += host._failures.ObserveWriteFailure;
+        node.Site.Ledgers.WriteFailed += host._failures.ObserveWriteFailure;
         host._link.Start(host._client);
         return host;
     }
@@ -304,9 +312,16 @@ internal sealed class NodeHost : IAsyncDisposable
         _stepEnded.TrySetResult();
     }
 
-    private Task EndReviewAsync() => _ending = ReviewLastModelAsync();
+    /// <summary>An earlier refusal keeps its reason.</summary>
+    private void DeclineAfterFailure(RunRefusal refusal)
+    {
+        if (_gate.Part is { IsAccepted: true })
+        {
+            Decline(refusal);
+        }
+    }
 
-    private async Task ReviewLastModelAsync()
+    private async Task EndReviewAsync()
     {
         _hasRunEnded = true;
         _run.Ending?.Invoke();
@@ -397,7 +412,7 @@ internal sealed class NodeHost : IAsyncDisposable
             return;
         }
 
-        Decline(RunRefusal.Fault(cause.Message));
+        Decline(RunRefusal.Fault(cause, cause.Message));
     }
 
     private FinishedUpdate? LoadFinished()

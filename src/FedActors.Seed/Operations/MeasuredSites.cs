@@ -25,7 +25,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
         {
             SteerCommand = command, Excluded = excluded, IsStudy = OptionsOf(run) is StudyOptions,
-            FindWork = site => attendance?.MeasureWork(site),
+            FindWork = site => attendance?.MeasureWork(site), Failures = record?.Failures,
         };
 
         // A newcomer that the run has refused is not absent, and has a finding of its own.

@@ -118,11 +118,14 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         return status is { Phase: not RunPhase.Ended } ? status.Phase : RunPhase.Waiting;
     }
 
-    /// <summary>Returns the findings on sites that never came, or that the run could not take in.</summary>
+    /// <summary>Returns the findings on sites that never came or have failed, or that the run could not take in.</summary>
     public IEnumerable<Finding> ListAbsences(string run)
     {
-        IEnumerable<Finding> refused = ListRefusals(run);
-        return RecordOf(run)?.ShortStart is { } start ? refused.Prepend(new Finding.BeganWithout(start.Missing)) : refused;
+        RunRecord? record = RecordOf(run);
+        IEnumerable<Finding> failed = record?.Failures?.OrderBy(site => site.Key, StringComparer.Ordinal)
+            .Select(site => new Finding.NodeFailed(site.Key, site.Value)) ?? [];
+        IEnumerable<Finding> others = failed.Concat(ListRefusals(run));
+        return record?.ShortStart is { } start ? others.Prepend(new Finding.BeganWithout(start.Missing)) : others;
     }
 
     /// <summary>Returns the findings on newcomers whose tables or words the run has refused.</summary>

@@ -25,8 +25,10 @@ internal sealed class ParticipationLog(RunScope run)
         LeftOut(fleet, isResumable ? new NextStep.Steer().Render(run.Name) : null).Take(WarnedMax).ToList().ForEach(Warn);
 
     private IEnumerable<SiteShare> LeftOut(FleetEstimate fleet, string? command) => ParticipationReport.Findings(
-        new ParticipationReport(fleet, run.Progress.Run, NameOf) { SteerCommand = command, Excluded = run.Record.Excluded }
-            .Shares([]))
+        new ParticipationReport(fleet, run.Progress.Run, NameOf)
+        {
+            SteerCommand = command, Excluded = run.Record.Excluded, Failures = run.Record.Failures,
+        }.Shares([]))
         .Where(site => site.IsLeftOut);
 
     private string NameOf(int site) => _registered.GetValueOrDefault(site) ?? run.Lane.NameOf(new ClientId(site));

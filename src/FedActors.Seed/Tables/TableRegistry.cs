@@ -276,7 +276,10 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             DeclineCause? cause = decision == Acceptance.Declined
                 ? position.Cause ?? LegacyDecisions.CauseOf(position.Flaw ?? "") : null;
             decisions.Hear(new SiteVerdict(
-                node.Name, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, cause, position.Flaw));
+                node.Name, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, cause, position.Flaw)
+            {
+                Failure = cause == DeclineCause.Unavailable && present is not { Stage: RunStage.Ended } ? position.Failure : null,
+            });
             if (decision is Acceptance.Waiting or Acceptance.Declined)
             {
                 // The site's earlier description no longer applies.

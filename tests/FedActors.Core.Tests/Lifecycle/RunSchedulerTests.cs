@@ -66,6 +66,38 @@ public sealed class RunSchedulerTests
         Assert.Equal(begins ? ["c"] : null, Stored("run").ShortStart?.Missing);
     }
 
+    [Theory]
+    [InlineData("a", true)]
+    [InlineData("c", false)]
+    public void A_run_begins_at_once_without_a_failed_node_unless_its_site_is_in_the_core(string core, bool begins)
+    {
+        Submit("run", Training with { SitesMin = 3, FewestSites = 2, WaitMax = TimeSpan.FromSeconds(60) });
+        Take(new LifecycleInput.Stalled("run", new SiteNeed(["a", "b"]) { Core = [core] }));
+        Assert.Null(Stored("run").ShortStart);
+
+        Fail("c", NodeFailure.Memory);
+
+        Assert.Equal(begins ? ["c"] : null, Stored("run").ShortStart?.Missing);
+        Assert.Equal((null, NodeFailure.Memory), (Stored("run").End, Stored("run").Failures!["c"]));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_run_ends_at_once_only_if_all_of_its_sites_fail_alike(bool isAlike)
+    {
+        Submit("run", Training with { SitesMin = 2 });
+        Take(new LifecycleInput.Progressed("run"));
+        Take(new LifecycleInput.Stalled("run", new SiteNeed([])));
+        Fail("a", NodeFailure.Disk);
+        Fail("b", NodeFailure.Disk);
+        Assert.False(IsInterrupted);
+
+        Fail("c", isAlike ? NodeFailure.Disk : NodeFailure.Memory);
+
+        Assert.Equal(isAlike, IsInterrupted);
+    }
+
     [Fact]
     public void A_run_with_a_quorum_waits_only_for_its_core()
     {
@@ -285,6 +317,9 @@ public sealed class RunSchedulerTests
 
     private void Decide(string run, string site, Acceptance decision, DeclineCause? cause = null) =>
         Take(new LifecycleInput.SiteDecided(run, new SiteVerdict(site, decision, cause)));
+
+    private void Fail(string site, NodeFailure failure) => Take(new LifecycleInput.SiteDecided(
+        "run", new SiteVerdict(site, Acceptance.Declined, DeclineCause.Unavailable) { Failure = failure }));
 
     private void Submit(string run, RunPlan plan)
     {

@@ -10,7 +10,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     // A study's site is named if it takes this many times as long as the usual one, and has cost the run this long.
     private const double LagMin = 3, LostSecondsMin = 5;
 
-    private enum Cause { Computing, Link, Outage, Absence, Refusal, Objection }
+    private enum Cause { Computing, Link, Outage, Absence, Refusal, Objection, Failure }
 
     /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
     public string? SteerCommand { get; init; }
@@ -23,6 +23,9 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
     /// <summary>The names of the sites that have declined the run or have not approved it.</summary>
     public IReadOnlyList<string> Excluded { get; init; } = [];
+
+    /// <inheritdoc cref="RunRecord.Failures"/>
+    public IReadOnlyDictionary<string, NodeFailure>? Failures { get; init; }
 
     /// <summary>Returns the lines for the sites with most data that are left out, do little of their work or are slow.</summary>
     public static IEnumerable<string> Lines(IReadOnlyList<SiteShare>? shares)
@@ -163,13 +166,19 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             : Excluded.Contains(share.Name) ? Cause.Objection
             : site is { Counted: 0, Refused: > 0 } ? Cause.Refusal
             : 2 * site.Unreachable > site.Absent ? Cause.Outage : Cause.Absence;
+        NodeFailure failure = default;
+        if (cause is not (Cause.Computing or Cause.Link) && Failures?.TryGetValue(share.Name, out failure) == true)
+        {
+            cause = Cause.Failure;
+        }
+
         string data = share.DataShare is { } held ? $"has {Figures.Percent(held)} of the data and " : "";
         string unit = missed + site.Counted > fleet.Rounds ? "attempt" : "round";
         string what = share.IsLeftOut ? $"it missed {missed} of {Figures.Count(missed + site.Counted, unit)}"
             : $"its tasks were shortened to {Figures.Percent(share.TaskShare)}";
         return share with
         {
-            Cause = (cause switch { Cause.Outage => Cause.Link, Cause.Objection => Cause.Refusal, _ => cause })
+            Cause = (cause switch { Cause.Outage => Cause.Link, Cause.Objection or Cause.Failure => Cause.Refusal, _ => cause })
                 .ToString().ToLowerInvariant(),
             Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because " + cause switch
             {
@@ -177,6 +186,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
                 Cause.Link => "its link is too slow",
                 Cause.Outage => "its link was silent or interrupted",
                 Cause.Absence => "it was absent",
+                Cause.Failure => failure.Describe(),
                 Cause.Objection => "it has declined the run or has not approved it",
                 _ => "it declined its tasks or sent invalid updates",
             },
@@ -191,7 +201,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         Cause.Absence => "Start its node, and check that it accepts the run.",
         Cause.Outage => isBack ? "Its node kept running, so check the site's network."
             : "Check the site's network, and that its machine is running.",
-        Cause.Objection => "Ask the site's steward; the node's log has the details.",
+        Cause.Objection or Cause.Failure => "Ask the site's steward; the node's log has the details.",
         Cause.Refusal => "The log has the reason for each refusal.",
         _ when run.Versions is not null => "To count it more often, use run.mode = rounds with run.deadline = auto.",
         _ when !share.IsLeftOut => $"To give it more time, raise {(run.IsAutoPaced ? "run.deadline-min" : "run.deadline")}.",

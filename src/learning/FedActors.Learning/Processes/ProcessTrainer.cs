@@ -45,7 +45,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         catch (TrainerException error)
         {
             cancellation.ThrowIfCancellationRequested();
-            return new TrainingOutcome.Failed(processes.Tell(what, error));
+            return new TrainingOutcome.Failed(processes.Tell(what, error)) { Failure = error.Classify() };
         }
     }
 

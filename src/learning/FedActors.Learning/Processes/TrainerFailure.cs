@@ -13,6 +13,13 @@ internal sealed record Termination(TrainerFailure Kind, string Reason)
 
 internal static class TrainerFailures
 {
+    public static NodeFailure Classify(this TrainerException error) => error.Kind switch
+    {
+        TrainerFailure.Memory => NodeFailure.Memory,
+        TrainerFailure.Disk => NodeFailure.Disk,
+        _ => NodeFailures.FindShortage(error.Cause) ?? NodeFailure.Trainer,
+    };
+
     public static string Describe(this TrainerFailure kind) => kind switch
     {
         TrainerFailure.Crash => "the code's process crashed or was killed",

@@ -37,9 +37,10 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
         {
             return Decline(options, Refuse(DeclineCause.Misfit, error.Message));
         }
-        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException
+            || NodeFailures.FindShortage(error) is not null)
         {
-            return Decline(options, RunRefusal.Fault(error.Message.TrimEnd('.')));
+            return Decline(options, RunRefusal.Fault(error, error.Message.TrimEnd('.')));
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string
     /// <summary>The failure to read the data, if that is the reason. It stays at the site.</summary>
     public Exception? Error { get; init; }
 
+    /// <inheritdoc cref="SiteVerdict.Failure"/>
+    public NodeFailure? Failure { get; init; }
+
     public static RunRefusal Busy(int runsMax)
     {
         string full = $"has reached its limit of {Figures.Count(runsMax, "run")} at once (node.runs-max), and will join when one "
@@ -33,11 +36,24 @@ internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string
     public static RunRefusal Fault(string text) =>
         new(DeclineCause.Unavailable, "its node could not take part in this run; the site's log has the reason", text);
 
+    /// <inheritdoc cref="Fault(string)"/>
+    public static RunRefusal Fault(Exception error, string text) =>
+        NodeFailures.FindShortage(error) is { } shortage ? OfFailure(shortage) : Fault(text);
+
+    /// <summary>The node is unable to do the run's work. The site is absent until it tries again.</summary>
+    public static RunRefusal OfFailure(NodeFailure failure) =>
+        new(DeclineCause.Unavailable, failure.Describe(), $"this site has failed: {failure.Describe()}") { Failure = failure };
+
     /// <summary>
     /// Classifies a failure to read the data. A site that withholds its column names never reports a missing one.
     /// </summary>
     public static RunRefusal OfData(Exception error, DataSetRules rules)
     {
+        if (NodeFailures.FindShortage(error) is { } shortage)
+        {
+            return OfFailure(shortage) with { Error = error };
+        }
+
         bool namesColumns = rules.Metrics.Allows(SiteMetrics.Columns);
         DeclineCause cause = (error as DataRequestException)?.Problem switch
         {

@@ -114,7 +114,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             data = Read(options, description, out ofRows);
             return Decide(run, description, options, data, ofRows);
         }
-        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException
+            || NodeFailures.FindShortage(error) is not null)
         {
             data?.Dispose();
             return new(run, description, options) { Refusal = RunRefusal.OfData(error, options.Rules) };

@@ -9,12 +9,18 @@ internal sealed class SiteLedgers(ILogger log)
     private readonly Dictionary<(Type Kind, string State), object> _opened = [];
     private readonly Lock _charging = new();
 
+    /// <summary>Raised on the writer's thread, before it refuses the task that it could not record.</summary>
+    public event Action<Exception>? WriteFailed;
+
+    public void ReportWriteFailure(Exception error) => WriteFailed?.Invoke(error);
+
     /// <summary>
     /// Returns the site's persistent record of rounds per day, unmasked sums and client-level privacy spending.
     /// </summary>
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public SiteMemory Memory(NodeOptions options) => Open(options, () => FileSiteMemory.Open(
-        options.State, Today, trouble => log.Event(LogLevel.Warning, "memory", trouble), options.Rules.Policy));
+        options.State, Today, trouble => log.Event(LogLevel.Warning, "memory", trouble), options.Rules.Policy,
+        ReportWriteFailure));
 
     /// <exception cref="MalformedInputException">The ledger file is damaged.</exception>
     public ExampleLedger Examples(NodeOptions options) =>

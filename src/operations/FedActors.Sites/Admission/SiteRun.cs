@@ -126,7 +126,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Returns the site's decision in the form that is sent to the seed node.</summary>
     public SiteDecision Decision() => (Refusal, Approval is null ? Verdict.Approved : Approval()) switch
     {
-        ({ } refusal, _) => Declined(refusal.Cause, refusal.ForOperator),
+        ({ } refusal, _) => Declined(refusal.Cause, refusal.ForOperator) with { Failure = refusal.Failure },
         _ when Project?.Objection() is { } objection => objection,
         (_, null) when !IsManual =>
             new() { Decision = Acceptance.Waiting, Flaw = "the run's code requires approval at the site" },

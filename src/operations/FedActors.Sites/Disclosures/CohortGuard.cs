@@ -163,6 +163,7 @@ internal sealed class CohortGuard(
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             log.Event(LogLevel.Warning, "memory", $"the sites of a sum could not be recorded: {error.Message}");
+            part.Ledgers?.ReportWriteFailure(error);
             return "the site cannot record the sites of the sum";
         }
 

@@ -98,9 +98,10 @@ internal static class LocalSchema
         var ofScript = error.Data[typeof(TrainerProcesses)] as TrainerException;
         bool isOfScript = part.HasOwnData || (part.Options.Federation.Model.IsOfSiteCode && ofScript is not null);
         if (error is not MalformedInputException || error.Data.Contains(typeof(SiteLedgers))
+            || NodeFailures.FindShortage(error) is not null
             || (!isOfScript && part.Data is not { IsDescribed: true } && error is not DataRequestException))
         {
-            return RunRefusal.Fault(own);
+            return RunRefusal.Fault(error, own);
         }
 
         // An adapter answers at startup only to refuse a run that lacks a protection.

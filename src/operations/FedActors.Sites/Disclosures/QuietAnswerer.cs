@@ -22,7 +22,10 @@ internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQue
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
-            throw new QueryRefusedException($"the query failed at the site: {Withhold(error, log)}");
+            throw new QueryRefusedException($"the query failed at the site: {Withhold(error, log)}")
+            {
+                Failure = NodeFailures.FindShortage(error) ?? NodeFailure.Other,
+            };
         }
     }
 

@@ -12,7 +12,10 @@ internal static class FileSiteMemory
     private const string SpentName = "client-ledger.json";
 
     /// <param name="policy">The site's policy, whose <c>total-epsilon-max</c> limits the spending of all runs together.</param>
-    public static SiteMemory Open(string directory, Func<DateOnly> today, Action<string> report, SitePolicy? policy = null)
+    /// <param name="writeFailed">Called with each error that <paramref name="report"/> describes.</param>
+    public static SiteMemory Open(
+        string directory, Func<DateOnly> today, Action<string> report, SitePolicy? policy = null,
+        Action<Exception>? writeFailed = null)
     {
         Directory.CreateDirectory(directory);
         string path = Path.Combine(directory, FileName), copy = Path.Combine(directory, SpentName);
@@ -20,12 +23,12 @@ internal static class FileSiteMemory
         SpentPrivacy copied = default;
         bool SaveBoth(SiteState next)
         {
-            if (next.Spent != copied && Save(copy, SiteState.Empty with { Spent = next.Spent }, report))
+            if (next.Spent != copied && Save(copy, SiteState.Empty with { Spent = next.Spent }, report, writeFailed))
             {
                 copied = next.Spent;
             }
 
-            return Save(path, next, report) && copied == next.Spent;
+            return Save(path, next, report, writeFailed) && copied == next.Spent;
         }
 
         return new SiteMemory(today, state, SaveBoth)
@@ -60,7 +63,7 @@ internal static class FileSiteMemory
         }
     }
 
-    private static bool Save(string path, SiteState state, Action<string> report)
+    private static bool Save(string path, SiteState state, Action<string> report, Action<Exception>? writeFailed)
     {
         try
         {
@@ -70,6 +73,7 @@ internal static class FileSiteMemory
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             report($"This node's run history could not be written to {path}: {error.Message}");
+            writeFailed?.Invoke(error);
             return false;
         }
     }

@@ -17,6 +17,9 @@ internal sealed record SiteDecision
     /// <summary>Why the site declines; null in other messages, and from nodes of earlier releases.</summary>
     public DeclineCause? Cause { get; init; }
 
+    /// <summary>Why the node has failed; null if it has not, and from nodes of earlier releases.</summary>
+    public NodeFailure? Failure { get; init; }
+
     /// <summary>
     /// Whether the site's script loads its own data. Such a site sends only this field instead of a table description.
     /// </summary>

@@ -6,6 +6,9 @@ public abstract record ClientInput
     {
     }
 
+    /// <summary>In the result of a step of a task: why the node was unable to do it. The state machine ignores it.</summary>
+    internal NodeFailure? Failure { get; init; }
+
     /// <summary>The process has started.</summary>
     /// <param name="Finished">The finished update that an earlier process of this node saved, or null if there is none.</param>
     public sealed record Start(FinishedUpdate? Finished = null) : ClientInput;

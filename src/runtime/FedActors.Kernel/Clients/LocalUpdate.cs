@@ -28,7 +28,11 @@ public abstract record LocalUpdate
     }
 
     /// <summary>The round produced no update.</summary>
-    public sealed record None(string Reason) : LocalUpdate;
+    public sealed record None(string Reason) : LocalUpdate
+    {
+        /// <summary>Why the node was unable to do the work; null if the task itself is the reason.</summary>
+        internal NodeFailure? Failure { get; init; }
+    }
 }
 
 /// <summary>

@@ -30,11 +30,15 @@ public sealed class ClientExecutor(
     private ClientEffect? _toStore;
     private bool _isStoring;
 
+    /// <summary>Sees each input before the state machine does.</summary>
+    internal Action<ClientInput>? Watch { get; init; }
+
     private IStreamingPort? Streaming => port is IStreamingPort { Streams: true } streaming ? streaming : null;
 
     /// <summary>Processes one input.</summary>
     public void Take(ClientInput message, IExecutorHost<ClientInput> host)
     {
+        Watch?.Invoke(message);
         _isStoring &= message is not ClientInput.Stored;
         _effects.Clear();
         machine.Step(message, _effects);
@@ -136,7 +140,10 @@ public sealed class ClientExecutor(
                 mask.Key,
                 outcome.Status == WorkStatus.Completed ? outcome.Result.Refusal ?? "refused"
                     : outcome.Error?.Message ?? "cancelled",
-                IsSpoilt: outcome.Error is ArgumentException) { Order = mask.Order });
+                IsSpoilt: outcome.Error is ArgumentException)
+            {
+                Order = mask.Order, Failure = NodeFailures.FindShortage(outcome.Error),
+            });
 
     private static void Answer(StageOrder order, IExecutorHost<ClientInput> host) => host.RunWork(
         () => (Reply: order.Run(out string? refusal), Refusal: refusal),

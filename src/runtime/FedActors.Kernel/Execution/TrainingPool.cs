@@ -104,20 +104,25 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
             {
                 LocalUpdate update = pool._centreOf(task.Client).Run(task with { Enough = _enough.Token }, model, _cancellation.Token);
                 GC.KeepAlive(model);
-                return update is LocalUpdate.Ready ready
-                    ? new ClientInput.Trained(key, ready)
-                    : new ClientInput.TrainingFailed(key, ((LocalUpdate.None)update).Reason);
+                return update is LocalUpdate.None none
+                    ? new ClientInput.TrainingFailed(key, none.Reason) { Failure = none.Failure }
+                    : new ClientInput.Trained(key, (LocalUpdate.Ready)update);
             }
             catch (OperationCanceledException)
             {
                 return new ClientInput.TrainingFailed(key, "training was cancelled");
+            }
+            catch (Exception error) when (NodeFailures.FindShortage(error) is { } shortage)
+            {
+                string reason = $"Training of {task.Client} in round {task.Round} failed: {shortage.Describe()}.";
+                return new ClientInput.TrainingFailed(key, reason) { Failure = shortage };
             }
             catch (Exception error)
             {
                 // An exception in a trainer fails only that site's task, not the run. Do not change the start of this message:
                 // the node's outgoing message filter matches it in order to withhold the exception text.
                 return new ClientInput.TrainingFailed(key, $"Training of {task.Client} in round {task.Round} broke: "
-                    + $"{error.Message}");
+                    + $"{error.Message}") { Failure = NodeFailure.Other };
             }
         }
     }

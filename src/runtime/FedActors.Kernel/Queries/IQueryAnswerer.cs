@@ -14,4 +14,8 @@ internal interface IQueryAnswerer
 /// <summary>
 /// Thrown if a site refuses a query. The message leaves the site, so it must disclose nothing about individual rows.
 /// </summary>
-internal sealed class QueryRefusedException(string message) : Exception(message);
+internal sealed class QueryRefusedException(string message) : Exception(message)
+{
+    /// <summary>Why the site was unable to answer; null if it refuses on purpose.</summary>
+    public NodeFailure? Failure { get; init; }
+}

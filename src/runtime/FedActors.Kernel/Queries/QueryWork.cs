@@ -29,7 +29,7 @@ internal sealed class QueryWork(IQueryAnswerer answerer, bool isMaskedLater = fa
         }
         catch (QueryRefusedException refusal)
         {
-            return new LocalUpdate.None(Refused + refusal.Message);
+            return new LocalUpdate.None(Refused + refusal.Message) { Failure = refusal.Failure };
         }
     }
 

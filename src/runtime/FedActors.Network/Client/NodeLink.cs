@@ -397,7 +397,10 @@ internal sealed class NodeLink : IClientPort, IStreamingPort, IAsyncDisposable
             catch (Exception error)
             {
                 // Report every exception, because the state machine would otherwise wait for this result forever.
-                answer = failed(error is TransferException ? error.Message : $"the transfer failed: {error.Message}");
+                answer = failed(error is TransferException ? error.Message : $"the transfer failed: {error.Message}") with
+                {
+                    Failure = NodeFailures.FindShortage(error),
+                };
             }
             finally
             {

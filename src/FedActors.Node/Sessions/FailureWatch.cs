@@ -1,0 +1,61 @@
+namespace FedActors.Node.Sessions;
+
+/// <summary>
+/// Makes a node that is unable to do its tasks leave the run. Every kind of run then treats the site as absent, and the site's
+/// decision tells the cause.
+/// </summary>
+/// <param name="answersQueries">Whether one declined task would cost all sites their answers, or end the run.</param>
+/// <param name="decline">Ends the step and declines the run. From then on, the session sends nothing.</param>
+internal sealed class FailureWatch(bool answersQueries, Action<RunRefusal> decline)
+{
+    // A trainer's process is restarted after a crash, and often works again.
+    private const int TrainingFailuresMax = 2;
+
+    private readonly TaskCompletionSource<NodeFailure> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _failures;
+
+    /// <summary>Completes when training has failed too often, so that the node must end its step.</summary>
+    public Task Failed => _failed.Task;
+
+    /// <summary>Called by the client's actor, before the client processes the input.</summary>
+    public void Observe(ClientInput input)
+    {
+        if (input is ClientInput.Uploaded)
+        {
+            _failures = 0;
+        }
+
+        if (input.Failure is not { } failure)
+        {
+            return;
+        }
+
+        if (answersQueries)
+        {
+            decline(RunRefusal.OfFailure(failure));
+        }
+        else if (++_failures >= TrainingFailuresMax)
+        {
+            // The client still declines this task, because the trainer's reason may help the operator.
+            _failed.TrySetResult(failure);
+        }
+    }
+
+    /// <summary>A site refuses what it cannot record. On a full disk, that must not pass for its policy's refusal.</summary>
+    public void ObserveWriteFailure(Exception error)
+    {
+        if (NodeFailures.FindShortage(error) is { } shortage)
+        {
+            decline(RunRefusal.OfFailure(shortage));
+        }
+    }
+
+    /// <summary>Declines the run if training has failed too often. Call it when the step has ended.</summary>
+    public void Conclude()
+    {
+        if (_failed.Task.IsCompleted)
+        {
+            decline(RunRefusal.OfFailure(_failed.Task.Result));
+        }
+    }
+}
