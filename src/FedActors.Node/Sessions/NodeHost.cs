@@ -321,7 +321,9 @@ internal sealed class NodeHost : IAsyncDisposable
         }
     }
 
-    private async Task EndReviewAsync()
+    private Task EndReviewAsync() => _ending = ReviewLastModelAsync();
+
+    private async Task ReviewLastModelAsync()
     {
         _hasRunEnded = true;
         _run.Ending?.Invoke();
