@@ -137,6 +137,18 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SiteShare>? Participation { get; init; }
 
+    /// <summary>Adds the account of the sites, and corrects the rows' counts by it.</summary>
+    public CentresSummary WithAccount(IReadOnlyList<SiteShare>? shares)
+    {
+        Dictionary<int, IReadOnlyList<SiteEvent>> events =
+            (shares ?? []).Where(site => site.Events is not null).ToDictionary(site => site.Centre, site => site.Events!);
+        return this with
+        {
+            Participation = shares,
+            Rows = [.. Rows.Select(row => events.GetValueOrDefault(row.Centre) is { } own ? row.Correct(own) : row)],
+        };
+    }
+
     /// <summary>Null once the run has ended, and if no site is missing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MissingSites? Missing { get; init; }

@@ -5,12 +5,6 @@ namespace FedActors.Core.Findings;
 /// <param name="Refusals">For each newcomer whose table or words the run has refused, the reason and the fix.</param>
 internal sealed record MissingSites(IReadOnlyList<string> Absent, IReadOnlyList<string> Refusals)
 {
-    private const int NamedMax = 10;
-
-    public IEnumerable<string> Describe()
-    {
-        string others = Absent.Count > NamedMax ? $" and {Absent.Count - NamedMax} more" : "";
-        string[] absent = Absent is [] ? [] : [$"absent: {string.Join(", ", Absent.Take(NamedMax))}{others}"];
-        return absent.Concat(Refusals.Select(refusal => $"warning: {refusal}"));
-    }
+    /// <summary>The events of the sites' account name those that are absent.</summary>
+    public IEnumerable<string> Describe() => Refusals.Select(refusal => $"warning: {refusal}");
 }

@@ -28,6 +28,10 @@ internal sealed record CentreRow
     /// <summary>The number of rounds in which the site disconnected, left the run or declined its task.</summary>
     public required int Vanished { get; init; }
 
+    /// <summary>The number of rounds that closed while the site was silent for an unknown cause.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Silent { get; init; }
+
     /// <summary>The number of the site's updates that failed validation.</summary>
     public required int Refused { get; init; }
 
@@ -84,4 +88,13 @@ internal sealed record CentreRow
         Vanished = part.Vanished,
         Refused = part.Refused,
     };
+
+    /// <summary>The journal calls every missed deadline late. This moves those that an outage explains.</summary>
+    public CentreRow Correct(IReadOnlyList<SiteEvent> events)
+    {
+        int CountOverdue(IncidentKind kind) => events.Where(each => each.Kind == kind).Sum(each => each.OverdueRounds);
+        int lost = Math.Min(Late, CountOverdue(IncidentKind.Dropout));
+        int silent = Math.Min(Late - lost, CountOverdue(IncidentKind.Silent));
+        return this with { Late = Late - lost - silent, Vanished = Vanished + lost, Silent = silent };
+    }
 }

@@ -17,4 +17,16 @@ internal sealed record SiteShare(
     public string? Finding { get; init; }
 
     public string? Fix { get; init; }
+
+    /// <summary>What has happened to the site, oldest first; null if nothing has.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SiteEvent>? Events { get; init; }
+
+    /// <summary>The event that describes the site now; null if it takes part normally.</summary>
+    [JsonIgnore]
+    public SiteEvent? State => Events?.LastOrDefault(each => each.IsCurrent);
+
+    /// <inheritdoc cref="Incident.ExplainOverdue"/>
+    public IncidentKind ExplainOverdue(int round) => Incident.ExplainOverdue(
+        [.. (Events ?? []).Select(each => new Incident(each.Cause, each.FirstRound, each.LastRound))], round);
 }

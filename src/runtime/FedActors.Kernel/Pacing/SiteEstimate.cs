@@ -18,7 +18,7 @@ internal sealed record SiteEstimate
     /// <summary>The committed rounds that include the site's work.</summary>
     public int Counted { get; set; }
 
-    /// <summary>The attempts that ended while the site was computing or transferring.</summary>
+    /// <summary>The attempts that the site missed as a straggler.</summary>
     public int Late { get; set; }
 
     public int LateOnLink { get; set; }
@@ -92,6 +92,12 @@ internal sealed record FleetEstimate
 {
     public SortedDictionary<int, SiteEstimate> Sites { get; set; } = [];
 
+    /// <summary>What has happened to each site, oldest first. See <see cref="IncidentBook"/>.</summary>
+    public Dictionary<int, IReadOnlyList<Incident>> Incidents { get; set; } = [];
+
+    /// <summary>The round of the model that the run would export now; null if that is the last one.</summary>
+    public int? BestRound { get; set; }
+
     /// <summary>When the first round started, in microseconds.</summary>
     public long? Origin { get; set; }
 
@@ -119,5 +125,8 @@ internal sealed record FleetEstimate
     /// <summary>The steps of the long tasks, or of a user's loop, that the estimates describe; null for other tasks.</summary>
     public int? LongSteps { get; set; }
 
-    public FleetEstimate Copy() => this with { Sites = new(Sites.ToDictionary(site => site.Key, site => site.Value with { })) };
+    public FleetEstimate Copy() => this with
+    {
+        Sites = new(Sites.ToDictionary(site => site.Key, site => site.Value with { })), Incidents = new(Incidents),
+    };
 }

@@ -1,23 +1,41 @@
 namespace FedActors.Core.Pacing;
 
 /// <summary>Keeps a <see cref="FleetEstimate"/> up to date from a run's events, failed attempts included.</summary>
-/// <param name="earlier">What an earlier leader measured.</param>
-internal sealed class SiteTracker(FleetEstimate? earlier = null)
+internal sealed class SiteTracker
 {
     /// <summary>Further sites are not measured.</summary>
     public const int SitesMax = 10_000;
 
     private const int PresenceMax = 200;
 
-    private readonly Dictionary<ClientId, Activity> _sites =
-        earlier?.Sites.ToDictionary(site => new ClientId(site.Key), site => new Activity(site.Value)) ?? [];
+    private readonly Dictionary<ClientId, Activity> _sites;
+    private readonly SlowTasks _slowTasks;
 
     // The sites of an earlier leader, until this leader's first commit.
     private ClientId[] _inherited = [];
     private int _selected, _members;
     private bool _hasSeenAttempt;
 
-    public FleetEstimate Fleet { get; } = earlier ?? new();
+    /// <param name="earlier">What an earlier leader measured.</param>
+    public SiteTracker(FleetEstimate? earlier = null)
+    {
+        Fleet = earlier ?? new();
+        _sites = Fleet.Sites.ToDictionary(site => new ClientId(site.Key), site => new Activity(site.Value));
+        Incidents = new IncidentBook(Fleet.Incidents, Fleet.LastRound);
+        Incidents.Changed += (site, incident) => Track(site)?.Missed.Follow(incident);
+        _slowTasks = new SlowTasks(Incidents);
+        foreach ((ClientId client, Activity site) in _sites)
+        {
+            if (Incidents.FindOpen(client) is { } open)
+            {
+                site.Missed.Follow(open);
+            }
+        }
+    }
+
+    public FleetEstimate Fleet { get; }
+
+    public IncidentBook Incidents { get; }
 
     /// <summary>The stragglers whose updates can still count.</summary>
     public IEnumerable<(ClientId Client, TrackedTask Task)> Stragglers =>
@@ -30,13 +48,10 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         switch (happened)
         {
             case RunEvent.MemberJoined joined:
+                NoteNewcomer(joined.Client);
                 OnPresence(now, joined.Client, isPresent: true, joined.Members);
-                Track(joined.Client)?.Join(joined.Incarnation);
                 break;
-            case RunEvent.MemberLeft left:
-                OnPresence(now, left.Client, isPresent: false, left.Members);
-                Track(left.Client)?.Leave(left);
-                break;
+            case RunEvent.MemberLeft left: OnPresence(now, left.Client, isPresent: false, left.Members); break;
             case RunEvent.MemberSilent silent: Track(silent.Client)?.IsSilent = true; break;
             case RunEvent.MemberHeard heard: Track(heard.Client)?.IsSilent = false; break;
             case RunEvent.MemberDescribed { Flaw: null, Capabilities: var node } member when Find(member.Client) is { } site:
@@ -56,9 +71,12 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
             case RunEvent.RoundFailed: OnAttemptEnded([]); break;
             case RunEvent.RoundCommitted { Record.IsRegrouping: false } committed:
                 NoteMissedDepartures(now);
+                _slowTasks.Compare(committed.Record.Round.Value);
                 OnCommitted(committed.Record);
                 break;
         }
+
+        Incidents.Hear(happened);
     }
 
     /// <summary>Adds the rounds that an earlier leader committed after it last stored its measurements.</summary>
@@ -84,9 +102,15 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
             SetOutcome(In(record.Refused), SlotOutcome.Refused);
             (_selected, _members) = (selectsAll ? int.MaxValue : seen.Count, _sites.Values.Count(site => site.IsPresent));
             OnCommitted(record);
+            Incidents.Skip(record);
         }
 
-        // No site has joined the new leader yet.
+        ChangeLeader();
+    }
+
+    /// <summary>Notes that no site has joined the new leader yet.</summary>
+    public void ChangeLeader()
+    {
         _hasSeenAttempt = false;
         _sites.Values.ToList().ForEach(site => site.IsPresent = false);
         _inherited = [.. _sites.Keys];
@@ -98,9 +122,21 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         foreach (ClientId client in _inherited.Where(client => !_sites[client].IsPresent))
         {
             OnPresence(now, client, isPresent: false, _members);
+            if (Incidents.FindOpen(client) is not { Kind: IncidentKind.Dropout })
+            {
+                Incidents.Lose(client, IncidentCause.Silence);
+            }
         }
 
         _inherited = [];
+    }
+
+    private void NoteNewcomer(ClientId client)
+    {
+        if (Fleet.Rounds > 0 && Find(client) is null or { Presence: [], Counted: 0 })
+        {
+            Incidents.Note(client, IncidentCause.Newcomer, Fleet.LastRound + 1);
+        }
     }
 
     private void SetOutcome(IEnumerable<ClientId> clients, SlotOutcome outcome)
@@ -127,6 +163,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         }
 
         site.Abandon(now);
+        site.IsSilent = false;
         (site.IsPresent, estimate.OverdueSeconds) = (isPresent, isPresent ? 0 : estimate.OverdueSeconds);
         if (estimate.Presence.Count % 2 == (isPresent ? 0 : 1) && estimate.Presence.Count <= PresenceMax)
         {
@@ -162,10 +199,11 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         }
     }
 
-    private static void OnEnded(Instant now, Activity site, RunEvent.SlotEnded ended)
+    private void OnEnded(Instant now, Activity site, RunEvent.SlotEnded ended)
     {
         TrackedTask? task = site.Open is { } open ? open with { TrainUntil = ended.Task.TrainUntil } : null;
-        (site.Open, site.Outcome, site.WasTransferring) = (null, ended.Outcome, ended.Task.WasTransferring);
+        SlotOutcome outcome = ended.Task.IsCalledOff ? SlotOutcome.GoesOn : ended.Outcome;
+        (site.Open, site.Outcome, site.WasTransferring) = (null, outcome, ended.Task.WasTransferring);
         if (ended.Task.MayArrive)
         {
             site.Abandon(now);
@@ -175,6 +213,12 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         else if (task is not null)
         {
             site.End(now, task, ended.Outcome == SlotOutcome.Counted ? ended.Task.Steps : null);
+
+            // A site's first task includes its start-up.
+            if (ended.Outcome == SlotOutcome.Counted && task.IsTimed && site is { Estimate.TimedTasks: > 1, Work: > 0 })
+            {
+                _slowTasks.Add(ended.Client, (now - task.AskedAt).TotalSeconds / site.Work, site.Estimate.Examples);
+            }
         }
     }
 
@@ -198,6 +242,7 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         }
 
         (Fleet.Rounds, Fleet.LastRound) = (Fleet.Rounds + 1, record.Round.Value);
+        Fleet.BestRound = record.Best?.Round.Value;
         Fleet.UploadBitsSum += counted.Count * (record.Encoding?.UploadBits ?? 0);
         Fleet.DownloadBitsSum += record.Cohort.Count * (Fleet.DownloadBits ?? 32);
         (Fleet.UploadBits, Fleet.DownloadBits) = (record.Encoding?.UploadBits, record.Encoding?.DownloadBits);
@@ -229,15 +274,11 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
             switch (counted.Contains(site) ? SlotOutcome.Counted : site.Outcome ?? site.Exclusion)
             {
                 case SlotOutcome.Declined or SlotOutcome.Refused: site.Estimate.Refused++; break;
-                case SlotOutcome.DroppedOut:
-                case SlotOutcome.Straggler when site.IsSilent:
-                    site.Miss(1);
-                    break;
-                case null when !site.IsPresent || site.IsSilent: site.Miss(chance); break;
+                case SlotOutcome.DroppedOut: site.Missed.AddAbsence(1); break;
+                case null when !site.IsPresent || site.IsSilent: site.Missed.AddAbsence(chance); break;
                 case SlotOutcome.Straggler:
                 case null when (site.Late ?? site.Open) is not null:
-                    site.Estimate.Late++;
-                    site.Estimate.LateOnLink += site.WasTransferring ? 1 : 0;
+                    site.Missed.AddOverdue(site.WasTransferring);
                     break;
             }
 
@@ -250,10 +291,9 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         // A task that takes this much longer than its time limit has ignored the limit.
         private const double OverrunFactor = 1.5;
 
-        private RunEvent.MemberLeft? _left;
-        private double _missedSinceLeft;
-
         public SiteEstimate Estimate => estimate;
+
+        public MissedAttempts Missed { get; } = new(estimate);
 
         public bool IsPresent { get; set; }
 
@@ -274,27 +314,6 @@ internal sealed class SiteTracker(FleetEstimate? earlier = null)
         public double Work { get; private set; } = estimate.TimedTasks > 0 ? estimate.RecentWork : 1;
 
         public double Rows => Work * Math.Max(1, estimate.Examples);
-
-        public void Leave(RunEvent.MemberLeft left) =>
-            (_left, _missedSinceLeft, IsSilent) = (left, 0, left.Departure == Departure.Silent);
-
-        public void Miss(double attempts)
-        {
-            _missedSinceLeft += attempts;
-            estimate.Absent += attempts;
-            estimate.Unreachable += IsSilent ? attempts : 0;
-        }
-
-        /// <summary>A return settles the cause of an absence: if the same process returns, its link had failed.</summary>
-        public void Join(Incarnation incarnation)
-        {
-            if (_left is { Departure: not Departure.Goodbye } left)
-            {
-                estimate.Unreachable += _missedSinceLeft * ((left.Incarnation == incarnation ? 1 : 0) - (IsSilent ? 1 : 0));
-            }
-
-            (_left, IsSilent) = (null, false);
-        }
 
         public void Abandon(Instant now)
         {

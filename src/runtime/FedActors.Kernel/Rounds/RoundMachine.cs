@@ -385,7 +385,7 @@ public sealed class RoundMachine
         else if (Phase == RoundPhase.Draining)
         {
             Answer(slot, UpdateAnswer.BodyMissing);
-            Straggle(slot);
+            Straggle(slot, isCalledOff: false);
         }
         else if (Slots.DeliveredBy(slot) != Plan.Slots[slot].Incarnation)
         {
@@ -440,19 +440,20 @@ public sealed class RoundMachine
             return;
         }
 
-        StraggleAll();
+        StraggleAll(isCalledOff: Plan.AwaitsDropouts && Slots.Where(outcome => outcome == SlotOutcome.DroppedOut).Any());
         CloseIfDrained();
     }
 
-    private void StraggleAll()
+    /// <param name="isCalledOff">Whether the attempt ends early, through no fault of the sites that are still working.</param>
+    private void StraggleAll(bool isCalledOff)
     {
         foreach (int slot in Slots.Open())
         {
-            Straggle(slot);
+            Straggle(slot, isCalledOff || WaitsForOthers(slot));
         }
     }
 
-    private void Straggle(int slot)
+    private void Straggle(int slot, bool isCalledOff)
     {
         if (_buffer is not null)
         {
@@ -460,7 +461,7 @@ public sealed class RoundMachine
             return;
         }
 
-        End(slot, SlotOutcome.Straggler, null);
+        End(slot, SlotOutcome.Straggler, null, isCalledOff);
         if (_setting.Options.Late == LateUpdatePolicy.Refuse)
         {
             Send(slot, new ClientMessage.Cancel(Plan.KeyOf(slot)));
@@ -609,7 +610,7 @@ public sealed class RoundMachine
             return false;
         }
 
-        StraggleAll();
+        StraggleAll(isCalledOff: !_deadlineCame);
         (Phase, FailureReason) = (RoundPhase.Failed, reason);
         _sum.Abandon();
         CancelTimers();
@@ -628,13 +629,18 @@ public sealed class RoundMachine
     private void Answer(int slot, UpdateAnswer outcome, string? detail = null) =>
         Send(slot, new ClientMessage.Answer(Plan.KeyOf(slot), outcome, detail));
 
-    internal void End(int slot, SlotOutcome outcome, string? detail)
+    internal void End(int slot, SlotOutcome outcome, string? detail, bool isCalledOff = false)
     {
         Slots.End(slot, outcome, detail);
         SiteScore? score = outcome == SlotOutcome.Counted && !_sum.HidesUpdates ? Slots.NoteOf(slot)?.Score : null;
         var task = new TaskFacts(
             Slots.NoteOf(slot)?.Steps ?? 0, Plan.Slots[slot].Budget?.TrainUntil, Slots.WasTransferring(slot),
-            outcome == SlotOutcome.Straggler && _setting.Options.Late == LateUpdatePolicy.Carry);
+            outcome == SlotOutcome.Straggler && _setting.Options.Late == LateUpdatePolicy.Carry)
+        {
+            IsCalledOff = isCalledOff,
+            SeemsAlive = Slots.HasHeartbeat(slot) || _setting.Options.HeartbeatInterval == TimeSpan.Zero
+                || Slots.CountedSlots >= Plan.UploadsWanted,
+        };
         Report(new RunEvent.SlotEnded(Plan.KeyOf(slot), Plan.Slots[slot].Client, outcome, detail) { Score = score, Task = task });
     }
 

@@ -127,7 +127,14 @@ internal sealed class RoundSlots
         _slots[slot].DeliveredBy = deliveredBy;
     }
 
-    public void CountHeartbeat(int slot, bool isTransferring) => _slots[slot].TransferBalance += isTransferring ? 1 : -1;
+    public void CountHeartbeat(int slot, bool isTransferring)
+    {
+        _slots[slot].TransferBalance += isTransferring ? 1 : -1;
+        _slots[slot].Heartbeats++;
+    }
+
+    /// <summary>A single heartbeat does not count, because it can fall into the shortest task.</summary>
+    public bool HasHeartbeat(int slot) => _slots[slot].Heartbeats > 1;
 
     public bool WasTransferring(int slot) => _slots[slot].TransferBalance > 0;
 
@@ -194,5 +201,6 @@ internal sealed class RoundSlots
         public Instant EndedAt;
         public int TimesAsked;
         public int TransferBalance;
+        public int Heartbeats;
     }
 }

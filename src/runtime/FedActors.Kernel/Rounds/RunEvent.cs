@@ -36,6 +36,10 @@ public abstract record RunEvent
     /// <summary>A silent member was heard again in time.</summary>
     internal sealed record MemberHeard(ClientId Client, TimeSpan Silence) : RunEvent;
 
+    /// <summary>A member that missed a deadline has given its first sign of life since.</summary>
+    /// <param name="WasQuiet">Whether its heartbeats had stopped in between.</param>
+    internal sealed record MemberAlive(ClientId Client, bool WasQuiet) : RunEvent;
+
     /// <summary>The run is waiting for more members.</summary>
     public sealed record WaitingForMembers(int Members, int Needed) : RunEvent
     {
@@ -128,4 +132,11 @@ public abstract record RunEvent
 /// <param name="TrainUntil">When the site had to stop training; null for no limit.</param>
 /// <param name="WasTransferring">Whether most of the site's heartbeats were sent during a transfer.</param>
 /// <param name="MayArrive">Whether a straggler's update can still count in a later round.</param>
-internal readonly record struct TaskFacts(int Steps, Instant? TrainUntil, bool WasTransferring, bool MayArrive);
+internal readonly record struct TaskFacts(int Steps, Instant? TrainUntil, bool WasTransferring, bool MayArrive)
+{
+    /// <summary>Whether nothing suggests that a site without an update has stopped working.</summary>
+    public bool SeemsAlive { get; init; }
+
+    /// <summary>Whether the task was unfinished only because of other sites, or because its attempt was abandoned.</summary>
+    public bool IsCalledOff { get; init; }
+}

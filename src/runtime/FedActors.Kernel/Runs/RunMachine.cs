@@ -461,6 +461,7 @@ public sealed class RunMachine
     private void OnRoundEnded(Instant now, RoundMachine ended)
     {
         LearnTimes(ended);
+        Members.WatchOverdue(ended);
         Round = null;
         if (_late.Remember(ended) is { } over)
         {

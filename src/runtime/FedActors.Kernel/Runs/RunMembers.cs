@@ -20,7 +20,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     private readonly AwayMembers _away = new();
     private readonly Dictionary<ClientId, Capabilities> _capabilities = [];
     private readonly Dictionary<ClientId, RegionSize> _regions = [];
-    private readonly HashSet<ClientId> _empty = [];
+    private readonly HashSet<ClientId> _empty = [], _overdue = [];
     private Instant _silenceDue;
 
     public Roster Roster { get; } = new();
@@ -52,6 +52,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     public JoinOutcome Greet(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello,
         out bool wasAway, List<RoundEffect> effects)
     {
+        ReportAlive(now, client, incarnation, effects);
         wasAway = Roster.IsMember(client, incarnation) && Awaited.Hear(now, client, effects);
         Incarnation before = Roster.IncarnationOf(client);
         JoinOutcome outcome = Roster.Greet(client, incarnation, hello.Examples, now);
@@ -65,6 +66,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
         {
             effects.Add(new RoundEffect.Send(client, before, new ClientMessage.Superseded(incarnation)));
             Awaited.Forget(client);
+            _overdue.Remove(client);
         }
 
         Changes++;
@@ -91,12 +93,41 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     /// <summary>Processes a sign of life other than a heartbeat. Returns false if the sender is not a member.</summary>
     public bool Hear(Instant now, ClientId client, Incarnation incarnation, List<RoundEffect> effects)
     {
+        ReportAlive(now, client, incarnation, effects);
         if (Roster.IsMember(client, incarnation) && Awaited.Hear(now, client, effects))
         {
             Roster.SetAway(client, _away.Contains(client));
         }
 
         return Roster.Hear(client, incarnation, now);
+    }
+
+    /// <summary>Watches for the next sign of life from the members that an attempt has ended without.</summary>
+    public void WatchOverdue(RoundMachine ended)
+    {
+        if (options.HeartbeatInterval == TimeSpan.Zero)
+        {
+            return;
+        }
+
+        foreach (int slot in ended.Slots.Where(outcome => outcome is SlotOutcome.Straggler or SlotOutcome.DroppedOut))
+        {
+            PlannedSlot task = ended.Plan.Slots[slot];
+            if (Roster.IsMember(task.Client, task.Incarnation))
+            {
+                _overdue.Add(task.Client);
+            }
+        }
+    }
+
+    /// <summary>Call it before the roster notes the sign of life.</summary>
+    private void ReportAlive(Instant now, ClientId client, Incarnation incarnation, List<RoundEffect> effects)
+    {
+        if (_overdue.Count > 0 && Roster.IsMember(client, incarnation) && _overdue.Remove(client))
+        {
+            bool wasQuiet = Roster.IsLate(client, now, options.HeartbeatInterval);
+            effects.Add(new RoundEffect.Report(new RunEvent.MemberAlive(client, wasQuiet)));
+        }
     }
 
     public void KeepCapabilities(ClientId client, Incarnation incarnation, Capabilities? capabilities, List<RoundEffect> effects)
@@ -269,6 +300,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
 
         Changes++;
         _away.Remove(lost.Client);
+        _overdue.Remove(lost.Client);
         _capabilities.Remove(lost.Client);
         Awaited.Forget(lost.Client);
         effects.Add(new RoundEffect.Report(
