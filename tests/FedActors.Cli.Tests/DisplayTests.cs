@@ -88,7 +88,7 @@ public sealed class DisplayTests
                 "scripted: 4 rounds. A made-up run.",
                 "waiting for sites: 2 of 5 can take part",
                 "round 1, attempt 1 failed: 1 of 4 selected sites delivered.",
-                "round 1 of 4  accuracy 25.0 %  loss 0.5000  counted 2/4  late 1  vanished 1  members 5  virtual 6.0 s  real 7.0 s  ETA 21.0 s",
+                "round 1 of 4  accuracy 25.0 %  loss 0.5000  counted 2/4  stragglers 1  dropouts 1  members 5  virtual 6.0 s  real 7.0 s  ETA 21.0 s",
             ],
             lines);
     }

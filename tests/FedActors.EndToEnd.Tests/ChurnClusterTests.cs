@@ -98,7 +98,7 @@ public sealed class ChurnClusterTests : IDisposable
         Start(4, Consent);
         Stop(first[0]);
 
-        AwaitStatus("absent: node-0");
+        AwaitStatus("node-0 from round");
         AwaitStatus("node-4 could not join the run: the model cannot gain its classes, because masks");
         string sent = string.Concat(
             SiteLog.Read(Path.Combine(_cluster.Cluster.KitOf("node-4"), "state")).Select(each => each.Values));

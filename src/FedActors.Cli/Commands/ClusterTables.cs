@@ -64,8 +64,8 @@ internal static class ClusterTables
             (string, int)[] encoding = hasBits ? [("attempt", 4), ("bits up/down", 3)] : [];
             var table = new FittedTable(
             [
-                ("round", 0), ("accuracy", 0), ("loss", 1), .. named.Heads, ("asked", 5), ("counted", 1), ("late", 2),
-                ("vanished", 3), ("epsilon", 8), ("seconds", 4), ("epoch", 6), ("model", 7), .. encoding,
+                ("round", 0), ("accuracy", 0), ("loss", 1), .. named.Heads, ("asked", 5), ("counted", 1), ("stragglers", 2),
+                ("silent", 3), ("dropouts", 3), ("epsilon", 8), ("seconds", 4), ("epoch", 6), ("model", 7), .. encoding,
             ]);
             foreach (Network.Admin.RoundRow row in rounds)
             {
@@ -75,7 +75,8 @@ internal static class ClusterTables
                     $"{row.Round}", Figures.Percent(row.EvaluatedAccuracy), Figures.Loss(row.EvaluatedLoss ?? row.TrainLoss),
                     .. named.Cells(row.NamedMetrics), $"{row.Asked}",
                     row.Centres is { } centres ? $"{row.Accepted} ({centres} sites)" : $"{row.Accepted}", $"{row.Stragglers}",
-                    $"{row.Dropouts}", Figures.Epsilon(row.Epsilon), $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}",
+                    FittedTable.CountIfAny(row.Silent), $"{row.Dropouts}", Figures.Epsilon(row.Epsilon),
+                    $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}",
                     $"{row.Epoch}", row.Model[..Math.Min(12, row.Model.Length)], .. bits,
                 ]);
             }

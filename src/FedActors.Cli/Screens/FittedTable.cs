@@ -18,6 +18,9 @@ internal sealed class FittedTable(params IReadOnlyList<(string Head, int Rank)> 
 
     private readonly List<string[]> _rows = [];
 
+    /// <summary>Formats a count that is rarely above 0, so that its column is usually omitted.</summary>
+    public static string CountIfAny(int count) => count == 0 ? "-" : $"{count}";
+
     public void Add(params string[] cells) => _rows.Add(cells);
 
     /// <summary>Draws as many columns as fit the console's width.</summary>

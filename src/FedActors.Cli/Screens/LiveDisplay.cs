@@ -17,14 +17,13 @@ internal sealed class LiveDisplay
     private readonly long _began;
     private RunProgress _progress;
     private long _copied;
-    private long _stragglers, _dropouts;
     private volatile string _note = "";
 
     public LiveDisplay(IAnsiConsole console, TrainingJob job, RunLog log, TimeProvider clock)
     {
         (_console, _job, _log, _clock) = (console, job, log, clock);
         _began = clock.GetTimestamp();
-        _progress = RunProgress.Of(log, 0, 0);
+        _progress = RunProgress.Of(log);
         log.Changed = OnEvent;
         log.Noted = note => _note = note;
     }
@@ -37,8 +36,6 @@ internal sealed class LiveDisplay
         switch (happened)
         {
             case RunEvent.RoundCommitted:
-                _stragglers += _log.Rows[^1].Stragglers;
-                _dropouts += _log.Rows[^1].Dropouts;
                 _note = _log.Rows[^1].Problem ?? "";
                 break;
             case RunEvent.RoundFailed failed: _note = $"round {failed.Round.Value}, attempt {failed.Attempt} failed: {failed.Reason}"; break;
@@ -50,7 +47,7 @@ internal sealed class LiveDisplay
         if (_clock.GetElapsedTime(_copied) >= Copy)
         {
             _copied = _clock.GetTimestamp();
-            Volatile.Write(ref _progress, RunProgress.Of(_log, _stragglers, _dropouts));
+            Volatile.Write(ref _progress, RunProgress.Of(_log));
         }
     }
 
@@ -111,12 +108,13 @@ internal sealed record RunProgress(
     private const int CurveMax = 48;
 
     /// <summary>Takes a snapshot of the log. Must be called on the thread that writes the log.</summary>
-    public static RunProgress Of(RunLog log, long stragglers, long dropouts)
+    public static RunProgress Of(RunLog log)
     {
         ReportedRound? last = log.Rows.Count == 0 ? null : log.Rows[^1];
         RoundPlan? open = log.OpenRound;
         return new RunProgress(
-            open?.Round.Value ?? last?.Round ?? 0, open?.Attempt ?? 1, last?.Round ?? 0, log.OpenCounted, open?.UploadsWanted ?? log.OpenCounted, log.Members, stragglers, dropouts,
+            open?.Round.Value ?? last?.Round ?? 0, open?.Attempt ?? 1, last?.Round ?? 0, log.OpenCounted, open?.UploadsWanted ?? log.OpenCounted, log.Members,
+            log.Missed.Stragglers, log.Missed.Dropouts,
             log.Failures.Count, log.Seconds, last, [.. Figures.Spread(log.Rows.Count, CurveMax).Select(i => log.Rows[i].Accuracy ?? double.NaN)]);
     }
 

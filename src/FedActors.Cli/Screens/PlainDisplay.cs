@@ -80,7 +80,7 @@ internal sealed class PlainDisplay
         Write($"round {$"{row.Round}".PadLeft(width)} of {_job.Rounds}  {Figures.Quality(row.Accuracy, row.Loss)}" +
             (row.ValidationLoss is { } validated ? $"  validation loss {Figures.Loss(validated)}" : "") +
             (row.Named is null ? "" : $"  {MetricText.Named(row.NamedMetrics, "  ")}") +
-            $"  counted {row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}/{row.Asked}  late {row.Stragglers}  vanished {row.Dropouts}  members {row.Members}{(row.Epsilon is { } epsilon ? $"  epsilon {Figures.Epsilon(epsilon)}" : "")}" +
+            $"  counted {row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}/{row.Asked}{SiteEvents.Count(row.Stragglers, row.Silent, row.Dropouts)}  members {row.Members}{(row.Epsilon is { } epsilon ? $"  epsilon {Figures.Epsilon(epsilon)}" : "")}" +
             $"{time}  real {Figures.Seconds(row.WallSeconds)}{left}");
     }
 

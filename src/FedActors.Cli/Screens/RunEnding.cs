@@ -50,8 +50,9 @@ internal static class RunEnding
             Say($"note: {approximate}");
         }
 
-        Say($"{Figures.Count(summary.ClientUpdates, "update")} counted, {Figures.Count(summary.Stragglers, "overdue task")}, " +
-            $"{Figures.Count(summary.Dropouts, "abandoned task")}, " +
+        Say($"{Figures.Count(summary.ClientUpdates, "update")} counted, {Figures.Count(summary.Stragglers, "straggler")}, " +
+            $"{(summary.Silent > 0 ? $"{Figures.Count(summary.Silent)} silent, " : "")}" +
+            $"{Figures.Count(summary.Dropouts, "dropout")}, " +
             $"{Figures.Count(summary.Joins, "join")}, {Figures.Count(summary.LateUpdates, "late update")}, {summary.Refused} refused, {Figures.Count(summary.FailedAttempts, "failed attempt")}");
         if (summary.Centres is { } centres)
         {
@@ -171,7 +172,7 @@ internal static class RunEnding
 
     internal static FittedTable RoundsTable(bool isVirtualTime, IReadOnlyList<ReportedRound> rows)
     {
-        List<(string, int)> columns = [("round", 0), ("accuracy", 0), ("loss", 1), ("asked", 6), ("counted", 2), ("late", 3), ("vanished", 4), ("sites", 8), ("real", 7)];
+        List<(string, int)> columns = [("round", 0), ("accuracy", 0), ("loss", 1), ("asked", 6), ("counted", 2), ("stragglers", 3), ("silent", 4), ("dropouts", 4), ("sites", 8), ("real", 7)];
         bool isPrivate = rows.Any(row => row.Epsilon is not null);
         if (isPrivate)
         {
@@ -190,7 +191,8 @@ internal static class RunEnding
         foreach (ReportedRound row in Figures.Spread(rows.Count, RowsMax).Select(i => rows[i]))
         {
             List<string> cells = [$"{row.Round}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), $"{row.Asked}",
-                $"{row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}", $"{row.Stragglers}", $"{row.Dropouts}", $"{row.Members}", Figures.Seconds(row.WallSeconds)];
+                $"{row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}", $"{row.Stragglers}", FittedTable.CountIfAny(row.Silent),
+                $"{row.Dropouts}", $"{row.Members}", Figures.Seconds(row.WallSeconds)];
             if (isPrivate)
             {
                 cells.Insert(cells.Count - 1, Figures.Epsilon(row.Epsilon));

@@ -18,6 +18,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         .. DescribeWarnings(),
         .. DescribePrivacy(),
         .. DescribeOpenRound(),
+        .. run.TimeLeft is { } left ? [$"{left}"] : (string[])[],
     ];
 
     private string DescribeProgress()
@@ -214,7 +215,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         var open =>
         [
             $"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} nodes "
-            + $"asked; at most {Figures.Seconds(open.SecondsLeft)} left",
+            + $"asked{(open.IsPaced ? "" : $"; the deadline is in {Figures.Seconds(open.SecondsLeft)}")}",
         ],
     };
 }

@@ -30,7 +30,9 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         IEnumerable<RunFinding> listed =
             FindingList.Read(found.Sites, found.Study).Select(each => new RunFinding(each.Kind, each.Message));
         IEnumerable<RunFinding> missing = MissingScores.Find(found.Summary, hasScores: scores.Count > 0);
-        return new RunResult(ended.Run, ending, rounds, model, whyNone)
+        Dictionary<string, SiteShare> account =
+            (found.Sites?.Participation ?? []).DistinctBy(site => site.Name).ToDictionary(site => site.Name);
+        return new RunResult(ended.Run, ending, [.. rounds.Select(round => round.Correct(account))], model, whyNone)
         {
             Scores = new ScoreTable(scores, MissingScores.Explain(found.Summary, hasAnalyses: found.Analyses.Count > 0)),
             Findings = [.. listed, .. missing, .. FindUnreachedCues(found)],
@@ -81,13 +83,18 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             _ => null,
         };
 
+    private static SiteParticipation DescribeSite(SiteShare site) => new(site.Name, site.Counted, site.Missed, site.TaskShare)
+    {
+        Incidents = site.Events?.Select(each => new SiteIncident(
+            SiteEvents.Name(each.Kind), SiteEvents.Name(each.Cause), each.FirstRound, each.LastRound)).ToArray() ?? [],
+    };
+
     private IEnumerable<SiteParticipation> DescribeSites(Evidence found)
     {
         StudyAttendance? attendance = found.Study?.Attendance;
 
         // A study in this process measures nothing, because every site answers every round.
-        IEnumerable<SiteParticipation> sites = found.Sites?.Participation
-            ?.Select(site => new SiteParticipation(site.Name, site.Counted, site.Missed, site.TaskShare))
+        IEnumerable<SiteParticipation> sites = found.Sites?.Participation?.Select(DescribeSite)
             ?? attendance?.Sites.Select(site => new SiteParticipation(site.Site, rounds.Length, RoundsMissed: 0, TaskShare: 1))
             ?? [];
         return sites.Select(site => site with

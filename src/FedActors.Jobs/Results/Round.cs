@@ -41,7 +41,11 @@ public sealed class Round
     public IReadOnlyList<string> Contributors { get; init; } = [];
 
     /// <summary>The sites that were still working when the round closed.</summary>
+    /// <remarks>While the run goes on, these are all sites that missed the deadline. Its result tells them apart.</remarks>
     public IReadOnlyList<string> Stragglers { get; init; } = [];
+
+    /// <summary>The sites that had not answered when the round closed, for a cause that the run cannot know.</summary>
+    public IReadOnlyList<string> Silent { get; init; } = [];
 
     /// <summary>The sites that were lost during the round, or declined their task.</summary>
     public IReadOnlyList<string> Dropouts { get; init; } = [];
@@ -50,6 +54,23 @@ public sealed class Round
     public IReadOnlyList<string> Refused { get; init; } = [];
 
     internal DateTimeOffset ClosedAt => _row!.ClosedAt;
+
+    /// <summary>Moves the sites that missed the deadline to the lists of their causes.</summary>
+    internal Round Correct(IReadOnlyDictionary<string, SiteShare> sites)
+    {
+        if (_row is null || Stragglers is [])
+        {
+            return this;
+        }
+
+        ILookup<IncidentKind, string> overdue =
+            Stragglers.ToLookup(site => sites.GetValueOrDefault(site)?.ExplainOverdue(Number) ?? IncidentKind.Straggler);
+        return new Round(_row)
+        {
+            Metrics = Metrics, Stragglers = [.. overdue[IncidentKind.Straggler]], Silent = [.. overdue[IncidentKind.Silent]],
+            Dropouts = [.. Dropouts, .. overdue[IncidentKind.Dropout]],
+        };
+    }
 
     /// <summary>Returns one line for a log.</summary>
     public override string ToString()

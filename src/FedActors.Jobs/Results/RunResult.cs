@@ -151,4 +151,14 @@ public sealed record SiteParticipation(string Name, int RoundsCounted, int Round
 
     /// <summary>Whether the site took part in the final scores; null if the run does not record that.</summary>
     public bool? HasScored { get; init; }
+
+    /// <summary>What has happened to the site, oldest first.</summary>
+    public IReadOnlyList<SiteIncident> Incidents { get; init; } = [];
 }
+
+/// <summary>Consecutive rounds in which one thing happened to a site.</summary>
+/// <param name="Kind">One of straggler, silent, dropout, failed, declined, refused and joined, as on every screen.</param>
+/// <param name="Cause">The evidence, such as <c>crash</c> or <c>slow</c>.</param>
+/// <param name="FirstRound">The first round that it affected.</param>
+/// <param name="LastRound">The last round that it affected.</param>
+public sealed record SiteIncident(string Kind, string Cause, int FirstRound, int LastRound);

@@ -30,8 +30,10 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
 
         // A newcomer that the run has refused is not absent, and has a finding of its own.
         HashSet<string> barred = [.. directory.Revoked, .. Newcomer.ListRefusals(runs.Store, run).Select(each => each.Site)];
-        return report.Shares(sites.Where(site => site.FirstSeen <= until && !barred.Contains(site.Site.Name))
+        SiteShare[]? shares = report.Shares(sites.Where(site => site.FirstSeen <= until && !barred.Contains(site.Site.Name))
             .Select(site => (site.Site.Client.Value, 0L)).Concat(unnumbered.Select((_, index) => (~index, 0L))));
+        return shares?.Select(site => site is { Counted: 0, Missed: 0 } && barred.Contains(site.Name)
+            ? site with { Cause = null, Finding = null, Fix = null } : site).ToArray();
     }
 
     /// <summary>Returns null once the run has ended, and if no site is missing.</summary>

@@ -20,7 +20,10 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         IReadOnlyList<RoundRecord> records = runs.Journal().Read(run, from, countMax + 1);
         Dictionary<ClientId, string> names =
             runs.Store.Sites.All().ToDictionary(each => each.Site.Client, each => each.Site.Name);
-        return [.. records.Take(countMax).Select((record, at) => RoundRow.Of(record) with
+        var incidents = new IncidentBook(runs.Store.Steering.FleetOf(run)?.Incidents);
+        RoundRow CreateRound(RoundRecord record) => RoundRow.Of(record)
+            .Correct([.. record.Stragglers.Select(slot => incidents.ExplainOverdue(record.Cohort[slot], record.Round.Value))]);
+        return [.. records.Take(countMax).Select((record, at) => CreateRound(record) with
         {
             Sites = RoundSites.List(record, site => names.GetValueOrDefault(site) ?? $"site {site.Value}"),
             NamedMetrics = ListNamedMetrics(record, records.ElementAtOrDefault(at + 1)).ByLabel(),

@@ -192,10 +192,9 @@ internal sealed class SeedView : ISeedView, IRunResults
         }
 
         StudyResult? study = Studies.FindModel(run);
-        sites = sites with
+        sites = sites.WithAccount(Measured.Shares(run, study?.Attendance)) with
         {
-            Participation = Measured.Shares(run, study?.Attendance), Missing = Measured.FindMissing(run),
-            Time = Measured.AddUpTime(run),
+            Missing = Measured.FindMissing(run), Time = Measured.AddUpTime(run),
         };
         return study is { Analyses: [var model] } ? StudyEvidence.AddScores(sites, model) : sites;
     }

@@ -31,6 +31,21 @@ internal sealed record PageData
     /// </summary>
     public bool IsInactive { get; init; }
 
+    /// <summary>The state of <see cref="Run"/>, with its missing sites.</summary>
+    public PageBadge? Badge { get; init; }
+
+    /// <summary>The time left, as a phrase; null if it cannot be estimated.</summary>
+    public string? TimeLeft { get; init; }
+
+    /// <summary>What has happened to the sites, in the lines of <c>fedactors status</c>. Sent to operators only.</summary>
+    public IReadOnlyList<string> Events { get; init; } = [];
+
+    /// <summary>Which site delays the rounds; null if that is unknown. Sent to operators only.</summary>
+    public string? Slowest { get; init; }
+
+    /// <summary>Why lines of the chart end early. Sent to operators only.</summary>
+    public IReadOnlyList<string> CurveEnds { get; init; } = [];
+
     /// <summary>The runs that the viewer may select. A site sees only the active runs.</summary>
     public IReadOnlyList<PageRun> Runs { get; init; } = [];
 

@@ -19,6 +19,8 @@ internal sealed record PageRun(
     /// <inheritdoc cref="RunLife.Partial"/>
     public string? Partial { get; init; }
 
+    public PageBadge Badge => PageBadge.Choose(this);
+
     public static PageRun Of(RunStatus run) =>
         new(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, run.IsFailing,
             run.IsConcurrent) { Outcome = run.Outcome, Partial = run.Partial };

@@ -12,6 +12,22 @@ namespace FedActors.Seed.Page;
 internal sealed record PageSite(
     int Client, string Name, string State, DateTimeOffset? Since, long? Examples, int? Asked, int? Counted, IReadOnlyList<double[]> Tasks, IReadOnlyList<double[]> Judged)
 {
+    public required SiteStatus Status { get; init; }
+
+    /// <summary>The median duration of the site's recent tasks; null if it has had none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? TaskSeconds { get; init; }
+
+    /// <summary>Whether the site had a task in the round that is not committed yet, and gave no update.</summary>
+    [JsonIgnore]
+    public bool HasMissedOpenRound { get; init; }
+
+    [JsonIgnore]
+    public bool IsStraggler { get; init; }
+
+    [JsonIgnore]
+    public bool HasOutage { get; init; }
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRegion { get; init; }
 

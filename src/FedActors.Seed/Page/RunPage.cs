@@ -46,11 +46,19 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         PageData data = who.Role == PeerRole.Node ? ForNode(look, who, known, measure) : ForOperator(look, who, known, measure);
         if (data.Run is { } seen)
         {
+            var pacing = PagePacing.Of(
+                shown.Run, seen.Round, (seen.IsStudy && !shown.Run.SelectsAll) || look.Status.RegionOf is not null);
+            bool isOperator = who.Role != PeerRole.Node;
+            int missing = data.Sites.Count(site => site is { Status.Attention: Attention.Missing, HasOutage: true });
             data = data with
             {
-                Pacing = PagePacing.Of(
-                    shown.Run, seen.Round, (seen.IsStudy && !shown.Run.SelectsAll) || look.Status.RegionOf is not null),
+                Pacing = pacing,
                 Timeline = PageTimeline.Of(look.Timeline, who, part),
+                Badge = PageBadge.Choose(PageRun.Of(seen), missing),
+                TimeLeft = look.Status.Run?.TimeLeft?.ToString(),
+                Alarms = isOperator ? [.. PageAlarm.ListMissing(seen, data.Sites), .. data.Alarms] : data.Alarms,
+                Slowest = isOperator ? new PaceText(seen, pacing, data.Sites).Describe(data.Delay) : null,
+                CurveEnds = isOperator ? [.. CurveEnds.Explain(seen, data.Measure, data.Sites)] : [],
             };
         }
 
@@ -229,13 +237,11 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             Spent = shown.Spending?.Most(look.Members),
             SitesHidden = shown.SitesHidden,
             Delay = shown.IsAsynchronous ? null : _sites.Delay(run),
+            Events = [.. SiteEvents.Lines(look.Shares)],
             SiteCount = look.Members.Count,
             SilentCount = look.Members.Count(member => member.State is "away" or "suspected"),
-            Sites = [.. Shown(look.Members).Select(member => SiteOf(look, member, measure, after) with
-            {
-                Shares = shares?.GetValueOrDefault(member.Client) is { } own
-                    ? [own.DataShare is { } data ? Math.Round(data, 3) : null, Math.Round(own.WorkShare, 3)] : null,
-            })],
+            Sites = [.. Shown(look.Members)
+                .Select(member => SiteOf(look, member, measure, after, shares?.GetValueOrDefault(member.Client)))],
         };
     }
 
@@ -274,7 +280,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             string[] found =
             [
                 .. _rounds.Measures(run, reader is null).Concat(_sites.Measures(run, reader)).Concat(summed)
-                    .Distinct().OrderBy(Rank).ThenBy(ModelMeasures.Parse),
+                    .Distinct().OrderBy(name => CurveEnds.HasEnded(look.Status.Run, name)).ThenBy(Rank).ThenBy(ModelMeasures.Parse),
             ];
             return (found, found.Length == 0 ? null : found.FirstOrDefault(measure => measure == wanted, found[0]));
         }
@@ -338,17 +344,32 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     private PageRun[] ActiveRuns(Look look) =>
         [.. (look.Status.Runs ?? []).Select(run => PageRun.Of(run) with { IsCurrent = run.RunId == view.State.Current.RunId })];
 
-    private PageSite SiteOf(Look look, MemberRow member, string? measure, (int Round, long Heard) after)
+    /// <param name="share">Null for a site's own page, because the account compares the site with the others.</param>
+    private PageSite SiteOf(Look look, MemberRow member, string? measure, (int Round, long Heard) after, SiteShare? share = null)
     {
         (IReadOnlyList<SiteTask> tasks, IReadOnlyList<double[]> judged) = _sites.Of(look.Status.Run?.RunId ?? "", new ClientId(member.Client), measure ?? "", after.Heard, look.Heard);
         int pointsMax = PointsMax / Math.Min(look.Members.Count, SitesMax);
         judged = [.. Figures.Spread(judged.Count, pointsMax).Select(i => judged[i])];
+        member = member with { State = StateOf(member, look.Status.Run?.Round) };
+        IReadOnlyList<SiteTask> recent = _sites.ListTasks(shown.RunId, new ClientId(member.Client));
+        var status = SiteStatus.Describe(
+            member, share?.State, IsInactive || look.Status.Run?.Phase == RunPhase.Ended, time.GetUtcNow());
         return new PageSite(
-            member.Client, member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, StateOf(member, look.Status.Run?.Round), member.Since, member.Examples, member.Asked, member.Counted,
+            member.Client, member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, member.State, member.Since, member.Examples, member.Asked, member.Counted,
             [.. tasks.Select(task => new[] { task.Round, Math.Round(task.Seconds, 2), CodeOf(task.Outcome) })], shown.SitesHidden is null ? judged : [])
         {
             IsRegion = member.Centres is not null, SilentSince = member.SilentSince, Objection = member.Objection,
             IsLate = look.Late.Contains(member.Client),
+            Status = status,
+            IsStraggler = share?.State?.Kind == IncidentKind.Straggler,
+
+            // Without an account, a registered site may never have been in the run.
+            HasOutage = share?.State is { IsOutage: true }
+                || (status.Attention == Attention.Missing && (member.Since ?? member.SilentSince) is not null),
+            TaskSeconds = FindTypicalSeconds(recent),
+            HasMissedOpenRound = recent is [.., { Outcome: not SlotOutcome.Counted } last] && last.Round > look.Status.Run?.Committed,
+            Shares = share is null ? null
+                : [share.DataShare is { } data ? Math.Round(data, 3) : null, Math.Round(share.WorkShare, 3)],
             TestRows = shown.SitesHidden is null ? _sites.TestRowsOf(shown.RunId, new ClientId(member.Client)) : null,
         };
     }
@@ -359,6 +380,13 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     /// </summary>
     internal static string StateOf(MemberRow member, OpenRound? round) =>
         round is null || member.State is not ("working" or "idle") ? member.State : round.Working.Contains(new ClientId(member.Client)) ? "working" : "idle";
+
+    private static double? FindTypicalSeconds(IEnumerable<SiteTask> tasks)
+    {
+        double[] seconds =
+            [.. tasks.Where(task => task.Outcome is SlotOutcome.Counted or SlotOutcome.Straggler).Select(task => task.Seconds).Order()];
+        return seconds is [] ? null : Math.Round(seconds[seconds.Length / 2], 3);
+    }
 
     private static double CodeOf(SlotOutcome outcome) => outcome switch
     {

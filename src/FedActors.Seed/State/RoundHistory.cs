@@ -51,7 +51,7 @@ internal sealed class RoundHistory
         _measures.UnionWith(round.Measures(isOfOperator: true));
         _measuresOfSeed.UnionWith(round.Measures(isOfOperator: false));
         _tested.UnionWith(round.Named.Tested().Select(metric => metric.Name));
-        Best = record.Best is { } best ? new PageBest(best.Goal.Name, best.Round.Value, best.Value) : Best;
+        Best = record.Best is { } best ? new PageBest(best.Goal.Name, best.Round.Value, best.Value) : null;
     }
 
     /// <summary>Returns the names of the metrics recorded in the rounds.</summary>

@@ -120,6 +120,8 @@ internal sealed class RunProgress
     /// <summary>Whether this is the last model of a training run that has ended.</summary>
     public bool HasTrained(Sha256Digest blob) => _gate.Read(() => _options is TrainingOptions && _activity.End?.Model == blob);
 
+    public bool IsSilent(ClientId client) => _gate.Read(() => _siteStates.Silent.ContainsKey(client));
+
     public TaskKey? TaskOf(ClientId client) =>
         _gate.Read<TaskKey?>(() => _siteStates.Working.TryGetValue(client, out TaskKey key) ? key : null);
 
@@ -190,6 +192,7 @@ internal sealed class RunProgress
                 Wish = wish,
                 Committed = last?.Round.Value ?? 0,
                 Metrics = last?.Metrics,
+                ValidationEnd = RunActivity.FindValidationEnd(last),
                 Epsilon = last?.Privacy?.Epsilon ?? spentBefore ?? unspent,
             };
         }
@@ -263,7 +266,7 @@ internal sealed class RunProgress
                 _attending = [.. attendance.Cohort.Select(seat => seat.Client)];
             }
 
-            _siteStates.Apply(happened);
+            _siteStates.Apply(_clock(), happened);
             _activity = _activity.Apply(happened, _options, _cohort);
             UpdateAlarm(happened);
 
@@ -314,16 +317,38 @@ internal sealed class RunProgress
             var cluster = new ClusterFacts(_options)
             {
                 Cohort = _cohort?.NamesOf(_attending ?? _cohort.Cohort), Core = _cohort?.Core?.Select(_cohort.NameOf).ToArray(),
-                Verdicts = verdicts, Refusing = refusing,
+                Verdicts = verdicts, Refusing = refusing, Awaited = FindAwaited(findName), Iteration = _iteration,
             };
             return new RunSnapshot(_activity, AddAbsences(cluster, findName), FindAnnouncedRecord(), _clock())
             {
                 Steering = _steering with { MembersExpected = null },
                 Members = _siteStates.Members,
                 Working = [.. _siteStates.Working.Keys],
-                Iteration = _iteration,
             };
         }
+    }
+
+    /// <summary>Returns null for a secret sample, which its silent sites would disclose.</summary>
+    private RunNotice.SilentSites? FindAwaited(Func<ClientId, string?> findName)
+    {
+        RunOptions run = _options.Run;
+        if (_activity.Phase != RunPhase.Collecting || run.Versions is not null || OpenlySampledRun is null)
+        {
+            return null;
+        }
+
+        RoundPlan? round = _activity.OpenRound;
+        ClientId[] sites = [.. _siteStates.Silent.Keys.Where(site => round is null || _siteStates.Working.ContainsKey(site))];
+        if (sites is [])
+        {
+            return null;
+        }
+
+        Instant until = sites.Max(site => _siteStates.Silent[site]);
+        until = round?.Deadline < until ? round.Deadline : until;
+        return new RunNotice.SilentSites(
+            [.. sites.Select(site => findName(site) ?? $"{site}").Order(StringComparer.Ordinal)],
+            until > _clock() ? until - _clock() : TimeSpan.Zero);
     }
 
     /// <summary>Only a run that lacks sites needs these lists, which can be long.</summary>

@@ -11,8 +11,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
     /// <summary>The sites that are working on a task.</summary>
     public required IReadOnlyCollection<ClientId> Working { get; init; }
 
-    /// <summary>The latest boosting iteration; null unless the run trains trees.</summary>
-    public required IterationReport? Iteration { get; init; }
+    private IterationReport? Iteration => Cluster.Iteration;
 
     /// <summary>The last round that the run may commit; 0 for analyses, whose rounds are not known in advance.</summary>
     public static int CountRoundsMax(FederationOptions options) => options is TrainingOptions ? options.Run.RoundsMax : 0;
@@ -34,6 +33,9 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
         {
             Next = view.Advice?.Render(run.RunId),
             DetailForSites = Activity.Notice?.CauseForSites,
+            TimeLeft = view.TimeLeft,
+            ValidationEnd = Activity.ValidationEnd,
+            AwaitsSilentSite = state.Notice is RunNotice.SilentSites,
             IsFailing = state.IsFailing,
             IsDeclined = state.IsDeclined,
             IsConcurrent = Record is { IsConcurrent: true },
@@ -65,6 +67,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             plan.Round.Value, plan.Attempt, plan.Slots.Count, Activity.Counted, plan.UploadsWanted, plan.UploadsMin, secondsLeft)
         {
             Working = Working, PaceSeconds = plan.Pace?.TotalSeconds,
+            IsPaced = Cluster.Options is TrainingOptions { Run.IsAutoPaced: true },
         };
     }
 }

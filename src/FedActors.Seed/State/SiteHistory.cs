@@ -124,6 +124,10 @@ internal sealed class SiteHistory
         }
     }
 
+    /// <summary>Returns a site's latest tasks.</summary>
+    public IReadOnlyList<SiteTask> ListTasks(string run, ClientId client) =>
+        _gate.Read(() => run == _run ? _sites.GetValueOrDefault(client)?.Tasks.ToArray() ?? [] : []);
+
     public long? TestRowsOf(string run, ClientId client) =>
         _gate.Read(() => run == _run ? _sites.GetValueOrDefault(client)?.TestRows : null);
 

@@ -7,7 +7,9 @@ internal sealed class SiteStates
     private readonly Dictionary<ClientId, Capabilities> _stated = [];
     private readonly Dictionary<ClientId, TaskKey> _working = [];
     private readonly Dictionary<ClientId, string> _unfit = [], _empty = [];
-    private readonly HashSet<ClientId> _silent = [];
+
+    // When the run gives up each silent site.
+    private readonly Dictionary<ClientId, Instant> _silent = [];
 
     /// <summary>The number of sites in the run, or null if this seed node is not the leader.</summary>
     public int? Members { get; set; }
@@ -17,6 +19,9 @@ internal sealed class SiteStates
 
     /// <summary>The task on which each working site is working.</summary>
     public IReadOnlyDictionary<ClientId, TaskKey> Working => _working;
+
+    /// <summary>The silent sites that keep their tasks, each with the time at which the run gives it up.</summary>
+    public IReadOnlyDictionary<ClientId, Instant> Silent => _silent;
 
     /// <summary>Whether the event can change the result of <see cref="CountAble"/>.</summary>
     public static bool ChangesCount(RunEvent happened) =>
@@ -40,7 +45,7 @@ internal sealed class SiteStates
             return "connected";
         }
 
-        if (!known.IsMember || _silent.Contains(site))
+        if (!known.IsMember || _silent.ContainsKey(site))
         {
             return "suspected";
         }
@@ -57,7 +62,7 @@ internal sealed class SiteStates
 
     public void ClearTasks() => _working.Clear();
 
-    public void Apply(RunEvent happened)
+    public void Apply(Instant now, RunEvent happened)
     {
         switch (happened)
         {
@@ -69,6 +74,7 @@ internal sealed class SiteStates
             case RunEvent.MemberLeft left:
                 Members = left.Members;
                 _known[left.Client] = (left.Incarnation, IsMember: false);
+                _silent.Remove(left.Client);
                 _unfit.Remove(left.Client);
                 _empty.Remove(left.Client);
                 _stated.Remove(left.Client);
@@ -77,7 +83,7 @@ internal sealed class SiteStates
                 _unfit.Remove(described.Client);
                 _stated[described.Client] = described.Capabilities;
                 break;
-            case RunEvent.MemberSilent silent: _silent.Add(silent.Client); break;
+            case RunEvent.MemberSilent silent: _silent[silent.Client] = now + silent.Patience; break;
             case RunEvent.MemberHeard heard: _silent.Remove(heard.Client); break;
             case RunEvent.MemberUnfit unfit: _unfit[unfit.Client] = unfit.Reason; break;
             case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;

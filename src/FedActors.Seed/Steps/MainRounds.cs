@@ -56,10 +56,12 @@ internal static class MainRounds
                 happened = happened is RunEvent.RoundFailed failed
                     ? failed with { Reason = run.Lane.WithNames(failed.Reason) } : happened;
                 progress.Hear(happened);
-                if (happened is RunEvent.Held held)
+
+                // The log has already said how long the run waits for a silent site.
+                if (happened is RunEvent.Held held && held.Sites.Where(site => !progress.IsSilent(site)).ToArray() is [_, ..] slow)
                 {
                     string sites = progress.OpenlySampledRun is null
-                        ? "some sites" : string.Join(", ", held.Sites.Take(5).Select(run.Lane.NameOf));
+                        ? "some sites" : string.Join(", ", slow.Take(5).Select(run.Lane.NameOf));
                     var notice = new RunNotice.SlowSites(sites, held.Until - now);
                     progress.Note(notice);
                     run.Log.Event(LogLevel.Warning, "slow-sites", notice.Cause, ("run", run.Name), ("sites", sites));

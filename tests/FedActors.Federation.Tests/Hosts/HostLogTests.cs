@@ -76,7 +76,7 @@ public sealed class HostLogTests
             lines,
             line => Assert.EndsWith("site-2 joined; 1 node", line, StringComparison.Ordinal),
             line => Assert.Contains("warning: round 1, attempt 1 failed", line, StringComparison.Ordinal),
-            line => Assert.EndsWith("site-2 is gone: its session ended; 0 nodes", line, StringComparison.Ordinal));
+            line => Assert.EndsWith("site-2 is gone: its session ended; it counts as a dropout; 0 nodes", line, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class HostLogTests
     }
 
     [Fact]
-    public void A_rounds_line_tells_sites_that_declined_from_those_that_vanished() => Assert.Contains("  vanished 1  declined 1  ", Written(new LogOptions(), log =>
+    public void A_rounds_line_tells_sites_that_declined_from_those_that_vanished() => Assert.Contains("  dropouts 1  declined 1  ", Written(new LogOptions(), log =>
     {
         var run = new RunLines(log, client => $"{client}", 5);
         run.Observe(default, new RunEvent.SlotEnded(new TaskKey(new RoundNumber(1), 1, 1), new ClientId(4), SlotOutcome.Declined, "policy: masks"));

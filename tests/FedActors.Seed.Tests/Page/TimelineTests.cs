@@ -45,7 +45,7 @@ public sealed class TimelineTests
 
         XElement chart = Chart(new TimelineView(recorder.Snapshot(At(10)), _ => "north"), Operator);
         Assert.Equal(
-            "round 1: downloading 1.0 s, training (late) 6.0 s, uploading 2.0 s", chart.Descendants("title").Single().Value);
+            "round 1: downloading 1.0 s, training (straggler) 6.0 s, uploading 2.0 s", chart.Descendants("title").Single().Value);
         Assert.Equal(
             ("M2800 0H3600V20H2800", "M1600 0v20", "M2000 0v20"),
             (Outline(chart, "t-uploading"), Outline(chart, "t-deadline"), Outline(chart, "t-commit")));
@@ -103,7 +103,7 @@ public sealed class TimelineTests
 
         Assert.Equal($"{Chart(view, Operator)}", $"{chart}");
         Assert.Equal([HostileName, "clinic-0"], Names(chart).Take(2));
-        Assert.Contains("1\u2009000 tasks, 1\u2009000 late", chart.Value, StringComparison.Ordinal);
+        Assert.Contains("1\u2009000 tasks, 1\u2009000 as a straggler", chart.Value, StringComparison.Ordinal);
         Assert.Equal("clinic-998", Names(Chart(view, Operator, new(0, int.MaxValue, null))).Last());
         Assert.Equal(10, Chart(view, Operator, new(10, 0, "IC-777")).Descendants("title").Count());
         Assert.InRange(JsonSerializer.Serialize(PageTimeline.Of(view, Operator, default), PageJson.Options).Length, 1, 100_000);

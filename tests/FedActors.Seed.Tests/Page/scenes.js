@@ -1,9 +1,11 @@
 // PageScriptTests runs each scene on a fresh page, whose source is `html`. A scene changes the seed node's response, waits for a poll, and checks the page.
 const numbers = Array.from({ length: 12 }, (_, i) => i + 1), each = value => numbers.map(() => value);
-const site = (client, name, examples, seconds) => ({ client, name, examples, state: 'idle', asked: 12, counted: 12, tasks: numbers.map(round => [round, seconds, 0]), judged: [[2, 0.5], [4, 0.5]] });
+const site = (client, name, examples, seconds) => ({ client, name, examples, state: 'idle', asked: 12, counted: 12, status: { text: 'idle', attention: 'none' }, taskSeconds: seconds, judged: [[2, 0.5], [4, 0.5]] });
+const running = { label: 'Running', colour: 'main' };
 const usual = () => ({
+  badge: running,
   federation: 'trial', seed: 'seed-1', reader: '', mayWish: true, now: '2026-01-01T12:00:00Z', standing: 'leading', alarms: [], news: [], queued: [], measures: ['accuracy'], measure: 'accuracy', judged: [[4, 0.5]], heard: 1,
-  run: { runId: 'trial', wish: 'run', phase: 'collecting', committed: 12, roundsMax: 62, measuredOn: 'test' },
+  run: { runId: 'trial', wish: 'run', phase: 'collecting', committed: 12, roundsMax: 62, measuredOn: 'test', badge: running },
   rounds: { numbers, seconds: each(2), asked: each(3), counted: each(3), values: each(0.75) },
   delay: { client: 1, seconds: 3.6, share: 0.52, rounds: 12, last: 11 }, siteCount: 3, silentCount: 0, sites: [site(0, 'anna', 47, 0.16), site(1, 'ben', 869, 0.58), site(2, 'carla', 223, 0.28)],
 });
@@ -57,7 +59,7 @@ const scenes = {
   async 'the timeline and the widest table of sites fit a laptop and a phone'() {
     seed.runs = [Object.assign(seed.run, { runId: hostile })];
     for (const one of seed.sites) Object.assign(one, { shares: [0.33, 0.33], testRows: 12345, asked: 1000, counted: 1000 });
-    Object.assign(seed.sites[0], { name: hostile, state: 'suspected', silentSince: '2026-01-01T11:59:48Z' });
+    Object.assign(seed.sites[0], { name: hostile, status: { text: 'dropout for 45 s (silent until the run gave it up)', attention: 'missing' } });
     await look();
     for (const { chart } of timelines) {
       seed.timeline = { html: chart, page: 0, pages: 40, isCrowded: true };
@@ -76,14 +78,13 @@ const scenes = {
     equal(1000, new Set([...frame.contentDocument.querySelectorAll('.t-site b')].map(name => name.title)).size);
   },
   async 'automatic pacing has no deadline, and counts late updates apart'() {
-    Object.assign(seed, { pacing: { kind: 'automatic', seconds: 1.3 }, news: [{ at: seed.now, text: 'waiting', count: 3 }] });
+    Object.assign(seed, { pacing: { kind: 'automatic', seconds: 1.3 }, timeLeft: 'about 2 min left', news: [{ at: seed.now, text: 'waiting', count: 3 }] });
     Object.assign(seed.rounds, { asked: each(4), counted: each(5), carried: each(1), waits: [900, ...Array(11).fill(1)] });
     seed.run.round = { round: 13, asked: 2, counted: 1, wanted: 2, secondsLeft: 3600 };
     [seed.sites[0].state, seed.sites[1].isLate] = ['working', true];
     await look();
     says('#detail', 'Waiting for anna; automatic pacing aims at 1.3 s for this round. Still working for an earlier round: ben.');
     for (const part of ['#rounds', '#point']) says(part, '4 of 4, plus 1 late');
-    says('#sites', 'ben working on a late update');
     says('#facts', 'about 2 min left');
     says('#news', 'waiting (3 times)');
     for (const words of ['deadline', '5 of 4', 'task-sizing']) lacks('main', words);
@@ -92,7 +93,7 @@ const scenes = {
     says('#detail', 'the deadline is in 60 min');
     seed.run.roundsMax = 1e6;
     await look();
-    for (const words of ['left', '12 of']) lacks('#facts', words);
+    lacks('#facts', '12 of');
     seed.pacing = { kind: 'asynchronous' };
     await look();
     lacks('#rounds', 'of 4');
@@ -112,15 +113,13 @@ const scenes = {
       says('#published', words);
     }
   },
-  async 'rows explain the slowest site, and its table fits a phone'() {
+  async 'the slowest site is named, and its table fits a phone'() {
+    seed.slowest = '<b>ben finished last. Set `run.deadline = auto`.';
     await look();
-    says('#slowest', 'ben finished last in 11 of the last 12 rounds');
-    says('#slowest', 'more training rows: 869 in 580 ms, against 223 in 280 ms at carla.');
+    says('#slowest', '<b>ben finished last');
+    says('#slowest code', 'run.deadline = auto');
     says('#sites', 'others waited 3.6 s');
     equal(find('#sites .scroll').clientWidth, find('#sites .scroll').scrollWidth);
-    seed.sites[1].examples = 230;
-    await look();
-    says('#slowest', 'Check its machine');
   },
   async 'a study says for whom it waits, has no training charts, and ends with its report'() {
     Object.assign(seed, { measures: [], measure: null, judged: [], sitesHidden: 'masked', delay: null });
@@ -153,6 +152,7 @@ const scenes = {
   async 'a run of trees shows how many are done and how good they are'() {
     Object.assign(seed, { measures: [], measure: null, judged: [] });
     Object.assign(seed.run, { isStudy: true, roundsMax: 0, trees: 4, treesMax: 20, accuracy: 0.8, loss: null });
+    seed.timeLeft = 'about 96 s left';
     await look();
     says('#facts', 'Accuracy 80.0 % 4 trees, on the sites\' test rows Trees 4 of 20 about 96 s left');
     equal(0.2, find('#progress').value);
@@ -169,17 +169,11 @@ const scenes = {
     await look();
     equal('7,7,7', askedAt.slice(1, 4).map((at, i) => Math.round((at - askedAt[i]) / 100)).join());
   },
-  async 'a site without whose update the round fails is named'() {
-    Object.assign(seed, { delay: null, run: { ...seed.run, isFailing: true } });
-    seed.sites[2].tasks.push([13, 0.1, 3]);
+  async 'a failing run has a readable badge and a warning in its title'() {
+    Object.assign(seed, { badge: { label: 'Failing', colour: 'bad' }, run: { ...seed.run, isFailing: true } });
     await look();
-    says('#slowest', 'Round 13 cannot complete without carla.');
     says('#state', 'Failing');
     equal(getComputedStyle(find('#pace')).backgroundColor, getComputedStyle(find('.state')).color);
-    lacks('#facts', 'left');
-    seed.run.phase = 'ended';
-    await look();
-    says('#state', 'Failed');
     equal('⚠ 12/62 trial', frame.contentDocument.title);
   },
   async 'some sites are not called all, and example privacy has its figure'() {
@@ -225,7 +219,7 @@ const scenes = {
   },
   async 'each run has a card, and wishes go to the one that is shown'() {
     await look();
-    seed.runs = [seed.run, { runId: `quick-${'x'.repeat(80)}`, wish: 'run', phase: 'waiting', committed: 3, roundsMax: 20, isConcurrent: true }];
+    seed.runs = [seed.run, { runId: `quick-${'x'.repeat(80)}`, wish: 'run', phase: 'waiting', committed: 3, roundsMax: 20, isConcurrent: true, badge: { label: 'Waiting', colour: 'warn' } }];
     await press('#run-count');
     says('#runs', 'Waiting 3 of 20 rounds, concurrent');
     equal(frame.contentDocument.documentElement.clientWidth, frame.contentDocument.documentElement.scrollWidth);
@@ -239,17 +233,18 @@ const scenes = {
     says('#detail', 'is not available, so this page shows run trial');
   },
   async 'finished and queued runs are listed, and a finished one has no controls and no live states'() {
-    const past = { wish: 'run', phase: 'ended', committed: 12, roundsMax: 12, isInactive: true };
-    seed.runs = [{ ...seed.run, isCurrent: true }, { ...past, runId: 'next', phase: 'queued', committed: 0 }, { ...past, runId: 'old' }, { ...past, runId: 'halted', wish: 'stop' }];
+    const past = { wish: 'run', phase: 'ended', committed: 12, roundsMax: 12, isInactive: true }, badge = label => ({ label, colour: '' });
+    seed.runs = [{ ...seed.run, isCurrent: true }, { ...past, runId: 'next', phase: 'queued', committed: 0, badge: badge('Queued') },
+      { ...past, runId: 'old', badge: badge('Finished') }, { ...past, runId: 'halted', wish: 'stop', badge: badge('Stopped') }];
     seed.moreRuns = 3;
-    Object.assign(seed.sites[0], { state: 'away', since: '2026-01-01T11:00:00Z' });
+    seed.sites[0].status = { text: 'dropout for 1 h', attention: 'missing' };
     await look();
     await press('#run-count');
     says('nav', 'Runs (7) trial Running 12 of 62 rounds next Queued old Finished 12 of 12 rounds halted Stopped');
-    says('#sites', 'disconnected for 60 min');
+    says('#sites', 'dropout for 1 h');
     await press('[data-run=old]');
     equal('old,true,true', [textOf('#title'), find('#pause').hidden, find('#stop').hidden].join());
-    lacks('#sites', 'disconnected');
+    lacks('#sites', 'dropout');
     await press('[data-run=trial]');
     seed.run = { ...seed.run, runId: 'next' };
     await look();
@@ -322,13 +317,18 @@ const scenes = {
     await look();
     equal('', textOf('#answer'));
   },
-  async 'a silent site has its last sign of life, and a silent seed a warning'() {
-    Object.assign(seed.sites[0], { state: 'suspected', silentSince: '2026-01-01T11:59:48Z' });
+  async 'trouble comes first, a curve that ends says why, and a silent seed node gives a warning'() {
+    seed.sites[2].status = { text: 'silent for 12 s', attention: 'missing' };
+    seed.alarms = [{ cause: 'Missing: carla: silent for 12 s', concerns: 'Rounds continue without it', next: 'check' }];
+    Object.assign(seed, { events: ['silent: carla from round 12'], curveEnds: ['No new values come from carla.'] });
     await look();
-    says('#silent', 'anna (not responding for 12 s). Rounds continue without it.');
-    seed.run.phase = 'waiting';
+    equal('carla', textOf('#sites tbody td'));
+    says('#sites td.bad', 'silent for 12 s');
+    says('#events', 'Silent: carla from round 12.');
+    says('#curve-ends', 'No new values come from carla.');
+    equal(true, find('#alarms').getBoundingClientRect().top < find('#facts').getBoundingClientRect().top);
+    seed.alarms = [];
     await look();
-    lacks('#silent', 'Rounds continue');
     seed = null;
     await look();
     await look();
@@ -346,19 +346,13 @@ const scenes = {
   async 'rounds without the region count for no time'() {
     Object.assign(seed.rounds, { skipped: numbers.map(round => round < 10), seconds: numbers.map(round => round < 10 ? 0 : 2) });
     await look();
-    says('#facts', 'about 100 s left');
     says('#facts', 'Time per round 2.0 s');
     says('#rounds', '9 without this region');
   },
-  async 'a region is no node, and is done when the run is'() {
-    Object.assign(seed.sites[0], { name: 'north', isRegion: true, state: 'away', judged: [] });
+  async 'a region has no line'() {
+    Object.assign(seed.sites[0], { name: 'north', isRegion: true, judged: [] });
     await look();
     says('#hidden-sites', 'No line for north: a region\'s sites are shown on the region\'s own dashboard');
-    says('#silent', 'fedactors seed --kit');
-    seed.run.phase = 'ended';
-    await look();
-    says('#sites', 'north done');
-    equal(null, find('#sites td.bad'));
   },
 };
 

@@ -115,6 +115,7 @@ function drawChart(lines) {
   $('hidden-sites').textContent = missingLinesText(lines.length > 0)
     + (!hasChart && hasEnded() && measure !== 'loss' && data.measures.includes('loss') && !data.sitesHidden && !data.reader
       ? 'Only the final value of this metric is stored. Select Loss to see the training curve.' : '');
+  $('curve-ends').textContent = hasChart ? (data.curveEnds ?? []).join(' ') : '';
   $('curve-title').textContent = !hasMetric ? 'Model quality'
     : `${titleOf(measure)} ${hasChart ? 'by round' : `of the ${hasEnded() ? 'final' : 'latest'} model`}`;
   if (!hasMetric) return;

@@ -19,55 +19,8 @@ function drawDurations() {
   // A site may not learn whether the other sites' updates arrived.
   $('outcomes').replaceChildren(
     ...(data.reader || isAsynchronous() ? []
-      : [legendEntry('main', 'all selected sites responded'), legendEntry('warn-fill', 'some were late or missing')]),
+      : [legendEntry('main', 'all selected sites responded'), legendEntry('warn-fill', 'some gave no update in time')]),
     ...(rounds.skipped.includes(true, from) ? [legendEntry('faint', 'without this region')] : []));
-}
-
-// Attributes a site's delay to its rows if it has more than the next slowest site and a similar time per row.
-function adviceFor(site, paces) {
-  const own = paceOf(site).typical;
-  const next = paces.filter(pace => pace.site !== site && pace.site.examples).toSorted((a, b) => b.typical - a.typical)[0];
-  const larger = site.examples / next?.site.examples, slower = own / next?.typical;
-  const cause = site.isRegion ? 'The region\'s own dashboard shows which of its sites is slow.'
-    : larger >= 1.2 && slower > 1 && slower <= 1.5 * larger
-      ? `It has more training rows: ${grouped(site.examples)} in ${duration(own)}, `
-        + `against ${grouped(next.site.examples)} in ${duration(next.typical)} at ${next.site.name}.`
-      : 'Check its machine and its network connection.';
-  return richText(` ${cause}${data.run?.isStudy || isAsynchronous() ? ''
-    : isAutoPaced() ? ' Automatic pacing decides how long each round waits for it.'
-    : ' To give slow sites less work in the next run, set `run.task-sizing.enabled = true` and a shorter `run.deadline`.'}`);
-}
-
-function slowestText(isAnySilent) {
-  const blocks = site => site.tasks.at(-1)?.[0] > data.run.committed && site.tasks.at(-1)[2] !== outcome.counted;
-  const blocking = data.run?.isFailing && !data.reader ? allSites().filter(blocks) : [];
-  if (blocking.length) {
-    const names = element('strong', listed(blocking.map(site => site.name)));
-    return [`Round ${grouped(data.run.committed + 1)} cannot complete without `, names, '.'];
-  }
-  const paces = allSites().map(site => ({ site, ...paceOf(site) })).filter(pace => isNumber(pace.typical));
-  const delay = data.delay, slow = delay && sites.get(delay.client);
-  if (slow) {
-    const finding = ` finished last in ${delay.last} of the last ${delay.rounds} rounds. `
-      + `The other sites waited ${duration(delay.seconds)} for it, ${Math.round(delay.share * 100)} % of the time.`;
-    return [element('strong', slow.name), finding, ...adviceFor(slow, paces)];
-  }
-  const late = paces.filter(pace => pace.late > 1 && pace.late * 2 > pace.of).toSorted((a, b) => b.late - a.late)[0];
-  if (late) {
-    const finding = ` was late in ${late.late} of its last ${late.of} tasks.`;
-    return [element('strong', late.site.name), finding, ...adviceFor(late.site, paces)];
-  }
-  const isKnown = paces.length > 1 && new Set(paces.flatMap(pace => pace.site.tasks.map(task => task[0]))).size > 5;
-  return isKnown && !isAnySilent && !data.run?.isFailing ? ['No single site is delaying the rounds.'] : [];
-}
-
-function silentText(silent) {
-  const [them, machines] = silent.length > 1 ? ['them', 'their machines are'] : ['it', 'its machine is'];
-  const continues = data.run?.phase === 'collecting' && !data.run.detail ? `Rounds continue without ${them}. ` : '';
-  const commands = new Set(silent.map(site => site.isRegion
-    ? '`fedactors seed --kit DIR` restarts a region\'s seed node' : '`fedactors node --kit DIR` restarts a node'));
-  return ['Missing: ', element('strong', listed(silent.map(site => `${site.name} (${absence(site)})`))),
-    ...richText(`. ${continues}Check that ${machines} running; ${[...commands].join(', and ')}.`)];
 }
 
 function drawPace() {
@@ -75,9 +28,7 @@ function drawPace() {
   $('pace').hidden = rounds.seconds.length < (data.run?.isStudy ? 20 : 1) || (data.run?.isStudy && hasEnded());
   if ($('pace').hidden) return;
   drawDurations();
-  const silent = hasEnded() ? [] : allSites().filter(isSilent);
-  $('slowest').replaceChildren(...slowestText(silent.length > 0));
-  $('silent').replaceChildren(...(silent.length ? silentText(silent) : []));
+  $('slowest').replaceChildren(...richText(data.slowest ?? '').filter(Boolean));
 }
 
 function drawRounds(lines) {

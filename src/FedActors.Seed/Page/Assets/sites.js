@@ -3,15 +3,8 @@ const siteRowsMax = 50, searchFrom = 16;
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 let sort = null;
 
-function stateText(site) {
-  if (site.objection) return 'refuses the run\'s model';
-  if (isDone(site)) return 'done';
-  if (isSilent(site)) return absence(site);
-  if (site.isLate) return 'working on a late update';
-  const last = site.state === 'idle' ? site.tasks.at(-1)?.[2] : null;
-  return last === outcome.declined ? 'declined its last task'
-    : last === outcome.refused ? 'its last update was refused' : site.state;
-}
+// The seed node says how much attention a site needs. The most urgent comes first.
+const attentionColours = new Map([['missing', 'bad'], ['refusing', 'bad'], ['warning', 'warn'], ['none', '']]);
 
 function nameCell(site) {
   const attributes = { type: 'button', 'data-site': site.client, 'aria-pressed': picked.includes(site.client) };
@@ -20,7 +13,7 @@ function nameCell(site) {
 }
 
 function timeCell(site) {
-  const seconds = paceOf(site).typical, cell = element('td', isNumber(seconds) ? duration(seconds) : '–');
+  const cell = element('td', isNumber(site.taskSeconds) ? duration(site.taskSeconds) : '–');
   return site.client !== data.delay?.client ? cell
     : holding(cell, element('small', `others waited ${duration(data.delay.seconds)}`, { class: 'warn' }));
 }
@@ -31,12 +24,12 @@ const metricCell = site => holding(element('td', metricText(site.judged.at(-1)?.
 
 // Returns the columns that have data. `key` sorts a column, and `isText` aligns it left.
 function siteColumns() {
-  const all = allSites(), hasTasks = all.some(site => site.tasks.length);
+  const all = allSites(), hasTasks = all.some(site => isNumber(site.taskSeconds));
   return [
     { id: 'name', title: 'Site', isText: true, key: () => 0, cell: nameCell },
     !data.isInactive && {
-      id: 'state', title: 'State', isText: true, key: stateText,
-      cell: site => element('td', stateText(site), { class: isSilent(site) || site.objection ? 'text bad' : 'text' }),
+      id: 'state', title: 'State', isText: true, key: site => site.status.text,
+      cell: site => element('td', site.status.text, { class: `text ${attentionColours.get(site.status.attention)}` }),
     },
     // Sites join a run of analyses with weight 1; their row counts are in the report.
     !data.run?.isStudy && {
@@ -55,7 +48,7 @@ function siteColumns() {
     all.some(site => site.judged.length) && {
       id: 'value', title: titleOf(measure), key: site => -(site.judged.at(-1)?.[1] ?? -Infinity), cell: metricCell,
     },
-    hasTasks && { id: 'time', title: 'Task time', key: site => -(paceOf(site).typical || 0), cell: timeCell },
+    hasTasks && { id: 'time', title: 'Task time', key: site => -(site.taskSeconds ?? 0), cell: timeCell },
   ].filter(Boolean);
 }
 
@@ -66,9 +59,7 @@ function headCell(column) {
 }
 
 function sortedSites(columns) {
-  // By default, sites that need attention come first.
-  const urgency = site =>
-    isSilent(site) ? 0 : site.state.startsWith('not selected') ? 1 : site.client === data.delay?.client ? 2 : 3;
+  const urgency = site => [...attentionColours.keys()].indexOf(site.status.attention);
   const key = columns.find(column => column.id === sort?.by)?.key ?? urgency, sought = $('find').value.toLowerCase();
   const compare = (a, b) => key(a) < key(b) ? -1 : key(a) > key(b) ? 1 : byName(a.name, b.name);
   const found = allSites().filter(site => site.name.toLowerCase().includes(sought)).toSorted(compare);
@@ -80,6 +71,7 @@ function drawSites() {
   const focused = document.activeElement?.dataset ?? {};
   $('sites').hidden = !sites.size;
   $('sites-title').textContent = data.reader ? 'This site' : 'Sites';
+  $('events').replaceChildren(...(data.events ?? []).map(line => element('p', sentence(line), { class: 'soft' })));
   $('find').hidden = sites.size < searchFrom;
   $('sites').querySelector('thead tr').replaceChildren(...columns.map(headCell));
   body.replaceChildren(...found.slice(0, siteRowsMax).map(site => holding(element('tr'),

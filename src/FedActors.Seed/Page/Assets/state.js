@@ -1,6 +1,6 @@
-// The data of the run that is shown. Responses carry only new rounds and tasks, which are merged here.
-const tasksMax = 10, pointsMax = 400, roundsMax = 2000;
-const rounds = { numbers: [], seconds: [], skipped: [], asked: [], counted: [], carried: [], waits: [], values: [] };
+// The data of the run that is shown. Responses carry only new rounds and scores, which are merged here.
+const pointsMax = 400, roundsMax = 2000;
+const rounds = { numbers: [], seconds: [], skipped: [], asked: [], counted: [], carried: [], values: [] };
 const sites = new Map();
 // The latest response, the name of its run, the metric that it carries, and that metric pooled over the sites.
 let data = null, run = null, measure = null, judged = [];
@@ -9,9 +9,6 @@ let chosen = new URLSearchParams(location.search).get('run');
 let wantedMeasure = decodeURIComponent(location.hash.slice(1));
 // The client numbers of the highlighted sites, and the index of the round under the pointer.
 let picked = [], mark = null;
-
-// The third element of a task.
-const outcome = { counted: 0, late: 1, lost: 2, declined: 3, refused: 4 };
 
 // Returns which points to keep when downsampling: the last hundred, and an evenly spaced sample of the rest.
 function downsampled(numbers, most) {
@@ -45,10 +42,7 @@ function merge(response) {
   judged = merged(judged, response.judged);
   sites.clear();
   for (const site of response.sites) {
-    const known = before.get(site.client) ?? { tasks: [], judged: [] };
-    // A late task is sent again with its full duration when its update arrives.
-    const tasks = [...known.tasks.filter(old => !site.tasks.some(task => task[0] === old[0])), ...site.tasks].slice(-tasksMax);
-    sites.set(site.client, { ...site, tasks, judged: merged(known.judged, site.judged) });
+    sites.set(site.client, { ...site, judged: merged(before.get(site.client)?.judged ?? [], site.judged) });
   }
   data = response;
 }
@@ -62,21 +56,6 @@ const isAsynchronous = () => data.pacing?.kind === 'asynchronous';
 const onTime = at => rounds.counted[at] - rounds.carried[at];
 const updatesText = at => isAsynchronous() ? `${rounds.counted[at]}`
   : `${onTime(at)} of ${rounds.asked[at]}${rounds.carried[at] ? `, plus ${rounds.carried[at]} late` : ''}`;
-
-// The end of a run closes all sessions. Only a site that left earlier has a disconnection time.
-const isDone = site => hasEnded() && site.state === 'away' && !site.since;
-const isSilent = site => ['away', 'suspected'].includes(site.state) && !isDone(site) && !site.objection && !data.isInactive;
-
-function absence(site) {
-  const since = moment => moment ? ` for ${duration(Math.max(0, (new Date(data.now) - new Date(moment)) / 1000))}` : '';
-  return site.state === 'suspected' ? `not responding${since(site.silentSince)}` : `disconnected${since(site.since)}`;
-}
-
-function paceOf(site) {
-  const recent = site.tasks.filter(task => task[2] <= outcome.late);
-  const late = recent.filter(task => task[2] === outcome.late).length;
-  return { typical: median(recent.map(task => task[1])), late, of: recent.length };
-}
 
 const sources = {
   seed: 'on the seed node\'s test rows', train: 'on the sites\' training rows', best: 'median of the sites, on their test rows',

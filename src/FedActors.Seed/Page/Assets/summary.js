@@ -1,16 +1,4 @@
 // The list of runs, the heading, the alarms and the headline numbers.
-const phases = {
-  waiting: ['Waiting', 'warn'], collecting: ['Running', 'main'], closing: ['Running', 'main'], paused: ['Paused', ''],
-  queued: ['Queued', ''], ended: ['Finished', ''],
-};
-
-// Returns a run's label and colour.
-function statusOf(each) {
-  if (each.partial) return ['Partial result', 'warn'];
-  if (each.outcome) return [each.outcome[0].toUpperCase() + each.outcome.slice(1), each.isFailing ? 'bad' : ''];
-  if (each.isFailing) return [each.phase === 'ended' ? 'Failed' : 'Failing', 'bad'];
-  return each.phase === 'ended' && each.wish === 'stop' ? ['Stopped', ''] : phases[each.phase] ?? [each.phase, ''];
-}
 
 // A run of analyses has no fixed number of rounds.
 // A run with a million rounds or more is meant to be stopped, so its limit says nothing about its end.
@@ -18,7 +6,7 @@ const hasLimit = each => each?.roundsMax > 0 && each.roundsMax < 1e6;
 const roundsOf = each => `${grouped(each.committed)}${hasLimit(each) ? ` of ${grouped(each.roundsMax)}` : ''}`;
 
 function runCard(each) {
-  const [label, colour] = statusOf(each), isActive = !['ended', 'queued'].includes(each.phase);
+  const { label, colour } = each.badge, isActive = !['ended', 'queued'].includes(each.phase);
   const facts = [
     each.phase !== 'queued' && (hasLimit(each) ? `${roundsOf(each)} rounds` : counted(each.committed, 'round')),
     each.isConcurrent && isActive && 'concurrent',
@@ -63,7 +51,7 @@ function roundEndText(open) {
 
 function openRoundText() {
   const open = data.run?.round, namesOf = test => listed(allSites().filter(test).map(site => site.name));
-  const working = namesOf(site => site.state === 'working'), late = namesOf(site => site.isLate && !isSilent(site));
+  const working = namesOf(site => site.state === 'working'), late = namesOf(site => site.isLate && site.status.attention !== 'missing');
   const behind = late ? `Still working for an earlier round: ${late}.` : '';
   if (!open) return behind;
   const waiting = open.counted >= open.wanted || !working ? '' : ` Waiting for ${working}${roundEndText(open)}.`;
@@ -88,12 +76,12 @@ function detailText() {
 
 function drawHead() {
   const shown = data.run;
-  const [label, colour] = shown ? statusOf(shown) : data.standing === 'following' ? ['Standby', '']
+  const [label, colour] = shown ? [data.badge.label, data.badge.colour] : data.standing === 'following' ? ['Standby', '']
     : data.standing === 'leading' ? ['Starting', 'warn'] : ['No leader', 'bad'];
   $('title').textContent = run ?? data.federation;
   filled($('state'), label, { class: `state ${colour}` }).hidden = false;
   $('as-of').textContent = `Updated ${new Date().toLocaleTimeString()}`;
-  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!hasLimit(shown) && !shown.treesMax && label !== 'Running');
+  $('progress').hidden = !shown || data.isInactive || hasEnded() || (!hasLimit(shown) && !shown.treesMax && shown.phase !== 'collecting');
   const share = hasLimit(shown) ? shown.committed / shown.roundsMax : shown?.treesMax ? shown.trees / shown.treesMax : null;
   if (share === null) $('progress').removeAttribute('value'); else $('progress').value = share;
   $('detail').replaceChildren(...(data.leaderAddress
@@ -116,20 +104,13 @@ function drawAlarms() {
 
 // Each fact is a name, a value, a note and optionally a fraction for a bar.
 function* roundFacts() {
-  const seconds = rounds.seconds.filter((_, i) => !rounds.skipped[i]).slice(-100), recent = seconds.slice(-20);
-  // The longest wait between rounds is left out, because a pause or a change of leader will not recur.
-  const waits = rounds.waits.slice(-100).toSorted((a, b) => b - a).slice(1);
-  const mean = [...seconds, ...waits].reduce((sum, each) => sum + each, 0) / seconds.length;
-  const left = hasLimit(data.run) ? data.run.roundsMax - data.run.committed : 0;
-  const isRunning = recent.length && statusOf(data.run)[0] === 'Running';
-  const { trees, treesMax, committed } = data.run;
+  const recent = rounds.seconds.filter((_, i) => !rounds.skipped[i]).slice(-20), left = data.timeLeft ?? '';
+  const { trees, treesMax } = data.run;
   if (treesMax) {
-    const estimate = data.run.trialLosses ? 'validation rows choose the number'
-      : trees > 2 && isRunning ? `about ${duration(mean * committed / trees * (treesMax - trees))} left` : '';
+    const estimate = data.run.trialLosses ? 'validation rows choose the number' : left;
     yield [data.run.countsSteps ? 'Steps' : 'Trees', `${grouped(trees)} of ${grouped(treesMax)}`, estimate];
   }
-  const unless = data.pacing?.mayEndEarly ? ', unless the model stops improving' : '';
-  yield ['Rounds', roundsOf(data.run), isRunning && left > 0 ? `about ${duration(mean * left)} left${unless}` : ''];
+  yield ['Rounds', roundsOf(data.run), treesMax ? '' : left];
   if (!recent.length) return;
   yield ['Time per round', duration(median(recent)), `longest of the last ${recent.length}: ${duration(Math.max(...recent))}`];
 }

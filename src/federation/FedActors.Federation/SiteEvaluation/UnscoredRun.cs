@@ -86,12 +86,15 @@ internal sealed record UnscoredRun(
         ? ColumnReliance.Probe(schema, trainer, model)
         : null;
 
-    private CentresSummary DescribeSites(CentresSummary sites) => sites with
+    private SiteShare[]? ListShares() =>
+        Shares?.Shares(Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site)))));
+
+    private CentresSummary DescribeSites(CentresSummary sites) => AddNames(sites.WithAccount(ListShares()));
+
+    private CentresSummary AddNames(CentresSummary sites) => sites with
     {
         Summary = null,
         Rows = [.. sites.Rows.Select(row => row with { Name = FindName(NameOf, row.Centre) })],
-        Participation = Shares?.Shares(
-            Enumerable.Range(0, Task.Centres).Select(site => (site, Task.ExpectedExamplesOf(new ClientId(site))))),
         Time = Shares is null ? null : TimeReport.AddUp(Log.Timeline.Snapshot()),
         SeriesWarning = Task.SeriesColumn is { } column ? TimeSeries.Warning(column) : null,
     };

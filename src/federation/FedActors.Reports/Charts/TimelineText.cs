@@ -25,7 +25,8 @@ internal static class TimelineText
     public static string Summarise(TimelineSpan total, long length)
     {
         long absent = total[SiteActivity.Absent];
-        (int Count, string Word)[] counts = [(total.Shortened, "shortened"), (total.Late, "late"), (total.Lost, "not counted")];
+        (int Count, string Word)[] counts =
+            [(total.Shortened, "shortened"), (total.Late, "as a straggler"), (total.Lost, "not counted")];
         return $"{Figures.Count(total.Tasks)} task{(total.Tasks == 1 ? "" : "s")}"
             + string.Concat(counts.Where(each => each.Count > 0).Select(each => $", {Figures.Count(each.Count)} {each.Word}"))
             + (absent > length / 20 ? ", " + $"absent {Duration(absent)}".Replace(' ', '\u00a0') : "");
@@ -36,7 +37,7 @@ internal static class TimelineText
         SiteActivity.Downloading => "downloading",
         SiteActivity.Training => "training",
         SiteActivity.Shortened => "training (shortened)",
-        SiteActivity.Late => "training (late)",
+        SiteActivity.Late => "training (straggler)",
         SiteActivity.Untimed => "selected (times not recorded)",
         SiteActivity.Uploading => "uploading",
         _ => "absent",

@@ -120,4 +120,7 @@ internal static class MetricText
 
     // The number of cases below which an AUC is considered unreliable. With ten cases, its standard error is about 0.1.
     private const int FewExamples = 10;
+
+    public static string ExplainValidationEnd(int round) =>
+        $"The validation loss ends at round {round}, because the sites have trained on their validation rows since then.";
 }

@@ -13,7 +13,7 @@ internal static class OutcomeText
     public static string Name(SlotOutcome outcome) => outcome switch
     {
         SlotOutcome.Counted => "counted",
-        SlotOutcome.Straggler => "late: still working when the round closed",
+        SlotOutcome.Straggler => "missed the deadline",
         SlotOutcome.DroppedOut => "dropped out",
         SlotOutcome.Declined => "declined",
         SlotOutcome.Refused => "refused: failed validation",

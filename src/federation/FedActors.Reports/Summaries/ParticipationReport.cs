@@ -27,11 +27,12 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     /// <inheritdoc cref="RunRecord.Failures"/>
     public IReadOnlyDictionary<string, NodeFailure>? Failures { get; init; }
 
-    /// <summary>Returns the lines for the sites with most data that are left out, do little of their work or are slow.</summary>
+    /// <summary>Returns the lines on what has happened to the sites, and on those that are left out or slow.</summary>
     public static IEnumerable<string> Lines(IReadOnlyList<SiteShare>? shares)
     {
         SiteShare[] found = [.. Findings(shares)];
-        return found.Take(NamedMax).Select(site => $"{(site.IsLeftOut ? "warning" : "note")}: {site.Finding}. {site.Fix}")
+        return SiteEvents.Lines(shares)
+            .Concat(found.Take(NamedMax).Select(site => $"{(site.IsLeftOut ? "warning" : "note")}: {site.Finding}. {site.Fix}"))
             .Concat(found.Length > NamedMax ? [$"note: {Figures.Count(found.Length - NamedMax, "more site")} did less than half "
                 + "of their work or had a slow link; --json lists all sites under \"participation\""] : []);
     }
@@ -134,7 +135,14 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         {
             // In an asynchronous run, every site misses most versions.
             IsLeftOut = missed > site.Counted && (run.Versions is null || 4 * site.Counted < medianCounted),
+            Events = SiteEvents.List(fleet, number),
         };
+        if (site.Counted > 0 && share.Events is { } events && fleet.BestRound is int exported and > 0)
+        {
+            // The rounds after the exported model take nothing from it.
+            share = share with { IsLeftOut = share.IsLeftOut && 2 * CountMissed(events, exported) > exported };
+        }
+
         if (IsStudy && site.Counted == fleet.Rounds && site.Counted > 0)
         {
             // The run has waited for the site, so its failed attempts took nothing from the result.
@@ -193,6 +201,13 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             Fix = FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
         };
     }
+
+    private static int CountMissed(IEnumerable<SiteEvent> events, int lastRound) => events.Sum(each => each.Cause switch
+    {
+        IncidentCause.Slow => 0,
+        IncidentCause.Newcomer => Math.Min(each.FirstRound, lastRound),
+        _ => Math.Max(0, Math.Min(each.LastRound, lastRound) - each.FirstRound + 1),
+    });
 
     private string FixFor(Cause cause, SiteShare share, bool isBack) => cause switch
     {

@@ -26,10 +26,18 @@ internal sealed record ReportedRound
     public required int Carried { get; init; }
 
     /// <summary>The number of sites that were still working when the round closed.</summary>
-    public required int Stragglers { get; init; }
+    public required int Stragglers { get => field - Overdue.Sum; init; }
+
+    /// <summary>The number of sites that were silent, for an unknown cause, when the round closed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Silent => Overdue.Silent;
+
+    /// <summary>Moves sites that the round's record has as stragglers to the other counts.</summary>
+    [JsonIgnore]
+    public OverdueCounts Overdue { get; init; }
 
     /// <summary>The number of sites that disconnected, left or declined.</summary>
-    public required int Dropouts { get; init; }
+    public required int Dropouts { get => field + Overdue.Dropouts; init; }
 
     /// <summary>The number of updates that failed validation.</summary>
     public required int Refused { get; init; }

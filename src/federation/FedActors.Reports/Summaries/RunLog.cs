@@ -21,6 +21,8 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     private bool _hasOrigin;
     private bool _hasStarted;
 
+    private OverdueTasks Overdue => field ??= FollowOverdueTasks();
+
     /// <summary>Called after each event has been processed.</summary>
     public Action<RunEvent>? Changed { get; set; }
 
@@ -43,6 +45,10 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
 
     /// <summary>Measures the sites in the rounds that this process has seen.</summary>
     public SiteTracker Sites { get; } = new();
+
+    /// <summary>The tasks so far that gave no update, by cause. Later evidence can move them.</summary>
+    public (long Stragglers, long Silent, long Dropouts) Missed =>
+        (_stragglers - Overdue.Total.Sum, Overdue.Total.Silent, _dropouts + Overdue.Total.Dropouts);
 
     /// <summary>Records on the clock of <see cref="Elapsed"/>.</summary>
     public TimelineRecorder Timeline { get; set; } = new();
@@ -156,7 +162,11 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         }
 
         Seconds = SecondsOf(now);
-        Sites.Hear(now, happened);
+        if (!isStale || happened is RunEvent.RoundCommitted)
+        {
+            Sites.Hear(now, happened);
+        }
+
         if (!isStale)
         {
             Timeline.Hear(
@@ -226,8 +236,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         VirtualSeconds = Seconds,
         WallSeconds = wallSeconds(),
         ClientUpdates = _rows.Sum(row => (long)row.Counted + row.Carried),
-        Stragglers = _stragglers,
-        Dropouts = _dropouts,
+        Stragglers = Missed.Stragglers,
+        Silent = Missed.Silent,
+        Dropouts = Missed.Dropouts,
         Refused = _refused,
         LateUpdates = LateUpdates,
         FailedAttempts = _failures.Count,
@@ -254,6 +265,22 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         }
     }
 
+    private OverdueTasks FollowOverdueTasks()
+    {
+        var overdue = new OverdueTasks(Sites.Incidents) { Changed = CorrectRow };
+        Sites.Incidents.Changed += overdue.Revise;
+        return overdue;
+    }
+
+    private void CorrectRow(int round)
+    {
+        int index = _rows.Count == 0 || _rows[^1].Round < round ? -1 : _rows.FindLastIndex(row => row.Round == round);
+        if (index >= 0)
+        {
+            _rows[index] = _rows[index] with { Overdue = Overdue.Count(round, _rows[index].Attempt) };
+        }
+    }
+
     private void Keep(RoundRecord record)
     {
         _last = record;
@@ -266,7 +293,10 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         switch (ended.Outcome)
         {
             case SlotOutcome.Counted: OpenCounted++; break;
-            case SlotOutcome.Straggler: _stragglers++; break;
+            case SlotOutcome.Straggler when !ended.Task.IsCalledOff:
+                _stragglers++;
+                Overdue.Add(ended.Client, ended.Key.Round.Value, ended.Key.Attempt);
+                break;
             case SlotOutcome.DroppedOut or SlotOutcome.Declined: _dropouts++; break;
             case SlotOutcome.Refused: _refused++; break;
         }
@@ -302,6 +332,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             Carried = carried,
             Stragglers = record.Stragglers.Count,
             Dropouts = record.Dropouts.Count,
+            Overdue = Overdue.Count(record.Round.Value, record.Attempt),
             Refused = record.Refused.Count,
             TrainLoss = record.Metrics.TrainLoss,
             LocalLoss = record.Metrics.LocalLoss,

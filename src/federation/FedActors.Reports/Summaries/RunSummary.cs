@@ -113,6 +113,10 @@ internal sealed record RunSummary
     /// </summary>
     public required long Stragglers { get; init; }
 
+    /// <summary>The number of tasks whose site was silent, for an unknown cause, when their attempt ended.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Silent { get; init; }
+
     /// <summary>
     /// The number of tasks whose site disconnected, left or declined. Includes tasks of attempts that failed in this process.
     /// </summary>

@@ -21,6 +21,17 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
 
     public bool IsLate { get; set; }
 
+    /// <summary>Whether the site fell silent or dropped out, so that a missed deadline does not show a straggler.</summary>
+    public bool IsUnanswered { get; set; }
+
+    private SiteActivity Work => (IsLate, IsUnanswered, IsShortened) switch
+    {
+        (true, true, _) => SiteActivity.Untimed,
+        (true, _, _) => SiteActivity.Late,
+        (_, _, true) => SiteActivity.Shortened,
+        _ => SiteActivity.Training,
+    };
+
     public void Hear(long now, TaskSignal signal)
     {
         bool isOther = (signal.Round?.Value ?? Round) != Round || (model is not null && (signal.Blob ?? model) != model);
@@ -61,9 +72,9 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
     public TimelineSpan Until(long now)
     {
         long upload = _uploadFrom ?? now, training = _trainingFrom ?? upload;
-        SiteActivity kind = IsLate ? SiteActivity.Late : IsShortened ? SiteActivity.Shortened : SiteActivity.Training;
+        SiteActivity kind = Work;
         var span = new TimelineSpan { From = from, To = now, Round = Round };
-        (span.Late, span.Shortened) = (IsLate ? 1 : 0, IsShortened ? 1 : 0);
+        (span.Late, span.Shortened) = (kind == SiteActivity.Late ? 1 : 0, IsShortened ? 1 : 0);
         span.Times[(int)SiteActivity.Downloading] = training - from;
         span.Times[(int)kind] = upload - training;
         span.Times[(int)SiteActivity.Uploading] = now - upload;

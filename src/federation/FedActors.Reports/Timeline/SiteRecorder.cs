@@ -30,6 +30,22 @@ internal sealed class SiteRecorder(Func<int> spansMax)
 
     public void Leave(long now) => _absentSince ??= now;
 
+    /// <summary>Corrects the tasks from a round on, for which the site turns out not to have been late but gone.</summary>
+    public void Excuse(int firstRound)
+    {
+        for (int i = _tasks.Count - 1; i >= 0 && _tasks[i] is { IsMerged: false } task && task.Round >= firstRound; i--)
+        {
+            task.Times[(int)SiteActivity.Untimed] += task[SiteActivity.Late];
+            (task.Times[(int)SiteActivity.Late], task.Late) = (0, 0);
+            _tasks[i] = task;
+        }
+
+        if (Open is { } open && open.Round >= firstRound)
+        {
+            open.IsUnanswered = true;
+        }
+    }
+
     public void Return(long now)
     {
         if (_absentSince is { } since && since < now)
@@ -113,6 +129,6 @@ internal sealed class SiteRecorder(Func<int> spansMax)
         Open is null ? [.. _tasks] : [.. _tasks, Open.Until(now)],
         _absentSince is { } since ? [.. _absences, TimelineSpan.Of(SiteActivity.Absent, since, now)] : [.. _absences])
     {
-        IsLate = Open is { IsLate: true },
+        IsLate = Open is { IsLate: true, IsUnanswered: false },
     };
 }

@@ -13,6 +13,7 @@ internal sealed class TimelineRecorder
 
     private readonly Dictionary<int, SiteRecorder> _sites = [];
     private readonly List<TimelineMark> _marks = [];
+    private readonly IncidentBook _incidents = new();
     private long? _from, _deadline, _idleSince;
     private long _now, _epoch, _skipped;
     private int _missing;
@@ -22,6 +23,7 @@ internal sealed class TimelineRecorder
     /// <param name="earlier">What earlier leaders recorded.</param>
     public TimelineRecorder(RunTimeline? earlier = null)
     {
+        _incidents.Changed = Correct;
         if (earlier is { Rows.Count: > 0 })
         {
             (_from, _now, _epoch, _isPartial) = (earlier.From, earlier.To, earlier.Epoch, earlier.IsPartial);
@@ -71,6 +73,7 @@ internal sealed class TimelineRecorder
     public void Hear(Instant now, RunEvent happened)
     {
         Advance(now);
+        _incidents.Hear(happened);
         switch (happened)
         {
             case RunEvent.MemberJoined joined: Site(joined.Client, absentSince: _from)?.Return(_now); break;
@@ -137,6 +140,14 @@ internal sealed class TimelineRecorder
         long skipped = SkippedAt(now), to = Math.Max(_now, now.Microseconds - skipped);
         return _from is not { } from ? RunTimeline.Empty : new(
             from, to, _epoch, [.. _sites.Select(site => site.Value.RowOf(site.Key, to))], [.. _marks], _isPartial, skipped);
+    }
+
+    private void Correct(ClientId site, Incident incident)
+    {
+        if (incident.Kind != IncidentKind.Straggler && incident.Cause != IncidentCause.Unanswered)
+        {
+            _sites.GetValueOrDefault(site.Value)?.Excuse(incident.FirstRound);
+        }
     }
 
     private void Advance(Instant now)
@@ -211,7 +222,7 @@ internal sealed class TimelineRecorder
             task.Deliver(_now, site.Link);
         }
 
-        task.IsLate = isLate;
+        task.IsLate = isLate && !ended.Task.IsCalledOff;
         task.IsShortened |= ended.Task is { Steps: > 0 and var steps, TrainUntil: { } limit }
             && steps < task.FullSteps && _now + _skipped >= limit.Microseconds;
         if (!ended.Task.MayArrive)

@@ -12,7 +12,7 @@ internal enum SiteActivity
     /// <summary>Training for a round that closed without the update.</summary>
     Late,
 
-    /// <summary>A task that is known only from its round's record.</summary>
+    /// <summary>A task that is known only from its round's record, or whose site was lost at an unknown time.</summary>
     Untimed,
     Uploading,
     Absent,

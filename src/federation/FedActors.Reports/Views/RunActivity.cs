@@ -29,6 +29,12 @@ internal sealed record RunActivity
     /// <summary>What holds the rounds up; null if nothing does.</summary>
     public RunNotice? Notice { get; init; }
 
+    /// <summary>The times between the latest commits.</summary>
+    public RoundPace Pace { get; init; } = new();
+
+    /// <summary>The round after which the sites train on their validation rows too; null until then.</summary>
+    public int? ValidationEnd { get; init; }
+
     /// <summary>Null until the end is announced, when the final numbers are known.</summary>
     public RunEnd? End { get; init; }
 
@@ -58,6 +64,9 @@ internal sealed record RunActivity
         RunEvent.Resumed => this with { Phase = RunPhase.Waiting, Wish = RunWish.Run, Notice = null },
         _ => this,
     };
+
+    public static int? FindValidationEnd(RoundRecord? last) =>
+        last?.Control is { LacksValidation: false } control ? control.AnnealsAfter : null;
 
     public RunActivity Wait(RunNotice notice) => this with { Phase = RunPhase.Waiting, Notice = notice };
 
@@ -90,6 +99,8 @@ internal sealed record RunActivity
         Committed = record.Round.Value,
         Metrics = record.Metrics,
         Epsilon = record.Privacy?.Epsilon,
+        Pace = Pace.Add(record),
+        ValidationEnd = FindValidationEnd(record),
         OpenRound = null,
 
         // A paused run still commits the round that is in progress.

@@ -71,6 +71,11 @@ internal sealed record RunCondition(RunPhase Phase, RunWish Wish, int Committed)
         bool someAreDeciding = cluster.Verdicts.Any(site => site.Decision != Acceptance.Declined);
         bool isDeclined = Phase == RunPhase.Waiting && someHaveDeclined && !someAreDeciding;
         RunCondition state = this with { NotAccepted = cluster.Verdicts, IsDeclined = isDeclined };
+        if (cluster.Awaited is { } silent && Notice is null or RunNotice.SlowSites)
+        {
+            return state with { Notice = silent };
+        }
+
         if (Notice is not RunNotice.RoundShortage shortage)
         {
             return state;

@@ -35,6 +35,12 @@ internal sealed record ClusterFacts(FederationOptions Options)
     /// <summary>The connected sites that cannot be selected.</summary>
     public IReadOnlyList<SiteProblem> Unfit { get; init; } = [];
 
+    /// <summary>The silent sites for which the rounds are waiting; null if there are none.</summary>
+    public RunNotice.SilentSites? Awaited { get; init; }
+
+    /// <summary>The latest boosting iteration; null unless the run trains trees.</summary>
+    public IterationReport? Iteration { get; init; }
+
     /// <summary>The sites that have left the run.</summary>
     public IReadOnlyList<string> Departed { get; init; } = [];
 }

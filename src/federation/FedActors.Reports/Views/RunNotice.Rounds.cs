@@ -23,6 +23,18 @@ internal abstract partial record RunNotice
         public override Advice Next => $"no action is needed; {new NextStep.Steer("--deadline-max", "1m")} shortens such waits";
     }
 
+    /// <summary>The rounds are waiting for sites whose heartbeats have stopped.</summary>
+    /// <param name="Left">The time until the run gives them up.</param>
+    public sealed record SilentSites(IReadOnlyList<string> Sites, TimeSpan Left) : RunNotice
+    {
+        private const int NamedMax = 5;
+
+        public override string Cause => $"{string.Join(", ", Sites.Take(NamedMax))} {(Sites.Count == 1 ? "is" : "are")} silent; "
+            + $"the round waits for at most {Figures.Seconds(Left.TotalSeconds)} more";
+
+        public override Advice Next => $"check the machine and the network of a silent site; {ShowWhoIsAway}";
+    }
+
     public sealed record NotCommitted(int Round) : RunNotice
     {
         public override string Cause => $"round {Round} is not committed yet: the write to the store is failing";

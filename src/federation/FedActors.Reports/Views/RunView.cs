@@ -11,6 +11,9 @@ internal sealed record RunView(RunCondition State, Advice? Advice, ModelResult? 
     /// <summary>Null unless the facts describe a model or a study's result, and if the sites are secret.</summary>
     public ModelBasis? Basis { get; init; }
 
+    /// <summary>Null outside a cluster, and if it cannot be estimated.</summary>
+    public TimeLeft? TimeLeft { get; private init; }
+
     public IEnumerable<NextStep> NextSteps => Advice?.Steps ?? [];
 
     /// <summary>A pure function: it reads no clock, takes no lock and changes nothing.</summary>
@@ -19,6 +22,7 @@ internal sealed record RunView(RunCondition State, Advice? Advice, ModelResult? 
         RunCondition state = RunCondition.Derive(facts);
         Advice? advice = facts.Cluster is null ? null : new OperatorAdvice(facts, facts.Cluster, state).Advise();
         ModelResult? result = facts.Model is null ? null : ModelResult.Assess(facts.Model, state.PartialCause);
-        return new RunView(state, advice, result) { Basis = ModelBasis.Find(facts) };
+        TimeLeft? left = facts.Cluster is null ? null : RemainingTime.Estimate(facts.Activity, facts.Cluster, state);
+        return new RunView(state, advice, result) { Basis = ModelBasis.Find(facts), TimeLeft = left };
     }
 }

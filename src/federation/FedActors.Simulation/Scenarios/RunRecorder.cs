@@ -60,6 +60,11 @@ internal sealed class RunRecorder
         {
             if (aggregator == run.Leader && aggregator != leader)
             {
+                if (leader is not null && !run.Cluster.Options.OnDemand)
+                {
+                    log.Sites.ChangeLeader();
+                }
+
                 leader = aggregator;
                 log.Timeline.Lead(log.Elapsed(now), aggregator.Epoch, sitesRejoin: !run.Cluster.Options.OnDemand);
             }

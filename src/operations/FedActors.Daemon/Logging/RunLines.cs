@@ -20,6 +20,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
     // declined.
     private readonly HashSet<TaskKey> _declined = [];
     private readonly HashSet<string> _metricProblems = [];
+    private readonly IncidentBook _incidents = new();
     private RunEvent? _previous;
     private string? _storeTrouble;
     private (RoundNumber Round, string Reason) _failure;
@@ -30,6 +31,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
     public void Observe(Instant now, RunEvent happened)
     {
         (RunEvent? previous, _previous) = (_previous, happened);
+        _incidents.Hear(happened);
         switch (happened)
         {
             // The aggregator reports its wait again whenever it is sent the quorum, changed or not.
@@ -40,7 +42,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                 break;
             case RunEvent.MemberLeft left:
                 _members = left.Members;
-                Say(LogLevel.Information, "left", $"{nameOf(left.Client)} is gone: {left.Reason}; {Members()}",
+                Say(LogLevel.Information, "left", $"{nameOf(left.Client)} is gone: {left.Reason}; it counts as a "
+                    + $"{SiteEvents.Name(IncidentKind.Dropout)}; {Members()}",
                     ("site", nameOf(left.Client)), ("reason", left.Reason), ("members", left.Members));
                 break;
             case RunEvent.MemberSilent silent:
@@ -204,7 +207,11 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         RoundMetrics metrics = record.Metrics;
         double? accuracy = metrics.Accuracy, loss = metrics.Loss;
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
-        string late = record.Stragglers.Count > 0 ? $"  late {record.Stragglers.Count}" : "", dropouts = (lost > 0 ? $"  vanished {lost}" : "") + (declined > 0 ? $"  declined {declined}" : "");
+        IncidentKind[] overdue = [.. record.Stragglers.Select(slot => _incidents.ExplainOverdue(record.Cohort[slot], round))];
+        int CountOverdue(IncidentKind kind) => overdue.Count(each => each == kind);
+        string missing = SiteEvents.Count(
+            CountOverdue(IncidentKind.Straggler), CountOverdue(IncidentKind.Silent), lost + CountOverdue(IncidentKind.Dropout),
+            declined);
         long rows = metrics.MeasuredOn == "train" ? record.Accepted.Sum(update => update.Examples) : 0;
         string on = MetricText.Rows(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
         string spent = record.Privacy is { } privacy ? $"  epsilon {Figures.Epsilon(privacy.Epsilon)}" : "";
@@ -214,7 +221,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
         Say(LogLevel.Information, "round",
             $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}counted "
-            + $"{record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} sites)" : "")}{late}{dropouts} "
+            + $"{record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} sites)" : "")}{missing} "
             + $" nodes {_members}{spent}  {Figures.Seconds(seconds)}{named}{unsaid}",
             ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
             ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("declined", declined), ("refused", record.Refused.Count),

@@ -104,6 +104,18 @@ internal sealed record RoundRow(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RoundSites? Sites { get; init; }
 
+    /// <summary>The number of sites that were silent, for an unknown cause, when the round closed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Silent { get; init; }
+
+    /// <summary>The record calls every missed deadline a straggler. This moves those that an outage explains.</summary>
+    public RoundRow Correct(IReadOnlyList<IncidentKind> overdue)
+    {
+        int lost = overdue.Count(kind => kind == IncidentKind.Dropout);
+        int silent = overdue.Count(kind => kind == IncidentKind.Silent);
+        return this with { Stragglers = Stragglers - lost - silent, Dropouts = Dropouts + lost, Silent = silent };
+    }
+
     public static RoundRow Of(Core.Rounds.RoundRecord record) => new(
         record.Round.Value, record.Attempt, record.Epoch.Value, RunLife.Moment(record.StartedAt), RunLife.Moment(record.ClosedAt),
         record.Cohort.Count, record.Accepted.Count,

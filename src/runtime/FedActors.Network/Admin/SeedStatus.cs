@@ -136,6 +136,18 @@ internal sealed record RunStatus(
     [JsonIgnore]
     public bool MeasuresSites => !IsStudy || MayChangeSites;
 
+    /// <summary>The estimated time until the run's last round; null if it cannot be estimated.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimeLeft? TimeLeft { get; init; }
+
+    /// <summary>For the dashboard: the round after which the run no longer measures a validation loss, if there is one.</summary>
+    [JsonIgnore]
+    public int? ValidationEnd { get; init; }
+
+    /// <summary>For the dashboard: whether the rounds are waiting for a silent site.</summary>
+    [JsonIgnore]
+    public bool AwaitsSilentSite { get; init; }
+
     /// <summary>The number of sites in the run; null once it has ended.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Members { get; init; }
@@ -228,6 +240,10 @@ internal sealed record RunStatus(
 /// <param name="Least">The minimum number of updates needed to commit the round at its deadline.</param>
 internal sealed record OpenRound(int Round, int Attempt, int Asked, int Counted, int Wanted, int Least, double SecondsLeft)
 {
+    /// <summary>Whether <see cref="SecondsLeft"/> is only the upper limit of automatic pacing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPaced { get; init; }
+
     /// <summary>The sites that were still working when this snapshot was taken. Used only within the seed node.</summary>
     [JsonIgnore]
     public IReadOnlyCollection<ClientId> Working { get; init; } = [];

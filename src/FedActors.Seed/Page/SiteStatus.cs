@@ -1,0 +1,63 @@
+namespace FedActors.Seed.Page;
+
+/// <summary>How much attention a site needs. The dashboard sorts and colours its sites by it.</summary>
+internal enum Attention
+{
+    /// <summary>The site is silent or has dropped out.</summary>
+    Missing,
+    Refusing,
+    Warning,
+    None,
+}
+
+/// <summary>A site's state in the words of the run's account.</summary>
+internal sealed record SiteStatus(string Text, [property: JsonConverter(typeof(RecordConverters.Word<Attention>))] Attention Attention)
+{
+    /// <param name="state">What the account says; null if the site takes part normally, or if the reader has no account.</param>
+    /// <param name="isOver">Whether the run has ended or is not being served, so that connections say nothing about it.</param>
+    public static SiteStatus Describe(MemberRow member, SiteEvent? state, bool isOver, DateTimeOffset now)
+    {
+        if (member.Objection is not null)
+        {
+            return new("refuses the run's model", Attention.Refusing);
+        }
+
+        if (isOver)
+        {
+            return state is { IsOutage: true }
+                ? new($"{SiteEvents.Name(state.Kind)} from round {state.FirstRound}{SiteEvents.Explain(state.Cause)}", Attention.Warning)
+                : new("done", Attention.None);
+        }
+
+        if (DescribeMissing(member, state, now) is { } missing)
+        {
+            return new(missing, Attention.Missing);
+        }
+
+        if (state is not null)
+        {
+            return new($"{SiteEvents.Name(state.Kind)}{SiteEvents.Explain(state.Cause)}", Attention.Warning);
+        }
+
+        return new(member.State, member.State.StartsWith("not selected", StringComparison.Ordinal) ? Attention.Warning : Attention.None);
+    }
+
+    /// <summary>Without an account, only the site's session is known.</summary>
+    private static string? DescribeMissing(MemberRow member, SiteEvent? state, DateTimeOffset now)
+    {
+        DateTimeOffset? since = member.State == "away" ? member.Since : member.SilentSince;
+        string duration = since is { } moment ? $" for {Figures.Seconds(Math.Max(0, Math.Round((now - moment).TotalSeconds)))}" : "";
+        if (state is { IsOutage: true, Cause: not IncidentCause.Unanswered })
+        {
+            return $"{SiteEvents.Name(state.Kind)}{duration}{SiteEvents.Explain(state.Cause)}";
+        }
+
+        return member.State switch
+        {
+            "suspected" => $"{SiteEvents.Name(IncidentKind.Silent)}{duration}",
+            "away" when member.Since is null => "not connected",
+            "away" => $"{SiteEvents.Name(IncidentKind.Dropout)}{duration}",
+            _ => null,
+        };
+    }
+}

@@ -1,0 +1,103 @@
+namespace FedActors.Reports.Summaries;
+
+/// <summary>Turns the sites' incidents into the events of a run's account, and words them for every screen.</summary>
+internal static class SiteEvents
+{
+    private const int NamedMax = 5;
+
+    /// <summary>Returns null if nothing has happened to the site.</summary>
+    public static SiteEvent[]? List(FleetEstimate fleet, int site)
+    {
+        IReadOnlyList<Incident> incidents = fleet.Incidents.GetValueOrDefault(site) ?? [];
+        bool owesUpdate = fleet.Sites.GetValueOrDefault(site)?.OverdueSeconds > 0;
+        SiteEvent Convert(Incident incident, int index)
+        {
+            int last = incident.IsOpen ? Math.Max(incident.LastRound, fleet.LastRound) : incident.LastRound;
+            bool goesOn = incident.Kind switch
+            {
+                IncidentKind.Straggler => owesUpdate || last >= fleet.LastRound,
+                IncidentKind.Declined or IncidentKind.Refused => last >= fleet.LastRound,
+                _ => false,
+            };
+            return new SiteEvent(incident.Cause, incident.FirstRound, last)
+            {
+                IsCurrent = incident.IsOpen || (goesOn && index == incidents.Count - 1), OverdueRounds = incident.OverdueRounds,
+            };
+        }
+
+        // Nodes also say goodbye when their federation is shut down.
+        SiteEvent[] events = [.. incidents.Select(Convert)
+            .Where(each => each.Cause != IncidentCause.Goodbye || each.FirstRound <= fleet.LastRound)];
+        return events is [] ? null : events;
+    }
+
+    /// <summary>Returns a line for each kind of event, which names the sites that it has affected most.</summary>
+    public static IEnumerable<string> Lines(IReadOnlyList<SiteShare>? sites)
+    {
+        foreach (IncidentKind kind in Enum.GetValues<IncidentKind>())
+        {
+            (string Name, SiteEvent[] Events)[] affected =
+            [
+                .. from site in sites ?? []
+                   let events = (site.Events ?? []).Where(each => each.Kind == kind).ToArray()
+                   where events.Length > 0
+                   orderby events[^1].IsCurrent descending, events.Sum(each => each.LastRound - each.FirstRound + 1) descending
+                   select (site.Name, events),
+            ];
+            if (affected is [])
+            {
+                continue;
+            }
+
+            string named = string.Join("; ", affected.Take(NamedMax).Select(site => $"{site.Name} {Describe(site.Events)}"));
+            string others = affected.Length > NamedMax ? $"; {Figures.Count(affected.Length - NamedMax, "more site")}" : "";
+            yield return $"{NameAll(kind)}: {named}{others}";
+        }
+    }
+
+    /// <summary>Returns a kind or a cause as JSON has it.</summary>
+    public static string Name(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
+
+    public static string NameAll(IncidentKind kind) =>
+        kind is IncidentKind.Straggler or IncidentKind.Dropout ? $"{Name(kind)}s" : Name(kind);
+
+    /// <summary>Returns the cause in parentheses after a space, or nothing if the event's name says it all.</summary>
+    public static string Explain(IncidentCause cause) => cause switch
+    {
+        IncidentCause.Late or IncidentCause.Overdue => " (still working at the deadline)",
+        IncidentCause.Slow => " (much slower than the others)",
+        IncidentCause.LongSilence => " (silent until the run gave it up)",
+        IncidentCause.Interruption => " (its link or its process was interrupted)",
+        IncidentCause.Disconnection => " (its connection ended)",
+        IncidentCause.Crash => " (its node crashed or was restarted)",
+        IncidentCause.Goodbye => " (its node was stopped)",
+        IncidentCause.InvalidUpdate => " (invalid updates)",
+        _ => "",
+    };
+
+    /// <summary>Formats a round's missing updates for a line of progress. Zeros are left out.</summary>
+    public static string Count(int stragglers, int silent, int dropouts, int declined = 0)
+    {
+        (IncidentKind Kind, int Count)[] counts =
+        [
+            (IncidentKind.Straggler, stragglers), (IncidentKind.Silent, silent), (IncidentKind.Dropout, dropouts),
+            (IncidentKind.Declined, declined),
+        ];
+        return string.Concat(counts.Where(each => each.Count > 0).Select(each => $"  {NameAll(each.Kind)} {each.Count}"));
+    }
+
+    private static string Describe(SiteEvent[] events)
+    {
+        (SiteEvent first, SiteEvent last) = (events[0], events[^1]);
+        string times = events.Length > 1 ? $"{events.Length} times " : "";
+        if (last is { IsOutage: true, IsCurrent: true })
+        {
+            string before = events.Length > 1 ? $", and {Figures.Count(events.Length - 1, "time")} before" : "";
+            return $"from round {last.FirstRound}{Explain(last.Cause)}{before}";
+        }
+
+        string rounds = first.FirstRound < last.LastRound
+            ? $"rounds {first.FirstRound} to {last.LastRound}" : $"round {first.FirstRound}";
+        return $"{times}in {rounds}{Explain(last.Cause)}";
+    }
+}
