@@ -28,6 +28,19 @@ public sealed class ChecksCanFailTests
     }
 
     [Fact]
+    public void An_account_of_another_fault_does_not_pass()
+    {
+        Setup setup = AttendanceChecks.ListSetups(Kind.Linear, FaultKind.Dropout)[0];
+        AttendanceChecks.Scenario death = AttendanceChecks.Draw(Kind.Linear, seed: 1, setup, FaultKind.Dropout);
+        Reason Judge(params Fault[] faults) => Assert.Throws<BrokenPromiseException>(
+            () => AccountChecks.RequireTrueAccount(death with { Plan = death.Plan with { Faults = faults } })).Reason;
+
+        AccountChecks.RequireTrueAccount(death);
+        Assert.Equal(Reason.NotNamed, Judge(death.Plan.Faults[0] with { Kind = FaultKind.Straggler }));
+        Assert.Equal(Reason.FalseAlarm, Judge());
+    }
+
+    [Fact]
     public void No_single_site_passes_for_the_federation()
     {
         Problem problem = Kind.Linear.Draw(Shape.Ordinary, seed: 1);

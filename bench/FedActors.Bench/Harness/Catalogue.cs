@@ -97,6 +97,7 @@ internal static class Catalogue
             TimeToNetworkBench.MeasureTrainingShare),
         new("churn", "accuracy on fresh rows if sites die, join late, work in shifts or send noise", ChurnBench.Run),
         new("churn-drawn", "the exported model after two or three drawn faults, in 300 scenarios", DrawnFaultsBench.Run),
+        new("account", "whether the result names the injected faults of 200 drawn scenarios", AccountBench.Run),
         new("churn-studies", "the same for trees, auto, forecasts and private models, and with stragglers", StudyChurnBench.Run),
         new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
             DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },

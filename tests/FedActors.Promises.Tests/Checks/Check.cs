@@ -59,6 +59,8 @@ internal sealed record Check(string Name, string Title, Variants Variants, param
             new("failover", "Survives a killed leader", AttendanceChecks.Survives(FaultKind.KilledLeader)),
             new("several-faults", "Survives two or three faults together", AttendanceChecks.SurvivesSeveral,
                 Exemption.FixedSites),
+            new("account", "Names each of these faults with its site and cause", AccountChecks.NamesFaults,
+                Exemption.FixedSites),
         ]),
         ("Rehearsal",
         [

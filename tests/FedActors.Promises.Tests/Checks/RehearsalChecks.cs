@@ -95,7 +95,7 @@ internal static class RehearsalChecks
             FaultKind.Straggler => trial.FindNaming(fault.SiteName) is not null
                 || trial.Result.Sites.Any(site => site.Name == fault.SiteName && site.TaskShare < 1)
                 || rounds.Any(round => round.Stragglers.Contains(fault.SiteName)),
-            FaultKind.Dropout => rounds.Any(round => round.Dropouts.Concat(round.Stragglers).Contains(fault.SiteName)),
+            FaultKind.Dropout => rounds.Any(round => round.Dropouts.Contains(fault.SiteName)),
             FaultKind.Newcomer =>
                 rounds.FirstOrDefault(round => round.Contributors.Contains(fault.SiteName))?.Number >= fault.Round,
             _ => rounds[^1].LeaderEpoch > rounds[0].LeaderEpoch,
