@@ -192,7 +192,7 @@ internal sealed class RunProgress
                 Wish = wish,
                 Committed = last?.Round.Value ?? 0,
                 Metrics = last?.Metrics,
-                ValidationEnd = RunActivity.FindValidationEnd(last),
+                ValidationEnd = last?.Control?.ValidationEnd,
                 Epsilon = last?.Privacy?.Epsilon ?? spentBefore ?? unspent,
             };
         }

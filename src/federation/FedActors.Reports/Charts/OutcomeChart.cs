@@ -14,10 +14,13 @@ internal static class OutcomeChart
     [
         ("counted", "counted", row => row.Counted),
         ("carried", "carried over from an earlier round", row => row.Carried),
-        ("straggler", "late", row => row.Stragglers),
-        ("dropped-out", "dropped out or declined", row => row.Dropouts),
+        ("straggler", "stragglers", row => row.Stragglers),
+        ("silent", "silent", row => row.Silent),
+        ("dropped-out", "dropouts or declined", row => row.Dropouts),
         ("refused", "refused", row => row.Refused),
     ];
+
+    public static IEnumerable<(string Style, string Name)> Legend => Parts.Select(part => (part.Style, part.Name));
 
     /// <summary>Returns the SVG, or null if there are no rounds.</summary>
     public static string? Draw(IReadOnlyList<ReportedRound> rows, IReadOnlyList<(int Round, int Attempt, string Reason)> failures)

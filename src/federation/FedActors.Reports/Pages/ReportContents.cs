@@ -19,6 +19,9 @@ internal sealed record ReportContents
 
     public TimelineView? Timeline { get; init; }
 
+    /// <inheritdoc cref="TrainingControl.ValidationEnd"/>
+    public int? ValidationEnd { get; init; }
+
     /// <summary>The rows of <c>timeline.csv</c>, one for each task.</summary>
     public required IReadOnlyList<TimelineBar> Bars { get; init; }
 
@@ -42,6 +45,7 @@ internal sealed record ReportContents
             Command = command,
             Rows = log.Rows,
             Bars = log.Bars,
+            ValidationEnd = log.ValidationEnd,
             Timeline = run.Privacy?.Mechanism == PrivacyMechanism.Central ? TimelineView.Secret
                 : new(log.Timeline.Snapshot(), site => log.HasRegions ? $"region {site}" : NameOf(summary, site)),
             BarsLeftOut = log.BarsLeftOut,

@@ -32,6 +32,10 @@ internal sealed class ReportPage(ReportContents contents)
         if (contents.Rows.Any(row => row.ValidationLoss is not null))
         {
             DrawCurves("Validation loss", row => row.ValidationLoss, value => Figures.Loss(value), isShare: false, "");
+            if (contents.ValidationEnd is { } end && end < Summary.CommittedRounds)
+            {
+                _html.Append(CultureInfo.InvariantCulture, $"<p class=\"soft\">{Text(MetricText.ExplainValidationEnd(end))}</p>\n");
+            }
         }
 
         if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by)
@@ -117,6 +121,7 @@ internal sealed class ReportPage(ReportContents contents)
             $"{Figures.Seconds(Summary.WallSeconds)} wall-clock");
         Fact("updates counted", Figures.Count(Summary.ClientUpdates), $"{Figures.Count(Summary.LateUpdates)} arrived late");
         Happened("stragglers", Summary.Stragglers, "still working when their round closed");
+        Happened("silent", Summary.Silent, "no answer, for an unknown cause");
         Happened("dropouts", Summary.Dropouts, "disconnected or declined");
         Happened("joins", Summary.Joins, "during training");
         Happened("updates refused", Summary.Refused, "failed validation");
@@ -188,8 +193,7 @@ internal sealed class ReportPage(ReportContents contents)
         string? chart = OutcomeChart.Draw(contents.Rows, contents.Failures);
         Section("Outcomes of the selected sites", chart is null
             ? "<p class=\"soft\">No round was committed.</p>\n"
-            : SvgCanvas.Legend([("counted", "counted"), ("carried", "carried over from an earlier round"), ("straggler", "late"),
-                ("dropped-out", "dropped out or declined"), ("refused", "refused"), ("failed", "failed attempt")]) + Broad(chart));
+            : SvgCanvas.Legend([.. OutcomeChart.Legend, ("failed", "failed attempt")]) + Broad(chart));
     }
 
     private void DrawMembers()
@@ -256,12 +260,13 @@ internal sealed class ReportPage(ReportContents contents)
     {
         IReadOnlyList<int> shown = Figures.Spread(contents.Rows.Count, TableRowsMax);
         string table = Table(
-            ["round", "closed at", "sites", "selected", "counted", "carried over", "late", "dropped out", "refused", "accuracy", "loss",
-                "wall-clock time"],
+            ["round", "closed at", "sites", "selected", "counted", "carried over", "stragglers", "silent", "dropouts", "refused",
+                "accuracy", "loss", "wall-clock time"],
             shown.Select(i => contents.Rows[i]).Select(row => (string[])
             [
                 $"{row.Round}", Figures.Seconds(row.ClosedSeconds), $"{row.Members}", $"{row.Asked}", $"{row.Counted}", $"{row.Carried}",
-                $"{row.Stragglers}", $"{row.Dropouts}", $"{row.Refused}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), Figures.Seconds(row.WallSeconds),
+                $"{row.Stragglers}", $"{row.Silent}", $"{row.Dropouts}", $"{row.Refused}",
+                Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), Figures.Seconds(row.WallSeconds),
             ]));
         string note = shown.Count < contents.Rows.Count
             ? $"<p class=\"soft\">{shown.Count} of {contents.Rows.Count} rounds, evenly spaced; rounds.csv has all of "

@@ -31,7 +31,8 @@ internal static class ReportStyle
         .middle { text-anchor: middle; } .end { text-anchor: end; }
         .counted, .carried { --fill: var(--curve); } .straggler { --fill: var(--late); } .declined { --fill: var(--faint); }
         .dropped-out, .refused, .failed { --fill: var(--bad); } .carried, .refused { opacity: .5; }
-        .counted, .carried, .straggler, .declined, .dropped-out, .refused, .failed { fill: var(--fill); }
+        .silent { --fill: #9aa3ad; }
+        .counted, .carried, .straggler, .silent, .declined, .dropped-out, .refused, .failed { fill: var(--fill); }
         .best { fill: var(--ink); } .spread { fill: var(--fill); opacity: .15; } .roc { fill: none; stroke: var(--fill); stroke-width: 2; stroke-linejoin: round; }
         .series-0 { --fill: #d55e00; } .series-1 { --fill: #e69f00; } .series-2 { --fill: #0072b2; } .series-3 { --fill: #009e73; }
         .legend i { background: var(--fill); } .legend i.failed { border-radius: 50%; }

@@ -8,7 +8,10 @@ internal static class ReportTables
         const string Head = "round,attempt,started_seconds,closed_seconds,members,asked,counted,carried,stragglers,dropouts,refused," +
             "train_loss,local_loss,local_accuracy,evaluated_loss,evaluated_accuracy,update_norm,wall_seconds,next_model";
         IReadOnlyList<string> labels = MetricText.Labels(rows);
-        var text = new StringBuilder(Head).AppendJoin("", labels.Select(label => $",{ColumnOf(label, Head.Split(','))}")).Append('\n');
+        bool hasSilent = rows.Any(row => row.Silent > 0);
+        string[] taken = [.. Head.Split(','), .. hasSilent ? ["silent"] : (string[])[]];
+        var text = new StringBuilder(Head).AppendJoin("", labels.Select(label => $",{ColumnOf(label, taken)}"))
+            .Append(hasSilent ? ",silent\n" : "\n");
         foreach (ReportedRound r in rows)
         {
             text.Append(CultureInfo.InvariantCulture,
@@ -18,7 +21,8 @@ internal static class ReportTables
             text.Append(CultureInfo.InvariantCulture,
                 $"{r.EvaluatedLoss},{r.EvaluatedAccuracy},{r.UpdateNorm},{r.WallSeconds},{r.NextModel}");
             IReadOnlyDictionary<string, double>? named = r.NamedMetrics;
-            text.AppendJoin("", labels.Select(label => named?.TryGetValue(label, out double value) == true ? $",{value}" : ",")).Append('\n');
+            text.AppendJoin("", labels.Select(label => named?.TryGetValue(label, out double value) == true ? $",{value}" : ","))
+                .Append(hasSilent ? $",{r.Silent}\n" : "\n");
         }
 
         return text.ToString();
@@ -33,7 +37,7 @@ internal static class ReportTables
         {
             text.Append(CultureInfo.InvariantCulture,
                 $"{bar.Round},{bar.Attempt},{bar.Slot},{bar.Client},{bar.StartedSeconds},{bar.EndedSeconds},");
-            text.Append(CultureInfo.InvariantCulture, $"{OutcomeText.Key(bar.Outcome)},{Quote(bar.Detail)}\n");
+            text.Append(CultureInfo.InvariantCulture, $"{bar.Key},{Quote(bar.Detail)}\n");
         }
 
         return text.ToString();

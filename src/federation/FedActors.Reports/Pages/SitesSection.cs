@@ -34,14 +34,14 @@ internal static class SitesSection
     public static string Table(CentresSummary centres)
     {
         bool isWorth = centres.Rows.Any(row => row.LossGain is not null), isPersonal = centres.PersonalAccuracy is not null, isScored = centres.Auc is not null;
-        string[] heads = ["site", "examples", "selected", "counted", "late", "dropped out", "refused", "accuracy", "loss", .. isScored ? (string[])["AUC", "recall", "rarest class"] : [], .. isPersonal ? (string[])["accuracy "
+        string[] heads = ["site", "examples", "selected", "counted", "straggler", "silent", "dropout", "refused", "accuracy", "loss", .. isScored ? (string[])["AUC", "recall", "rarest class"] : [], .. isPersonal ? (string[])["accuracy "
             + "of personal model"] : [], .. isWorth ? (string[])["loss lowered by", "accuracy raised by"] : []];
         CentreRow[] sorted = [.. centres.Rows.OrderBy(row => row.Accuracy ?? -row.Loss ?? 0)];
         IReadOnlyList<int> shown = Figures.Spread(sorted.Length, TableRowsMax);
         string table = ReportPage.Table(heads, shown.Select(i => sorted[i]).Select(row => (string[])
         [
             ShownText.Escape(row.Name ?? $"{row.Centre}"), Figures.Count(row.Examples),
-            $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Vanished}", $"{row.Refused}",
+            $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Silent}", $"{row.Vanished}", $"{row.Refused}",
             Figures.Percent(row.Accuracy), Figures.Loss(row.Loss),
             .. isScored ? (string[])[MetricText.Score(row.Metrics?.Auc), Figures.Percent(row.Metrics?.Recall), row.Metrics?.RarestClassExamples is { } few ? Figures.Count(few, "row") : "-"] : [], .. isPersonal ? (string[])[Figures.Percent(row.PersonalAccuracy)] : [], .. isWorth ? (string[])[Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain)] : [],
         ]));

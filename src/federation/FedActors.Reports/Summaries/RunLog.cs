@@ -57,7 +57,11 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     public bool HasRegions { get; set; }
 
     /// <summary>One timeline bar for each task, in order of completion.</summary>
-    public IReadOnlyList<TimelineBar> Bars => _bars;
+    public IReadOnlyList<TimelineBar> Bars => [.. _bars.Select(bar => bar.Outcome != SlotOutcome.Straggler ? bar
+        : bar with { Overdue = Sites.Incidents.ExplainOverdue(new ClientId(bar.Client), bar.Round) })];
+
+    /// <summary>The round after which the sites trained on their validation rows too; null if they never did.</summary>
+    public int? ValidationEnd => _last?.Control?.ValidationEnd;
 
     /// <summary>The number of timeline bars that were not recorded because the limit was reached.</summary>
     public long BarsLeftOut { get; private set; }
@@ -117,6 +121,11 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     public void Recall(IReadOnlyList<RoundRecord> committed, FleetEstimate? live = null)
     {
         Recalled?.Invoke(committed);
+        foreach ((int site, IReadOnlyList<Incident> incidents) in live?.Incidents ?? [])
+        {
+            Sites.Fleet.Incidents[site] = incidents;
+        }
+
         Instant origin = committed.Count > 0 ? committed[0].StartedAt : default;
         for (int i = 0; i < committed.Count; i++)
         {
@@ -124,6 +133,11 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             if (i > 0 && live is null && record.Epoch != committed[i - 1].Epoch)
             {
                 origin += record.StartedAt - committed[i - 1].ClosedAt;
+            }
+
+            foreach (int slot in record.Stragglers)
+            {
+                Overdue.Add(record.Cohort[slot], record.Round.Value, record.Attempt);
             }
 
             Seconds = _earlierSeconds = (record.ClosedAt - origin).TotalSeconds;
@@ -314,7 +328,10 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
 
         _bars.Add(new TimelineBar(
             ended.Key.Round.Value, ended.Key.Attempt, ended.Key.Slot, ended.Client.Value,
-            _invited.Remove(ended.Client, out double invited) ? invited : SecondsOf(plan.StartedAt), Seconds, ended.Outcome, ended.Detail));
+            _invited.Remove(ended.Client, out double invited) ? invited : SecondsOf(plan.StartedAt), Seconds, ended.Outcome, ended.Detail)
+        {
+            IsCalledOff = ended.Task.IsCalledOff,
+        });
     }
 
     private ReportedRound RowOf(RoundRecord record, double startedSeconds, double closedSeconds)

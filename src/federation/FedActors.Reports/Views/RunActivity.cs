@@ -65,9 +65,6 @@ internal sealed record RunActivity
         _ => this,
     };
 
-    public static int? FindValidationEnd(RoundRecord? last) =>
-        last?.Control is { LacksValidation: false } control ? control.AnnealsAfter : null;
-
     public RunActivity Wait(RunNotice notice) => this with { Phase = RunPhase.Waiting, Notice = notice };
 
     /// <param name="able">The number of sites that can take part.</param>
@@ -100,7 +97,7 @@ internal sealed record RunActivity
         Metrics = record.Metrics,
         Epsilon = record.Privacy?.Epsilon,
         Pace = Pace.Add(record),
-        ValidationEnd = FindValidationEnd(record),
+        ValidationEnd = record.Control?.ValidationEnd,
         OpenRound = null,
 
         // A paused run still commits the round that is in progress.

@@ -27,6 +27,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// </summary>
     public bool AwaitsAll { get; init; }
 
+    /// <summary>The last round with a validation loss; null while the run validates, and if it never has.</summary>
+    [JsonIgnore]
+    public int? ValidationEnd => LacksValidation ? null : AnnealsAfter;
+
     /// <summary>Whether the run asked for validation losses in vain.</summary>
     public bool LacksValidation { get; init; }
 
