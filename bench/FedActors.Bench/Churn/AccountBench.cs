@@ -26,11 +26,12 @@ internal static class AccountBench
         {
             foreach ((Injected? fault, bool hasMissed, SiteShare site) in Play(seed))
             {
-                bool isRight = fault is { } kind && IsNamed(kind, site), isSlandered = fault != Injected.Slowness && IsCalledSlow(site);
+                bool isRight = fault is { } kind && IsNamed(kind, site);
+                bool isFalseAlarm = fault != Injected.Slowness && IsCalledSlow(site);
                 affecting += fault is not null && hasMissed ? 1 : 0;
                 named += isRight && hasMissed ? 1 : 0;
-                calledSlow += isSlandered ? 1 : 0;
-                if (isSlandered || (fault is not null && hasMissed && !isRight))
+                calledSlow += isFalseAlarm ? 1 : 0;
+                if (isFalseAlarm || (fault is not null && hasMissed && !isRight))
                 {
                     report.Progress($"random seed {seed}, {site.Name}, {fault}: {string.Join("; ", SiteEvents.Lines([site]))}");
                 }

@@ -11,9 +11,13 @@ internal sealed record SiteEvent(
     /// <summary>Whether this is still the site's state.</summary>
     public bool IsCurrent { get; init; }
 
+    /// <summary>Null unless the node has failed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodeFailure? Failure { get; init; }
+
     /// <inheritdoc cref="Incident.OverdueRounds"/>
     public int OverdueRounds { get; init; }
 
     [JsonIgnore]
-    public bool IsOutage => Kind is IncidentKind.Silent or IncidentKind.Dropout;
+    public bool IsOutage => Kind is IncidentKind.Silent or IncidentKind.Dropout or IncidentKind.Failed;
 }

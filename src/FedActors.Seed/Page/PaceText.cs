@@ -50,9 +50,11 @@ internal sealed class PaceText(RunStatus run, PagePacing pacing, IReadOnlyList<P
             return "The region's own dashboard shows which of its sites is slow.";
         }
 
-        PageSite? next = sites.Where(other => other.Client != site.Client && other.Examples > 0).MaxBy(other => other.TaskSeconds);
+        PageSite? next = sites.Where(other => other.Client != site.Client && other.Examples > 0)
+            .MaxBy(other => other.TaskSeconds);
         double? rows = (double?)site.Examples / next?.Examples, time = site.TaskSeconds / next?.TaskSeconds;
-        if (next?.TaskSeconds is { } others && site.TaskSeconds is { } own && rows >= MoreRowsMin && time > 1 && time <= RowTimeMax * rows)
+        bool isLarger = rows >= MoreRowsMin && time > 1 && time <= RowTimeMax * rows;
+        if (isLarger && next?.TaskSeconds is { } others && site.TaskSeconds is { } own)
         {
             return $"It has more training rows: {site.Examples} in {Figures.Seconds(own)}, against {next.Examples} in "
                 + $"{Figures.Seconds(others)} at {next.Name}.";

@@ -280,7 +280,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             string[] found =
             [
                 .. _rounds.Measures(run, reader is null).Concat(_sites.Measures(run, reader)).Concat(summed)
-                    .Distinct().OrderBy(name => CurveEnds.HasEnded(look.Status.Run, name)).ThenBy(Rank).ThenBy(ModelMeasures.Parse),
+                    .Distinct().OrderBy(name => CurveEnds.HasEnded(look.Status.Run, name)).ThenBy(Rank)
+                    .ThenBy(ModelMeasures.Parse),
             ];
             return (found, found.Length == 0 ? null : found.FirstOrDefault(measure => measure == wanted, found[0]));
         }
@@ -367,9 +368,9 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             HasOutage = share?.State is { IsOutage: true }
                 || (status.Attention == Attention.Missing && (member.Since ?? member.SilentSince) is not null),
             TaskSeconds = FindTypicalSeconds(recent),
-            HasMissedOpenRound = recent is [.., { Outcome: not SlotOutcome.Counted } last] && last.Round > look.Status.Run?.Committed,
-            Shares = share is null ? null
-                : [share.DataShare is { } data ? Math.Round(data, 3) : null, Math.Round(share.WorkShare, 3)],
+            HasMissedOpenRound =
+                recent is [.., { Outcome: not SlotOutcome.Counted } last] && last.Round > look.Status.Run?.Committed,
+            Shares = share is null ? null : ListShares(share),
             TestRows = shown.SitesHidden is null ? _sites.TestRowsOf(shown.RunId, new ClientId(member.Client)) : null,
         };
     }
@@ -381,10 +382,13 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     internal static string StateOf(MemberRow member, OpenRound? round) =>
         round is null || member.State is not ("working" or "idle") ? member.State : round.Working.Contains(new ClientId(member.Client)) ? "working" : "idle";
 
+    private static double?[] ListShares(SiteShare share) =>
+        [share.DataShare is { } data ? Math.Round(data, 3) : null, Math.Round(share.WorkShare, 3)];
+
     private static double? FindTypicalSeconds(IEnumerable<SiteTask> tasks)
     {
-        double[] seconds =
-            [.. tasks.Where(task => task.Outcome is SlotOutcome.Counted or SlotOutcome.Straggler).Select(task => task.Seconds).Order()];
+        double[] seconds = [.. tasks.Where(task => task.Outcome is SlotOutcome.Counted or SlotOutcome.Straggler)
+            .Select(task => task.Seconds).Order()];
         return seconds is [] ? null : Math.Round(seconds[seconds.Length / 2], 3);
     }
 

@@ -11,7 +11,8 @@ internal enum Attention
 }
 
 /// <summary>A site's state in the words of the run's account.</summary>
-internal sealed record SiteStatus(string Text, [property: JsonConverter(typeof(RecordConverters.Word<Attention>))] Attention Attention)
+internal sealed record SiteStatus(
+    string Text, [property: JsonConverter(typeof(RecordConverters.Word<Attention>))] Attention Attention)
 {
     /// <param name="state">What the account says; null if the site takes part normally, or if the reader has no account.</param>
     /// <param name="isOver">Whether the run has ended or is not being served, so that connections say nothing about it.</param>
@@ -22,11 +23,15 @@ internal sealed record SiteStatus(string Text, [property: JsonConverter(typeof(R
             return new("refuses the run's model", Attention.Refusing);
         }
 
+        if (isOver && state is { IsOutage: true })
+        {
+            string since = $"{SiteEvents.Name(state.Kind)} from round {state.FirstRound}";
+            return new(since + SiteEvents.Explain(state), Attention.Warning);
+        }
+
         if (isOver)
         {
-            return state is { IsOutage: true }
-                ? new($"{SiteEvents.Name(state.Kind)} from round {state.FirstRound}{SiteEvents.Explain(state.Cause)}", Attention.Warning)
-                : new("done", Attention.None);
+            return new("done", Attention.None);
         }
 
         if (DescribeMissing(member, state, now) is { } missing)
@@ -36,20 +41,21 @@ internal sealed record SiteStatus(string Text, [property: JsonConverter(typeof(R
 
         if (state is not null)
         {
-            return new($"{SiteEvents.Name(state.Kind)}{SiteEvents.Explain(state.Cause)}", Attention.Warning);
+            return new($"{SiteEvents.Name(state.Kind)}{SiteEvents.Explain(state)}", Attention.Warning);
         }
 
-        return new(member.State, member.State.StartsWith("not selected", StringComparison.Ordinal) ? Attention.Warning : Attention.None);
+        bool isExcluded = member.State.StartsWith("not selected", StringComparison.Ordinal);
+        return new(member.State, isExcluded ? Attention.Warning : Attention.None);
     }
 
     /// <summary>Without an account, only the site's session is known.</summary>
     private static string? DescribeMissing(MemberRow member, SiteEvent? state, DateTimeOffset now)
     {
         DateTimeOffset? since = member.State == "away" ? member.Since : member.SilentSince;
-        string duration = since is { } moment ? $" for {Figures.Seconds(Math.Max(0, Math.Round((now - moment).TotalSeconds)))}" : "";
+        string duration = now - since is { } time ? $" for {Figures.Seconds(Math.Max(1, Math.Round(time.TotalSeconds)))}" : "";
         if (state is { IsOutage: true, Cause: not IncidentCause.Unanswered })
         {
-            return $"{SiteEvents.Name(state.Kind)}{duration}{SiteEvents.Explain(state.Cause)}";
+            return $"{SiteEvents.Name(state.Kind)}{duration}{SiteEvents.Explain(state)}";
         }
 
         return member.State switch

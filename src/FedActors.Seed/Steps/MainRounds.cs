@@ -58,7 +58,8 @@ internal static class MainRounds
                 progress.Hear(happened);
 
                 // The log has already said how long the run waits for a silent site.
-                if (happened is RunEvent.Held held && held.Sites.Where(site => !progress.IsSilent(site)).ToArray() is [_, ..] slow)
+                if (happened is RunEvent.Held held
+                    && held.Sites.Where(site => !progress.IsSilent(site)).ToArray() is [_, ..] slow)
                 {
                     string sites = progress.OpenlySampledRun is null
                         ? "some sites" : string.Join(", ", slow.Take(5).Select(run.Lane.NameOf));

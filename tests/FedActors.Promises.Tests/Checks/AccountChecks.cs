@@ -28,16 +28,18 @@ internal static class AccountChecks
                 affecting.All(each => named.Contains(each) || (each == "dropout" && mayBeSilent)), Reason.NotNamed,
                 $"{trial}: {fault} is not named. {told}");
 
-            bool isCalledSlow = named.Contains("straggler") || trial.Result.Rounds.Any(each => each.Stragglers.Contains(site.Name));
+            bool isCalledSlow =
+                named.Contains("straggler") || trial.Result.Rounds.Any(each => each.Stragglers.Contains(site.Name));
             Promise.Require(
-                !isCalledSlow || fault?.Kind == FaultKind.Straggler, Reason.FalseAlarm, $"{trial}: {site.Name} is not slow. {told}");
+                !isCalledSlow || fault?.Kind == FaultKind.Straggler, Reason.FalseAlarm,
+                $"{trial}: {site.Name} is not slow. {told}");
             Promise.Require(
                 !named.Contains("dropout") || fault?.Kind is FaultKind.Dropout or FaultKind.Visitor or FaultKind.NeverComes,
                 Reason.FalseAlarm, $"{trial}: {site.Name} has not dropped out. {told}");
         }
     }
 
-    /// <summary>Returns the events of a fault that have affected a round. It reads only who contributed, and for how long.</summary>
+    /// <summary>Returns the events of a fault that have affected a round. It reads only contributors and durations.</summary>
     private static string[] ListAffecting(Fault fault, AttendanceChecks.Scenario scenario)
     {
         IReadOnlyList<Round> rounds = scenario.Faulty.Result.Rounds;

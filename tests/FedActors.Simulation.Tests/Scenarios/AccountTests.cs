@@ -69,6 +69,7 @@ public sealed class AccountTests
         "fleet",
         [
             "data { centres = 8, blobs.examples = 200 }", "model.hidden = [4]", "devices.compute.median = 200",
-            "run { rounds = 40, cohort = all, uploads-min = 2, members-min = 8 }", "fleet.sites = [{ name = north }]", .. settings,
+            "run { rounds = 40, cohort = all, uploads-min = 2, members-min = 8 }", "fleet.sites = [{ name = north }]",
+            .. settings,
         ]);
 }

@@ -34,7 +34,8 @@ internal sealed class ReportPage(ReportContents contents)
             DrawCurves("Validation loss", row => row.ValidationLoss, value => Figures.Loss(value), isShare: false, "");
             if (contents.ValidationEnd is { } end && end < Summary.CommittedRounds)
             {
-                _html.Append(CultureInfo.InvariantCulture, $"<p class=\"soft\">{Text(MetricText.ExplainValidationEnd(end))}</p>\n");
+                _html.Append(
+                    CultureInfo.InvariantCulture, $"<p class=\"soft\">{Text(MetricText.ExplainValidationEnd(end))}</p>\n");
             }
         }
 

@@ -135,7 +135,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         {
             // In an asynchronous run, every site misses most versions.
             IsLeftOut = missed > site.Counted && (run.Versions is null || 4 * site.Counted < medianCounted),
-            Events = SiteEvents.List(fleet, number),
+            Events = SiteEvents.List(fleet, number, FindFailure(nameOf(number))),
         };
         if (site.Counted > 0 && share.Events is { } events && fleet.BestRound is int exported and > 0)
         {
@@ -201,6 +201,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             Fix = FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
         };
     }
+
+    private NodeFailure? FindFailure(string site) => Failures?.TryGetValue(site, out NodeFailure found) == true ? found : null;
 
     private static int CountMissed(IEnumerable<SiteEvent> events, int lastRound) => events.Sum(each => each.Cause switch
     {

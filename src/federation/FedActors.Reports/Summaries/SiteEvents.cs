@@ -6,7 +6,8 @@ internal static class SiteEvents
     private const int NamedMax = 5;
 
     /// <summary>Returns null if nothing has happened to the site.</summary>
-    public static SiteEvent[]? List(FleetEstimate fleet, int site)
+    /// <param name="failure">What the site's node has reported when it left; null if it has never failed.</param>
+    public static SiteEvent[]? List(FleetEstimate fleet, int site, NodeFailure? failure)
     {
         IReadOnlyList<Incident> incidents = fleet.Incidents.GetValueOrDefault(site) ?? [];
         bool owesUpdate = fleet.Sites.GetValueOrDefault(site)?.OverdueSeconds > 0;
@@ -19,8 +20,10 @@ internal static class SiteEvents
                 IncidentKind.Declined or IncidentKind.Refused => last >= fleet.LastRound,
                 _ => false,
             };
-            return new SiteEvent(incident.Cause, incident.FirstRound, last)
+            bool hasFailed = failure is not null && incident.Cause == IncidentCause.Goodbye;
+            return new SiteEvent(hasFailed ? IncidentCause.Failure : incident.Cause, incident.FirstRound, last)
             {
+                Failure = hasFailed ? failure : null,
                 IsCurrent = incident.IsOpen || (goesOn && index == incidents.Count - 1), OverdueRounds = incident.OverdueRounds,
             };
         }
@@ -28,6 +31,12 @@ internal static class SiteEvents
         // Nodes also say goodbye when their federation is shut down.
         SiteEvent[] events = [.. incidents.Select(Convert)
             .Where(each => each.Cause != IncidentCause.Goodbye || each.FirstRound <= fleet.LastRound)];
+        if (events is [] && failure is not null && fleet.Sites.GetValueOrDefault(site) is not { Counted: > 0 })
+        {
+            // The node has failed before it could join.
+            return [new SiteEvent(IncidentCause.Failure, FirstRound: 1, fleet.LastRound) { IsCurrent = true, Failure = failure }];
+        }
+
         return events is [] ? null : events;
     }
 
@@ -62,8 +71,9 @@ internal static class SiteEvents
         kind is IncidentKind.Straggler or IncidentKind.Dropout ? $"{Name(kind)}s" : Name(kind);
 
     /// <summary>Returns the cause in parentheses after a space, or nothing if the event's name says it all.</summary>
-    public static string Explain(IncidentCause cause) => cause switch
+    public static string Explain(SiteEvent happened) => happened.Cause switch
     {
+        _ when happened.Failure is { } failure => $" ({failure.Describe()})",
         IncidentCause.Late or IncidentCause.Overdue => " (still working at the deadline)",
         IncidentCause.Slow => " (much slower than the others)",
         IncidentCause.LongSilence => " (silent until the run gave it up)",
@@ -93,11 +103,11 @@ internal static class SiteEvents
         if (last is { IsOutage: true, IsCurrent: true })
         {
             string before = events.Length > 1 ? $", and {Figures.Count(events.Length - 1, "time")} before" : "";
-            return $"from round {last.FirstRound}{Explain(last.Cause)}{before}";
+            return $"from round {last.FirstRound}{Explain(last)}{before}";
         }
 
         string rounds = first.FirstRound < last.LastRound
             ? $"rounds {first.FirstRound} to {last.LastRound}" : $"round {first.FirstRound}";
-        return $"{times}in {rounds}{Explain(last.Cause)}";
+        return $"{times}in {rounds}{Explain(last)}";
     }
 }

@@ -8,6 +8,9 @@ internal enum IncidentKind
     /// <summary>The site has not answered, and the run cannot know why.</summary>
     Silent,
     Dropout,
+
+    /// <summary>The site's node could not do its work, and has left the run.</summary>
+    Failed,
     Declined,
     Refused,
     Joined,
@@ -44,6 +47,9 @@ internal enum IncidentCause
     Declined,
     InvalidUpdate,
     Newcomer,
+
+    /// <summary>The node has reported a failure. The run's record has that, and not its events.</summary>
+    Failure,
 }
 
 /// <summary>Consecutive rounds in which one thing happened to a site.</summary>
@@ -72,6 +78,7 @@ internal sealed record Incident(IncidentCause Cause, int FirstRound, int LastRou
         IncidentCause.Unanswered or IncidentCause.Silence => IncidentKind.Silent,
         IncidentCause.Declined => IncidentKind.Declined,
         IncidentCause.InvalidUpdate => IncidentKind.Refused,
+        IncidentCause.Failure => IncidentKind.Failed,
         IncidentCause.Newcomer => IncidentKind.Joined,
         _ => IncidentKind.Dropout,
     };
