@@ -10,7 +10,7 @@ public sealed class TermTests
     // Each row has a synonym, the glossary's word, and the texts or paths in which the synonym means something else.
     private static readonly (Regex Synonym, string Term, Regex OtherMeaning)[] Terms =
     [
-        Row("centres?|centers?", "site", "column centre|(align|justify|place)[a-z-]*: ?center"),
+        Row("centres?|centers?", "site", "(align|justify|place)[a-z-]*: ?center"),
         Row("clients?", "site or node", "Flower|NVFlare|client (certificate|authentication)|clients section|clients, threads"
             + @"|client's fractional|FileRules\.Models|FedActors\.Storage/|/Client(Machine|Executor)\.cs"),
         Row("participants?", "site", "(of|the) participants|Participants at"),

@@ -23,7 +23,7 @@ internal static class NodeReader
         {
             throw section.Error("seeds",
                 "found no seed node; expected one or more https addresses, for example seeds = "
-                + "[\"https://seed.example:7443\"].");
+                + $"[\"https://seed.example:7443\"]. {ReferenceConfiguration.HowToStart}");
         }
 
         if (options.Federation.Data.Source == DataSource.Declared && !options.Federation.SyntheticTraining && !hasTrainer)

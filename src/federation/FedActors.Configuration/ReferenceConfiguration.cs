@@ -2,6 +2,10 @@ namespace FedActors.Configuration;
 
 internal static class ReferenceConfiguration
 {
+    /// <summary>What to tell someone who starts a process from one of these files.</summary>
+    public const string HowToStart =
+        "To start a cluster on this machine, run `fedactors init --to trial anna ben carla`, and then `fedactors up trial`.";
+
     public static SettingFile Run => field ??= new(
         "reference.conf",
         """
@@ -12,12 +16,15 @@ internal static class ReferenceConfiguration
 
     public static SettingFile Seed => field ??= new(
         "seed.conf",
-        """
+        $$"""
         Every setting of a seed node (fedactors seed --config FILE), with its description and default. A file needs only the
         settings that differ. The same file also describes the run, with the settings of reference.conf. Write them here, or
         include the run file, which nodes, `fedactors run` and `fedactors simulate` can also use. All seed nodes of a
         federation must describe the run identically, or they refuse to lead it. Of the clients section, only heartbeat
         applies here: the seed node sends it to each node that connects.
+
+        This file starts no seed node by itself, because each process needs a kit with its certificate.
+        {{HowToStart}}
 
           include "quickstart.conf"
           seed-node { advertise = "https://seed-1.example:7443" }
@@ -32,11 +39,14 @@ internal static class ReferenceConfiguration
 
     public static SettingFile Node => field ??= new(
         "node.conf",
-        """
+        $$"""
         Every setting of a node (fedactors node --config FILE), with its description and default. A file needs only the
         settings that differ. The same file also describes the node's data and model, with these settings of reference.conf:
         data, partition, model, training.synthetic, clients, threads and seed (the run's random seed, for generated data).
         Other run settings cause a warning, unless they come from an included run file.
+
+        This file starts no node by itself, because each process needs a kit with its certificate.
+        {{HowToStart}}
 
         The seed node sends the training and clipping settings with every task. If this file also sets training.clip-norm,
         the smaller norm applies. The node's model must match the run's. If its tensors differ, the node reports the

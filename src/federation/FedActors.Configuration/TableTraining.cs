@@ -102,7 +102,7 @@ internal static class TableTraining
     {
         FederationOptions usual = FederationSettings.Defaults;
         if (root.HasValue("privacy") || root.HasValue("training.example-privacy") || root.HasValue("run.mode")
-            || root.String("strategy.name", "") == StrategyOptions.FedSgdName)
+            || StrategySettings.ReadName(root, "strategy.name", "") == StrategyOptions.FedSgdName)
         {
             return usual;
         }

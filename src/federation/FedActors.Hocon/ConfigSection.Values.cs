@@ -70,14 +70,18 @@ internal sealed partial class ConfigSection
     private TEnum? ReadChoice<TEnum>(string name)
         where TEnum : struct, Enum
     {
-        if (Find(name, out var path) is not { } value)
+        var at = At(name, out var last);
+        Find(name, out var path);
+        if (at.StatedValueOf(last) is not { } value)
             return null;
         var members = typeof(TEnum).GetEnumNames();
         var names = members.Select(Names.Kebab).ToList();
         var text = (value as HoconScalar)?.Text;
         if (text is not null && names.FindIndex(name => name.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase)) is >= 0 and var chosen)
             return Enum.Parse<TEnum>(members[chosen]);
-        var nearest = text is null ? null : Names.Nearest(text, names);
+        var nearest = text is null ? null : Names.NearestSetting(text, names);
+        if (IsSkipped(path))
+            return nearest is null ? null : Enum.Parse<TEnum>(members[names.IndexOf(nearest)]);
         throw Wrong(value, path, $"one of {string.Join(", ", names)}", $"{path[^1]} = {nearest ?? names[0]}");
     }
 

@@ -30,11 +30,23 @@ internal sealed partial class ConfigSection
     /// </summary>
     public bool IsLocal { get; init; }
 
+    /// <summary>
+    /// The full paths of faulty settings to read as if they were absent, so that a further reading finds the next error. A
+    /// misspelt choice reads as its nearest name instead. Null for an ordinary reading.
+    /// </summary>
+    private IReadOnlySet<string>? Skipped { get; init; }
+
     /// <summary>The full path of this section; empty at the root.</summary>
     public string Path => KeyPath.Show(_path);
 
     /// <summary>The section as it was parsed.</summary>
     public HoconObject Value => _object;
+
+    /// <summary>Returns an unread copy of this root section that skips the settings with these full paths.</summary>
+    public ConfigSection Skip(IReadOnlySet<string> paths) => new(_object) { IsLocal = IsLocal, Skipped = paths };
+
+    /// <summary>Whether the error is about a skipped setting, and has therefore been reported by an earlier reading.</summary>
+    public bool Skips(HoconException error) => Skipped?.Contains(error.Path) == true;
 
     /// <summary>Returns the named subsection. If it is absent, returns an empty section, so that defaults apply.</summary>
     public ConfigSection Section(string name)
@@ -56,8 +68,10 @@ internal sealed partial class ConfigSection
         for (var i = 0; i < items.Count; i++)
         {
             string[] path = [.. at._path, last, $"[{i}]"];
+            if (IsSkipped(path))
+                continue;
             children.Add(items[i] is HoconObject map
-                ? new ConfigSection(map, path, map.Origin) { IsLocal = IsLocal }
+                ? new ConfigSection(map, path, map.Origin) { IsLocal = IsLocal, Skipped = Skipped }
                 : throw Wrong(items[i], path, "a section in braces", $"{last} = [{{ ... }}, {{ ... }}]"));
         }
 
@@ -112,6 +126,8 @@ internal sealed partial class ConfigSection
     {
         foreach (var (name, field) in _object.Fields)
         {
+            if (IsSkipped([.. _path, name]))
+                continue;
             if (!_known.TryGetValue(name, out var children))
                 throw UnknownError(name, field.KeyOrigin);
             foreach (var child in children)
@@ -121,13 +137,27 @@ internal sealed partial class ConfigSection
 
     private HoconException UnknownError(string name, HoconOrigin origin)
     {
-        var nearest = Names.Nearest(name, _known.Keys) is { } near ? $"did you mean '{near}'? Settings" : "settings";
+        var nearest = (Names.NearestSetting(name, _known.Keys) ?? FindInSections(name)) is { } near
+            ? $"did you mean '{near}'? Settings" : "settings";
         var place = _path.Count == 0 ? "the top level" : Path;
         var allowed = _known.Count == 0 ? "none" : string.Join(", ", _known.Keys.Order(StringComparer.Ordinal));
         return new HoconException(
             origin, KeyPath.Show([.. _path, name]),
-            $"found an unknown setting; {nearest} allowed in {place}: {allowed}. Correct or remove it.");
+            $"found an unknown setting; {nearest} allowed in {place}: {allowed}. Correct or remove it.")
+        {
+            IsUnknownSetting = true,
+        };
     }
+
+    /// <summary>Returns the path of the only subsection's setting with this name, or null.</summary>
+    private string? FindInSections(string name)
+    {
+        string[] sections = [.. _known.Where(known => known.Value is [var only] && only._path[^1] == known.Key
+            && only._known.ContainsKey(name)).Select(known => known.Key)];
+        return sections is [var section] ? $"{section}.{name}" : null;
+    }
+
+    private bool IsSkipped(IReadOnlyList<string> path) => Skipped?.Contains(KeyPath.Show(path)) == true;
 
     private ConfigSection At(string name, out string last)
     {
@@ -148,7 +178,7 @@ internal sealed partial class ConfigSection
         var child = ValueOf(name) switch
         {
             null => new ConfigSection(HoconObject.Empty, path, _origin) { IsLocal = IsLocal },
-            HoconObject map => new ConfigSection(map, path, map.Origin) { IsLocal = IsLocal },
+            HoconObject map => new ConfigSection(map, path, map.Origin) { IsLocal = IsLocal, Skipped = Skipped },
             var other => throw Wrong(other, path, "a section in braces", $"{name} {{ ... }}"),
         };
         children.Add(child);
@@ -162,7 +192,9 @@ internal sealed partial class ConfigSection
         return children;
     }
 
-    private HoconValue? ValueOf(string name) =>
+    private HoconValue? ValueOf(string name) => Skipped is not null && IsSkipped([.. _path, name]) ? null : StatedValueOf(name);
+
+    private HoconValue? StatedValueOf(string name) =>
         _object.Fields.TryGetValue(name, out var field) && field.Value.Kind != HoconKind.Null ? field.Value : null;
 
     private HoconValue? Find(string name, out IReadOnlyList<string> path)

@@ -25,15 +25,15 @@ public sealed class AvailabilityTraceTests : IDisposable
         Read("seconds,centre,state\n2,1,down\n\n0.5, 3 ,up\n2,0,down\n"));
 
     [Theory]
-    [InlineData("", "line 1", "seconds,centre,state")]
+    [InlineData("", "line 1", "seconds,site,state")]
     [InlineData("time,centre,state\n", "line 1", "time,centre,state")]
     [InlineData("seconds,centre,state\n1,2\n", "line 2", "2 fields")]
     [InlineData("seconds,centre,state\n1,2,up\nx,2,up\n", "line 3, column seconds", "'x'")]
     [InlineData("seconds,centre,state\n-1,2,up\n", "line 2, column seconds", "'-1'")]
     [InlineData("seconds,centre,state\nNaN,2,up\n", "line 2, column seconds", "'NaN'")]
-    [InlineData("seconds,centre,state\n1,4,up\n", "line 2, column centre", "0 to 3")]
-    [InlineData("seconds,centre,state\n1,-1,up\n", "line 2, column centre", "'-1'")]
-    [InlineData("seconds,centre,state\n1,1,on\n", "line 2, column state", "up or down")]
+    [InlineData("seconds,centre,state\n1,4,up\n", "line 2, column site", "0 to 3")]
+    [InlineData("seconds,centre,state\n1,-1,up\n", "line 2, column site", "'-1'")]
+    [InlineData("Seconds, site, state\n1,1,on\n", "line 2, column state", "up or down")]
     public void A_bad_line_is_named_with_its_column(string text, string place, string found)
     {
         string message = Assert.Throws<MalformedInputException>(() => Read(text)).Message;
@@ -47,6 +47,6 @@ public sealed class AvailabilityTraceTests : IDisposable
     {
         string message = Assert.Throws<MalformedInputException>(() => AvailabilityTrace.Read(_path, 4)).Message;
         Assert.Contains(_path, message);
-        Assert.Contains("seconds,centre,state", message);
+        Assert.Contains("seconds,site,state", message);
     }
 }

@@ -1,3 +1,4 @@
+using FedActors.Configuration.Sections;
 using FedActors.Hocon;
 using FedActors.Core;
 using FedActors.Hocon.Values;
@@ -34,6 +35,43 @@ public sealed class ScenarioReaderTests : IDisposable
         Assert.False(cluster.OnDemand);
         Assert.Equal((0.0, 0.0, 0.0), (cluster.Network.Loss, cluster.Network.Duplication, cluster.Vanish.Probability));
         Assert.Equal(4, cluster.Run.MembersMin);
+    }
+
+    [Fact]
+    public void All_errors_are_listed_at_once_each_with_the_nearest_name()
+    {
+        HoconException error = Assert.Throws<HoconException>(() => Read(
+            """
+            data.sites = 20, rounds = 3, run.dedline = 1s, network.loss = lots, strategy.name = fedprx
+            faults.script = [{ at = 1s, kind = site-crash, duraton = 2s }, { at = 2s, kind = earthquake }]
+            """));
+
+        Dictionary<string, string> expected = new()
+        {
+            ["data.sites"] = "'centres'", ["rounds"] = "'run.rounds'", ["run.dedline"] = "'deadline'",
+            ["network.loss"] = "a number", ["strategy.name"] = "Did you mean fedprox?",
+            ["faults.script[0].kind"] = "kind = centre-crash",
+            ["faults.script[0].duraton"] = "'duration'", ["faults.script[1].kind"] = "earthquake",
+        };
+        Assert.Equivalent(expected.Keys, error.All.Select(each => each.Path), strict: true);
+        Assert.All(error.All, each => Assert.Contains(expected[each.Path], each.Message));
+    }
+
+    [Theory]
+    [InlineData("run.uploads-min = 5, run.rouds = 3", "run.rouds run.uploads-min")]
+    [InlineData("run.uploads-min = 11, run.cohort = twelve", "run.cohort")]
+    public void A_conflict_is_listed_unless_it_can_follow_from_an_invalid_value(string text, string paths) =>
+        Assert.Equal(paths.Split(' '), Assert.Throws<HoconException>(() => Read(text)).All.Select(each => each.Path).Distinct());
+
+    [Fact]
+    public void Letter_case_in_a_strategys_name_does_not_change_the_run()
+    {
+        string Identify(string name, double mu) => EffectiveConfiguration.Json(Scenario.ReadOptions(
+            Write(""), new() { Settings = [$"strategy.name={name}", FormattableString.Invariant($"strategy.{name}.mu={mu}")] })
+            .Options);
+
+        Assert.Equal(Identify("fedprox", 0.5), Identify("FedProx", 0.5));
+        Assert.NotEqual(Identify("FedProx", 0.25), Identify("FedProx", 0.5));
     }
 
     [Fact]
@@ -88,7 +126,7 @@ public sealed class ScenarioReaderTests : IDisposable
     [InlineData("devices.compute.median = 0", "5:", "devices.compute.median", "0")]
     [InlineData("devices.compute.slow-factor = 0.5", "5:", "devices.compute.slow-factor", "0.5")]
     [InlineData("devices.awake-share = 0", "5:", "devices.awake-share", "0")]
-    [InlineData("devices.availability = trace", "5:", "devices.trace-file", "seconds,centre,state")]
+    [InlineData("devices.availability = trace", "5:", "devices.trace-file", "seconds,site,state")]
     [InlineData("devices.trace-file = a.csv", "5:", "devices.trace-file", "availability = trace")]
     [InlineData("membership.initial = 11", "5:", "membership.initial", "10")]
     [InlineData("membership { initial = 5, joins-from = 5s, joins-until = 4s }", "5:", "membership.joins-until", "joins-from")]

@@ -156,7 +156,24 @@ internal sealed class SettingSection<TOptions>
     }
 
     /// <summary>Reads all settings. Omitted settings keep their values from <paramref name="defaults"/>.</summary>
-    public TOptions Read(ConfigSection section, TOptions defaults) => _steps.Aggregate(defaults, (options, step) => step.Read(section, options));
+    public TOptions Read(ConfigSection section, TOptions defaults)
+    {
+        TOptions options = defaults;
+        foreach (Step step in _steps)
+        {
+            try
+            {
+                options = step.Read(section, options);
+            }
+            catch (HoconException error) when (section.Skips(error))
+            {
+                // This reading looks for further errors, so the remaining steps must run.
+                continue;
+            }
+        }
+
+        return options;
+    }
 
     /// <summary>Writes all settings, or only those in the run identity.</summary>
     public JsonObject Write(TOptions options, TOptions defaults, bool isIdentity)

@@ -15,7 +15,15 @@ internal sealed record MachineProfile
 
     public IReadOnlyList<Period> Slowdowns { get; init; } = [];
 
-    public bool IsEmpty => this is { Speed: null, Upload: null, Download: null, Overhead: null, Slowdowns: [] };
+    /// <summary>Returns the speed that the node's parent process has set, if any. This is not a setting.</summary>
+    public Func<double?>? FindImposedSpeed { get; init; }
+
+    public double? CurrentSpeed => FindImposedSpeed?.Invoke() ?? Speed;
+
+    /// <summary>Whether the machine is slowed now, or can be later.</summary>
+    public bool CanSlow => !IsEmpty || FindImposedSpeed is not null;
+
+    public bool IsEmpty => this is { CurrentSpeed: null, Upload: null, Download: null, Overhead: null, Slowdowns: [] };
 
     public double SlowdownAt(TimeSpan time) => Slowdowns.FirstOrDefault(period => period.Contains(time))?.Factor ?? 1;
 }

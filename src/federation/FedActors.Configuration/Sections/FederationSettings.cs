@@ -5,6 +5,8 @@ namespace FedActors.Configuration.Sections;
 
 internal static class FederationSettings
 {
+    public const int NameLengthMax = 200;
+
     // The scope of the retry settings. It includes regions, because a region acts as a client of its parent run.
     private static readonly SettingScope Retries = Trainers | SettingScope.Of(SettingPlace.Region);
 
@@ -31,8 +33,8 @@ internal static class FederationSettings
 
     /// <summary>The top-level settings of a configuration file.</summary>
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
-        .Set("name", Text.Unless(v => v.Length is > 0 and <= 200 ? null : $"found {v.Length} characters; expected 1 to 200, for "
-            + "example name = quickstart."),
+        .Set("name", Text.Unless(v => v.Length is > 0 and <= NameLengthMax ? null : $"found {v.Length} characters; expected 1 "
+            + $"to {NameLengthMax}, for example name = quickstart."),
             o => o.Name,
                 "The run's name in its journal and reports, 1 to 200 characters. A run can be resumed only under its original "
                 + "name.")

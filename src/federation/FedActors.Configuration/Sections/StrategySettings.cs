@@ -28,7 +28,7 @@ internal static class StrategySettings
             .CountsAlways();
 
     public static SettingSection<StrategyOptions> Section { get; } = new SettingSection<StrategyOptions>()
-        .Set("name", Text, o => o.Name,
+        .Set("name", Text with { Read = ReadName }, o => o.Name,
             "The federated strategy. fedavg: sites train and send their changes, and the server takes the mean weighted by "
             + "examples. fedsgd: sites send one gradient, and the server takes the step. For non-IID data: fedprox, scaffold, "
             + "fednova. With a server optimiser: fedavgm, fedadagrad, fedadam, fedyogi. For fairness across sites: qfedavg. "
@@ -54,6 +54,10 @@ internal static class StrategySettings
             .CountsNever().In(Everywhere)
         .Several(ReadStrategies, WriteStrategies, DescribeStrategies).In(TheRun);
 
+    /// <summary>Reads a strategy's name in any letter case. Every catalogue has only lower-case names.</summary>
+    public static string ReadName(ConfigSection section, string name, string usual) =>
+        section.String(name, usual).ToLowerInvariant();
+
     /// <param name="options">Its catalogue has the strategies that this process has installed.</param>
     private static StrategyOptions ReadStrategies(ConfigSection section, StrategyOptions options)
     {
@@ -65,10 +69,12 @@ internal static class StrategySettings
         string[] names = [.. options.Catalogue.Names, StrategyOptions.FedSgdName];
         if (!names.Contains(options.Name))
         {
+            string nearest = Names.Nearest(options.Name, names) is { } near ? $" Did you mean {near}?" : "";
             options = options.Catalogue.IsOpen
                 ? options with { Catalogue = RemoteStrategy.AddToCatalogue(options.Catalogue, section, options.Name) }
                 : throw section.Error("name", $"found \"{options.Name}\"; expected one of {string.Join(", ", names)}, or your "
-                    + $"own strategy from strategy.assembly{(section.IsLocal ? "" : " in the seed node's configuration")}.");
+                    + $"own strategy from strategy.assembly{(section.IsLocal ? "" : " in the seed node's configuration")}."
+                    + nearest);
         }
 
         // Only the reader's own caller may allow a stand-in, so the options do not pass that on.
@@ -131,11 +137,13 @@ internal static class StrategySettings
 /// </param>
 internal sealed class SectionSettings(ConfigSection strategies, string name) : IStrategySettings
 {
-    public double Number(string setting, double fallback, double min, double max) => strategies.Section(name).Double(setting, fallback, min, max);
+    private ConfigSection Own => strategies.Section(strategies.IsStated(name) ? name : FindSpelling());
 
-    public int Whole(string setting, int fallback, int min, int max) => strategies.Section(name).Int(setting, fallback, min, max);
+    public double Number(string setting, double fallback, double min, double max) => Own.Double(setting, fallback, min, max);
 
-    public bool Flag(string setting, bool fallback) => FlagOf(strategies.Section(name), setting, fallback);
+    public int Whole(string setting, int fallback, int min, int max) => Own.Int(setting, fallback, min, max);
+
+    public bool Flag(string setting, bool fallback) => FlagOf(Own, setting, fallback);
 
     /// <summary>Reads a flag, also accepting 0 and 1, which is how tasks and effective configurations represent flags.</summary>
     public static bool FlagOf(ConfigSection section, string setting, bool fallback) =>
@@ -143,13 +151,16 @@ internal sealed class SectionSettings(ConfigSection strategies, string name) : I
 
     public IReadOnlyList<string> Patterns(string setting, string sentence)
     {
-        IReadOnlyList<string> patterns = strategies.Section(name).Strings(setting, []);
+        IReadOnlyList<string> patterns = Own.Strings(setting, []);
         return patterns.FirstOrDefault(pattern => pattern.Length == 0 || pattern.Contains(' ', StringComparison.Ordinal)) is not { } flawed ? patterns
-            : throw strategies.Section(name).Error(setting,
+            : throw Own.Error(setting,
                 $"found \"{flawed}\"; expected tensor names, with * for any characters, for example [\"head.*\"].");
     }
 
     public double ServerRate(double fallback) => fallback;
+
+    private string FindSpelling() =>
+        strategies.Value.Fields.Keys.FirstOrDefault(key => key.Equals(name, StringComparison.OrdinalIgnoreCase)) ?? name;
 }
 
 /// <summary>Supplies default values to a strategy and records which settings the strategy reads, for the documentation.</summary>

@@ -20,6 +20,22 @@ internal static class Names
             .FirstOrDefault();
     }
 
+    /// <summary>
+    /// Like <see cref="Nearest"/>, for a setting or a choice. These call a site a centre, which users rarely guess.
+    /// </summary>
+    public static string? NearestSetting(string found, IReadOnlyCollection<string> allowed)
+    {
+        static string Respell(string word) => word switch
+        {
+            "site" or "node" or "client" or "center" => "centre",
+            "sites" or "nodes" or "clients" or "centers" => "centres",
+            _ => word,
+        };
+        var respelt = string.Join('-', Plain(found).Split('-').Select(Respell));
+        return allowed.FirstOrDefault(name => name == respelt) ?? Nearest(found, allowed) ?? Nearest(respelt, allowed)
+            ?? allowed.FirstOrDefault(name => name.EndsWith($"-{respelt}", StringComparison.Ordinal));
+    }
+
     /// <summary>Converts <c>TrimmedMean</c> to <c>trimmed-mean</c>.</summary>
     public static string Kebab(string member)
     {

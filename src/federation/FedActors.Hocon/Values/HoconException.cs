@@ -20,6 +20,12 @@ internal sealed class HoconException : Exception
 
     public IReadOnlyList<HoconException> All { get; }
 
+    /// <summary>Whether this error combines others, even if only one.</summary>
+    public bool IsCombined => All[0] != this;
+
+    /// <summary>Whether the setting's name is at fault, and not its value.</summary>
+    public bool IsUnknownSetting { get; init; }
+
     public HoconOrigin Origin { get; }
 
     /// <summary>The full path of the setting; empty at the root.</summary>

@@ -1,9 +1,9 @@
 namespace FedActors.Simulation.Devices;
 
-/// <summary>Reads a trace file: CSV with the header <c>seconds,centre,state</c>, where state is <c>up</c> or <c>down</c>.</summary>
+/// <summary>Reads a trace file: CSV with the header <c>seconds,site,state</c>, where state is <c>up</c> or <c>down</c>.</summary>
 internal static class AvailabilityTrace
 {
-    private const string Header = "seconds,centre,state";
+    private const string Header = "seconds,site,state", EarlierHeader = "seconds,centre,state";
     private const int LinesMax = 10_000_000;
 
     /// <summary>Reads the file and returns its transitions in time order.</summary>
@@ -46,7 +46,7 @@ internal static class AvailabilityTrace
 
     private static void RequireHeader(string path, string line)
     {
-        if (line.Trim() != Header)
+        if (string.Join(',', line.Split(',', StringSplitOptions.TrimEntries)).ToLowerInvariant() is not (Header or EarlierHeader))
         {
             throw new MalformedInputException(path, $"line 1: the header is '{line}'; it must be '{Header}'.");
         }
@@ -68,7 +68,7 @@ internal static class AvailabilityTrace
 
         if (!int.TryParse(fields[1], NumberStyles.None, NumberFormatInfo.InvariantInfo, out int centre) || centre >= centres)
         {
-            throw new MalformedInputException(path, $"line {number}, column centre: '{fields[1]}'; sites are numbered from 0 to "
+            throw new MalformedInputException(path, $"line {number}, column site: '{fields[1]}'; sites are numbered from 0 to "
                 + $"{centres - 1}.");
         }
 

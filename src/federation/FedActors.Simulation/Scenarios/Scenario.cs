@@ -119,14 +119,56 @@ internal sealed class Scenario
     }
 
     /// <summary>Reads the settings of all runs, ordered by start time.</summary>
+    /// <exception cref="HoconException">Lists every setting that is wrong or unknown.</exception>
     public static IReadOnlyList<ScenarioRunOptions> ReadRuns(string? path, ScenarioOverrides overrides)
     {
-        ConfigSection root = ConfigurationLoader.Load(path, SettingsOf(overrides));
-        if (!root.HasValue("data.centres") && FleetReader.Read(root).Count is > 0 and var named)
+        try
         {
-            root = ConfigurationLoader.Load(path, [.. SettingsOf(overrides), $"data.centres={named}"]);
+            return ReadAllRuns(path, overrides);
+        }
+        catch (HoconException error)
+        {
+            throw ListErrors(error, path, overrides);
+        }
+    }
+
+    /// <summary>Adds a scenario's other errors to the one that a reader has found. The run may be of any kind.</summary>
+    public static HoconException ListErrors(HoconException found, string? path, ScenarioOverrides overrides)
+    {
+        ConfigSection root = ConfigurationLoader.Load(path, SettingsOf(overrides));
+        try
+        {
+            root = CountFleet(root, path, overrides);
+        }
+        catch (Exception error) when (error is HoconException or MalformedInputException)
+        {
+            // The default number of sites stands in for that of a faulty fleet.
+            root = ConfigurationLoader.Load(path, SettingsOf(overrides));
         }
 
+        return ScenarioErrors.Complete(found, root, copy =>
+        {
+            if (StudyRun.IsIn(copy))
+            {
+                FederationOptions study = overrides.Sites is [] && copy.HasValue("data.csv")
+                    ? FederationReader.ReadLocalStudy(copy) : FederationReader.Read(copy);
+                ScenarioReader.ReadForStudy(copy, study, FindDirectory(path));
+                return;
+            }
+
+            Read(path, copy, TimeSpan.Zero, overrides);
+        });
+    }
+
+    /// <summary>Returns the configuration with as many sites as its fleet lists, unless it states their number.</summary>
+    private static ConfigSection CountFleet(ConfigSection root, string? path, ScenarioOverrides overrides) =>
+        !root.HasValue("data.centres") && FleetReader.Read(root).Count is > 0 and var named
+            ? ConfigurationLoader.Load(path, [.. SettingsOf(overrides), $"data.centres={named}"])
+            : root;
+
+    private static ScenarioRunOptions[] ReadAllRuns(string? path, ScenarioOverrides overrides)
+    {
+        ConfigSection root = CountFleet(ConfigurationLoader.Load(path, SettingsOf(overrides)), path, overrides);
         ScenarioRunOptions own = Read(path, root, TimeSpan.Zero, overrides);
         ScenarioRunOptions[] concurrent = [.. own.Root.SectionList("concurrent.runs").Zip(own.Cluster.ScriptedRuns)
             .Select(run => Read(path, ScriptedRun.Configuration(own.Root, run.First), run.Second.At, overrides))
@@ -198,7 +240,7 @@ internal sealed class Scenario
         string[] ofFolder = overrides.Sites is [] ? [] : [$"data.centres={overrides.Sites.Count}"];
         return
         [
-            .. overrides.Settings, .. ofFolder,
+            .. overrides.Implied, .. overrides.Settings, .. ofFolder,
             .. own.Where(setting => setting.Value != "").Select(setting => $"{setting.Name}={setting.Value}"),
         ];
     }
@@ -243,6 +285,9 @@ internal sealed record ScenarioOverrides
 
     /// <inheritdoc cref="VanishOptions.Interval"/>
     public TimeSpan? VanishInterval { get; init; }
+
+    /// <summary>Settings that the command has chosen. <see cref="Settings"/> override them, and no hint repeats them.</summary>
+    public IReadOnlyList<string> Implied { get; init; } = [];
 
     /// <summary>Settings in the form <c>path=value</c>. Later entries override earlier ones.</summary>
     public IReadOnlyList<string> Settings { get; init; } = [];

@@ -107,7 +107,7 @@ internal static class ScenarioReader
         (devices.Availability == AvailabilityKind.Trace, devices.TraceFile.Length > 0) switch
         {
             (true, true) => AvailabilityTrace.Read(Path.Combine(baseDirectory, devices.TraceFile), centres),
-            (true, false) => throw section.Error("trace-file", "availability = trace needs the path of a CSV file with the header seconds,centre,state."),
+            (true, false) => throw section.Error("trace-file", "availability = trace needs the path of a CSV file with the header seconds,site,state."),
             (false, true) => throw section.Error("trace-file", $"found \"{devices.TraceFile}\", but the file is read only with "
                 + "availability = trace; set availability = trace or remove trace-file."),
             _ => [],

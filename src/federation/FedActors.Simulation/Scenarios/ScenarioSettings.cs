@@ -82,7 +82,7 @@ internal static class ScenarioSettings
             + "always.").In(DayNight)
         .Set("trace-file", Text, o => o.TraceFile, (o, v) => o with { TraceFile = v },
             "With availability = trace: the path of a CSV file, relative to the scenario file, with the header "
-            + "seconds,centre,state. Sites go up and down at the listed times.");
+            + "seconds,site,state. Sites go up and down at the listed times.");
 
     private static readonly SettingSection<ClusterOptions> Cluster = new SettingSection<ClusterOptions>()
         .Set("seeds", Whole(1, SeedsMax), o => o.Seeds, (o, v) => o with { Seeds = v },
