@@ -71,7 +71,7 @@ internal static class CommandLine
 
     private static CommandGroup[] Groups() =>
     [
-        new("Get started", DemoCommand.Build(), InitCommand.Build(), UpCommand.Build()),
+        new("Get started", DemoCommand.Build(), InitCommand.Build(), UpCommand.Build(), LocalCommand.Build()),
         new("Prepare data and settings",
             DatasetCommand.Build(), Checks.CheckCommand.Build(), PartitionCommand.Build(), PrivacyCommand.Build(),
             SettingsCommand.Build(), CatalogueCommands.Build(), CountCommand.Build()),

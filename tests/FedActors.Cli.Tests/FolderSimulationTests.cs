@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using FedActors.Cli.Failures;
 
 namespace FedActors.Cli.Tests;
 
@@ -116,6 +117,53 @@ public sealed class FolderSimulationTests : IDisposable
     }
 
     [Fact]
+    public void A_drill_strikes_a_network_on_generated_data()
+    {
+        Run("init --to trial --set run.members-min=2 --set run.rounds=20 anna ben carla");
+
+        JsonNode result = JsonNode.Parse(Run("simulate trial --drill --json").Output)!;
+
+        int[] counted = [.. result["centres"]!["participation"]!.AsArray().Select(site => (int)site!["counted"]!)];
+        Assert.Equal(20, (int)result["committedRounds"]!);
+        Assert.InRange(counted[0], 1, 19);
+        Assert.InRange(counted[1], 1, counted[0] - 1);
+        Assert.Equal(["anna", "carla"], result["comparisons"]!.AsArray().Select(site => $"{site!["site"]}"));
+    }
+
+    [Fact]
+    public void A_partial_result_has_no_own_model_of_a_dead_site()
+    {
+        Run($"{Init} --label died --model trees --set model.trees.count=30 --set run.wait-max=10s");
+        File.AppendAllText(_directory["study/kits/north/node.conf"], "node.policy.permissions = []\n");
+
+        CliOutcome drill = Try("simulate study --drill --json");
+
+        Assert.Equal(ExitCode.Expired, drill.Code);
+        Assert.Equal(["east", "south"],
+            JsonNode.Parse(drill.Output)!["comparisons"]!.AsArray().Select(site => $"{site!["site"]}"));
+    }
+
+    [Fact]
+    public void A_drill_returns_the_dead_site_to_a_run_that_needs_all_sites()
+    {
+        Run($"{Init} --analysis glm --family binomial --formula died~age");
+
+        CliOutcome drill = Run("simulate study --drill");
+
+        Assert.Contains("north returns at 32 s", drill.Output + drill.Errors);
+    }
+
+    [Theory]
+    [InlineData("", "mine")]
+    [InlineData(" --out saved", "quickstart")]
+    public void An_unnamed_scenario_is_called_after_its_file_unless_its_model_is_saved(string more, string name)
+    {
+        File.WriteAllText(_directory["mine.conf"], "run.rounds = 1, data.source = blobs");
+
+        Assert.Equal(name, $"{JsonNode.Parse(Run($"simulate mine.conf --json{more}").Output)!["scenario"]}");
+    }
+
+    [Fact]
     public void A_rehearsal_says_if_the_masked_cluster_would_refuse_a_late_sites_class()
     {
         File.WriteAllLines(_directory["west.csv"], File.ReadLines(_directory["north.csv"])
@@ -132,7 +180,9 @@ public sealed class FolderSimulationTests : IDisposable
     [InlineData("--set data.centres=9", "determine the number of sites")]
     [InlineData("--set data.set=labs", "node.data-sets.labs")]
     [InlineData("--live --set network.loss=0.1", "cannot play network.loss")]
-    [InlineData("--drill", "describe the faults in fleet.sites")]
+    [InlineData("--drill --set faults.vanish.probability=0.1", "Remove faults or --drill")]
+    [InlineData("--drill --port 7443", "--port applies only with --live")]
+    [InlineData("--set run.rounds=many --set run.dedline=1s", "did you mean 'deadline'")]
     public void A_mistake_is_named(string arguments, string expected)
     {
         Run($"{Init} --label died");

@@ -13,6 +13,9 @@ internal static class PageCommand
 
     public static Option<bool> NoBrowser { get; } = Options.Flag("--no-browser", "Print the link without opening a browser.");
 
+    public static Option<int?> DashboardPort { get; } =
+        Options.Port("--dashboard-port", "The dashboard's port. Default: any free port.");
+
     public static Command Build()
     {
         Option<int?> port = Options.Port("--port", "The dashboard's port on this machine. Default: any free port.");

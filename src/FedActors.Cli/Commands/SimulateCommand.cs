@@ -5,13 +5,16 @@ namespace FedActors.Cli.Commands;
 /// </summary>
 internal static class SimulateCommand
 {
+    private static readonly Option<bool> RunsDrill =
+        Options.Flag("--drill", "Make one site slow, let one join late, and kill another and the leader.");
+
+    public static Option<int?> Port { get; } =
+        Options.Port("--port", "With --live: the seed node's port. Default: any free port.");
+
     /// <param name="playLive">Plays a scenario on real processes, given its path, its overrides and the output directory.</param>
     public static Command Build(Func<ParseResult, string, ScenarioOverrides, string?, int> playLive)
     {
         Option<bool> live = Options.Flag("--live", "Play the scenario on real processes on this machine, with the dashboard.");
-        Option<bool> drill = Options.Flag(
-            "--drill", "Make one site slow, let one join late, and kill another and the leader. For trees, --model auto and "
-                + "private models.");
         Option<string?> output = Options.Text("--out", "DIR", "Save the model or result in this new or empty directory. With "
             + "--live: where logs, model and measured scenario go, by default runs/NAME-live.");
         Argument<string> file = Options.ConfigurationFile("SCENARIO.conf");
@@ -29,35 +32,46 @@ internal static class SimulateCommand
             "fedactors simulate hocon/scenarios/concurrent-runs.conf",
             "fedactors simulate hocon/scenarios/byzantine.conf --report runs/byzantine")
         {
-            file, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard, live, drill, output,
-            PageCommand.NoBrowser,
+            file, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard, live, RunsDrill,
+            output, PageCommand.NoBrowser, Port, PageCommand.DashboardPort,
         }.Does(parsed =>
         {
-            (string path, ScenarioOverrides overrides) =
-                FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed), parsed.GetValue(live));
-            string repeat = CommandText.Of(["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides)]);
-            if (parsed.GetValue(drill))
-            {
-                overrides = Drill.AddTo(path, overrides, new Terminal(parsed.WantsJson).Messages);
-                repeat += " --drill";
-            }
-
-            if (parsed.GetValue(live))
-            {
-                return playLive(parsed, path, overrides, parsed.GetValue(output));
-            }
-
-            if (parsed.GetValue(PageCommand.NoBrowser))
+            bool isLive = parsed.GetValue(live);
+            if (!isLive && parsed.GetValue(PageCommand.NoBrowser))
             {
                 throw new UsageException("--no-browser applies only with --live. For a report, use --report DIR.");
             }
 
-            return Execute(parsed, path, overrides, repeat, parsed.GetValue(output));
+            if (!isLive && Array.Find([Port, PageCommand.DashboardPort], port => parsed.GetValue(port) is not null) is { } idle)
+            {
+                throw new UsageException($"{idle.Name} applies only with --live, because virtual time needs no port.");
+            }
+
+            (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed), isLive);
+            try
+            {
+                ScenarioOverrides played = parsed.GetValue(RunsDrill)
+                    ? Drill.AddTo(path, overrides, new Terminal(parsed.WantsJson).Messages) : overrides;
+                return (isLive ? playLive : Execute)(parsed, path, played, parsed.GetValue(output));
+            }
+            catch (HoconException error)
+            {
+                throw Scenario.ListErrors(error, path, overrides);
+            }
         });
     }
 
-    private static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides, string repeat, string? output)
+    /// <summary>Returns the command line that plays the same scenario in virtual time.</summary>
+    public static string[] ListArguments(ParseResult parsed, string path, ScenarioOverrides overrides)
     {
+        string[] drill = parsed.GetValue(RunsDrill) ? [RunsDrill.Name] : [];
+        return ["simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides), .. drill];
+    }
+
+    private static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides, string? output)
+    {
+        string repeat = CommandText.Of(ListArguments(parsed, path, overrides));
+        overrides = output is null ? NameAfterFile(path, overrides) : overrides;
         if (SimulateSeveral(parsed, path, overrides, repeat, output) is { } code)
         {
             return code;
@@ -78,7 +92,21 @@ internal static class SimulateCommand
 
         return new TrainingSession(parsed, terminal) { ModelDirectory = output }.Execute(
             (LocalTrainingRun)run,
-            backend => Describe((SimulatedTraining)backend, path, overrides, parsed, output));
+            backend => Describe((SimulatedTraining)backend, parsed, path, overrides, output));
+    }
+
+    /// <summary>
+    /// Names an unnamed scenario after its file. This is only for runs that save nothing, because a stored model or run records
+    /// its name. A scenario in which runs refer to each other by name also keeps the default.
+    /// </summary>
+    private static ScenarioOverrides NameAfterFile(string path, ScenarioOverrides overrides)
+    {
+        ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
+        string name = Path.GetFileNameWithoutExtension(path);
+        bool keepsName = root.HasValue("name") || SimulationRunner.HasConcurrentRuns(root)
+            || root.SectionList("faults.script").Any(fault => fault.HasValue("run"));
+        return keepsName || name.Length is 0 or > FederationSettings.NameLengthMax
+            ? overrides : overrides with { Implied = [.. overrides.Implied, $"name={HoconText.Quoted(name)}"] };
     }
 
     /// <summary>Simulates a comparison of runs, or concurrent runs.</summary>
@@ -125,15 +153,12 @@ internal static class SimulateCommand
     }
 
     private static TrainingJob Describe(
-        SimulatedTraining training, string path, ScenarioOverrides overrides, ParseResult parsed, string? output)
+        SimulatedTraining training, ParseResult parsed, string path, ScenarioOverrides overrides, string? output)
     {
         bool suggestsSaving = overrides.Folder is not null && output is null;
         string[] asked = parsed.GetValue(Options.Contributions) ? ["--contributions"] : [];
-        string Repeat(ulong? seed, params string[] more) => CommandText.Of(
-        [
-            "simulate", overrides.Folder ?? path, .. CommandText.Changes(overrides with { Seed = seed ?? overrides.Seed }),
-            .. asked, .. more,
-        ]);
+        string Repeat(ulong? seed, params string[] more) =>
+            CommandText.Of([.. ListArguments(parsed, path, overrides with { Seed = seed ?? overrides.Seed }), .. asked, .. more]);
         string[] inRealTime = overrides.Folder is { } folder ? ["up", folder] : ["run", path, .. CommandText.Changes(overrides)];
         string what = overrides.Folder is null ? "the same configuration" : "the folder's run";
         return new TrainingJob

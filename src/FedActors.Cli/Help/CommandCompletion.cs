@@ -47,9 +47,9 @@ internal sealed record CommandCompletion(string Path, Command Command)
         new("--help", "Show help", null, IsRepeatable: false),
     ];
 
-    /// <summary>The positional argument, or null. No command has more than one.</summary>
-    public ValueCompletion? Argument =>
-        Command.Arguments.SingleOrDefault(argument => !argument.Hidden) is { } only ? ValueCompletion.Of(only, only.Name) : null;
+    /// <summary>The first positional argument, or null. Later ones get the same completions.</summary>
+    public ValueCompletion? Argument => Command.Arguments.FirstOrDefault(argument => !argument.Hidden) is { } first
+        ? ValueCompletion.Of(first, first.Name) : null;
 
     /// <summary>Returns the command and all its subcommands, recursively.</summary>
     public static IEnumerable<CommandCompletion> All(Command command, string path = "fedactors") =>

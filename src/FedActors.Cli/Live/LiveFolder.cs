@@ -41,7 +41,8 @@ internal sealed class LiveFolder : Session
     public int Execute(LiveRun live, string output) => Interruptible(stop =>
     {
         stop.SayGoodbye = () => ErrorLine.Print("stopped without a result.");
-        using var federation = new TemporaryFederation("live", output, TemporaryFederation.Include(_folder.RunFile), Plan.Sites);
+        using var federation = new TemporaryFederation(
+            "live", output, TemporaryFederation.Include(_folder.RunFile), Plan.Sites, _parsed.GetValue(SimulateCommand.Port));
         foreach (string site in Plan.Sites)
         {
             federation.Imitate(site, _folder.NodeFileOf(site));

@@ -19,6 +19,9 @@ internal sealed class LiveRun(LivePlan plan, TextWriter lines, Action<PageRelay>
     private RunWish _desired = RunWish.Run;
     private int _committed;
 
+    /// <summary>Null for any free port.</summary>
+    public int? DashboardPort { get; init; }
+
     /// <param name="save">Fetches the results of the run before its processes are stopped.</param>
     /// <returns>Null if the run has ended, or why it cannot.</returns>
     public string? Play(TemporaryFederation federation, Action<ClusterConnection, RunStatus> save, CancellationToken stop)
@@ -42,7 +45,7 @@ internal sealed class LiveRun(LivePlan plan, TextWriter lines, Action<PageRelay>
     {
         var progress = new UpProgress(lines, TimeProvider.System, stop) { ShowsSettings = false };
         using ClusterConnection connection = ClusterConnection.OpenKit(local.OperatorKit, Terminal.Errors);
-        using PageRelay dashboard = PageRelay.Start(connection.Page(), null, 0);
+        using PageRelay dashboard = PageRelay.Start(connection.Page(), null, DashboardPort ?? 0);
         using var processes =
             new LocalProcesses(local, progress.Show) { Closing = progress.Close, Abort = stop, StopMax = TimeSpan.FromSeconds(1) };
         lines.WriteLine(Screen.Printable(

@@ -29,9 +29,10 @@ internal static class LiveSimulation
         var terminal = new Terminal(parsed.WantsJson);
         LiveTraining Load() => new(
             SimulationRunner.LoadScenario(path, overrides, Terminal.Errors), path, overrides, output,
-            plan => Prepare(parsed, plan));
+            parsed.GetValue(SimulateCommand.Port), plan => Prepare(parsed, plan));
         using var training = new LocalTrainingRun(Load, terminal.Messages);
-        return new TrainingSession(parsed, terminal).Execute(training, backend => Describe(backend, path, overrides, output));
+        return new TrainingSession(parsed, terminal)
+            .Execute(training, backend => Describe(backend, parsed, path, overrides, output));
     }
 
     private static string ChooseOutput(string? output, string run)
@@ -58,12 +59,16 @@ internal static class LiveSimulation
             {
                 PageCommand.Open(dashboard.Link, parsed);
             }
-        });
+        })
+        {
+            DashboardPort = parsed.GetValue(PageCommand.DashboardPort),
+        };
     }
 
-    private static TrainingJob Describe(TrainingBackend backend, string path, ScenarioOverrides overrides, string output)
+    private static TrainingJob Describe(
+        TrainingBackend backend, ParseResult parsed, string path, ScenarioOverrides overrides, string output)
     {
-        string inVirtualTime = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
+        string inVirtualTime = CommandText.Of(SimulateCommand.ListArguments(parsed, path, overrides));
         return new TrainingJob
         {
             Options = backend.Options,

@@ -2,8 +2,10 @@ namespace FedActors.Cli.Live;
 
 /// <summary>Trains a scenario file's run on real processes, and scores its model on the scenario's test examples.</summary>
 /// <param name="output">The directory for the logs, the model and the measured scenario.</param>
+/// <param name="port">The seed node's port; null for any free port.</param>
 internal sealed class LiveTraining(
-    Scenario scenario, string path, ScenarioOverrides overrides, string output, Func<LivePlan, LiveRun> prepare) : TrainingBackend
+    Scenario scenario, string path, ScenarioOverrides overrides, string output, int? port, Func<LivePlan, LiveRun> prepare)
+    : TrainingBackend
 {
     public const string ModelName = "model.safetensors", MeasuredName = "measured.conf";
 
@@ -21,12 +23,14 @@ internal sealed class LiveTraining(
 
     public override IEnumerable<string> FleetLines => scenario.FleetLines;
 
+    public override IReadOnlyList<FleetSite> Fleet => scenario.Cluster.Fleet.Sites;
+
     public override string ModelPath => Path.Combine(output, ModelName);
 
     public override UnscoredRun Train(RunLog log, CancellationToken stop)
     {
         var plan = new LivePlan(scenario.Cluster, _sites) { SeedSettings = SeedSettings(), SiteSettings = RunSettings() };
-        using var federation = new TemporaryFederation("live", output, TemporaryFederation.Include(path), _sites);
+        using var federation = new TemporaryFederation("live", output, TemporaryFederation.Include(path), _sites, port);
         LocalFederation local = federation.Local;
         if (scenario.Options.Model is { IsKnownToSites: true, From: null })
         {

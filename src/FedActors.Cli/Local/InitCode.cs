@@ -55,6 +55,17 @@ internal sealed class InitCode(LocalFederation federation)
         }
     }
 
+    /// <summary>Lets an added site approve the code of the first run, if that run brings any.</summary>
+    public void ApproveAt(string site)
+    {
+        if (File.Exists(InKit(Archive)))
+        {
+            string run = ConfigurationLoader.LoadPart(federation.SeedFile, []).String("name", federation.Name);
+            SiteRecords.Read(federation.NodeFileOf(site), []).Approve(CodeArchive.Open(InKit(Archive), digest: null), run,
+                LocalFederation.OperatorName, "fedactors init was given this code");
+        }
+    }
+
     /// <summary>Lets later commands make initial models with the Python that was given to <c>init</c>.</summary>
     public void RememberPython(TrainerOptions trainer)
     {

@@ -52,11 +52,18 @@ internal static class InitProject
             """);
         File.AppendAllText(Path.Combine(federation.OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator)),
             $"\n# The project of runs that name none.\noperator.project = {Name}\n");
+        Approve(federation, sites, "fedactors init was given this site's data");
+    }
+
+    /// <summary>Lets sites approve the project, and trust its owner with code.</summary>
+    public static void Approve(LocalFederation federation, string[] sites, string reason)
+    {
+        ProjectMember owner = OwnerOf(federation);
         Project project = ProjectFile.Read(ConfigurationLoader.Load(FileOf(federation), []), _ => null);
         foreach (SiteRecords site in sites.Select(name => SiteRecords.Read(federation.NodeFileOf(name), [])))
         {
-            site.Decide(site.Offer(project), Verdict.Approved, owner.Name, "fedactors init was given this site's data");
-            site.Trust(Name, [owner], owner.Name, "fedactors init was given this site's data");
+            site.Decide(site.Offer(project), Verdict.Approved, owner.Name, reason);
+            site.Trust(Name, [owner], owner.Name, reason);
         }
     }
 

@@ -26,12 +26,19 @@ internal sealed record InitSite(string Name, string? File)
                 + $"{(other.File is null ? "no data" : "a table")}. Give every site an image folder, or every site a table.");
         }
 
-        return sites.Where(site => site.File is not null)
+        RequireDistinctFiles(sites);
+        return sites;
+    }
+
+    public static void RequireDistinctFiles(IEnumerable<InitSite> sites)
+    {
+        if (sites.Where(site => site.File is not null)
             .GroupBy(site => Path.TrimEndingDirectorySeparator(Path.GetFullPath(site.File!)))
-            .FirstOrDefault(same => same.Count() > 1)?.ToArray() is [var first, var second, ..]
-            ? throw new UsageException($"the sites {first.Name} and {second.Name} both use {first.File}, so its rows would be "
-                + "counted twice. Give each site a different file.")
-            : sites;
+            .FirstOrDefault(same => same.Count() > 1)?.ToArray() is [var first, var second, ..])
+        {
+            throw new UsageException($"the sites {first.Name} and {second.Name} both use {first.File}, so its rows would be "
+                + "counted twice. Give each site a different file.");
+        }
     }
 
     private static InitSite Parse(string argument)

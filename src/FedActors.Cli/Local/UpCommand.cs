@@ -6,6 +6,9 @@ namespace FedActors.Cli.Local;
 /// <summary><c>fedactors up</c>: runs the seed node and the nodes of a local federation until it is stopped.</summary>
 internal static class UpCommand
 {
+    // More nodes than this share one process, because each process needs memory and time to start.
+    private const int OwnProcessesMax = 8;
+
     // The shutdown timeout. It exceeds the time that LocalProcesses needs to stop the nodes and then the seed node.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(30);
 
@@ -15,8 +18,9 @@ internal static class UpCommand
 
     private static readonly Option<int?> Port = Options.Port("--port", "Move the seed node to this port, and update the kits.");
 
-    private static readonly Option<int?> DashboardPort =
-        Options.Port("--dashboard-port", "The dashboard's port. Default: any free port.");
+    private static readonly Option<bool> OwnProcesses = Options.Flag(UpControl.OwnProcesses,
+        "Give each node its own process, which fedactors local can slow, freeze or kill. This is the default for up to "
+        + $"{OwnProcessesMax} sites, except with --exit-when-run-ends.");
 
     public static Command Build()
     {
@@ -32,14 +36,14 @@ internal static class UpCommand
             "fedactors up study",
             "fedactors up study --exit-when-run-ends")
         {
-            directory, Exits, PageCommand.NoBrowser, Port, DashboardPort,
+            directory, Exits, PageCommand.NoBrowser, Port, PageCommand.DashboardPort, OwnProcesses,
         }.Does(parsed => Run(new LocalFederation(parsed.GetValue(directory) ?? "."), parsed));
     }
 
     private static int Run(LocalFederation federation, ParseResult parsed)
     {
         bool exits = parsed.GetValue(Exits);
-        if (exits && parsed.GetValue(DashboardPort) is not null)
+        if (exits && parsed.GetValue(PageCommand.DashboardPort) is not null)
         {
             throw new UsageException(
                 "--exit-when-run-ends does not open the dashboard, so --dashboard-port has no effect. Remove one of them.");
@@ -49,15 +53,18 @@ internal static class UpCommand
         int port = Prepare(federation, parsed.GetValue(Port));
         using var stop = new StopRequest(StopMax, ExitCode.Interrupted);
         using ClusterConnection connection = ClusterConnection.OpenKit(federation.OperatorKit, Terminal.Errors);
-        using PageRelay? dashboard = exits ? null : PageRelay.Start(connection.Page(), null, parsed.GetValue(DashboardPort) ?? 0);
+        using PageRelay? dashboard =
+            exits ? null : PageRelay.Start(connection.Page(), null, parsed.GetValue(PageCommand.DashboardPort) ?? 0);
         Console.Out.WriteLine(Screen.Printable($"Starting the seed node at {LocalFederation.AddressOf(port)} and the nodes of "
             + $"{string.Join(", ", federation.Sites)}. Logs: {federation.Logs}. Ctrl-C stops them."));
         int code;
         var progress = new UpProgress(Console.Out, TimeProvider.System, stop.Token);
-        using (var processes = new LocalProcesses(federation, progress.Show) { Closing = progress.Close })
+        using (var processes = new LocalProcesses(federation, progress.Show) { Closing = progress.Close, ControlsNodes = true })
         {
             processes.Start(LocalFederation.SeedName);
-            processes.StartAllSites();
+            processes.StartAllSites(
+                sharesProcess: !parsed.GetValue(OwnProcesses) && (exits || federation.Sites.Count > OwnProcessesMax));
+            using var control = new UpControl(federation, processes);
             var monitor = new UpMonitor(federation, connection, processes, progress, stop.Token);
             code = monitor.Run(exits, onServing: () => Show(dashboard, parsed));
         }
@@ -76,6 +83,7 @@ internal static class UpCommand
         {
             Console.Out.WriteLine(
                 $"Dashboard: {dashboard.Link} (the link works once, within {PageRelay.LinkLife.TotalMinutes:0} minutes)");
+            Console.Out.WriteLine("To add, slow, freeze or kill a node, see: fedactors local --help");
             PageCommand.Open(dashboard.Link, parsed);
         }
     }
@@ -85,13 +93,7 @@ internal static class UpCommand
     /// </summary>
     private static FileStream Lock(LocalFederation federation)
     {
-        if (!File.Exists(federation.SeedFile))
-        {
-            throw new UsageException($"there is no federation in {federation.Root}: {federation.SeedFile} is missing. Specify "
-                + "the directory that fedactors init created, or create one: fedactors init --help");
-        }
-
-        FileOwner.RequireNotForeign(federation.Kits);
+        federation.RequireOwn();
         Directory.CreateDirectory(federation.Logs);
         try
         {

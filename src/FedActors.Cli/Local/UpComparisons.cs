@@ -67,8 +67,8 @@ internal sealed class UpComparisons(LocalFederation federation, LocalProcesses p
     private bool Await(Kit[] kits, string run, TimeSpan limit)
     {
         long began = Stopwatch.GetTimestamp();
-        while (kits.ExceptBy(processes.ListExited(), kit => kit.Site).Any(kit => IsWorking(kit, run))
-            && !stop.WaitHandle.WaitOne(Interval))
+        while (kits.ExceptBy([.. processes.ListExited(), .. processes.ListStruck()], kit => kit.Site)
+            .Any(kit => IsWorking(kit, run)) && !stop.WaitHandle.WaitOne(Interval))
         {
             if (Stopwatch.GetElapsedTime(began) > limit)
             {

@@ -31,6 +31,9 @@ internal sealed class UpMonitor(
         bool isServing = false;
         while (!stop.WaitHandle.WaitOne(Interval))
         {
+            // A node that has been restored can fail again.
+            _dead = [.. _dead.Intersect(processes.ListExited())];
+
             // Wait briefly before reporting a failure: after Ctrl-C, a child may exit before this process has handled the
             // signal.
             if (FindFailure() is not null && !stop.WaitHandle.WaitOne(2 * Interval) && ReviewExits() is { } failure)
@@ -70,7 +73,9 @@ internal sealed class UpMonitor(
             catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
             {
                 // The seed node is starting or has exited. If it has exited, the next poll reports the failure.
-                ShowWait(Seed, $"the seed node is not responding yet: {error.Message}");
+                ShowWait(Seed, processes.IsRunning(LocalFederation.SeedName)
+                    ? $"the seed node is not responding yet: {error.Message}"
+                    : $"the seed node is down. To start it: {FormatRestore(LocalFederation.SeedName)}");
             }
         }
 
@@ -151,6 +156,8 @@ internal sealed class UpMonitor(
         return ExitCode.Failed;
     }
 
+    private string FormatRestore(string name) => CommandText.Of("local", federation.Root, "restore", name);
+
     private string? FindFailure() => processes.FindFailure([.. _revoked, .. _dead]) ?? progress.Resignation;
 
     /// <summary>Returns the failure that ends the federation. A node's exit does so only if a run waits for it.</summary>
@@ -189,6 +196,11 @@ internal sealed class UpMonitor(
             ? $"the nodes are already started; if the wait lasts, read their logs in {federation.Logs}, and see "
                 + CommandText.Of("status", "--run", run.RunId, "--kit", federation.OperatorKit)
             : run.Next;
+        if (run.WaitsFor?.Parties.Intersect(processes.ListStruck()).FirstOrDefault() is { } struck)
+        {
+            next = $"restore {struck} with {FormatRestore(struck)}";
+        }
+
         bool isStalled = run is { Lifecycle: LifecycleKind.Waiting or LifecycleKind.Paused, Detail: not null };
         ShowWait(run.RunId, isStalled ? $"run {run.RunId}: {RunText.Explain(run, run.Detail!, next)}" : null);
         if (run.Phase != RunPhase.Ended)

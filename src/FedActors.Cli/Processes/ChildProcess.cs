@@ -21,6 +21,8 @@ internal sealed class ChildProcess : IDisposable
         _process.BeginOutputReadLine();
     }
 
+    public bool IsFrozen { get; private set; }
+
     public IEnumerable<string> Names => _logs.Select(log => log.Name);
 
     /// <summary>Returns the names of the nodes or the seed node in this process that have exited.</summary>
@@ -69,7 +71,41 @@ internal sealed class ChildProcess : IDisposable
 
     public void KillOn(CancellationToken abort) => _abort = abort.Register(Kill);
 
-    public void AskToStop() => _process.StandardInput.Close();
+    public void Freeze()
+    {
+        // Windows counts suspensions.
+        if (!IsFrozen)
+        {
+            ProcessFreezer.Freeze(_process);
+            IsFrozen = true;
+        }
+    }
+
+    public void Thaw()
+    {
+        if (IsFrozen)
+        {
+            ProcessFreezer.Thaw(_process);
+            IsFrozen = false;
+        }
+    }
+
+    /// <param name="speed">Examples per second; null for the node's own speed.</param>
+    public void SetSpeed(double? speed) => _process.StandardInput.WriteLine(ParentControl.FormatSpeed(speed));
+
+    public void AskToStop()
+    {
+        Thaw();
+        try
+        {
+            _process.StandardInput.Close();
+        }
+        catch (IOException)
+        {
+            // A pipe that a write has found broken cannot be flushed.
+            RecordForAll("(the process had already exited)");
+        }
+    }
 
     public void End(TimeSpan patience)
     {

@@ -38,7 +38,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
             throw new UsageException($"the kits in {federation.Kits} determine the number of sites; remove --set data.centres.");
         }
 
-        FederationOptions run = FederationReader.Read(ConfigurationLoader.Load(federation.RunFile, overrides.Settings));
+        FederationOptions run = ReadRun(overrides);
         if (overrides.DataDirectory is not null && run.Data.Source == DataSource.Declared)
         {
             throw new UsageException("--data has no effect, because each site's node.conf names its data; remove it.");
@@ -60,6 +60,18 @@ internal sealed class FolderRehearsal(LocalFederation federation)
             group (node.Name, Settings: settings) by string.Join(' ', settings) into alike
             select new Finding.SettingsNotSimulated([.. alike.Select(site => site.Name)], alike.First().Settings).Describe());
         return overrides with { Folder = federation.Root, Sites = sites, Rehearse = TrainingRehearsal.CreateTask };
+    }
+
+    private FederationOptions ReadRun(ScenarioOverrides overrides)
+    {
+        try
+        {
+            return FederationReader.Read(ConfigurationLoader.Load(federation.RunFile, overrides.Settings));
+        }
+        catch (HoconException error)
+        {
+            throw Scenario.ListErrors(error, federation.RunFile, overrides);
+        }
     }
 
     /// <summary>A study pays for itself when it is reviewed, but training pays for each task.</summary>

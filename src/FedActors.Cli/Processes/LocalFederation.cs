@@ -20,6 +20,9 @@ internal sealed record LocalFederation(string Root)
 
     public string Logs { get; init; } = Path.Combine(Root, "logs");
 
+    /// <summary>The folder through which <c>fedactors local</c> reaches the running <c>up</c>.</summary>
+    public string Control => Path.Combine(Root, "control");
+
     public string RunFile => Path.Combine(Root, RunFileName);
 
     /// <summary>The file that names the user's own network. It exists only after <c>init --model FILE</c>.</summary>
@@ -57,6 +60,18 @@ internal sealed record LocalFederation(string Root)
         return (listen.Port, seed.Federation.Model, [.. Sites.Select(NodeFileOf).Select(ReadNode)]);
     }
 
+    /// <summary>Checks that the folder holds a federation, and that root does not write to another user's.</summary>
+    public void RequireOwn()
+    {
+        if (!File.Exists(SeedFile))
+        {
+            throw new UsageException($"there is no federation in {Root}: {SeedFile} is missing. Specify the directory that "
+                + "fedactors init created, or create one: fedactors init --help");
+        }
+
+        FileOwner.RequireNotForeign(Kits);
+    }
+
     /// <summary>Replaces the seed node's port in the configuration of every kit.</summary>
     public void ChangePort(int from, int to)
     {
@@ -70,7 +85,8 @@ internal sealed record LocalFederation(string Root)
         }
     }
 
-    private static NodeOptions ReadNode(string file)
+    /// <summary>Reads a node's configuration, and checks that the node accepts no connections from other machines.</summary>
+    public static NodeOptions ReadNode(string file)
     {
         NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(file, []));
         if (node.Probes is { } probes)

@@ -4,9 +4,11 @@ using FedActors.Export.OpenTelemetry;
 namespace FedActors.Cli.Processes;
 
 /// <summary>The child processes of <c>up</c>, <c>demo</c> and <c>simulate --live</c>. Disposal stops all of them.</summary>
+/// <remarks>One thread may start and strike processes while another asks which have exited.</remarks>
 /// <param name="heard">Receives each process's name and log entries, on other threads.</param>
 internal sealed class LocalProcesses(LocalFederation federation, Action<string, JsonElement> heard) : IDisposable
 {
+    private readonly Lock _gate = new();
     private readonly Dictionary<string, ChildProcess> _running = [];
     private readonly List<ChildProcess> _leaving = [];
 
@@ -22,7 +24,19 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     /// <summary>Kills all processes at once, for a federation whose state is not kept.</summary>
     public CancellationToken Abort { get; init; }
 
-    public bool IsRunning(string name) => _running.ContainsKey(name);
+    /// <summary>Whether a node with a process of its own accepts <see cref="ChildProcess.SetSpeed"/>.</summary>
+    public bool ControlsNodes { get; init; }
+
+    public bool IsRunning(string name) => Find(name) is not null;
+
+    /// <summary>Returns the process of the seed node or a node, unless it was never started, was killed or is stopping.</summary>
+    public ChildProcess? Find(string name)
+    {
+        lock (_gate)
+        {
+            return _running.Values.FirstOrDefault(process => process.Names.Contains(name));
+        }
+    }
 
     /// <summary>Starts the seed node or a site's node.</summary>
     public void Start(string name, params IEnumerable<string> settings)
@@ -31,18 +45,19 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
             ? ("FedActors.Seed", "seed-node") : ("FedActors.Node", "node");
         End(_leaving.FindAll(process => process.Names.Contains(name)));
         IEnumerable<string> set = settings.Append($"{section}.log.format=json").SelectMany(setting => new[] { "--set", setting });
-        Launch(HostProgram.Start(program, ["--kit", federation.KitOf(name), .. set]), name);
+        string[] control = ControlsNodes && name != LocalFederation.SeedName ? [ParentControl.Argument] : [];
+        Launch(HostProgram.Start(program, [.. control, "--kit", federation.KitOf(name), .. set]), name);
     }
 
-    /// <summary>
-    /// Starts all sites' nodes in one process, which is much quicker than a process for each. They then stop only together.
-    /// </summary>
-    public void StartAllSites()
+    /// <param name="sharesProcess">
+    /// Whether all nodes run in one process, which starts much faster than a process for each. They then stop only together.
+    /// </param>
+    public void StartAllSites(bool sharesProcess)
     {
         string[] sites = [.. federation.Sites];
 
         // OpenTelemetry exports a whole process under one site's name.
-        if (sites.Length < 2 || Telemetry.IsConfigured(Environment.GetEnvironmentVariable))
+        if (!sharesProcess || sites.Length < 2 || Telemetry.IsConfigured(Environment.GetEnvironmentVariable))
         {
             Array.ForEach(sites, site => Start(site));
             return;
@@ -54,15 +69,12 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     /// <summary>Kills a process, and waits until its last output is read.</summary>
     public void Kill(string name)
     {
-        if (_running.Remove(name, out ChildProcess? process))
-        {
-            process.Dispose();
-        }
+        Remove(name)?.Dispose();
     }
 
     public void AskToStop(string name)
     {
-        if (_running.Remove(name, out ChildProcess? process))
+        if (Remove(name) is { } process)
         {
             process.AskToStop();
             _leaving.Add(process);
@@ -71,10 +83,24 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
 
     /// <summary>Returns a failure message if a process has exited by itself; otherwise null.</summary>
     /// <param name="revoked">The sites whose nodes have reason to exit.</param>
-    public string? FindFailure(params IReadOnlyList<string> revoked) =>
-        _running.Values.Select(process => process.FindExit(revoked)).FirstOrDefault(exit => exit is not null);
+    public string? FindFailure(params IReadOnlyList<string> revoked)
+    {
+        lock (_gate)
+        {
+            return _running.Values.Select(process => process.FindExit(revoked)).FirstOrDefault(exit => exit is not null);
+        }
+    }
 
-    public string[] ListExited() => [.. _running.Values.SelectMany(process => process.ListExited())];
+    public string[] ListExited()
+    {
+        lock (_gate)
+        {
+            return [.. _running.Values.SelectMany(process => process.ListExited())];
+        }
+    }
+
+    /// <summary>Returns the sites whose nodes were killed or are frozen.</summary>
+    public string[] ListStruck() => [.. federation.Sites.Where(site => Find(site) is null or { IsFrozen: true })];
 
     public void Dispose()
     {
@@ -93,8 +119,20 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
         ChildLog[] logs =
             [.. names.Select(name => new ChildLog(name, federation.LogOf(name), entry => heard(name, entry), Format))];
         var process = new ChildProcess(start, logs);
-        _running.Add(names[0], process);
+        lock (_gate)
+        {
+            _running.Add(names[0], process);
+        }
+
         process.KillOn(Abort);
+    }
+
+    private ChildProcess? Remove(string name)
+    {
+        lock (_gate)
+        {
+            return _running.Remove(name, out ChildProcess? process) ? process : null;
+        }
     }
 
     private void End(List<ChildProcess> processes)

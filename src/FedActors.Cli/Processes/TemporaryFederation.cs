@@ -3,21 +3,22 @@ using System.Net.Sockets;
 
 namespace FedActors.Cli.Processes;
 
-/// <summary>The kits of <c>demo</c> and <c>simulate --live</c>, on a free port. Disposal deletes them.</summary>
+/// <summary>The kits of <c>demo</c> and <c>simulate --live</c>, on a free or stated port. Disposal deletes them.</summary>
 internal sealed class TemporaryFederation : IDisposable
 {
     private readonly Socket _reservation = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
     /// <param name="logs">The directory for the processes' logs.</param>
     /// <param name="run">The text of the run file that the seed node and all nodes include.</param>
-    public TemporaryFederation(string name, string logs, string run, IReadOnlyList<string> sites)
+    /// <param name="statedPort">The seed node's port; null for any free port.</param>
+    public TemporaryFederation(string name, string logs, string run, IReadOnlyList<string> sites, int? statedPort = null)
     {
+        int port = ReservePort(statedPort ?? 0);
         Local = new LocalFederation(Directory.CreateTempSubdirectory($"fedactors-{name}-").FullName) { Logs = logs };
 
         // A forced exit skips Dispose, but must not leave private keys behind.
         AppDomain.CurrentDomain.ProcessExit += OnExit;
         File.WriteAllText(Local.RunFile, run);
-        int port = ReservePort();
         Address = LocalFederation.AddressOf(port);
         CertificateAuthority authority =
             CertificateAuthority.Init(Local.Authority, name, CertificateAuthority.DefaultRootLifetime);
@@ -70,9 +71,19 @@ internal sealed class TemporaryFederation : IDisposable
     /// Linux gives a bound port to no other program that asks for a free one, but still lets the seed node listen on it. The
     /// port therefore stays available while the seed node starts or is down.
     /// </summary>
-    private int ReservePort()
+    private int ReservePort(int wanted)
     {
-        _reservation.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        try
+        {
+            _reservation.Bind(new IPEndPoint(IPAddress.Loopback, wanted));
+        }
+        catch (SocketException error)
+        {
+            _reservation.Dispose();
+            throw new MalformedInputException($"port {wanted}",
+                $"the seed node cannot listen on this port ({error.Message}). Choose another, or omit --port for a free one.");
+        }
+
         int port = ((IPEndPoint)_reservation.LocalEndPoint!).Port;
         if (!OperatingSystem.IsLinux())
         {

@@ -78,6 +78,9 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
         // UpMonitor reports these events. It reports a waiting run only if the wait persists.
         "waiting" or "waits" or "stepped-down" when isOfSeed => false,
 
+        // The run's result lists these warnings.
+        "weak-model" when isOfSeed => false,
+
         // The operator's own commands already report the requests that the seed node refuses.
         "network" when Field(entry, "text").Contains($" {LocalFederation.OperatorName} ", StringComparison.Ordinal) => false,
         "round" when isOfSeed => IsRoundDue(Field(entry, "run")),

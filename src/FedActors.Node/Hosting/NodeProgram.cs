@@ -41,6 +41,8 @@ internal static class NodeProgram
             return LocalSites.Run(arguments[1..]);
         }
 
+        ParentControl? parent = arguments is [ParentControl.Argument, ..] ? new() : null;
+        arguments = parent is null ? arguments : arguments[1..];
         try
         {
             HostArguments parsed =
@@ -53,10 +55,15 @@ internal static class NodeProgram
 
             string file = parsed.File ?? throw new ArgumentException("node requires --config FILE or --kit DIR. See --help.");
             NodeOptions options = Read(file, parsed.Settings);
+            if (parent is not null)
+            {
+                options = options with { Emulate = options.Emulate with { FindImposedSpeed = parent.FindSpeed } };
+            }
+
             using var stop = new StopRequest(StopMax);
             if (parsed.EndsWithParent)
             {
-                stop.AskWhenInputEnds();
+                stop.AskWhenInputEnds(line => parent?.Hear(line));
             }
 
             using var log = new HostLog(options.Log, Console.Out, TimeProvider.System);

@@ -206,7 +206,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private static HostedRun Emulate(HostedRun run, RunGate gate, MachineProfile machine)
     {
         long? rows = gate.Part?.Data?.Study?.Table.Rows ?? gate.Part?.Data?.Private?.Table.People.Count;
-        if (machine.IsEmpty || rows is null || run.Queries is not var (approved, answerer))
+        if (!machine.CanSlow || rows is null || run.Queries is not var (approved, answerer))
         {
             return run;
         }

@@ -30,7 +30,7 @@ internal sealed class RunTraining : IDisposable
             processes.Troubled = why => log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         }
 
-        Trainer = new TimedTrainer(Charged(node, gate, needsSlot && !options.Emulate.IsEmpty ? Emulated(task, options) : task),
+        Trainer = new TimedTrainer(Charged(node, gate, needsSlot && options.Emulate.CanSlow ? Emulated(task, options) : task),
             log, TimeProvider.System, options.Rules.Metrics);
         _memory = node.Site.Ledgers.Strategies(options);
         var site = new LocalCentre(needsSlot ? new QueuedTrainer(Trainer, node.Training, lane.Name, log) : Trainer)

@@ -14,7 +14,7 @@ internal sealed class EmulatedAnswerer(IQueryAnswerer answerer, long rows, Machi
         double slowdown = machine.SlowdownAt(time.GetElapsedTime(_origin ??= began));
         long[] answer = answerer.Answer(query, cancellation);
         double real = time.GetElapsedTime(began).TotalSeconds;
-        double work = (double)rows / answerer.LastStride / machine.Speed ?? real;
+        double work = (double)rows / answerer.LastStride / machine.CurrentSpeed ?? real;
         double left = (machine.Overhead?.TotalSeconds ?? 0) + (slowdown * work) - real;
         Task.Delay(TimeSpan.FromSeconds(Math.Clamp(left, 0, SecondsMax)), time, cancellation).GetAwaiter().GetResult();
         return answer;

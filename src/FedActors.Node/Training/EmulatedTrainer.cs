@@ -15,10 +15,16 @@ internal sealed class EmulatedTrainer(ITrainer trainer, MachineProfile machine, 
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
+        if (machine.IsEmpty)
+        {
+            return trainer.Train(task, model, update, cancellation);
+        }
+
+        double? speed = machine.CurrentSpeed;
         (long began, int steps) = (time.GetTimestamp(), task.Local.StepsOn(Examples));
         double overhead = machine.Overhead?.TotalSeconds ?? 0,
         slowdown = machine.SlowdownAt(time.GetElapsedTime(_origin ??= began));
-        double Step() => slowdown * ((double)Examples / task.Local.StepsPerPass(Examples) / machine.Speed ?? _realStepSeconds);
+        double Step() => slowdown * ((double)Examples / task.Local.StepsPerPass(Examples) / speed ?? _realStepSeconds);
         double Elapsed() => time.GetElapsedTime(began).TotalSeconds;
         bool WaitUntil(double seconds, CancellationToken enough)
         {

@@ -59,13 +59,13 @@ internal sealed class StopRequest : IDisposable
         }
     }
 
-    public void AskWhenInputEnds() => new Thread(() =>
+    /// <param name="heard">Receives each line of the input.</param>
+    public void AskWhenInputEnds(Action<string>? heard = null) => new Thread(() =>
     {
-        Stream input = Console.OpenStandardInput();
-        var rest = new byte[64];
-        while (input.Read(rest) > 0)
+        using var input = new StreamReader(Console.OpenStandardInput());
+        while (input.ReadLine() is { } line)
         {
-            continue;
+            heard?.Invoke(line);
         }
 
         Ask("the parent process has exited", HostExit.Done);

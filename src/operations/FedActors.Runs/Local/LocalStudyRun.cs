@@ -56,6 +56,9 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
             ?? FittedModelFile.Write(StudyFiles.RequireOneModel(study, missingWords));
     }
 
+    /// <summary>Whether a site has gone for good by the end of the run, so that it trains no model of its own.</summary>
+    protected virtual bool IsDead(string site) => false;
+
     private LocalStudyResult Execute(Action<Instant, RunEvent> observe, CancellationToken stop)
     {
         using StudyFile file = LoadTables();
@@ -141,7 +144,9 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         }
 
         messages.ReportProgress(LocalComparisons.Progress);
-        return LocalComparisons.Run(study.Deferred is [] ? SiteModels.Comparisons : study.Deferred, threads, stop);
+        IEnumerable<(string Site, DeferredComparison Compare)> sites =
+            study.Deferred is [] ? SiteModels.Comparisons : study.Deferred;
+        return LocalComparisons.Run([.. sites.Where(each => !IsDead(each.Site))], threads, stop);
     }
 }
 

@@ -87,6 +87,8 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
             : _simulated.Outcome;
     }
 
+    protected override bool IsDead(string site) => DeadSites.Contains(_cluster!.Fleet.Sites, site, Simulated.Elapsed);
+
     protected override StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) =>
         facts with { Course = Simulated.MeasureCourse(site => result.Attendance?.MeasureWork(site)) };
 }

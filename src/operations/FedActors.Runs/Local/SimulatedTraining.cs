@@ -13,6 +13,8 @@ internal sealed class SimulatedTraining(Scenario scenario, bool measuresContribu
 
     public override IEnumerable<string> FleetLines => scenario.FleetLines;
 
+    public override IReadOnlyList<FleetSite> Fleet => scenario.Cluster.Fleet.Sites;
+
     public bool HasRegions => scenario.Cluster.Regions > 0;
 
     public override UnscoredRun Train(RunLog log, CancellationToken stop)

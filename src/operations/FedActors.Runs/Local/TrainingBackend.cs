@@ -15,6 +15,9 @@ internal abstract class TrainingBackend : IDisposable
     /// <summary>What was drawn for the simulated machines.</summary>
     public virtual IEnumerable<string> FleetLines => [];
 
+    /// <summary>The sites that the scenario names.</summary>
+    public virtual IReadOnlyList<FleetSite> Fleet => [];
+
     /// <summary>The number of rounds that were committed before the run was resumed.</summary>
     public virtual int CommittedBefore => 0;
 

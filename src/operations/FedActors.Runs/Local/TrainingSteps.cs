@@ -103,11 +103,15 @@ internal sealed class TrainingSteps : IDisposable
                 RunSummary scored = _trained!.Score();
                 SiteModels = PrepareSiteModels(scored);
                 _scored = ComparesSites ? LocalComparisons.AddTo(scored, _trained, SiteModels, Backend.Options, stop) : scored;
+                _scored = _scored with { Comparisons = _scored.Comparisons?.Where(each => !IsDead(each.Site, scored)).ToArray() };
                 break;
         }
 
         return _trained?.End;
     }
+
+    private bool IsDead(string site, RunSummary run) =>
+        DeadSites.Contains(Backend.Fleet, site, TimeSpan.FromSeconds(run.VirtualSeconds));
 
     private LocalSiteModels? PrepareSiteModels(RunSummary summary)
     {

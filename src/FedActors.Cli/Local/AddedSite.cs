@@ -1,0 +1,103 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>
+/// Writes the kit of a site that <c>init</c> has not planned. It copies the first site's settings, and has data of its own.
+/// </summary>
+internal sealed class AddedSite(LocalFederation federation, InitSite site)
+{
+    // These name a port, files or a speed that belong to the first site alone.
+    private static readonly string[] Personal = ["node.probes", "node.data-sets", "node.emulate"];
+
+    private string Kit => federation.KitOf(site.Name);
+
+    /// <param name="speed">Examples per second; null for the machine's own speed.</param>
+    public void WriteKit(double? speed)
+    {
+        if (Path.Exists(Kit))
+        {
+            throw new UsageException($"the site {site.Name} already exists. Choose another name, or start its node with: "
+                + CommandText.Of("local", federation.Root, "restore", site.Name));
+        }
+
+        IReadOnlyList<NodeOptions> nodes = federation.Validate().Nodes;
+        string first = ConfigurationLoader.LoadPart(federation.SeedFile, []).Strings("seed-node.sites")
+            .Intersect(federation.Sites).FirstOrDefault()
+            ?? throw new UsageException($"{federation.Kits} has no site from fedactors init whose settings could be copied.");
+        string file = federation.NodeFileOf(first);
+        ConfigSection copied = ConfigurationLoader.Load(file, []);
+        string[] own =
+        [
+            .. Personal.Where(copied.HasValue).Select(path => $"{path}=null"),
+            .. copied.HasValue("node.centre") ? ChoosePart(nodes) : NameFile(nodes, NodeReader.Read(copied)),
+            .. speed is null ? (string[])[] : [$"node.emulate.speed={speed:R}"],
+        ];
+
+        // The kits lie side by side, so relative paths mean the same in both. A certificate is issued only for valid settings.
+        NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(file, own));
+        CertificateAuthority authority = CertificateAuthority.Open(federation.Authority, ProvisionCommand.Passphrase());
+        KitDirectory.Create(Kit, authority.Issue(new IssueOrder { Role = PeerRole.Node, Name = site.Name }), new KitSettings());
+        DurableFile.Write(federation.NodeFileOf(site.Name),
+            $"# The settings of {site.Name}: a copy of those of {first}, and at the end its own.\n{File.ReadAllText(file)}\n"
+            + $"# Only for {site.Name}:\n{HoconText.Lines(own)}");
+        authority.SignAhead().WriteTo(federation.KitOf(LocalFederation.SeedName));
+        Console.Out.WriteLine(Screen.Printable($"Created {Kit} with the settings and the policy of {first}."));
+        if (InitProject.Trusting(federation).Any())
+        {
+            InitProject.Approve(federation, [site.Name], "fedactors local add was given this site's data");
+            new InitCode(federation).ApproveAt(site.Name);
+        }
+
+        if (site.File is not null && SiteConsent.Read(node.Rules).IsGiven)
+        {
+            Console.Out.WriteLine(ConsentNotice.OfInit);
+        }
+    }
+
+    /// <summary>Gives the site a further part of the run's own data.</summary>
+    private string[] ChoosePart(IReadOnlyList<NodeOptions> nodes)
+    {
+        if (site.File is not null)
+        {
+            throw new UsageException($"the sites of {federation.Root} take parts of the run's own data, so a site cannot bring "
+                + $"a file. Give only its name: {CommandText.Of("local", federation.Root, "add", site.Name)}");
+        }
+
+        int part = nodes.Max(node => node.Federation.Data.Centres);
+        FederationOptions run = nodes[0].Federation;
+        if (run.Data.IsOfFiles || run.Data.Source == DataSource.None || run.Partition.Kind != PartitionKind.Iid)
+        {
+            ErrorLine.Warn([$"{site.Name} takes part {part + 1} of {part + 1} of data that the other sites have already divided, "
+                + "so it shares rows with them."]);
+        }
+
+        return [$"data.centres={part + 1}", $"node.centre={part}"];
+    }
+
+    private string[] NameFile(IReadOnlyList<NodeOptions> nodes, NodeOptions first)
+    {
+        DataOptions data = first.Federation.Data;
+        bool needsImages = data.Source == DataSource.Pictures;
+        if (site.File is not { } file || site.HasImages != needsImages)
+        {
+            throw new UsageException($"each site of {federation.Root} has its own {(needsImages ? "image folder" : "table")}. "
+                + $"Name that of the new site: {CommandText.Of("local", federation.Root, "add", $"{site.Name}=PATH")}");
+        }
+
+        InitSite.RequireDistinctFiles([.. federation.Sites.Zip(nodes, (name, node) => new InitSite(name, FindFile(node))), site]);
+        string path = HoconText.PathFrom(Kit, file);
+        if (needsImages)
+        {
+            return [$"data.pictures.directory={path}"];
+        }
+
+        Table.Open(file, data.Csv.Table);
+        return ["data.source=csv", $"data.csv.file={path}"];
+    }
+
+    private static string? FindFile(NodeOptions node) => node.Federation.Data switch
+    {
+        { Source: DataSource.Csv } data => data.Csv.PathIn(null),
+        { Source: DataSource.Pictures } data => data.Pictures.Directory,
+        _ => null,
+    };
+}

@@ -1,0 +1,82 @@
+using System.Text.RegularExpressions;
+using FedActors.Cli.Failures;
+using FedActors.Core.Files;
+using Shared;
+
+namespace FedActors.Cli.Tests;
+
+/// <summary>Tests <c>fedactors local</c> on the real processes of <c>up</c>.</summary>
+public sealed class LocalClusterTests : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    private readonly WorkDirectory _directory = new();
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task A_node_is_added_slowed_frozen_killed_and_restored_while_up_runs()
+    {
+        Run($"init --to trial anna ben --port {FreePorts.Take()} --set run.rounds=100000 --set training.automatic=false");
+        Assert.Contains("fedactors up trial", Refuse("local trial kill ben"));
+        using CliProcess up = CliProcess.Start(_directory.Path, "up", "trial", "--no-browser");
+        Task<string> output = up.Output.ReadToEndAsync(TestContext.Current.CancellationToken);
+        Await("seed-1", "counted 2/2");
+
+        Assert.Contains("Did you mean ben?", Refuse("local trial kill benn"));
+        Assert.Contains("already exists", Refuse("local trial add ben"));
+        Assert.Contains("cannot bring a file", Refuse("local trial add carla=trial/run.conf"));
+        if (!OperatingSystem.IsWindows())
+        {
+            Assert.Equal("700", Convert.ToString((int)File.GetUnixFileMode(_directory["trial/control"]), 8));
+        }
+
+        Run("local trial add carla --speed 50000");
+        Await("seed-1", "counted 3/3");
+        Await("carla", "slows this node down");
+
+        Run("local trial slow ben --speed 100");
+        Await("ben", @"shortened to \d\d? steps?");
+
+        Run("local trial kill anna");
+        Assert.Contains("restore anna", Refuse("local trial freeze anna"));
+        Run("local trial restore anna");
+        Await("anna", "incarnation #2");
+
+        Run("local trial freeze carla");
+        Await("seed-1", @"carla[^\n]*silent");
+        up.Interrupt();
+        await output.WaitAsync(Patience, TestContext.Current.CancellationToken);
+        CliOutcome stopped = up.End(Patience);
+
+        Assert.Equal((ExitCode.Done, false), (stopped.Code, stopped.Errors.Contains("exited", StringComparison.Ordinal)));
+        Await("carla", "the parent process has exited");
+        Assert.Contains("fedactors up trial", Refuse("local trial restore carla"));
+    }
+
+    private void Run(string command)
+    {
+        CliOutcome outcome = CliProcess.Run(_directory.Path, command.Split(' '));
+        Assert.True(outcome.Code == ExitCode.Done, outcome.Errors);
+    }
+
+    private string Refuse(string command)
+    {
+        CliOutcome outcome = CliProcess.Run(_directory.Path, command.Split(' '));
+        Assert.Equal(ExitCode.Usage, outcome.Code);
+        return outcome.Errors;
+    }
+
+    private void Await(string process, string pattern)
+    {
+        string file = _directory[$"trial/logs/{process}.log"], log = "";
+        bool IsLogged()
+        {
+            Thread.Sleep(100);
+            log = File.Exists(file) ? DurableFile.ReadAllText(file) : "";
+            return Regex.IsMatch(log, pattern);
+        }
+
+        Assert.True(SpinWait.SpinUntil(IsLogged, Patience), $"{process} has not logged {pattern}:\n{log}");
+    }
+}
