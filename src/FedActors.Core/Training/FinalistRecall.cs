@@ -25,7 +25,7 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
 
         // Two sums for one model reveal the sites that are in only one of them, and any site may miss the second.
         bool isPermitted = options.Encryption is null || asked.Union(best.Cohort).All(permitsOwnSums);
-        if (!isUnseen || !isPermitted)
+        if (!isUnseen || !isPermitted || IsOvertaken(control, best, evidence.Latest))
         {
             return control;
         }
@@ -53,6 +53,17 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
                 finalist.Values[range].CopyTo(next[range]);
             }
         }
+    }
+
+    /// <summary>
+    /// Whether the model leads only because some of its sites have missed a few rounds, while the others prefer the latest one.
+    /// Returning to it would discard their progress.
+    /// </summary>
+    private static bool IsOvertaken(TrainingControl control, Finalist best, IReadOnlyList<ValidationScore> latest)
+    {
+        ValidationScore[] shared = [.. latest.Where(score => best.FindScore(score.Sites) is { IsStandIn: false })];
+        return shared is not [] && !best.PrecedesOverfitting && !control.KeepsModelOfAbsentSite
+            && ValidationScore.Pool(shared) < Election.PoolOn(best, shared);
     }
 
     /// <summary>A stated strategy or goal, a line search and the mean of shifts all rely on the present model.</summary>

@@ -49,6 +49,18 @@ public sealed class FinalistTests
         Assert.Equal(keeps, run.BestRound == 19);
     }
 
+    [Fact]
+    public void A_join_discards_no_progress_while_a_site_misses_a_few_rounds()
+    {
+        static double Falling(int site, int round) => Math.Pow(0.97, round);
+        ScriptedTraining run = new ScriptedTraining().Play(30, Four, Falling).Play(1, Three, Falling, silent: 3);
+
+        run.Play(1, [.. Three, 4], Falling, silent: 3);
+        Assert.Equal(29, run.BestRound);
+
+        Assert.Null(run.Play(1, [.. Three, 4], Falling, silent: 3).Recalled);
+    }
+
     [Theory]
     [InlineData(new[] { 0, 1, 2, 3 }, 19)]
     [InlineData(new[] { 0, 1, 2 }, null)]
