@@ -3,6 +3,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Queries;
 using FedActors.Core.Rounds;
 using FedActors.Simulation.Cluster;
+using FedActors.Simulation.Devices;
 using FedActors.Simulation.Faults;
 using FedActors.Simulation.Scenarios;
 using FedActors.Simulation.Workloads;
@@ -47,6 +48,22 @@ public sealed class ChangingCohortTests
     {
         Assert.Equal([All], ReadSums(Play(WithStraggler(slowdown), World())).Distinct());
         Assert.Equal([1, 1, 1, 1, stride], _records[^1].Attendance!.Cohort.Select(seat => seat.Stride));
+    }
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(30)]
+    public void Site_with_a_fixed_delay_gets_its_work_back(int seconds)
+    {
+        ClusterOptions world = World();
+        var delay = TimeSpan.FromSeconds(seconds);
+        var delayed = new FleetSite { Name = $"{Last}", Machine = new() { Overhead = delay, Speed = 10_000 } };
+        world = world with { Fleet = new() { Sites = [delayed] }, Devices = world.Devices with { DurationSigma = 0.02 } };
+
+        Play(Among(isMasked: true), world);
+
+        Assert.InRange(_records.Count(record => !record.IsRegrouping && record.Attendance!.Cohort[Last].Stride > 1), 3, 9);
+        Assert.Equal(1, _records[^1].Attendance!.Cohort[Last].Stride);
     }
 
     [Fact]

@@ -35,6 +35,20 @@ public sealed class PacingTests
         Assert.InRange(Odd(run).Counted, 26, 30);
     }
 
+    [Theory]
+    [InlineData("overhead = 3s, speed = 100000", "seed=1")]
+    [InlineData("overhead = 3s, speed = 100000", Masked)]
+    [InlineData("overhead = 20s, speed = 1000", Masked)]
+    public void A_site_with_a_fixed_delay_keeps_its_work(string machine, string setting) =>
+        Assert.InRange(Odd(With(machine, setting, "run.rounds=60", "devices.duration-sigma=0.02")).TaskShare!.Value, 0.8, 1);
+
+    [Fact]
+    public void An_outage_during_a_task_is_not_taken_for_a_delay()
+    {
+        Played run = With("speed = 1000", "run.uploads-min=5", "faults.vanish.probability=0.1", "faults.vanish.returns-after=3s");
+        Assert.All(run.Log.Sites.Fleet.Sites.Values, site => Assert.InRange(site.MeanSeconds, 0.5, 1.3));
+    }
+
     [Fact]
     public void The_sum_has_room_for_stragglers_that_outweigh_the_round()
     {

@@ -12,8 +12,8 @@ internal static class PacingPolicy
     // A round does at least this share of its cohort's work, and a run at least the work of this many full rounds.
     private const double WorkShareMin = 0.1, FullRoundsMin = 3;
 
-    /// <summary>A site keeps pace if transfers and overhead take no more than this share of a round.</summary>
-    public const double FixedShareMax = 0.75;
+    // A sample makes a study's sums inexact, so a site may take this many times as long as the median site.
+    private const double SumLagMax = 3;
 
     // A site is given up after this multiple of its longest known task. Each miss therefore lengthens the next wait.
     private const double PatienceFactor = 10, PatienceMinSeconds = 60;
@@ -57,6 +57,13 @@ internal static class PacingPolicy
         return pace;
     }
 
+    /// <summary>Returns the pace of one sum of a study. Queries differ in size, so only that sum's times can give it.</summary>
+    public static TimeSpan ChooseSumPace(IReadOnlyList<TimeSpan> times, TimeSpan paceMin)
+    {
+        TimeSpan pace = SumLagMax * times.Order().ElementAt((times.Count - 1) / 2);
+        return pace > paceMin ? pace : paceMin;
+    }
+
     /// <summary>Returns the share of the cohort's work that gets done in the given time.</summary>
     public static double WorkIn(IReadOnlyList<SiteSpeed> sites, double seconds) =>
         sites.Sum(site => site.Rows * Math.Clamp((seconds - site.Fixed) / site.Compute, 0, 1)) / sites.Sum(site => site.Rows);
@@ -68,13 +75,14 @@ internal static class PacingPolicy
     public static double LevelOf(SiteSpeed site, double rows, double work, double pace) =>
         Math.Min(work, (TrainingEnd(site, pace) + site.Upload - site.Fixed) / site.Compute * rows / site.Rows);
 
-    /// <summary>Returns when a site stops training. One that cannot keep pace trains for a round's duration.</summary>
-    public static double TrainingEnd(SiteSpeed site, double pace) =>
-        site.Shortest > pace ? site.Fixed + pace - site.Upload : pace - Math.Max(site.Upload, MarginOf(site, pace));
+    /// <summary>Returns when a site stops training. One that cannot keep pace trains for at least a round's duration.</summary>
+    public static double TrainingEnd(SiteSpeed site, double pace) => site.Shortest > pace
+        ? site.Fixed + Math.Max(pace, CutRule.ChooseComputeSeconds(site.Fixed, pace)) - site.Upload
+        : site.Delay + CutRule.ChooseComputeSeconds(site.Delay, pace) - Math.Max(site.Upload, MarginOf(site, pace));
 
     /// <summary>A shortened task stops early enough for its update to arrive within the round's slack.</summary>
     private static double MarginOf(SiteSpeed site, double pace) =>
-        site.Full <= pace ? 0 : Math.Min(site.Overrun, FixedShareMax * pace) - ((Slack - 1) * pace);
+        site.Full <= pace ? 0 : Math.Min(site.Overrun, CutRule.DelayShareMax * pace) - ((Slack - 1) * pace);
 
     /// <summary>The predicted durations of a site's task, in seconds.</summary>
     /// <param name="Fixed">Transfers, and overhead that a shorter task does not save.</param>
@@ -84,10 +92,13 @@ internal static class PacingPolicy
         /// <inheritdoc cref="SiteEstimate.OverrunSeconds"/>
         public double Overrun { get; init; }
 
+        /// <inheritdoc cref="SiteEstimate.DelaySeconds"/>
+        public double Delay { get; init; }
+
         public double Full => Fixed + Compute;
 
         /// <summary>The shortest round in which the site does useful work.</summary>
-        public double Shortest => Math.Min(Full, Fixed / FixedShareMax);
+        public double Shortest => Math.Min(Full, Fixed / CutRule.DelayShareMax);
 
         /// <summary>A site's reported link speeds only divide the time that the aggregator has measured.</summary>
         public static SiteSpeed Of(SiteEstimate site, double transfers, double upload, bool canShorten)
@@ -97,6 +108,7 @@ internal static class PacingPolicy
             return new(Math.Max(1, site.Examples), overhead, (taken - overhead) / site.RecentWork, Math.Min(upload, overhead))
             {
                 Overrun = site.OverrunSeconds,
+                Delay = site.DelaySeconds,
             };
         }
     }

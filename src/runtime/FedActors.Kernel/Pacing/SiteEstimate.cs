@@ -50,6 +50,12 @@ internal sealed record SiteEstimate
     /// <summary>How long the site needs however short its task is.</summary>
     public double FloorSeconds { get; set; }
 
+    /// <summary>The part of <see cref="FloorSeconds"/> that the latest task has confirmed as a fixed delay.</summary>
+    public double DelaySeconds { get; set; }
+
+    /// <summary>The latest task that no cut could have shortened much; null if there has been none.</summary>
+    public TimedTask? MinimalTask { get; set; }
+
     /// <summary>How long after its time limit an update has recently arrived: the last step, the upload and latency.</summary>
     public double OverrunSeconds { get; set; }
 
@@ -70,18 +76,28 @@ internal sealed record SiteEstimate
     /// <summary>When the site joined, left, joined again and so on, counted from the first round's start.</summary>
     public IReadOnlyList<double> Presence { get; set; } = [];
 
-    /// <param name="isMinimal">Whether a shorter task would have taken no less time.</param>
+    /// <param name="isMinimal">Whether a shorter task would have taken hardly less time.</param>
     public void Learn(double seconds, double work, bool isMinimal)
     {
         // The first task includes the trainer's start-up, so the second one replaces it.
         (double recent, double mean) = ++TimedTasks <= 2 ? (1, 1) : (Recency, 1.0 / (TimedTasks - 1));
         (RecentSeconds, RecentWork) = (double.Lerp(RecentSeconds, seconds, recent), double.Lerp(RecentWork, work, recent));
         (MeanSeconds, MeanWork) = (double.Lerp(MeanSeconds, seconds, mean), double.Lerp(MeanWork, work, mean));
-        FloorSeconds = isMinimal && TimedTasks > 1 ? seconds : Math.Min(FloorSeconds * FloorDecay, seconds);
+        var task = new TimedTask(work, seconds);
+        if (isMinimal && TimedTasks > 1)
+        {
+            (FloorSeconds, DelaySeconds, MinimalTask) = (seconds, 0, task);
+            return;
+        }
+
+        // A full task shows what the last cut has saved. The work of any other task also follows changes in the site's speed.
+        DelaySeconds = work >= 1 && MinimalTask is { } cut ? CutRule.FindDelay(cut, task) : 0;
+        FloorSeconds = Math.Min(Math.Max(FloorSeconds * FloorDecay, DelaySeconds), seconds);
     }
 
     /// <summary>Has the site's tasks timed anew, because their length has changed.</summary>
-    public void ForgetTimes() => (TimedTasks, FullSteps, FloorSeconds, OverrunSeconds) = (0, 0, 0, 0);
+    public void ForgetTimes() =>
+        (TimedTasks, FullSteps, FloorSeconds, DelaySeconds, OverrunSeconds, MinimalTask) = (0, 0, 0, 0, 0, null);
 
     /// <summary>Keeps a decaying maximum, because the overrun depends on where in a step the limit falls.</summary>
     public void LearnOverrun(double seconds) => OverrunSeconds = Math.Max(OverrunSeconds * FloorDecay, seconds);

@@ -164,6 +164,9 @@ internal sealed class SiteTracker
 
         site.Abandon(now);
         site.IsSilent = false;
+
+        // The time of an interrupted task includes the outage, which would pass for a delay of every task.
+        site.Open = site.Open is { } open ? open with { IsTimed = false } : null;
         (site.IsPresent, estimate.OverdueSeconds) = (isPresent, isPresent ? 0 : estimate.OverdueSeconds);
         if (estimate.Presence.Count % 2 == (isPresent ? 0 : 1) && estimate.Presence.Count <= PresenceMax)
         {
@@ -342,12 +345,13 @@ internal sealed class SiteTracker
             (estimate.UsefulSeconds, estimate.OverdueSeconds) = (estimate.UsefulSeconds + seconds, 0);
             if (task.IsTimed)
             {
-                estimate.Learn(
-                    seconds, Work, seconds > allowed && (done == 1 || (Work == 1 && seconds > OverrunFactor * allowed)));
+                double overrun = seconds - allowed;
+                bool hasIgnoredLimit = Work == 1 && seconds > OverrunFactor * allowed;
+                bool isMostlyDelay = overrun > CutRule.DelayShareMax * seconds;
+                estimate.Learn(seconds, Work, isMinimal: (overrun > 0 && done == 1) || hasIgnoredLimit || isMostlyDelay);
 
                 // An earlier limit cannot make up for a longer overrun, and would only cost work.
-                double overrun = seconds - allowed;
-                estimate.LearnOverrun(overrun <= PacingPolicy.FixedShareMax * task.Pace?.TotalSeconds ? overrun : 0);
+                estimate.LearnOverrun(task.Pace is { } pace && CutRule.CanKeepPace(overrun, pace.TotalSeconds) ? overrun : 0);
             }
         }
     }

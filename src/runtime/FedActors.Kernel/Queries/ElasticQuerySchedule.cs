@@ -10,7 +10,7 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
     private const int FaultsMax = 3;
 
     private readonly Readmission _readmission = new();
-    private readonly WorkShares _shares = new();
+    private readonly Dictionary<ClientId, SiteStride> _strides = [];
     private readonly HashSet<ClientId> _asked = [];
     private RoundAttendance _attendance = new([.. queries.Cohort.Select(site => new CohortSeat(site, 1))], []);
     private Reconvening? _reconvening;
@@ -98,7 +98,7 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
 
         if (input is RunInput.ForRound { Input: RoundInput.Closed } && Run.Round is { Plan.IsRegrouping: false } round)
         {
-            _shares.Learn(round.Plan, [.. round.Times], Run.Options.DeadlineMin);
+            LearnTimes(round.Plan, [.. round.Times]);
         }
 
         return base.TryHandle(now, input);
@@ -182,7 +182,26 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
         }
 
         int present = _attendance.Cohort.FirstOrDefault(seat => seat.Client == site)?.Stride ?? 1;
-        return Query!.IsSampled ? _shares.FindStride(site) ?? present : present;
+        return Query!.IsSampled ? _strides.GetValueOrDefault(site)?.Choose() ?? present : present;
+    }
+
+    private void LearnTimes(RoundPlan plan, SlotTime[] times)
+    {
+        if (times.Length == 0)
+        {
+            return;
+        }
+
+        double pace = PacingPolicy.ChooseSumPace([.. times.Select(time => time.Taken)], Run.Options.DeadlineMin).TotalSeconds;
+        foreach (SlotTime time in times)
+        {
+            CohortSeat seat = plan.Attendance!.Cohort[time.Slot];
+            if (seat.Stride == 1 || plan.Query!.IsSampled)
+            {
+                _strides.TryAdd(seat.Client, new SiteStride());
+                _strides[seat.Client].Learn(seat.Stride, time.Taken.TotalSeconds, pace);
+            }
+        }
     }
 
     /// <param name="others">The time in which a quorum has answered. Queries differ in size, so earlier ones say little.</param>

@@ -24,6 +24,9 @@ internal sealed class RoundPacer(RunMachine run)
 
     // The number of paces for which this round's sites may train.
     private double _trainingPaces = 1;
+
+    // Whether the round began without a pace, so that its sites have no training times of their own.
+    private bool _findsPace;
     private Instant _nextCheck;
     private Instant? _reported;
 
@@ -48,6 +51,7 @@ internal sealed class RoundPacer(RunMachine run)
             : Bounded(PaceOf(known, RunsAhead ? plan.UploadsMin : plan.UploadsWanted, WorkMin(Options.RoundsMax)));
         double seconds = (pace ?? TrainingMax).TotalSeconds, work = pace is null ? 0 : WorkIn(known, seconds);
         _trainingPaces = AwaitsWholeTasks(plan, known) ? WholeTaskPacesMax : 1;
+        _findsPace = pace is null;
         double rows = known.Sum(site => site.Rows);
         _behind.UnionWith(Enumerable.Range(0, speeds.Length).Where(slot => RunsAhead && speeds[slot]?.Shortest > seconds));
         if (pace is { } due)
@@ -111,8 +115,8 @@ internal sealed class RoundPacer(RunMachine run)
     private void Check(Instant now, RoundMachine round, TimeSpan pace, TimeSpan elapsed)
     {
         (RoundPlan plan, int[] open) = (round.Plan, [.. round.Slots.Open()]);
-        bool isDue = elapsed >= pace * _trainingPaces;
-        int[] unlimited = Array.FindAll(open, slot => isDue && !_behind.Contains(slot) && plan.Slots[slot].Budget?.TrainUntil > now);
+        bool isDue = _findsPace && elapsed >= pace * _trainingPaces;
+        int[] unlimited = Array.FindAll(open, slot => isDue && plan.Slots[slot].Budget?.TrainUntil > now);
         run.StepRound(now, new RoundInput.TrainingDue(unlimited));
 
         // A round without most of its data is not worth closing.
