@@ -29,7 +29,7 @@ public sealed class StudyScenarioTests : LibraryTest
 
         RunResult result = await SimulateAsync(Trees, Sites[0], tiny, Sites[2]);
 
-        string page = File.ReadAllText(result.SaveReport(PathOf("report")));
+        string page = File.ReadAllText(result.SaveReport(PathOf("report"), TestContext.Current.CancellationToken));
         Assert.Contains(" test rows of 2 sites,", page);
         Assert.Equal("404 rows from 3 sites", page.Split("We analysed ")[1].Split(" with ")[0]);
         Assert.Equal(1 + result.Rounds.Count, File.ReadAllLines(PathOf("report/rounds.csv")).Length);
@@ -41,7 +41,8 @@ public sealed class StudyScenarioTests : LibraryTest
     {
         RunResult result = await SimulateAsync(Mortality with { Rounds = 3 }, Sites[0], Sites[1], Sites[2].Joins(round: 9));
 
-        Assert.Contains("<dt>fitted to</dt><dd>2 sites<", File.ReadAllText(result.SaveReport(PathOf("report"))));
+        string report = result.SaveReport(PathOf("report"), TestContext.Current.CancellationToken);
+        Assert.Contains("<dt>fitted to</dt><dd>2 sites<", File.ReadAllText(report));
     }
 
     [Fact]

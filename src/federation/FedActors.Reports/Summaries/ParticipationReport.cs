@@ -159,8 +159,10 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             };
         }
 
-        // Pacing trims many training tasks a little, but a study gives less work only to a straggler.
-        bool isShortened = share.TaskShare < (IsStudy ? 1 : 0.5);
+        // Pacing trims many training tasks a little, but a study gives less work only to a straggler, and returns the
+        // work if that has saved no time.
+        bool hasFullWork = site is { TimedTasks: > 1, RecentWork: > 0.9 };
+        bool isShortened = IsStudy ? share.TaskShare < 1 && !hasFullWork : share.TaskShare < 0.5;
         if (!share.IsLeftOut && !isShortened)
         {
             return share;
