@@ -1,3 +1,4 @@
+using FedActors.Core.Clients;
 using FedActors.Core.Lifecycle;
 using FedActors.Core.Rounds;
 

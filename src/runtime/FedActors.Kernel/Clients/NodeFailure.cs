@@ -1,4 +1,4 @@
-namespace FedActors.Core;
+namespace FedActors.Core.Clients;
 
 /// <summary>
 /// Why a node could not do its work. The type of an error decides, never its text, so the cause may leave the site. The names
