@@ -114,7 +114,7 @@ internal sealed record RunProgress(
         RoundPlan? open = log.OpenRound;
         return new RunProgress(
             open?.Round.Value ?? last?.Round ?? 0, open?.Attempt ?? 1, last?.Round ?? 0, log.OpenCounted, open?.UploadsWanted ?? log.OpenCounted, log.Members,
-            log.Missed.Stragglers, log.Missed.Dropouts,
+            log.Rows.Sum(row => (long)row.Stragglers), log.Rows.Sum(row => (long)row.Dropouts),
             log.Failures.Count, log.Seconds, last, [.. Figures.Spread(log.Rows.Count, CurveMax).Select(i => log.Rows[i].Accuracy ?? double.NaN)]);
     }
 

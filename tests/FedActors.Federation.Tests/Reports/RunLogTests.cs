@@ -104,6 +104,9 @@ public sealed class RunLogTests
         log.Observe(Origin, new RunEvent.RoundFailed(new RoundNumber(2), 1, "too few updates"));
         log.Observe(Origin, new RunEvent.RoundCommitted(Record(2, default) with { Attempt = 2 }));
 
+        // The site that missed the deadline is a straggler once it has been heard again.
+        Assert.Equal((2, 1), (Summary(log).Stragglers, Summary(log).Silent));
+        log.Observe(Origin, new RunEvent.MemberAlive(new ClientId(2), WasQuiet: false));
         RunSummary summary = Summary(log);
         Assert.Equal((3, 3, 2, 1), (summary.Refused, summary.Stragglers, summary.Dropouts, summary.FailedAttempts));
         Assert.Equal((0, 0, 0), (log.Rows[1].Refused, log.Rows[1].Stragglers, log.Rows[1].Dropouts));

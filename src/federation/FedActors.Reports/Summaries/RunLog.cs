@@ -47,7 +47,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     public SiteTracker Sites { get; } = new();
 
     /// <summary>The tasks so far that gave no update, by cause. Later evidence can move them.</summary>
-    public (long Stragglers, long Silent, long Dropouts) Missed =>
+    private (long Stragglers, long Silent, long Dropouts) Missed =>
         (_stragglers - Overdue.Total.Sum, Overdue.Total.Silent, _dropouts + Overdue.Total.Dropouts);
 
     /// <summary>Records on the clock of <see cref="Elapsed"/>.</summary>
