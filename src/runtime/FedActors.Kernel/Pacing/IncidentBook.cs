@@ -14,6 +14,9 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
     private readonly Dictionary<int, IReadOnlyList<Incident>> _incidents = stored ?? [];
     private readonly Dictionary<ClientId, long> _processes = [];
 
+    // The sites that have had no task end since an outage.
+    private readonly HashSet<ClientId> _recovering = [];
+
     // The round that is in progress or comes next.
     private int _round = committed + 1;
     private bool _isRoundOpen;
@@ -100,6 +103,7 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
         }
 
         OnAlive(site, wasQuiet: false);
+        _recovering.Remove(site);
         if (ended.Outcome is SlotOutcome.Declined or SlotOutcome.Refused)
         {
             Note(site, ended.Outcome == SlotOutcome.Declined ? IncidentCause.Declined : IncidentCause.InvalidUpdate, _round);
@@ -111,6 +115,13 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
         if (FindOpen(site) is { } open)
         {
             ReplaceLast(site, open with { LastRound = _round });
+            return;
+        }
+
+        // The first task after an outage waits for the old task or a new session, which does not show that the site is slow.
+        if (_recovering.Remove(site) && List(site) is [.., { Kind: IncidentKind.Silent or IncidentKind.Dropout } outage])
+        {
+            ReplaceLast(site, outage with { LastRound = _round });
             return;
         }
 
@@ -193,6 +204,10 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
         Incident closed = open with { LastRound = last, IsOpen = false, Process = null };
         Append(site, [.. List(site).SkipLast(1)], closed);
         Changed?.Invoke(site, closed);
+        if (closed.Kind != IncidentKind.Straggler)
+        {
+            _recovering.Add(site);
+        }
     }
 
     private void Append(ClientId site, IReadOnlyList<Incident> earlier, Incident closed)
