@@ -43,6 +43,20 @@ public sealed class AccountTests
         Assert.Equal(("north", kind, cause, false), (north.Name, $"{told.Kind}", $"{told.Cause}", told.IsCurrent));
     }
 
+    [Theory]
+    [InlineData(7300, 4000)]
+    [InlineData(9100, 6500)]
+    [InlineData(12_800, 10_000)]
+    public void A_silence_does_not_make_a_site_look_slow_to_automatic_pacing(int at, int duration)
+    {
+        Played played = Play(
+            "run.deadline = auto", "training.epochs = 1",
+            $"faults.script = [{{ at = {at}ms, kind = centre-cut, site = north, duration = {duration}ms }}]");
+
+        SiteShare north = Assert.Single(played.Summary.Centres!.Participation!, site => site.Events is not null);
+        Assert.Equal(IncidentKind.Silent, Assert.Single(north.Events!).Kind);
+    }
+
     [Fact]
     public void A_slow_site_that_dies_is_first_a_straggler_and_then_a_dropout()
     {

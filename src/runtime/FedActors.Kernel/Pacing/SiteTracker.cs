@@ -22,7 +22,7 @@ internal sealed class SiteTracker
         Fleet = earlier ?? new();
         _sites = Fleet.Sites.ToDictionary(site => new ClientId(site.Key), site => new Activity(site.Value));
         Incidents = new IncidentBook(Fleet.Incidents, Fleet.LastRound);
-        Incidents.Changed += (site, incident) => Track(site)?.Missed.Follow(incident);
+        Incidents.Changed += (site, incident) => Track(site)?.Follow(incident);
         _slowTasks = new SlowTasks(Incidents);
         foreach ((ClientId client, Activity site) in _sites)
         {
@@ -204,9 +204,9 @@ internal sealed class SiteTracker
 
     private void OnEnded(Instant now, Activity site, RunEvent.SlotEnded ended)
     {
-        TrackedTask? task = site.Open is { } open ? open with { TrainUntil = ended.Task.TrainUntil } : null;
+        TrackedTask? task = site.TakeOpenTask() is { } open ? open with { TrainUntil = ended.Task.TrainUntil } : null;
         SlotOutcome outcome = ended.Task.IsCalledOff ? SlotOutcome.GoesOn : ended.Outcome;
-        (site.Open, site.Outcome, site.WasTransferring) = (null, outcome, ended.Task.WasTransferring);
+        (site.Outcome, site.WasTransferring) = (outcome, ended.Task.WasTransferring);
         if (ended.Task.MayArrive)
         {
             site.Abandon(now);
@@ -294,6 +294,9 @@ internal sealed class SiteTracker
         // A task that takes this much longer than its time limit has ignored the limit.
         private const double OverrunFactor = 1.5;
 
+        // Whether the site has been silent since its last slot ended.
+        private bool _wasSilent;
+
         public SiteEstimate Estimate => estimate;
 
         public MissedAttempts Missed { get; } = new(estimate);
@@ -317,6 +320,26 @@ internal sealed class SiteTracker
         public double Work { get; private set; } = estimate.TimedTasks > 0 ? estimate.RecentWork : 1;
 
         public double Rows => Work * Math.Max(1, estimate.Examples);
+
+        public void Follow(Incident incident)
+        {
+            Missed.Follow(incident);
+            if (incident.Cause != IncidentCause.Silence)
+            {
+                return;
+            }
+
+            _wasSilent = true;
+            Late = Late is { } late ? late with { IsTimed = false } : null;
+        }
+
+        /// <summary>A task during or just after a silence waits for the link, so its time is not the site's speed.</summary>
+        public TrackedTask? TakeOpenTask()
+        {
+            TrackedTask? task = _wasSilent && Open is { } open ? open with { IsTimed = false } : Open;
+            (Open, _wasSilent) = (null, false);
+            return task;
+        }
 
         public void Abandon(Instant now)
         {
