@@ -57,10 +57,15 @@ internal static class AutomaticPhases
 
         public TrainingControl Improve(int round) => control with { Plateaus = 0, WaitsSince = round };
 
+        /// <remarks>
+        /// Too much decay also raises the validation loss. It therefore grows only while the run still tries lower rates, or
+        /// a run with stated rounds would erase its model.
+        /// </remarks>
         public TrainingControl Settle(int round, bool overfits) =>
             (control.Plateaus < PlateausMax ? control.HalveRate() : control).CountStall() with
             {
-                Decay = Math.Min(64, control.Decay * (overfits ? 3 : 1)), WaitsSince = round,
+                Decay = Math.Min(64, control.Decay * (overfits && control.Plateaus + 1 < PlateausMax ? 3 : 1)),
+                WaitsSince = round,
             };
 
         public TrainingControl CatchUp(int round) => control.RestoreRate(round) with { JoinedAt = round };
