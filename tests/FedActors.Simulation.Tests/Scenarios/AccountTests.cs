@@ -57,6 +57,20 @@ public sealed class AccountTests
         Assert.Equal(IncidentKind.Silent, Assert.Single(north.Events!).Kind);
     }
 
+    [Theory]
+    [InlineData(2010)]
+    [InlineData(2080)]
+    [InlineData(2150)]
+    public void A_dropout_begins_with_the_first_round_that_lacks_the_site(int at)
+    {
+        Played played = Play(
+            "devices { compute.median = 1e5, overhead = 10ms }", "run.rounds = 200",
+            $$"""fleet.sites = [{ name = north, outages = ["{{at}}ms.."] }]""");
+
+        SiteShare north = played.Summary.Centres!.Participation!.Single(site => site.Name == "north");
+        Assert.Equal(north.Counted + 1, Assert.Single(north.Events!).FirstRound);
+    }
+
     [Fact]
     public void A_slow_site_that_dies_is_first_a_straggler_and_then_a_dropout()
     {

@@ -198,6 +198,29 @@ public sealed class PacingTests
     }
 
     [Fact]
+    public void A_measured_scenario_has_the_slowdowns_and_the_silences()
+    {
+        string[] settings =
+        [
+            Fleet(["speed = 200, slowdowns = [\"20s..90s x5\"]", .. Enumerable.Repeat("speed = 200", 4)]), "run.rounds=80",
+            "run.deadline=1d", "devices.overhead=0s",
+            "faults.script=[{ at = 100s, kind = centre-cut, centre = 1, duration = 20s }]",
+        ];
+        var options = Scenario.ReadOptions(Played.PathOf("fleet"), new() { Settings = settings }).Options;
+        string text = MeasuredScenario.Of(options, Played.Of("fleet", settings).Log.Sites.Fleet, site => $"s{site}");
+        double[] Read(string pattern) => [.. Assert.Single(Regex.Matches(text, pattern)).Groups.Values.Skip(1)
+            .Select(number => double.Parse(number.Value, System.Globalization.CultureInfo.InvariantCulture))];
+
+        double[] slowdown = Read(@"slowdowns = \[""([\d.]+)s\.\.([\d.]+)s x([\d.]+)""\]");
+        Assert.InRange(slowdown[0], 18, 24);
+        Assert.InRange(slowdown[1], 88, 100);
+        Assert.InRange(slowdown[2], 4, 6);
+        double[] cut = Read(@"at = ([\d.]+)s, kind = centre-cut, site = ""s1"", duration = ([\d.]+)s");
+        Assert.InRange(cut[0], 96, 102);
+        Assert.InRange(cut[1], 18, 32);
+    }
+
+    [Fact]
     public void Masks_add_two_round_trips_to_a_round_because_keys_and_shares_travel_during_training()
     {
         static double RoundSeconds(string setting)

@@ -6,6 +6,7 @@ namespace FedActors.Reports.Summaries;
 internal static class MeasuredScenario
 {
     private const int TasksMin = 5;
+    private const double PeriodSecondsMin = 0.1, SlowdownMin = 1.2;
 
     private static readonly string[] OfTiming =
     [
@@ -33,8 +34,23 @@ internal static class MeasuredScenario
             "fleet.sites = [",
             .. fleet.Sites.Select(site => Line(nameOf(site.Key), site.Value, fleet, run, keepsData)),
             "]",
+            .. ListCuts(fleet, nameOf),
             "",
         ]);
+    }
+
+    /// <summary>The rounds wait for a silent site, unlike for one that is down, so a silence is played as a cut link.</summary>
+    private static string[] ListCuts(FleetEstimate fleet, Func<int, string> nameOf)
+    {
+        string[] cuts =
+        [
+            .. from site in fleet.Sites
+               from pair in site.Value.Silences.Chunk(2)
+               where pair is [var start, var end] && end - start > PeriodSecondsMin
+               let name = JsonValue.Create(nameOf(site.Key)).ToJsonString()
+               select $"  {{ at = {pair[0]:0.##}s, kind = centre-cut, site = {name}, duration = {pair[1] - pair[0]:0.##}s }}",
+        ];
+        return cuts is [] ? [] : ["faults.script = [", .. cuts, "]"];
     }
 
     /// <summary>Returns a site's full task. Automatic training derives it from the size of the site of an average row.</summary>
@@ -65,6 +81,19 @@ internal static class MeasuredScenario
         .. settings.Where(line => OfTiming.Any(path => line.StartsWith(path, StringComparison.Ordinal))),
     ];
 
+    private static IEnumerable<string> ListSlowdowns((double From, double Seconds)[] phases, double fastest)
+    {
+        foreach ((int index, (double from, double seconds)) in phases.Index())
+        {
+            double start = index == 0 ? 0 : from;
+            double? end = index + 1 < phases.Length ? phases[index + 1].From : null;
+            if (seconds > SlowdownMin * fastest && !(end - start < PeriodSecondsMin))
+            {
+                yield return $"\"{start:0.##}s..{(end is null ? "" : $"{end:0.##}s")} x{Math.Min(seconds / fastest, 1e5):0.##}\"";
+            }
+        }
+    }
+
     private static long RowsOf(SiteEstimate site) => Math.Max(1, site.Examples);
 
     private static string Line(string name, SiteEstimate site, FleetEstimate fleet, RunOptions run, bool keepsData)
@@ -78,16 +107,21 @@ internal static class MeasuredScenario
         examples += keepsData && local.Automatic is { Validates: true }
             ? RowsOf(site) / (3.0 * AutomaticTask.FoldsFor(RowsOf(site))) : 0;
         bool isTimed = site.TimedTasks > 0;
-        double seconds = !isTimed ? 2 * Math.Max(0.5, site.OverdueSeconds)
-            : Math.Max(0.01 * site.MeanSeconds,
-                site.MeanSeconds - ParticipationReport.TransferSeconds(fleet, site, run)) / site.MeanWork;
-        string[] outages = [.. site.Presence.Skip(1).Chunk(2).Where(pair => pair is [_] || pair[1] - pair[0] > 0.1)
+        double transfer = ParticipationReport.TransferSeconds(fleet, site, run);
+        double FindFullSeconds(double taken, double work) => Math.Max(Math.Max(0.01 * taken, taken - transfer) / work, 1e-6);
+        (double From, double Seconds)[] phases =
+            [.. SpeedPhase.Settle(site.Phases).Select(phase => (phase.From, FindFullSeconds(phase.Seconds, phase.Work)))];
+        double seconds = isTimed ? FindFullSeconds(site.MeanSeconds, site.MeanWork) : 2 * Math.Max(0.5, site.OverdueSeconds);
+        seconds = phases.Length > 1 ? phases.Min(phase => phase.Seconds) : seconds;
+        string[] slowdowns = phases.Length > 1 ? [.. ListSlowdowns(phases, seconds)] : [];
+        string[] outages = [.. site.Presence.Skip(1).Chunk(2).Where(pair => pair is [_] || pair[1] - pair[0] > PeriodSecondsMin)
             .Select(pair => $"\"{pair[0]:0.##}s..{(pair is [_, var end] ? $"{end:0.##}s" : "")}\"")];
-        return $"  {{ name = {JsonValue.Create(name).ToJsonString()}, speed = {examples / Math.Max(seconds, 1e-6):0.####}"
+        return $"  {{ name = {JsonValue.Create(name).ToJsonString()}, speed = {examples / seconds:0.####}"
             + (site.UploadBytesPerSecond is { } up ? $", upload = {Math.Ceiling(up):0}" : "")
             + (site.DownloadBytesPerSecond is { } down ? $", download = {Math.Ceiling(down):0}" : "")
             + (site.Presence is [> 0 and var joins, ..] ? $", joins = {joins:0.##}s" : "")
             + (outages.Length > 0 ? $", outages = [{string.Join(", ", outages)}]" : "")
+            + (slowdowns.Length > 0 ? $", slowdowns = [{string.Join(", ", slowdowns)}]" : "")
             + (site.TimedTasks >= TasksMin ? " }"
                 : isTimed ? $" }}  # Uncertain: only {Figures.Count(site.TimedTasks, "timed task")}, perhaps with start-up time."
                 : " }  # Not measured: it finished no task. Correct this speed, or measure it with run.deadline = auto.");

@@ -11,8 +11,12 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
     // A site's oldest incidents are forgotten.
     private const int IncidentsMax = 100;
 
+    // Enough rounds to cover the wait for a node to reconnect.
+    private const int StartsMax = 1000;
+
     private readonly Dictionary<int, IReadOnlyList<Incident>> _incidents = stored ?? [];
     private readonly Dictionary<ClientId, long> _processes = [];
+    private readonly Queue<(int Round, Instant At)> _starts = [];
 
     // The sites that have had no task end since an outage.
     private readonly HashSet<ClientId> _recovering = [];
@@ -38,14 +42,14 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
     {
         switch (happened)
         {
-            case RunEvent.RoundStarted started: (_round, _isRoundOpen) = (started.Plan.Round.Value, true); break;
+            case RunEvent.RoundStarted started: OnStarted(started.Plan); break;
             case RunEvent.RoundCommitted commit: OnCommitted(commit.Record); break;
             case RunEvent.SlotEnded { Task.IsCalledOff: false } ended: OnTaskEnded(ended); break;
             case RunEvent.UpdateLate late: OnLateUpdate(late.Client); break;
             case RunEvent.MemberAlive alive: OnAlive(alive.Client, alive.WasQuiet); break;
             case RunEvent.MemberSilent silent: Lose(silent.Client, IncidentCause.Silence); break;
             case RunEvent.MemberHeard heard: OnAlive(heard.Client, wasQuiet: true); break;
-            case RunEvent.MemberLeft left: Lose(left.Client, Explain(left.Departure)); break;
+            case RunEvent.MemberLeft left: Lose(left.Client, Explain(left.Departure), left.AwaySince); break;
             case RunEvent.MemberJoined joined: OnJoined(joined.Client, joined.Incarnation.Value); break;
         }
     }
@@ -54,7 +58,8 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
     public void Skip(RoundRecord record) => _round = record.Round.Value + 1;
 
     /// <summary>Opens an incident, or gives the open one a better cause.</summary>
-    public void Lose(ClientId site, IncidentCause cause)
+    /// <param name="since">When the rounds stopped asking the site, if that was earlier.</param>
+    public void Lose(ClientId site, IncidentCause cause, Instant? since = null)
     {
         if (FindOpen(site) is { } open)
         {
@@ -63,7 +68,8 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
         }
 
         long? process = _processes.TryGetValue(site, out long known) ? known : null;
-        var incident = new Incident(cause, _round, LastBegun) { IsOpen = true, Process = process };
+        int first = _starts.Where(start => start.At >= since).Select(start => start.Round).FirstOrDefault(_round);
+        var incident = new Incident(cause, first, LastBegun) { IsOpen = true, Process = process };
         Store(site, [.. List(site).TakeLast(IncidentsMax - 1), incident]);
         Changed?.Invoke(site, incident);
     }
@@ -92,6 +98,16 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
         IncidentCause.Overdue => IncidentCause.Late,
         _ => IncidentCause.Silence,
     };
+
+    private void OnStarted(RoundPlan plan)
+    {
+        (_round, _isRoundOpen) = (plan.Round.Value, true);
+        _starts.Enqueue((_round, plan.StartedAt));
+        if (_starts.Count > StartsMax)
+        {
+            _starts.Dequeue();
+        }
+    }
 
     private void OnTaskEnded(RunEvent.SlotEnded ended)
     {

@@ -6,6 +6,9 @@ namespace FedActors.Core.Pacing;
 /// </summary>
 internal sealed record SiteEstimate
 {
+    /// <summary>Later changes of presence, and later silences, are not recorded.</summary>
+    public const int ChangesMax = 200;
+
     // The weight of the latest task in the moving averages.
     private const double Recency = 0.5;
 
@@ -76,6 +79,12 @@ internal sealed record SiteEstimate
     /// <summary>When the site joined, left, joined again and so on, counted from the first round's start.</summary>
     public IReadOnlyList<double> Presence { get; set; } = [];
 
+    /// <summary>When the site fell silent, was heard again or given up, and so on, on the same clock.</summary>
+    public IReadOnlyList<double> Silences { get; set; } = [];
+
+    /// <summary>The site's speeds over time, for tasks of the present length.</summary>
+    public IReadOnlyList<SpeedPhase> Phases { get; set; } = [];
+
     /// <param name="isMinimal">Whether a shorter task would have taken hardly less time.</param>
     public void Learn(double seconds, double work, bool isMinimal)
     {
@@ -96,8 +105,11 @@ internal sealed record SiteEstimate
     }
 
     /// <summary>Has the site's tasks timed anew, because their length has changed.</summary>
-    public void ForgetTimes() =>
+    public void ForgetTimes()
+    {
         (TimedTasks, FullSteps, FloorSeconds, DelaySeconds, OverrunSeconds, MinimalTask) = (0, 0, 0, 0, 0, null);
+        Phases = [];
+    }
 
     /// <summary>Keeps a decaying maximum, because the overrun depends on where in a step the limit falls.</summary>
     public void LearnOverrun(double seconds) => OverrunSeconds = Math.Max(OverrunSeconds * FloorDecay, seconds);
@@ -140,6 +152,9 @@ internal sealed record FleetEstimate
 
     /// <summary>The steps of the long tasks, or of a user's loop, that the estimates describe; null for other tasks.</summary>
     public int? LongSteps { get; set; }
+
+    /// <summary>Returns the seconds since the first round's start; 0 before it.</summary>
+    public double ToSeconds(Instant moment) => (moment.Microseconds - Origin) / 1e6 ?? 0;
 
     public FleetEstimate Copy() => this with
     {

@@ -6,13 +6,14 @@ internal sealed class SiteTracker
     /// <summary>Further sites are not measured.</summary>
     public const int SitesMax = 10_000;
 
-    private const int PresenceMax = 200;
-
-    private readonly Dictionary<ClientId, Activity> _sites;
+    private readonly Dictionary<ClientId, TrackedSite> _sites;
     private readonly SlowTasks _slowTasks;
 
     // The sites of an earlier leader, until this leader's first commit.
     private ClientId[] _inherited = [];
+
+    // The sites that have arrived during the first round. They are newcomers if that round does not take them in.
+    private readonly HashSet<ClientId> _arrivals = [];
     private int _selected, _members;
     private bool _hasSeenAttempt;
 
@@ -20,16 +21,18 @@ internal sealed class SiteTracker
     public SiteTracker(FleetEstimate? earlier = null)
     {
         Fleet = earlier ?? new();
-        _sites = Fleet.Sites.ToDictionary(site => new ClientId(site.Key), site => new Activity(site.Value));
+        _sites = Fleet.Sites.ToDictionary(site => new ClientId(site.Key), site => new TrackedSite(site.Value, Fleet));
         Incidents = new IncidentBook(Fleet.Incidents, Fleet.LastRound);
         Incidents.Changed += (site, incident) => Track(site)?.Follow(incident);
         _slowTasks = new SlowTasks(Incidents);
-        foreach ((ClientId client, Activity site) in _sites)
+        foreach ((ClientId client, TrackedSite site) in _sites)
         {
             if (Incidents.FindOpen(client) is { } open)
             {
                 site.Missed.Follow(open);
             }
+
+            _slowTasks.Resume(client, Fleet.LastRound);
         }
     }
 
@@ -48,12 +51,12 @@ internal sealed class SiteTracker
         switch (happened)
         {
             case RunEvent.MemberJoined joined:
-                NoteNewcomer(joined.Client);
+                OnArrival(joined.Client);
                 OnPresence(now, joined.Client, isPresent: true, joined.Members);
                 break;
             case RunEvent.MemberLeft left: OnPresence(now, left.Client, isPresent: false, left.Members); break;
-            case RunEvent.MemberSilent silent: Track(silent.Client)?.IsSilent = true; break;
-            case RunEvent.MemberHeard heard: Track(heard.Client)?.IsSilent = false; break;
+            case RunEvent.MemberSilent silent: Track(silent.Client)?.BeginSilence(now); break;
+            case RunEvent.MemberHeard heard: Track(heard.Client)?.EndSilence(now); break;
             case RunEvent.MemberDescribed { Flaw: null, Capabilities: var node } member when Find(member.Client) is { } site:
                 site.UploadBytesPerSecond = node.UploadBytesPerSecond ?? site.UploadBytesPerSecond;
                 site.DownloadBytesPerSecond = node.DownloadBytesPerSecond ?? site.DownloadBytesPerSecond;
@@ -62,7 +65,7 @@ internal sealed class SiteTracker
             case RunEvent.RoundStarted started: OnAsked(now, started.Plan, 0); break;
             case RunEvent.ClientsInvited invited: OnAsked(now, invited.Plan, invited.FirstSlot); break;
             case RunEvent.ClientAsked asked: Track(asked.Client)?.Open = new TrackedTask(asked.Key.Round, now, 0); break;
-            case RunEvent.SlotEnded ended when _sites.TryGetValue(ended.Client, out Activity? site): OnEnded(now, site, ended); break;
+            case RunEvent.SlotEnded ended when _sites.TryGetValue(ended.Client, out TrackedSite? site): OnEnded(now, site, ended); break;
             case RunEvent.UpdateLate late when _sites.GetValueOrDefault(late.Client) is { Late: { } task } site
                 && task.Round == late.Key.Round:
                 site.Late = null;
@@ -77,6 +80,11 @@ internal sealed class SiteTracker
         }
 
         Incidents.Hear(happened);
+        if (happened is RunEvent.RoundCommitted { Record: { IsRegrouping: false } record } && _arrivals.Count > 0)
+        {
+            _arrivals.Except(record.Cohort).ToList().ForEach(NoteNewcomer);
+            _arrivals.Clear();
+        }
     }
 
     /// <summary>Adds the rounds that an earlier leader committed after it last stored its measurements.</summary>
@@ -131,17 +139,28 @@ internal sealed class SiteTracker
         _inherited = [];
     }
 
-    private void NoteNewcomer(ClientId client)
+    private void NoteNewcomer(ClientId client) => Incidents.Note(client, IncidentCause.Newcomer, Fleet.LastRound + 1);
+
+    private void OnArrival(ClientId client)
     {
-        if (Fleet.Rounds > 0 && Find(client) is null or { Presence: [], Counted: 0 })
+        if (Fleet.Origin is null || Find(client) is not (null or { Presence: [], Counted: 0 }))
         {
-            Incidents.Note(client, IncidentCause.Newcomer, Fleet.LastRound + 1);
+            return;
+        }
+
+        if (Fleet.Rounds > 0)
+        {
+            NoteNewcomer(client);
+        }
+        else if (_arrivals.Count < SitesMax)
+        {
+            _arrivals.Add(client);
         }
     }
 
     private void SetOutcome(IEnumerable<ClientId> clients, SlotOutcome outcome)
     {
-        foreach (Activity site in clients.Select(Track).OfType<Activity>().Where(site => site.IsPresent))
+        foreach (TrackedSite site in clients.Select(Track).OfType<TrackedSite>().Where(site => site.IsPresent))
         {
             site.Outcome = outcome;
         }
@@ -150,9 +169,9 @@ internal sealed class SiteTracker
     private static long Disclosed(long examples, long otherwise) =>
         examples is <= 1 or UpdateNote.ExamplesOpen or long.MaxValue ? otherwise : examples;
 
-    private Activity? Track(ClientId client) =>
-        _sites.TryGetValue(client, out Activity? site) || _sites.Count > SitesMax ? site
-            : _sites[client] = new Activity(Fleet.Sites[client.Value] = new SiteEstimate());
+    private TrackedSite? Track(ClientId client) =>
+        _sites.TryGetValue(client, out TrackedSite? site) || _sites.Count > SitesMax ? site
+            : _sites[client] = new TrackedSite(Fleet.Sites[client.Value] = new SiteEstimate(), Fleet);
 
     private void OnPresence(Instant now, ClientId client, bool isPresent, int members)
     {
@@ -163,14 +182,14 @@ internal sealed class SiteTracker
         }
 
         site.Abandon(now);
-        site.IsSilent = false;
+        site.EndSilence(now);
 
         // The time of an interrupted task includes the outage, which would pass for a delay of every task.
         site.Open = site.Open is { } open ? open with { IsTimed = false } : null;
         (site.IsPresent, estimate.OverdueSeconds) = (isPresent, isPresent ? 0 : estimate.OverdueSeconds);
-        if (estimate.Presence.Count % 2 == (isPresent ? 0 : 1) && estimate.Presence.Count <= PresenceMax)
+        if (estimate.Presence.Count % 2 == (isPresent ? 0 : 1) && estimate.Presence.Count <= SiteEstimate.ChangesMax)
         {
-            estimate.Presence = [.. estimate.Presence, (now.Microseconds - Fleet.Origin) / 1e6 ?? 0];
+            estimate.Presence = [.. estimate.Presence, Fleet.ToSeconds(now)];
         }
     }
 
@@ -202,7 +221,7 @@ internal sealed class SiteTracker
         }
     }
 
-    private void OnEnded(Instant now, Activity site, RunEvent.SlotEnded ended)
+    private void OnEnded(Instant now, TrackedSite site, RunEvent.SlotEnded ended)
     {
         TrackedTask? task = site.TakeOpenTask() is { } open ? open with { TrainUntil = ended.Task.TrainUntil } : null;
         SlotOutcome outcome = ended.Task.IsCalledOff ? SlotOutcome.GoesOn : ended.Outcome;
@@ -227,7 +246,7 @@ internal sealed class SiteTracker
 
     private void OnCommitted(RoundRecord record)
     {
-        HashSet<Activity> counted = [];
+        HashSet<TrackedSite> counted = [];
         foreach (AcceptedUpdate update in record.Accepted)
         {
             if (Track(update.Client) is { } site && counted.Add(site))
@@ -237,7 +256,7 @@ internal sealed class SiteTracker
         }
 
         double total = counted.Sum(site => site.Rows);
-        foreach (Activity site in counted)
+        foreach (TrackedSite site in counted)
         {
             site.Estimate.Counted++;
             site.Estimate.Work += site.Work;
@@ -262,17 +281,17 @@ internal sealed class SiteTracker
         }
 
         Fleet.LongSteps = steps;
-        foreach (Activity site in _sites.Values)
+        foreach (TrackedSite site in _sites.Values)
         {
             site.Estimate.ForgetTimes();
         }
     }
 
-    private void OnAttemptEnded(HashSet<Activity> counted)
+    private void OnAttemptEnded(HashSet<TrackedSite> counted)
     {
         double chance = Math.Min(1, (double)_selected / Math.Max(1, _members));
         (Fleet.Opportunities, _hasSeenAttempt) = (Fleet.Opportunities + chance, true);
-        foreach (Activity site in _sites.Values)
+        foreach (TrackedSite site in _sites.Values)
         {
             switch (counted.Contains(site) ? SlotOutcome.Counted : site.Outcome ?? site.Exclusion)
             {
@@ -288,109 +307,4 @@ internal sealed class SiteTracker
             site.Outcome = null;
         }
     }
-
-    private sealed class Activity(SiteEstimate estimate)
-    {
-        // A task that takes this much longer than its time limit has ignored the limit.
-        private const double OverrunFactor = 1.5;
-
-        // Whether the site has been silent since its last slot ended.
-        private bool _wasSilent;
-
-        public SiteEstimate Estimate => estimate;
-
-        public MissedAttempts Missed { get; } = new(estimate);
-
-        public bool IsPresent { get; set; }
-
-        public bool IsSilent { get; set; }
-
-        public TrackedTask? Open { get; set; }
-
-        public TrackedTask? Late { get; set; }
-
-        /// <summary>The outcome of the site's slot in the current attempt.</summary>
-        public SlotOutcome? Outcome { get; set; }
-
-        /// <summary>Why a computation keeps the site out of its cohort although it is present; otherwise null.</summary>
-        public SlotOutcome? Exclusion { get => IsPresent ? field : null; set; }
-
-        public bool WasTransferring { get; set; }
-
-        public double Work { get; private set; } = estimate.TimedTasks > 0 ? estimate.RecentWork : 1;
-
-        public double Rows => Work * Math.Max(1, estimate.Examples);
-
-        public void Follow(Incident incident)
-        {
-            Missed.Follow(incident);
-            if (incident.Cause != IncidentCause.Silence)
-            {
-                return;
-            }
-
-            _wasSilent = true;
-            Late = Late is { } late ? late with { IsTimed = false } : null;
-        }
-
-        /// <summary>A task during or just after a silence waits for the link, so its time is not the site's speed.</summary>
-        public TrackedTask? TakeOpenTask()
-        {
-            TrackedTask? task = _wasSilent && Open is { } open ? open with { IsTimed = false } : Open;
-            (Open, _wasSilent) = (null, false);
-            return task;
-        }
-
-        public void Abandon(Instant now)
-        {
-            if (Late is { } task)
-            {
-                End(now, task, steps: null);
-                Late = null;
-            }
-        }
-
-        /// <param name="steps">Null if the task's update was not counted.</param>
-        public void End(Instant now, TrackedTask task, int? steps)
-        {
-            double seconds = (now - task.AskedAt).TotalSeconds;
-            if (steps is not { } done)
-            {
-                estimate.WastedSeconds += seconds;
-                estimate.OverdueSeconds = Math.Max(estimate.OverdueSeconds, seconds);
-                return;
-            }
-
-            double allowed = task.TrainUntil is { } until ? (until - task.AskedAt).TotalSeconds : double.PositiveInfinity;
-            estimate.FullSteps = task is { IsTimed: true, IsSized: false } && seconds < allowed ? done : estimate.FullSteps;
-            int full = estimate.FullSteps > 0 ? estimate.FullSteps : task.IsSized || task.TrainUntil is not null ? task.Steps : 0;
-            Work = done <= 0 || done >= full ? task.Share : (double)done / full;
-            (estimate.UsefulSeconds, estimate.OverdueSeconds) = (estimate.UsefulSeconds + seconds, 0);
-            if (task.IsTimed)
-            {
-                double overrun = seconds - allowed;
-                bool hasIgnoredLimit = Work == 1 && seconds > OverrunFactor * allowed;
-                bool isMostlyDelay = overrun > CutRule.DelayShareMax * seconds;
-                estimate.Learn(seconds, Work, isMinimal: (overrun > 0 && done == 1) || hasIgnoredLimit || isMostlyDelay);
-
-                // An earlier limit cannot make up for a longer overrun, and would only cost work.
-                estimate.LearnOverrun(task.Pace is { } pace && CutRule.CanKeepPace(overrun, pace.TotalSeconds) ? overrun : 0);
-            }
-        }
-    }
-}
-
-/// <param name="Steps">The steps of a full task according to the run's settings.</param>
-internal sealed record TrackedTask(RoundNumber Round, Instant AskedAt, int Steps)
-{
-    public Instant? TrainUntil { get; init; }
-
-    public TimeSpan? Pace { get; init; }
-
-    /// <summary>The share of its work that a task without steps does.</summary>
-    public double Share { get; init; } = 1;
-
-    public bool IsSized { get; init; }
-
-    public bool IsTimed { get; init; }
 }

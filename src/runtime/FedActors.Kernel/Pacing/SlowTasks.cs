@@ -16,6 +16,15 @@ internal sealed class SlowTasks(IncidentBook incidents)
     /// <param name="seconds">The time that the site's full task would have taken.</param>
     public void Add(ClientId site, double seconds, long rows) => _tasks.Add((site, seconds, Math.Max(1, rows)));
 
+    /// <summary>Continues a series that an earlier leader has reported up to its last round.</summary>
+    public void Resume(ClientId site, int lastRound)
+    {
+        if (incidents.List(site) is [.., { Cause: IncidentCause.Slow } slow] && slow.LastRound >= lastRound - 1)
+        {
+            _series[site] = (slow.FirstRound, TasksMin, LagSecondsMin);
+        }
+    }
+
     /// <summary>Compares the tasks that have ended since the last call.</summary>
     public void Compare(int round)
     {

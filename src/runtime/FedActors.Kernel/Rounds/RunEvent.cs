@@ -28,6 +28,9 @@ public abstract record RunEvent
     public sealed record MemberLeft(ClientId Client, Incarnation Incarnation, int Members, string Reason) : RunEvent
     {
         internal Departure Departure { get; init; }
+
+        /// <summary>When its session ended, if the run has waited for it to reconnect; otherwise null.</summary>
+        internal Instant? AwaySince { get; init; }
     }
 
     /// <summary>A member has fallen silent, and keeps its task for at most the given time.</summary>

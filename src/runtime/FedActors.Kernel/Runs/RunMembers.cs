@@ -218,7 +218,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
         {
             lost.Add(new LostMember(gone.Client, gone.Incarnation,
                 $"its session ended and it did not reconnect within {gone.Grace.TotalSeconds:0.###} s",
-                Departure.Disconnected));
+                Departure.Disconnected) { AwaySince = gone.Until + -gone.Grace });
         }
 
         return lost;
@@ -304,7 +304,10 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
         _capabilities.Remove(lost.Client);
         Awaited.Forget(lost.Client);
         effects.Add(new RoundEffect.Report(
-            new RunEvent.MemberLeft(lost.Client, lost.Incarnation, Roster.Count, lost.Reason) { Departure = lost.Departure }));
+            new RunEvent.MemberLeft(lost.Client, lost.Incarnation, Roster.Count, lost.Reason)
+            {
+                Departure = lost.Departure, AwaySince = lost.AwaySince,
+            }));
         return true;
     }
 }

@@ -1,0 +1,50 @@
+namespace FedActors.Core.Pacing;
+
+/// <summary>Consecutive tasks that a site did at a similar speed.</summary>
+/// <param name="From">When the first one was sent, in seconds from the first round's start.</param>
+/// <param name="Seconds">The mean duration of a task.</param>
+/// <param name="Work">The mean share of its full task that the site did.</param>
+internal sealed record SpeedPhase(double From, int Tasks, double Seconds, double Work)
+{
+    // Fewer tasks, or a smaller change of speed, can be chance.
+    private const int TasksMin = 3;
+    private const double ChangeMin = 2;
+
+    private const int PhasesMax = 20;
+
+    private double FullSeconds => Seconds / Work;
+
+    /// <summary>Returns the phases with one more task. Only the last phase can be too short to count.</summary>
+    public static IReadOnlyList<SpeedPhase> Add(IReadOnlyList<SpeedPhase> phases, SpeedPhase task)
+    {
+        if (phases is [.., var open] && open.IsLike(task))
+        {
+            return [.. phases.SkipLast(1), open.Merge(task)];
+        }
+
+        IReadOnlyList<SpeedPhase> settled = Settle(phases);
+        if (settled is [.., var last] && (last.IsLike(task) || settled.Count >= PhasesMax))
+        {
+            return [.. settled.SkipLast(1), last.Merge(task)];
+        }
+
+        return [.. settled, task];
+    }
+
+    /// <summary>Adds a last phase that is too short to the one before it, or drops it if it is the only one.</summary>
+    public static IReadOnlyList<SpeedPhase> Settle(IReadOnlyList<SpeedPhase> phases) => phases switch
+    {
+        [.., var before, { Tasks: < TasksMin } last] => [.. phases.SkipLast(2), before.Merge(last)],
+        [{ Tasks: < TasksMin }] => [],
+        _ => phases,
+    };
+
+    private bool IsLike(SpeedPhase other) =>
+        Math.Max(FullSeconds, other.FullSeconds) <= ChangeMin * Math.Min(FullSeconds, other.FullSeconds);
+
+    private SpeedPhase Merge(SpeedPhase later)
+    {
+        double share = (double)later.Tasks / (Tasks + later.Tasks);
+        return new(From, Tasks + later.Tasks, double.Lerp(Seconds, later.Seconds, share), double.Lerp(Work, later.Work, share));
+    }
+}
