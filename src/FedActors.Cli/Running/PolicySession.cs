@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 
@@ -7,7 +8,11 @@ namespace FedActors.Cli.Running;
 internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOverrides overrides, string command)
     : Session(parsed)
 {
-    private static readonly string[] MachineSections = ["fleet", "devices", "network"];
+    private static readonly string[] MachineSections = ["fleet", "devices", "network", "faults"];
+    private static readonly TimeSpan QuietMax = TimeSpan.FromSeconds(10);
+
+    private readonly Stopwatch _quiet = Stopwatch.StartNew();
+    private bool _hasAdvised;
 
     private IReadOnlyDictionary<string, string[]> Presets =>
         field ??= PolicyPresets.ForSites(Scenario.ReadOptions(path, overrides).Options.Data.Centres);
@@ -29,7 +34,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         "--target", "ACCURACY",
         "The accuracy whose time is compared, such as 0.9. Default: 95 % of the best final accuracy with the same random seed.");
 
-    /// <summary>Returns the settings that describe a scenario's machines and links.</summary>
+    /// <summary>Returns the settings that describe a scenario's machines, links and faults.</summary>
     public static string[] ReadFleet(string file)
     {
         ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(file), []);
@@ -73,7 +78,7 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
             || policies.Any(policy => States(policy.Settings, "run.rounds") || States(policy.Settings, "run.time-budget"));
         PolicyReport report = new PolicyComparison(compared, stop.Token)
         {
-            Seeds = seeds.Value, KeepsLengths = statesLength, Target = wanted, Done = Progress,
+            Seeds = seeds.Value, KeepsLengths = statesLength, Target = wanted, Done = Progress, Advanced = Reassure,
         }.Run();
         Print(report);
         return report.Policies.All(policy => policy.Runs.All(run => run.Failure is not null)) ? ExitCode.Failed : ExitCode.Done;
@@ -122,8 +127,26 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
                 $"--policy has '{word}'; expected {string.Join(", ", Presets.Keys)} or path=value without spaces."))]);
     }
 
-    private void Progress(string policy, PolicyRun run) => Say($"random seed {run.Seed}  {run.By.Name()} "
-        + $"{SweepReport.Show(run.By, run.Score),7} after {Figures.Seconds(run.Seconds),8}  {policy}");
+    private void Progress(string policy, PolicyRun run)
+    {
+        _quiet.Restart();
+        Say($"random seed {run.Seed}  {run.By.Name()} "
+            + $"{SweepReport.Show(run.By, run.Score),7} after {Figures.Seconds(run.Seconds),8}  {policy}");
+    }
+
+    /// <summary>Says how far a long run has come.</summary>
+    private void Reassure(string policy, TrialProgress run)
+    {
+        if (_quiet.Elapsed < QuietMax)
+        {
+            return;
+        }
+
+        string advice = _hasAdvised ? "" : ". For shorter runs, stop and add --set run.time-budget=DURATION, such as 5m";
+        Say($"{policy} is at round {run.Round} of {run.RoundsMax}, after {Figures.Seconds(run.Seconds)} of virtual time{advice}");
+        _hasAdvised = true;
+        _quiet.Restart();
+    }
 
     private void Print(PolicyReport report)
     {

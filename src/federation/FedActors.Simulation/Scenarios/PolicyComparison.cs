@@ -27,6 +27,9 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
     /// <summary>Is called with the policy's name after each run that counts.</summary>
     public Action<string, PolicyRun>? Done { get; init; }
 
+    /// <summary>Is called with the policy's name after each round of any run.</summary>
+    public Action<string, TrialProgress>? Advanced { get; init; }
+
     /// <exception cref="UsageException">The runs measure nothing to compare.</exception>
     public PolicyReport Run()
     {
@@ -43,7 +46,7 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
             foreach ((int index, ComparedPolicy policy) in policies.Index())
             {
                 ScenarioOverrides world = policy.Overrides with { Seed = seed, VanishInterval = interval };
-                PolicyRun run = RunFor(seconds, policy.Path, world, pilots[index]);
+                PolicyRun run = RunFor(seconds, policy, world, pilots[index]);
                 runs[index].Add(run with { By = by });
                 Done?.Invoke(policy.Name, runs[index][^1]);
             }
@@ -56,6 +59,9 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
     private static int EstimateRounds(PolicyRun run, double seconds) =>
         (int)Math.Min(int.MaxValue, Math.Ceiling(RoundsMargin * run.Rounds * seconds / run.Seconds));
 
+    private PolicyRun Simulate(ComparedPolicy policy, ScenarioOverrides world) =>
+        _trials.Simulate(policy.Path, world, progress => Advanced?.Invoke(policy.Name, progress));
+
     private PolicyRun RunPilot(ComparedPolicy policy, ulong seed)
     {
         if (policy.ReadOptions().DrawsUpdates)
@@ -65,7 +71,7 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
                 + $"fedactors sweep FOLDER --fleet {policy.Path ?? "FILE"}.");
         }
 
-        PolicyRun run = _trials.Simulate(policy.Path, policy.Overrides with { Seed = seed });
+        PolicyRun run = Simulate(policy, policy.Overrides with { Seed = seed });
         return run switch
         {
             { Rounds: > 0, Curve: [] } => throw new UsageException(
@@ -98,17 +104,17 @@ internal sealed class PolicyComparison(IReadOnlyList<ComparedPolicy> policies, C
     /// <summary>
     /// Gives a run about as many rounds as fit into the time, because schedules and privacy noise are planned over the rounds.
     /// </summary>
-    private PolicyRun RunFor(double? time, string? path, ScenarioOverrides world, PolicyRun pilot)
+    private PolicyRun RunFor(double? time, ComparedPolicy policy, ScenarioOverrides world, PolicyRun pilot)
     {
         bool isPilotsWorld = world.Seed == pilot.Seed && world.VanishInterval is null;
         if (time is not { } seconds)
         {
-            return isPilotsWorld ? pilot : _trials.Simulate(path, world);
+            return isPilotsWorld ? pilot : Simulate(policy, world);
         }
 
         world = world with { Settings = [.. world.Settings, $"run.time-budget={(long)Math.Ceiling(1000 * seconds)}ms"] };
         PolicyRun Stretch(PolicyRun shorter) =>
-            _trials.Simulate(path, shorter.IsOutOfRounds ? world with { Rounds = EstimateRounds(shorter, seconds) } : world);
+            Simulate(policy, shorter.IsOutOfRounds ? world with { Rounds = EstimateRounds(shorter, seconds) } : world);
         PolicyRun run = isPilotsWorld && pilot.Seconds <= seconds ? pilot : Stretch(pilot);
         while (run.IsOutOfRounds && run.Seconds < seconds)
         {

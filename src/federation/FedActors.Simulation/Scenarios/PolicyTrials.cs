@@ -7,6 +7,9 @@ internal sealed record ComparedPolicy(string Name, IReadOnlyList<string> Setting
     public FederationOptions ReadOptions() => Scenario.ReadRuns(Path, Overrides)[0].Options;
 }
 
+/// <summary>The last committed round of a run in progress, and its virtual time.</summary>
+internal readonly record struct TrialProgress(int Round, int RoundsMax, double Seconds);
+
 /// <summary>Simulates one run after another, and reuses the data of the last one if they are the same.</summary>
 internal sealed class PolicyTrials(CancellationToken stop)
 {
@@ -27,11 +30,18 @@ internal sealed class PolicyTrials(CancellationToken stop)
         ];
     }
 
-    public PolicyRun Simulate(string? path, ScenarioOverrides overrides)
+    public PolicyRun Simulate(string? path, ScenarioOverrides overrides, Action<TrialProgress>? advanced = null)
     {
         // Sites with their own data review each run anew.
         _last = Scenario.Load(path, overrides, overrides.Sites is [] ? _last : null);
         var log = new RunLog(() => 0, barsMax: 0);
+        log.Heard = (_, happened) =>
+        {
+            if (happened is RunEvent.RoundCommitted { Record.Round.Value: var round })
+            {
+                advanced?.Invoke(new TrialProgress(round, _last.Run.RoundsMax, log.Seconds));
+            }
+        };
         (RunEnd end, RunSummary summary) = ScenarioRun.Run(_last, log, stop);
         stop.ThrowIfCancellationRequested();
 
