@@ -28,16 +28,17 @@ internal static class CentresCommand
         if (centres.Rows.Count > 0)
         {
             var named = new NamedColumns(centres.Rows.Select(row => row.NamedMetrics));
-            var table = new FittedTable([("site", 0), ("accuracy", 1), ("loss", 3), .. named.Heads, ("AUC", 1), ("test rows", 1), ("own accuracy", 0), ("own loss", 3), ("of round", 4), ("asked", 2), ("counted", 1), ("straggler", 5), ("silent", 5), ("dropout", 5), ("refused", 6), ("data", 7), ("work", 7)]);
+            var table = new FittedTable([("site", 0), ("accuracy", 1), ("loss", 3), .. named.Heads, ("AUC", 1), ("test rows", 1), ("own accuracy", 0), ("own loss", 3), ("of round", 4), ("asked", 2), ("counted", 1), ("missed", 5), ("refused", 6), ("data", 7), ("work", 7), ("events", 5)]);
             Dictionary<int, SiteShare> shares = (centres.Participation ?? []).ToDictionary(site => site.Centre);
             foreach (CentreRow row in centres.Rows.OrderBy(row => row.PersonalAccuracy ?? row.Accuracy ?? 2))
             {
                 table.Add([row.Name ?? $"{row.Centre}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), .. named.Cells(row.NamedMetrics), MetricText.Auc(row.Metrics),
                     (row.TestRows ?? row.Metrics?.Examples) is { } rows ? $"{rows}" : "-", Figures.Percent(row.PersonalAccuracy), Figures.Loss(row.PersonalLoss),
-                    row.Round is { } round ? $"{round}" : "-", $"{row.Asked}", $"{row.Counted}", $"{row.Late}",
-                    FittedTable.CountIfAny(row.Silent), $"{row.Vanished}", $"{row.Refused}",
+                    row.Round is { } round ? $"{round}" : "-", $"{row.Asked}", $"{row.Counted}", $"{row.Missed}",
+                    $"{row.Refused}",
                     Figures.Percent(shares.GetValueOrDefault(row.Centre)?.DataShare),
-                    Figures.Percent(shares.GetValueOrDefault(row.Centre)?.WorkShare)]);
+                    Figures.Percent(shares.GetValueOrDefault(row.Centre)?.WorkShare),
+                    SiteEvents.NameKinds(shares.GetValueOrDefault(row.Centre))]);
             }
 
             table.Write(Screen.For(wantsJson: false).Out);

@@ -84,7 +84,8 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
         // The operator's own commands already report the requests that the seed node refuses.
         "network" when Field(entry, "text").Contains($" {LocalFederation.OperatorName} ", StringComparison.Ordinal) => false,
         "round" when isOfSeed => IsRoundDue(Field(entry, "run")),
-        "joined" or "left" or "columns" or "resumed" or "next-run" or "validation" when isOfSeed => true,
+        "joined" or "left" or "silent" or "heard" or "cohort" when isOfSeed => true,
+        "columns" or "resumed" or "next-run" or "validation" when isOfSeed => true,
         _ => IsWarning(entry),
     };
 

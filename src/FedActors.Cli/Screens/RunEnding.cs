@@ -50,10 +50,9 @@ internal static class RunEnding
             Say($"note: {approximate}");
         }
 
-        Say($"{Figures.Count(summary.ClientUpdates, "update")} counted, {Figures.Count(summary.Stragglers, "straggler")}, " +
-            $"{(summary.Silent > 0 ? $"{Figures.Count(summary.Silent)} silent, " : "")}" +
-            $"{Figures.Count(summary.Dropouts, "dropout")}, " +
-            $"{Figures.Count(summary.Joins, "join")}, {Figures.Count(summary.LateUpdates, "late update")}, {summary.Refused} refused, {Figures.Count(summary.FailedAttempts, "failed attempt")}");
+        Say($"{Figures.Count(summary.ClientUpdates, "update")} counted, {Figures.Count(summary.LateUpdates, "late update")}, "
+            + $"{summary.Refused} refused, {Figures.Count(summary.FailedAttempts, "failed attempt")}"
+            + (SiteEvents.DescribeMissedTasks(summary) is { } causes ? $"; missed tasks: {causes}" : ""));
         if (summary.Centres is { } centres)
         {
             Say(SiteScoreText.Line(centres));

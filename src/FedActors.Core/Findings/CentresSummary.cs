@@ -149,6 +149,20 @@ internal sealed record CentresSummary
         };
     }
 
+    public SiteShare? FindShare(int centre) => Participation?.FirstOrDefault(site => site.Centre == centre);
+
+    /// <summary>Drops the scores of sites that left before they could score the exported model, if any other site has.</summary>
+    public CentresSummary KeepFinalScores()
+    {
+        static CentreRow Clear(CentreRow row) => row with
+        {
+            Round = null, Accuracy = null, Loss = null, TestRows = null, Metrics = null, NamedMetrics = null,
+        };
+        bool IsStale(CentreRow row) => row.Round is { } round && round != ExportedRound;
+        return MeasuredOn is { } on && Rows.Any(row => row.Round == ExportedRound)
+            ? With([.. Rows.Select(row => IsStale(row) ? Clear(row) : row)], on) : this;
+    }
+
     /// <summary>Null once the run has ended, and if no site is missing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MissingSites? Missing { get; init; }

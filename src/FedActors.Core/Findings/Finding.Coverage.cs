@@ -79,17 +79,28 @@ internal partial record Finding
     /// <summary>No model beat the best one after a site had joined or returned.</summary>
     public sealed record ModelPredatesJoin(int JoinedRound, int ExportedRound) : Finding
     {
+        /// <summary>The sites that trained only after the exported model; null if there are none, or they are unknown.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public IReadOnlyList<string>? Sites { get; init; }
+
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
-            if (evidence.Control?.JoinedAt is { } joined && evidence.ExportedRound < joined)
+            if (evidence.Control is not { JoinedAt: { } joined } control || evidence.ExportedRound >= joined)
             {
-                yield return new ModelPredatesJoin(joined, evidence.ExportedRound);
+                return [];
             }
+
+            string[] later = [.. control.Seen.Except(evidence.ListFitted() ?? control.Seen).Select(evidence.NameSite)];
+            return [new ModelPredatesJoin(joined, evidence.ExportedRound) { Sites = later is [] ? null : later }];
         }
 
-        public override string Describe() =>
-            $"a site joined or caught up in round {JoinedRound}, but the earlier model of round {ExportedRound} stayed the best. "
-            + "To train with all sites from the start, repeat the run while they are connected.";
+        public override string Describe()
+        {
+            string cause = Sites is null ? $"a site joined or caught up in round {JoinedRound}, but"
+                : $"the model has learnt nothing from {string.Join(", ", Sites)}, because";
+            return $"{cause} the earlier model of round {ExportedRound} stayed the best. "
+                + "To train with all sites from the start, repeat the run while they are connected.";
+        }
     }
 
     /// <summary>Sites and classes on whose rows the model was not scored. It does not say which site holds a class.</summary>

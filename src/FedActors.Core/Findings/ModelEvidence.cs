@@ -13,6 +13,9 @@ internal sealed record ModelEvidence(RunOptions? Run = null)
     /// <summary>Returns the metrics of consecutive rounds, given the first round and their number.</summary>
     public Func<int, int, IEnumerable<RoundMetrics>> ReadRounds { get; init; } = (_, _) => [];
 
+    /// <summary>Returns the sites whose updates are in the exported model; null if they are unknown.</summary>
+    public Func<IEnumerable<int>?> ListFitted { get; init; } = () => null;
+
     /// <summary>Why the run was cut short; null if its model is not a partial result.</summary>
     public RunEndReason? PartialCause { get; init; }
 

@@ -32,6 +32,10 @@ internal sealed record CentreRow
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Silent { get; init; }
 
+    /// <summary>The site's tasks that gave no update in time, for any cause.</summary>
+    [JsonIgnore]
+    public int Missed => Late + Silent + Vanished;
+
     /// <summary>The number of the site's updates that failed validation.</summary>
     public required int Refused { get; init; }
 

@@ -69,6 +69,7 @@ internal sealed class StoredResult
         }
 
         bool isFinal = hasEnded && !sites.IsScoring && _last is not null && _options is TrainingOptions;
+        sites = isFinal ? sites.KeepFinalScores() : sites;
         var evidence = new ModelEvidence(_options.Run) { Last = _last };
         var model = new ModelFacts(isFinal ? AddFinalEvidence(evidence, scores, sites) : evidence, _card, isFinal)
         {
@@ -100,6 +101,8 @@ internal sealed class StoredResult
         return evidence with
         {
             ReadRounds = (first, count) => _runs.Journal().Read(_run, first, count).Select(round => round.Metrics),
+            ListFitted = () => _runs.Journal().Read(_run, 1, evidence.ExportedRound)
+                .SelectMany(round => round.Accepted, (_, update) => update.Client.Value),
             Summary = scores.Summarise(_options!, sites),
             Sites = sites,
             ReversedSites = checks.Reversed,

@@ -60,6 +60,19 @@ public sealed class FindingRuleTests
         Assert.Empty(Finding.FindAll(new ModelEvidence { Fit = fit with { Harmless = ["a"] } }));
     }
 
+    [Fact]
+    public void A_final_result_has_no_score_of_an_earlier_model()
+    {
+        CentresSummary sites = Score(0.5, 0.9, 0.95);
+        CentreRow[] rows = [.. sites.Rows.Select(row => row with { Round = row.Centre == 0 ? 6 : 3 })];
+
+        CentresSummary final = (sites with { Rows = rows, ExportedRound = 3 }).KeepFinalScores();
+
+        Assert.Equal([null, 0.9, 0.95], final.Rows.Select(row => row.Accuracy));
+        Assert.Equal((0.9, 2), (final.Accuracy!.Worst, final.Accuracy.Centres));
+        Assert.Equal(0.5, (sites with { Rows = rows, ExportedRound = 7 }).KeepFinalScores().Accuracy!.Worst);
+    }
+
     /// <summary>Returns sites of 100 rows each, with these accuracies.</summary>
     private static CentresSummary Score(params double[] accuracies)
     {

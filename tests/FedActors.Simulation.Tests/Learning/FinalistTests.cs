@@ -1,3 +1,5 @@
+using FedActors.Configuration.Sections;
+using FedActors.Core.Findings;
 using FedActors.Core.Identity;
 using FedActors.Core.Payloads;
 using FedActors.Core.Rounds;
@@ -47,6 +49,27 @@ public sealed class FinalistTests
         run.Play(5, Four, (site, _) => (run.Recalled, site) switch { (null, _) => 0.7, (_, 3) => score, _ => 0.5 });
 
         Assert.Equal(keeps, run.BestRound == 19);
+    }
+
+    [Fact]
+    public void A_loss_that_stays_high_does_not_raise_the_weight_decay_without_end()
+    {
+        ScriptedTraining run = new ScriptedTraining(rounds: 300).Play(200, Three, Peaking);
+
+        Assert.Equal((AutomaticPhase.Done, 9), (run.Phase, run.Last!.Control!.Decay));
+    }
+
+    [Fact]
+    public void A_model_that_predates_a_join_names_the_site_that_it_lacks()
+    {
+        ScriptedTraining run = new ScriptedTraining().Play(30, Three, Peaking);
+        run.Play(5, Four, (_, _) => run.Recalled is null ? 0.7 : 0.5);
+        var evidence = new ModelEvidence(RunSettings.Defaults with { Automatic = new(ModelFamily.Network, null) })
+        {
+            Last = run.Last, ListFitted = () => Three,
+        };
+
+        Assert.Equal(["site 3"], Finding.FindAll(evidence).OfType<Finding.ModelPredatesJoin>().Single().Sites);
     }
 
     [Fact]

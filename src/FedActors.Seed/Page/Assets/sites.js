@@ -43,7 +43,7 @@ function siteColumns() {
     },
     all.some(site => site.shares) && {
       id: 'shares', title: 'Share of data / work', key: site => site.shares ? site.shares[1] - site.shares[0] : 0,
-      cell: site => element('td', (site.shares ?? []).map(share => isNumber(share) ? `${Math.round(100 * share)} %` : '?').join(' / ')),
+      cell: site => element('td', (site.shares ?? []).map(share => isNumber(share) ? `${Math.round(100 * share)} %` : '–').join(' / ')),
     },
     all.some(site => site.judged.length) && {
       id: 'value', title: titleOf(measure), key: site => -(site.judged.at(-1)?.[1] ?? -Infinity), cell: metricCell,

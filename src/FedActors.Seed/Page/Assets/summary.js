@@ -45,8 +45,8 @@ function drawBar() {
 function roundEndText(open) {
   if (isAsynchronous()) return '';
   if (!isAutoPaced()) return `; the deadline is in ${duration(open.secondsLeft)}`;
-  return data.pacing.seconds ? `; automatic pacing aims at ${duration(data.pacing.seconds)} for this round`
-    : '; automatic pacing is still measuring the sites';
+  if (data.pacing.seconds) return `; automatic pacing aims at ${duration(data.pacing.seconds)} for this round`;
+  return data.run.isStudy ? '' : '; automatic pacing is still measuring the sites';
 }
 
 function openRoundText() {
@@ -122,7 +122,8 @@ function* modelFacts(lines) {
     yield [titleOf(measure), about + metricText(data.result.value), data.result.basis];
   } else if (line) {
     // After the run, show the exported model, which may not be the last one.
-    const [round, value] = (hasEnded() && line.points.find(each => each[0] === data.best?.round)) || line.points.at(-1);
+    const best = data.best?.by === measure ? [data.best.round, data.best.value] : line.points.find(each => each[0] === data.best?.round);
+    const [round, value] = (hasEnded() && best) || line.points.at(-1);
     const isMixed = line.on === 'sites' && !data.isPooled;
     const note = `${isMixed ? 'up to ' : ''}round ${grouped(round)}, ${sourceOf(line)}`;
     yield [titleOf(measure), (isMixed ? about : '') + metricText(value), note];
@@ -156,7 +157,7 @@ function* siteFacts() {
   if (!data.siteCount) return;
   const refusing = allSites().filter(site => site.objection).length;
   yield hasEnded() ? ['Sites', grouped(data.siteCount)] : [
-    'Sites connected', `${grouped(data.siteCount - data.silentCount)} of ${grouped(data.siteCount)}`,
+    'Sites responding', `${grouped(data.siteCount - data.silentCount)} of ${grouped(data.siteCount)}`,
     refusing ? `${refusing} ${refusing > 1 ? 'refuse' : 'refuses'} the run's model` : ''];
 }
 

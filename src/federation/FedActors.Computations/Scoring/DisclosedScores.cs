@@ -78,7 +78,7 @@ internal sealed class DisclosedScores
         HashSet<int> covered = [.. pooled.Sites.Select(site => site.Value)];
         return sites with
         {
-            Metrics = pooled.Metrics,
+            Metrics = UseExactAuc(pooled),
             MetricsCentres = pooled.Sites.Count,
             MetricsSites = [.. scored.Where(row => covered.Contains(row.Centre)).Select(row => row.Name!)],
             MetricsRound = pooled.Round,
@@ -181,6 +181,14 @@ internal sealed class DisclosedScores
         }
 
         return metrics with { Loss = metrics.MeanSquaredError ?? summed.Summary.Find(SummaryMetric.LogLoss)?.Estimate };
+    }
+
+    /// <summary>A site's merged counts can overstate the AUC. The summary discloses the masked sum's AUC in any case.</summary>
+    private ModelMetrics UseExactAuc(ReportedScores pooled)
+    {
+        bool isSame = pooled.Round == _exportedRound && pooled.Sites.Count == _maskedSum?.Sites;
+        return isSame && pooled.Metrics.IsApproximate && _maskedSum!.Summary.Find(SummaryMetric.Auc) is { } exact
+            ? pooled.Metrics with { Auc = exact.Estimate } : pooled.Metrics;
     }
 
     private CentreRow AddReport(CentreRow row)

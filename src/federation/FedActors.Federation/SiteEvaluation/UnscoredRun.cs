@@ -49,6 +49,8 @@ internal sealed record UnscoredRun(
         RunSummary summary = Summary.Measured(pooled, "test").With(DescribeSites(sites));
 
         ModelEvidence evidence = Log.GatherEvidence(Run) with { Classes = Task.ClassNames, NameSite = NameSite };
+        int exported = evidence.ExportedRound;
+        evidence = evidence with { ListFitted = () => Log.Counted.ListUpTo(exported).Select(update => update.Client.Value) };
         if (test is not null)
         {
             evidence = AddSummary(evidence, disclosed is null ? SummariseScores(test, sites) : disclosed.Summary);

@@ -121,10 +121,8 @@ internal sealed class ReportPage(ReportContents contents)
         Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds),
             $"{Figures.Seconds(Summary.WallSeconds)} wall-clock");
         Fact("updates counted", Figures.Count(Summary.ClientUpdates), $"{Figures.Count(Summary.LateUpdates)} arrived late");
-        Happened("stragglers", Summary.Stragglers, "still working when their round closed");
-        Happened("silent", Summary.Silent, "no answer, for an unknown cause");
-        Happened("dropouts", Summary.Dropouts, "disconnected or declined");
-        Happened("joins", Summary.Joins, "during training");
+        Happened(
+            "missed tasks", Summary.Stragglers + Summary.Silent + Summary.Dropouts, SiteEvents.DescribeMissedTasks(Summary) ?? "");
         Happened("updates refused", Summary.Refused, "failed validation");
         Happened("failed attempts", Summary.FailedAttempts, "their rounds were retried");
         _html.Append("</dl>\n</header>\n");
@@ -205,7 +203,11 @@ internal sealed class ReportPage(ReportContents contents)
         }
 
         var chart = new LineChart { Title = "Connected sites over time", AlongLabel = TimeName, IsAlongWhole = false, Format = value => $"{value:0}" };
-        Section(chart.Title, chart.Draw([.. contents.Rows.Select(row => (row.ClosedSeconds / TimeUnit.Seconds, (double)row.Members))]) ?? "");
+        IEnumerable<(double, double)> steps = contents.Rows.SelectMany(
+            row => (double[])[row.StartedSeconds, row.ClosedSeconds], (row, at) => (at / TimeUnit.Seconds, (double)row.Members));
+        _html.Append("<div class=\"pair\">\n");
+        Section(chart.Title, chart.Draw([.. steps]) ?? "");
+        _html.Append("</div>\n");
     }
 
     private void DrawCentres()
@@ -225,7 +227,7 @@ internal sealed class ReportPage(ReportContents contents)
         Section("Results by site", SitesSection.Table(centres));
         if (centres.Participation is { } shares)
         {
-            Section("Who is in the model", SitesSection.Table(shares));
+            Section("Who did the work", SitesSection.Table(shares));
         }
     }
 

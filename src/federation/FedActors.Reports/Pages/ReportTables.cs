@@ -45,14 +45,15 @@ internal static class ReportTables
 
     public static string CentresCsv(IReadOnlyList<CentreRow> rows)
     {
-        var text = new StringBuilder("centre,examples,asked,counted,late,vanished,refused,accuracy,loss,loss_gain,accuracy_gain,personal_accuracy,measured_rows,rarest_class_rows,auc,precision,recall,f1,calibration_error,mean_absolute_error,mean_squared_error,r2\n");
+        var text = new StringBuilder("centre,examples,asked,counted,late,vanished,refused,accuracy,loss,loss_gain,accuracy_gain,personal_accuracy,measured_rows,rarest_class_rows,auc,precision,recall,f1,calibration_error,mean_absolute_error,mean_squared_error,r2,name\n");
         foreach (CentreRow r in rows)
         {
             text.Append(CultureInfo.InvariantCulture,
                 $"{r.Centre},{r.Examples},{r.Asked},{r.Counted},{r.Late},{r.Vanished},{r.Refused},{r.Accuracy},{r.Loss},{r.LossGain},{r.AccuracyGain},{r.PersonalAccuracy},");
             ModelMetrics? m = r.Metrics;
             text.Append(CultureInfo.InvariantCulture,
-                $"{m?.Examples},{m?.RarestClassExamples},{m?.Auc},{m?.Precision},{m?.Recall},{m?.F1},{m?.CalibrationError},{m?.MeanAbsoluteError},{m?.MeanSquaredError},{m?.R2}\n");
+                $"{m?.Examples},{m?.RarestClassExamples},{m?.Auc},{m?.Precision},{m?.Recall},{m?.F1},{m?.CalibrationError},{m?.MeanAbsoluteError},{m?.MeanSquaredError},{m?.R2},");
+            text.Append(CsvText.Cell(r.Name ?? "")).Append('\n');
         }
 
         return text.ToString();

@@ -1,7 +1,7 @@
 namespace FedActors.Reports.Pages;
 
 /// <summary>
-/// The report's sections on sites: their participation, the last model's quality at each site, and their contributions.
+/// The report's sections on sites: their participation, the model's quality at each site, and their contributions.
 /// </summary>
 internal static class SitesSection
 {
@@ -22,8 +22,8 @@ internal static class SitesSection
 
         string on = centres.MeasuredOn == "test" ? "each site's test data" : "each site's training data";
         (string Title, string Body)? measured = centres.Accuracy is not null
-            ? Curve($"Accuracy of the last model on {on}, worst site first", centres.Rows.Select(row => row.Accuracy), value => Figures.Percent(value), isShare: true)
-            : Curve($"Loss of the last model on {on}, best site first", centres.Rows.Select(row => row.Loss), value => Figures.Loss(value), isShare: false);
+            ? Curve($"Accuracy on {on}, worst site first", centres.Rows.Select(row => row.Accuracy), value => Figures.Percent(value), isShare: true)
+            : Curve($"Loss on {on}, best site first", centres.Rows.Select(row => row.Loss), value => Figures.Loss(value), isShare: false);
         if (measured is { } curve)
         {
             yield return curve;
@@ -34,14 +34,15 @@ internal static class SitesSection
     public static string Table(CentresSummary centres)
     {
         bool isWorth = centres.Rows.Any(row => row.LossGain is not null), isPersonal = centres.PersonalAccuracy is not null, isScored = centres.Auc is not null;
-        string[] heads = ["site", "examples", "selected", "counted", "straggler", "silent", "dropout", "refused", "accuracy", "loss", .. isScored ? (string[])["AUC", "recall", "rarest class"] : [], .. isPersonal ? (string[])["accuracy "
+        string[] heads = ["site", "examples", "selected", "counted", "missed", "refused", "events", "accuracy", "loss", .. isScored ? (string[])["AUC", "recall", "rarest class"] : [], .. isPersonal ? (string[])["accuracy "
             + "of personal model"] : [], .. isWorth ? (string[])["loss lowered by", "accuracy raised by"] : []];
         CentreRow[] sorted = [.. centres.Rows.OrderBy(row => row.Accuracy ?? -row.Loss ?? 0)];
         IReadOnlyList<int> shown = Figures.Spread(sorted.Length, TableRowsMax);
         string table = ReportPage.Table(heads, shown.Select(i => sorted[i]).Select(row => (string[])
         [
             ShownText.Escape(row.Name ?? $"{row.Centre}"), Figures.Count(row.Examples),
-            $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Silent}", $"{row.Vanished}", $"{row.Refused}",
+            $"{row.Asked}", $"{row.Counted}", $"{row.Missed}", $"{row.Refused}",
+            SiteEvents.NameKinds(centres.FindShare(row.Centre)),
             Figures.Percent(row.Accuracy), Figures.Loss(row.Loss),
             .. isScored ? (string[])[MetricText.Score(row.Metrics?.Auc), Figures.Percent(row.Metrics?.Recall), row.Metrics?.RarestClassExamples is { } few ? Figures.Count(few, "row") : "-"] : [], .. isPersonal ? (string[])[Figures.Percent(row.PersonalAccuracy)] : [], .. isWorth ? (string[])[Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain)] : [],
         ]));

@@ -110,6 +110,11 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         bool isSlow = site.MeanSeconds > LagMin * usual.MeanSeconds
             && (site.MeanSeconds - usual.MeanSeconds) * (site.TimedTasks - 1) >= LostSecondsMin;
         bool hasSlowed = site.RecentSeconds > (LagMin * usual.RecentSeconds) + DelaySecondsMin;
+
+        // The account decides who is a straggler. These times only say what that has cost.
+        bool wasStraggler = share.Events?.Any(each => each.Kind == IncidentKind.Straggler) == true;
+        isSlow &= wasStraggler && share.State is not { IsOutage: true };
+        hasSlowed &= share.State?.Kind == IncidentKind.Straggler;
         if (!isSlow && !hasSlowed)
         {
             return share;

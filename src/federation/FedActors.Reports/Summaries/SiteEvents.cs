@@ -96,6 +96,25 @@ internal static class SiteEvents
         return string.Concat(counts.Where(each => each.Count > 0).Select(each => $"  {NameAll(each.Kind)} {each.Count}"));
     }
 
+    /// <summary>
+    /// Divides the tasks that gave no update in time by their cause; null if there are none. An event need not cost a task, so
+    /// these counts must not pass for the numbers of events.
+    /// </summary>
+    public static string? DescribeMissedTasks(RunSummary run)
+    {
+        (string Sites, long Tasks)[] counts =
+        [
+            (NameAll(IncidentKind.Straggler), run.Stragglers), ($"{Name(IncidentKind.Silent)} sites", run.Silent),
+            (NameAll(IncidentKind.Dropout), run.Dropouts),
+        ];
+        string[] parts = [.. counts.Where(each => each.Tasks > 0).Select(each => $"{Figures.Count(each.Tasks)} of {each.Sites}")];
+        return parts is [] ? null : string.Join(", ", parts);
+    }
+
+    /// <summary>Names the kinds of event that a site has had.</summary>
+    public static string NameKinds(SiteShare? site) =>
+        site?.Events is { } events ? string.Join(", ", events.Select(each => Name(each.Kind)).Distinct()) : "-";
+
     private static string Describe(SiteEvent[] events)
     {
         (SiteEvent first, SiteEvent last) = (events[0], events[^1]);
