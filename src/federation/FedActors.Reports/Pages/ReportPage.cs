@@ -121,8 +121,8 @@ internal sealed class ReportPage(ReportContents contents)
         Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds),
             $"{Figures.Seconds(Summary.WallSeconds)} wall-clock");
         Fact("updates counted", Figures.Count(Summary.ClientUpdates), $"{Figures.Count(Summary.LateUpdates)} arrived late");
-        Happened(
-            "missed tasks", Summary.Stragglers + Summary.Silent + Summary.Dropouts, SiteEvents.DescribeMissedTasks(Summary) ?? "");
+        long missed = Summary.Stragglers + Summary.Silent + Summary.Dropouts;
+        Happened("missed tasks", missed, SiteEvents.DescribeMissedTasks(Summary) ?? "");
         Happened("updates refused", Summary.Refused, "failed validation");
         Happened("failed attempts", Summary.FailedAttempts, "their rounds were retried");
         _html.Append("</dl>\n</header>\n");

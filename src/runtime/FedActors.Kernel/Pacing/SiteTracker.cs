@@ -65,7 +65,9 @@ internal sealed class SiteTracker
             case RunEvent.RoundStarted started: OnAsked(now, started.Plan, 0); break;
             case RunEvent.ClientsInvited invited: OnAsked(now, invited.Plan, invited.FirstSlot); break;
             case RunEvent.ClientAsked asked: Track(asked.Client)?.Open = new TrackedTask(asked.Key.Round, now, 0); break;
-            case RunEvent.SlotEnded ended when _sites.TryGetValue(ended.Client, out TrackedSite? site): OnEnded(now, site, ended); break;
+            case RunEvent.SlotEnded ended when _sites.TryGetValue(ended.Client, out TrackedSite? site):
+                OnEnded(now, site, ended);
+                break;
             case RunEvent.UpdateLate late when _sites.GetValueOrDefault(late.Client) is { Late: { } task } site
                 && task.Round == late.Key.Round:
                 site.Late = null;
