@@ -204,7 +204,7 @@ public sealed class PacingTests
         [
             Fleet(["speed = 200, slowdowns = [\"20s..90s x5\"]", .. Enumerable.Repeat("speed = 200", 4)]), "run.rounds=80",
             "run.deadline=1d", "devices.overhead=0s",
-            "faults.script=[{ at = 100s, kind = centre-cut, centre = 1, duration = 20s }]",
+            "faults.script=[{ at = 120s, kind = centre-cut, centre = 1, duration = 20s }]",
         ];
         var options = Scenario.ReadOptions(Played.PathOf("fleet"), new() { Settings = settings }).Options;
         string text = MeasuredScenario.Of(options, Played.Of("fleet", settings).Log.Sites.Fleet, site => $"s{site}");
@@ -212,11 +212,13 @@ public sealed class PacingTests
             .Select(number => double.Parse(number.Value, System.Globalization.CultureInfo.InvariantCulture))];
 
         double[] slowdown = Read(@"slowdowns = \[""([\d.]+)s\.\.([\d.]+)s x([\d.]+)""\]");
-        Assert.InRange(slowdown[0], 18, 24);
-        Assert.InRange(slowdown[1], 88, 100);
+
+        // A change shows in the next task, and a task takes 2 s or 10 s.
+        Assert.InRange(slowdown[0], 20, 23);
+        Assert.InRange(slowdown[1], 90, 102);
         Assert.InRange(slowdown[2], 4, 6);
         double[] cut = Read(@"at = ([\d.]+)s, kind = centre-cut, site = ""s1"", duration = ([\d.]+)s");
-        Assert.InRange(cut[0], 96, 102);
+        Assert.InRange(cut[0], 117, 123);
         Assert.InRange(cut[1], 18, 32);
     }
 
