@@ -122,7 +122,9 @@ function* modelFacts(lines) {
     yield [titleOf(measure), about + metricText(data.result.value), data.result.basis];
   } else if (line) {
     // After the run, show the exported model, which may not be the last one.
-    const best = data.best?.by === measure ? [data.best.round, data.best.value] : line.points.find(each => each[0] === data.best?.round);
+    // Its validation loss can include sites that scored it later.
+    const isRescored = measure === validationLoss && data.best?.by === measure;
+    const best = isRescored ? [data.best.round, data.best.value] : line.points.find(each => each[0] === data.best?.round);
     const [round, value] = (hasEnded() && best) || line.points.at(-1);
     const isMixed = line.on === 'sites' && !data.isPooled;
     const note = `${isMixed ? 'up to ' : ''}round ${grouped(round)}, ${sourceOf(line)}`;
