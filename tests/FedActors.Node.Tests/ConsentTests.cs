@@ -96,16 +96,20 @@ public sealed class ConsentTests
         Refuses("contribution of d", () => sites.Start("abd", core: "abd").Sum());
     }
 
-    [Fact]
-    public void Consenting_sites_come_and_go_and_each_that_trained_is_counted_once()
+    /// <summary>With eight sums, b and c leave before the first tree.</summary>
+    [Theory]
+    [InlineData(8, "ade")]
+    [InlineData(9, "abcde")]
+    public void Consenting_sites_come_and_go_and_each_that_trained_is_counted_once(int sums, string fitted)
     {
         using var sites = new ChangingSites("abcdef");
         sites.Start("abc", core: null, ChangingSites.Analysis).Sum();
 
-        StudyResult result = sites.Start("abc", core: "").Sum(8).Regroup("abf").Sum(2).Regroup("de").Sum().Regroup("ad").Finish();
+        StudyResult result =
+            sites.Start("abc", core: "").Sum(sums).Regroup("abf").Sum(2).Regroup("de").Sum().Regroup("ad").Finish();
 
-        Assert.Equal(200, result.Participants.Analysed);
-        Assert.Equal(["a 40", "b 40", "c 40", "d 40", "e 40"], result.Participants.Sites.Select(each => $"{each.Site} {each.Analysed}"));
+        Assert.Equal(40 * fitted.Length, result.Participants.Analysed);
+        Assert.Equal(fitted.Select(site => $"{site} 40"), result.Participants.Sites.Select(each => $"{each.Site} {each.Analysed}"));
         Assert.Equal("", sites.ChooseCore("abd"));
         sites.Start("abd", core: "").Sum();
     }
