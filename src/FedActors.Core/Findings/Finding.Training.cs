@@ -42,7 +42,7 @@ internal partial record Finding
         {
             string period = Rounds == 1 ? "round" : $"{Rounds} rounds";
             return $"the model was still improving: its loss was still falling, by {Figures.Percent(Fall)} in the last {period}. "
-                + "Raise run.rounds, or the budget that ended the run.";
+                + "Let it train for longer: raise run.rounds or the budget that ended the run, or stop it later.";
         }
     }
 

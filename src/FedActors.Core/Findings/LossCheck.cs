@@ -49,10 +49,12 @@ internal sealed class LossCheck
     {
         if (_last.Control is { AnnealsAfter: null, History: { } history } control)
         {
+            // A loss that is still falling keeps giving better models. One that only recovers from a rise does not.
+            bool hasStoppedWinning = _last.Best?.Round.Value < _rounds - Math.Max(FallRoundsMin, _quarter / 2);
             Finding?[] validated =
             [
                 FindOverfitDespiteValidation(control),
-                FindFall(round => round.ValidationLoss, FallingHeldOutLoss),
+                hasStoppedWinning ? null : FindFall(round => round.ValidationLoss, FallingHeldOutLoss),
                 FindSilentSites(control, history.Sites),
             ];
             return validated.OfType<Finding>();

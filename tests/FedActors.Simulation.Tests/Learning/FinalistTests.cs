@@ -72,6 +72,23 @@ public sealed class FinalistTests
         Assert.Equal(["site 3"], Finding.FindAll(evidence).OfType<Finding.ModelPredatesJoin>().Single().Sites);
     }
 
+    [Theory]
+    [InlineData(62, false)]
+    [InlineData(80, true)]
+    public void A_run_is_still_improving_only_if_its_latest_models_win(int lastGain, bool warns)
+    {
+        double LossIn(int round) => Math.Pow(0.98, Math.Min(round, lastGain)) * (round > lastGain ? 1.01 : 1);
+        ScriptedTraining run = new ScriptedTraining(rounds: 1000).Play(80, Three, (_, round) => LossIn(round));
+        var evidence = new ModelEvidence(RunSettings.Defaults with { RoundsMax = 1000 })
+        {
+            Last = run.Last,
+            ReadRounds = (from, count) =>
+                Enumerable.Range(from, count).Select(round => new RoundMetrics(1) { ValidationLoss = LossIn(round) }),
+        };
+
+        Assert.Equal(warns, Finding.FindAll(evidence).Any(finding => finding is Finding.StillImproving));
+    }
+
     [Fact]
     public void A_join_discards_no_progress_while_a_site_misses_a_few_rounds()
     {
