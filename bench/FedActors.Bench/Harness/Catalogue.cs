@@ -10,6 +10,7 @@ using FedActors.Bench.Library;
 using FedActors.Bench.Precompilation;
 using FedActors.Bench.Privacy;
 using FedActors.Bench.Protocol;
+using FedActors.Bench.PublishedFiles;
 using FedActors.Bench.Python;
 using FedActors.Bench.Quality;
 using FedActors.Bench.Rounds;
@@ -80,6 +81,12 @@ internal static class Catalogue
             DrawnTablesBench.Run),
         new("site-models", "each site's model on public tables with natural sites, beside the site alone and pooled training",
             SiteModelBench.Run),
+        new("published-open", "24 tables and series as they were published, from init to predict: the half that chose the rules",
+            PublishedFilesBench.RunOpenHalf) { StartsOtherClone = true },
+        new("published-aside", "the same for the 24 files that were set aside", PublishedFilesBench.RunHalfSetAside)
+        {
+            StartsOtherClone = true,
+        },
         new("auto-time", "the time of model.kind = auto over that of one run of trees", AutoQualityBench.MeasureTimes),
         new("auto-intervals", "how often the test scores' intervals hold on groups and on series", AutoLimitsBench.Intervals),
         new("auto-scale", "the time and memory of model.kind = auto for ten times the rows, with text", AutoLimitsBench.Scale),

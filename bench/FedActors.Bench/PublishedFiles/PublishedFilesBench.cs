@@ -1,0 +1,60 @@
+using System.Diagnostics;
+using System.Text.Json;
+using FedActors.Bench.Cluster;
+using FedActors.Bench.Harness;
+using FedActors.Bench.Python;
+using FedActors.Data.Published;
+
+namespace FedActors.Bench.PublishedFiles;
+
+/// <summary>Reports the figures of <c>published_files.py</c>, which gives <c>init</c> files as they were published.</summary>
+internal static class PublishedFilesBench
+{
+    public static void RunOpenHalf(BenchReport report) => Run(report, "open");
+
+    public static void RunHalfSetAside(BenchReport report) => Run(report, "aside");
+
+    private static void Run(BenchReport report, string half)
+    {
+        if (DatasetLocation.Find("published") is not { } data || !Directory.Exists(Path.Combine(data, half)))
+        {
+            report.Skip("published files", $"it needs the files of {half}.json in published/{half} under FEDACTORS_DATA");
+            return;
+        }
+
+        Figure[][] builds = Measure([half, data, .. ListBuilds(), .. report.IsQuick ? ["--quick"] : Array.Empty<string>()]);
+        foreach (Figure figure in builds[0])
+        {
+            // The short form has too few files for the marks.
+            Figure shown = report.IsQuick ? figure with { AtLeast = null, AtMost = null } : figure;
+            report.Ours(shown.What, shown.Value, shown.Unit, shown.AtLeast, shown.AtMost, shown.Note);
+        }
+
+        foreach (Figure figure in builds.Skip(1).SelectMany(figures => figures))
+        {
+            report.Peer($"the other clone: {figure.What}", figure.Value, figure.Unit, figure.Note);
+        }
+    }
+
+    private static string[] ListBuilds()
+    {
+        string own = Programs.Cli;
+        Programs.OtherClone = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
+        return Programs.OtherClone is null ? [own] : [own, Programs.Cli];
+    }
+
+    /// <summary>Leaves standard error to the script, which describes each file there.</summary>
+    private static Figure[][] Measure(string[] arguments)
+    {
+        string script = Path.Combine(AppContext.BaseDirectory, "PublishedFiles", "published_files.py");
+        var start = new ProcessStartInfo(ScriptFederation.Python, ["-B", script, .. arguments]) { RedirectStandardOutput = true };
+        using Process python = Process.Start(start)!;
+        string output = python.StandardOutput.ReadToEnd();
+        python.WaitForExit();
+        return python.ExitCode == 0
+            ? JsonSerializer.Deserialize<Figure[][]>(output, JsonSerializerOptions.Web)!
+            : throw new IOException("published_files.py has failed; see its error above.");
+    }
+
+    private sealed record Figure(string What, double? Value, string Unit, double? AtLeast, double? AtMost, string? Note);
+}

@@ -1,0 +1,104 @@
+"""Measures `fedactors bench published`. Prints its rows as JSON, and each file's outcome on standard error."""
+
+import argparse
+import json
+import math
+import os
+import statistics
+import sys
+import tempfile
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
+
+import manifest
+import trial
+from trial import Outcome
+
+Figure = dict[str, Any]
+CLOSE_RATIO, FAR_RATIO = 1.02, 1.1
+
+
+def create_figure(what: str, value: float, unit: str, notes: Iterable[str] = (), **mark: float) -> Figure:
+    known = value if math.isfinite(value) else None
+    return {"what": what, "value": known, "unit": unit, "note": "; ".join(notes) or None, **mark}
+
+
+def find_percent(part: int, whole: int) -> float:
+    return 100 * part / whole if whole else math.nan
+
+
+def list_figures(outcomes: list[Outcome]) -> Iterator[Figure]:
+    """A file without a model, or without a ratio of losses, misses the targets on the loss."""
+    def describe(each: Outcome) -> str:
+        return f"{each.name} {each.ratio:.3f}"
+
+    for what, refusals, mark in ("at the first attempt", 0, 80), ("after one round of answers", 1, 100):
+        failed = [each.name for each in outcomes if len(each.refusals) > refusals]
+        yield create_figure(f"a model {what}", 100 - find_percent(len(failed), len(outcomes)), "%", failed, atLeast=mark)
+    above = [each for each in outcomes if not each.ratio <= CLOSE_RATIO]
+    yield create_figure(f"loss at most {CLOSE_RATIO} times that with the right columns",
+                        100 - find_percent(len(above), len(outcomes)), "%", map(describe, above), atLeast=90)
+    silent = [each for each in above if each.has_model and not each.ratio <= FAR_RATIO and not each.is_warned]
+    yield create_figure(f"loss above {FAR_RATIO} times, without a warning that names the column", len(silent), "files",
+                        map(describe, silent), atMost=0)
+    exposed = [f"{each.name}: {column}" for each in outcomes for column in each.exposed]
+    yield create_figure("identifiers that became features or public levels", len(exposed), "columns", exposed, atMost=0)
+
+    tables = [each for each in outcomes if each.has_model and not each.is_series]
+    withheld = [f"{each.name}: {column}" for each in tables for column in each.withheld]
+    yield create_figure("other columns withheld as people, in ten tables", find_percent(len(withheld), len(tables)) / 10,
+                        "columns", withheld, atMost=1)
+    counts = [len(each.warnings) for each in tables]
+    yield create_figure("warnings for the median table", statistics.median(counts or [math.nan]), "warnings", atMost=3)
+    warnings = [warning for each in outcomes for warning in each.warnings]
+    false = Counter(warning.kind for warning in warnings if not warning.is_true)
+    yield create_figure("false warnings among all", find_percent(false.total(), max(len(warnings), 1)), "%",
+                        [f"{false.total()} of {len(warnings)}", *(f"{kind} {count}" for kind, count in false.items())], atMost=10)
+
+
+def describe_outcome(outcome: Outcome) -> str:
+    return "\n  ".join([
+        f"{outcome.name}: loss {outcome.loss:.5g}, and {outcome.right_loss:.5g} with the right columns",
+        *(f"refused by {refusal}" for refusal in outcome.refusals),
+        *([f"the right columns were refused by {outcome.right_refusal}"] if outcome.right_refusal else []),
+        *([f"read otherwise: {', '.join(outcome.misread)}"] if outcome.misread and not outcome.is_series else []),
+        *(f"{'true' if warning.is_true else 'false'} warning ({warning.kind}): {warning.text}" for warning in outcome.warnings),
+    ])
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("half", choices=["open", "aside"])
+    parser.add_argument("data", type=Path, help="the folder that contains the folder of that half")
+    parser.add_argument("builds", type=Path, nargs="+", help="FedActors.Cli.dll of this build, and of others to compare")
+    parser.add_argument("--only", nargs="+", help="the names of the files to try")
+    parser.add_argument("--quick", action="store_true", help="try only the first table and the first series")
+    parser.add_argument("--keep", type=Path, help="a new folder that keeps the sites' files, the models and all output")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="the number of files to try at a time")
+    return parser.parse_args()
+
+
+def main() -> None:
+    arguments = parse_arguments()
+    sources = manifest.read_half(arguments.half)
+    if unknown := set(arguments.only or []) - {source.name for source in sources}:
+        raise SystemExit(f"{arguments.half}.json has no file {', '.join(sorted(unknown))}.")
+    sources = [source for source in sources if not arguments.only or source.name in arguments.only]
+    if arguments.quick:
+        sources = list({bool(source.horizon): source for source in reversed(sources)}.values())
+    programs = [["dotnet", str(build.resolve())] for build in arguments.builds]
+    with tempfile.TemporaryDirectory(prefix="fedactors-published-") as temporary, ThreadPoolExecutor(arguments.jobs) as pool:
+        def try_source(source: manifest.Source) -> list[Outcome]:
+            outcomes = trial.try_builds(source, arguments.data / arguments.half, programs, arguments.keep or Path(temporary))
+            print("\nanother build, ".join(map(describe_outcome, outcomes)), file=sys.stderr, flush=True)
+            return outcomes
+
+        by_build = zip(*pool.map(try_source, sources))
+    print(json.dumps([list(list_figures(list(outcomes))) for outcomes in by_build], indent=1))
+
+
+if __name__ == "__main__":
+    main()
