@@ -4,19 +4,21 @@ import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from manifest import IDENTIFIERS, Source
+from manifest import FEATURES, IDENTIFIERS, Source
 
-PEOPLE = r"identif(y|ies) (people|a person)|names? of people"
+PEOPLE = r"identif(y|ies) (people|a person)|  person(  |$)"
 
 # The first match gives a warning's kind. A warning of no known kind counts as false.
 KINDS = {
     "leak": r"leak the label",
-    "withheld predictor": r"predicts? .{0,60}(well|better)",
+    "withheld predictor": r"withheld column predicts",
     "people": PEOPLE,
+    "skipped": r"(is|are) skipped",
     "time order": r"look like a time series",
     "encoding": r"not UTF-8",
-    # These state what the run has measured or counted, which the manifest cannot contradict.
-    "scores": r"better than (repeating|a constant|guessing)|never predicts|seldom predicts|scores are unreliable",
+    "sites differ": r"no level in common|another unit|may be reversed|mean the same by their columns",
+    "measured": r"better than (repeating|a constant)|misses the class|never predicts it|scores are unreliable"
+                r"|levels that no site may disclose|occur twice in a series|are duplicates|too short to test",
 }
 
 
@@ -57,14 +59,19 @@ def judge_warning(source: Source, text: str) -> JudgedWarning:
         "leak": bool(named & set(source.leaks)),
         "withheld predictor": True,
         "people": named <= set(source.list_columns(*IDENTIFIERS)),
+        "skipped": not named & set(source.list_columns(*FEATURES)),
         "time order": source.has_time_order,
         "encoding": source.encoding != "utf-8",
-        "scores": True,
+        # All sites have their rows from one file, so they share its spellings and units.
+        "sites differ": False,
+        # The run has counted or scored these facts, and the manifest cannot contradict them.
+        "measured": True,
         "other": False,
     }
     return JudgedWarning(kind, verdicts[kind], text)
 
 
 def find_called_people(output: str, columns: list[str]) -> list[str]:
-    about_people = "\n".join(message for message in list_messages(output) if re.search(PEOPLE, message))
-    return find_named(about_people, columns)
+    """A message can have a clause for each of several columns."""
+    clauses = (clause for message in list_messages(output) for clause in re.split(r'[;.] (?=columns? ")', message))
+    return find_named("\n".join(clause for clause in clauses if re.search(PEOPLE, clause)), columns)

@@ -63,7 +63,7 @@ def describe_outcome(outcome: Outcome) -> str:
     return "\n  ".join([
         f"{outcome.name}: loss {outcome.loss:.5g}, and {outcome.right_loss:.5g} with the right columns",
         *(f"refused by {refusal}" for refusal in outcome.refusals),
-        *([f"the right columns were refused by {outcome.right_refusal}"] if outcome.right_refusal else []),
+        *outcome.failures,
         *([f"read otherwise: {', '.join(outcome.misread)}"] if outcome.misread and not outcome.is_series else []),
         *(f"{'true' if warning.is_true else 'false'} warning ({warning.kind}): {warning.text}" for warning in outcome.warnings),
     ])

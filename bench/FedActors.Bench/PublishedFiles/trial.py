@@ -23,9 +23,9 @@ class Outcome:
     exposed: list[str] = field(default_factory=list)
     withheld: list[str] = field(default_factory=list)
     warnings: list[messages.JudgedWarning] = field(default_factory=list)
-    # The loss with the right kinds and roles, or why that run has failed.
     right_loss: float = math.nan
-    right_refusal: str | None = None
+    # Why a further run, which only the ratio needs, has failed.
+    failures: list[str] = field(default_factory=list)
 
     @property
     def has_model(self) -> bool:
@@ -102,6 +102,7 @@ def try_file(file: PublishedFile, session: Session) -> Outcome:
     # With a leak, both losses would be nearly zero, and their ratio would say nothing.
     if source.leaks:
         attempt = session.attempt("without-leaks", settings | {"data.ignored": source.leaks}, file.write)
+        outcome.failures += [f"the run without leaks was refused by {attempt.refusal}"] if attempt.refusal else []
     outcome.loss, outcome.misread = attempt.loss, find_misread(session, attempt)
     return outcome
 
@@ -124,5 +125,6 @@ def try_builds(source: Source, data: Path, programs: list[list[str]], folder: Pa
     is_right = outcomes[0].has_model and not outcomes[0].misread
     right = Attempt(loss=outcomes[0].loss) if is_right else try_right_columns(file, sessions[0])
     for outcome in outcomes:
-        outcome.right_loss, outcome.right_refusal = right.loss, right.refusal
+        outcome.right_loss = right.loss
+        outcome.failures += [f"the right columns were refused by {right.refusal}"] if right.refusal else []
     return outcomes
