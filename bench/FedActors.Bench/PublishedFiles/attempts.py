@@ -4,6 +4,7 @@ import csv
 import json
 import math
 import re
+import socket
 import subprocess
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -24,7 +25,7 @@ class Refusal(Exception):
 
 @dataclass
 class Attempt:
-    # The output of init and simulate.
+    # What was printed until the model was trained.
     output: str = ""
     refusal: str | None = None
     loss: float = math.nan
@@ -64,6 +65,11 @@ def read_metadata(model: Path) -> dict[str, str]:
     return dict(json.loads(content[8:8 + int.from_bytes(content[:8], "little")])["__metadata__"])
 
 
+def find_free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        return int(server.getsockname()[1])
+
+
 @dataclass
 class Session:
     """One build of the command line, and one divided file."""
@@ -72,6 +78,8 @@ class Session:
     source: Source
     division: Division
     folder: Path
+    # The simulation of release 0.7.0 saves no model, so a build for comparison trains on real processes.
+    uses_cluster: bool
 
     def attempt(self, name: str, settings: Settings, write: Callable[[Path, list[Row]], None]) -> Attempt:
         attempt, folder = Attempt(), self.folder / name
@@ -79,18 +87,27 @@ class Session:
         for site, rows in self.division.training.items():
             write(folder / f"{site}.csv", rows)
         try:
-            attempt.output = self.run(folder, "init", "--to", "study", *self.list_options(settings))
-            attempt.output += self.run(folder, "simulate", "study", "--out", "out", "--threads", "1")
+            attempt.output = self.train(folder, settings)
             metadata = read_metadata(folder / "out" / "model.safetensors")
             plan = json.loads(metadata["fedactors.plan"])["plan"]
             result = json.loads((folder / "out" / "result.json").read_text("utf-8"))
             attempt.inputs = {column["name"]: "levels" in column for column in plan["inputs"]}
             attempt.public = [column["name"] for column in result["study"]["columns"]]
-            attempt.has_group = "without data.csv.group" not in metadata["fedactors.split"]
+            attempt.has_group = "with data.csv.group" in metadata.get("fedactors.split", "")
             attempt.loss = self.score(folder, write)
         except Refusal as refusal:
             attempt.refusal = str(refusal)
         return attempt
+
+    def train(self, folder: Path, settings: Settings) -> str:
+        """Leaves the results in the folder `out`, and returns what the commands have printed."""
+        port = ["--port", str(find_free_port())] if self.uses_cluster else []
+        output = self.run(folder, "init", "--to", "study", *port, *self.list_options(settings))
+        if not self.uses_cluster:
+            return output + self.run(folder, "simulate", "study", "--out", "out", "--threads", "1")
+        output += self.run(folder, "up", "study", "--exit-when-run-ends")
+        (folder / "study" / "results" / "study").rename(folder / "out")
+        return output
 
     def list_options(self, settings: Settings) -> list[str]:
         source = self.source

@@ -74,7 +74,7 @@ def find_misread(session: Session, attempt: Attempt) -> list[str]:
         return source.list_columns("time", "series")
     features = [name for name in source.list_columns(*FEATURES) if name not in source.leaks]
     expected = {name.strip(): name in source.list_columns("category") for name in features}
-    constants = [name.strip() for name in features if len({row.cells[name] for row in rows}) == 1]
+    constants = [name.strip() for name in rows[0].cells if len({row.cells[name] for row in rows}) == 1]
     differing = [name for name in expected | attempt.inputs if expected.get(name) != attempt.inputs.get(name)]
     people = source.list_columns("person")
     return [name for name in differing if name not in constants] + ((people or [""]) if bool(people) != attempt.has_group else [])
@@ -120,7 +120,8 @@ def try_builds(source: Source, data: Path, programs: list[list[str]], folder: Pa
     """Returns an outcome for each build. The first build makes the run with the right kinds and roles for all of them."""
     file = PublishedFile.read(source, data)
     division = file.divide_series() if source.horizon else file.divide_table()
-    sessions = [Session(program, source, division, folder / source.name / f"build-{at}") for at, program in enumerate(programs)]
+    sessions = [Session(program, source, division, folder / source.name / f"build-{at}", uses_cluster=at > 0)
+                for at, program in enumerate(programs)]
     outcomes = [try_file(file, session) for session in sessions]
     is_right = outcomes[0].has_model and not outcomes[0].misread
     right = Attempt(loss=outcomes[0].loss) if is_right else try_right_columns(file, sessions[0])
