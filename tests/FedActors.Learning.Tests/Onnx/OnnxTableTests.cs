@@ -3,6 +3,7 @@ using FedActors.Data.Schemas;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Options;
 using FedActors.Learning.Models;
+using FedActors.Learning.Onnx;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
@@ -50,6 +51,70 @@ public sealed class OnnxTableTests : IDisposable
         Assert.Equal(Rows, predicted.Count(row => row.Problem is null));
     }
 
+    [Fact]
+    public void Each_level_is_accepted_as_the_training_file_spells_it()
+    {
+        // The spellings in a line are one level. Some lines differ only in what the reader tells apart.
+        string[][] levels =
+        [
+            ["Ａ型", "A型", "ａ型", "\u3000a型"], ["B（+）", "ｂ(＋)"], ["Zürich", "Zu\u0308rich", "ZU\u0308RICH", "ｚｕ\u0308rich"],
+            ["Việt", "Vie\u0323\u0302t", "VIẸ\u0302T"], ["한국", "\u1112\u1161\u11AB\u1100\u116E\u11A8", "하\u11AB국"],
+            ["がん", "か\u3099ん"], ["Йод", "и\u0306од"], ["𠮷田"], ["night ward", "night＿ward", "Night．Ward", "night\u3000ward"],
+            ["02139", "=\"02139\"", "'02139", "０２１３９"], ["7", "7.00", "７"], ["1-2", "1－2", "1 2"], ["1.2", "１．２"],
+            ["\u00B5g"], ["\u03BCg"], ["a|b*"],
+        ];
+        string[] cells = [.. levels.SelectMany(spellings => spellings)];
+        string[] answers = [.. cells.Select((_, row) => ((string[])["ＹＥＳ", "Ｎｏ", "si\u0301", "０"])[row % 4])];
+        var schema = new Schema
+        {
+            Columns =
+            [
+                new SchemaColumn("kind", ColumnKind.Category)
+                {
+                    Categories = ["usual", .. levels.Select(spellings => spellings[0])], FillCategory = "usual",
+                },
+                new SchemaColumn("smoker", ColumnKind.YesNo) { Categories = ["no", "yes"], FillCategory = "no" },
+            ],
+            Label = new SchemaLabel("days"),
+        };
+        TableModel model = CreateLinear(schema);
+
+        double[] predicted = Predict(model, ["kind,smoker", .. cells.Zip(answers, (kind, smoker) => $"{kind},{smoker}")]);
+        OnnxAnswers exported = OnnxAnswers.Of(OnnxExport.Write(model), cells.Length, ("kind", cells), ("smoker", answers));
+
+        Assert.Empty(cells.Where((_, row) => Math.Abs(predicted[row] - exported.Scores[row]) > 1e-5));
+        Assert.InRange(predicted.Distinct().Count(), levels.Length, 2 * levels.Length);
+    }
+
+    [Fact]
+    public void A_linear_model_rounds_a_float64_input_as_predict_does()
+    {
+        double[] latitudes = [.. Enumerable.Range(0, 50).Select(row => Math.Round(39.9 + (row * 0.000137), 6))];
+        var column = new SchemaColumn("latitude", ColumnKind.Number) { Mean = 39.903, Deviation = 0.002, FillNumber = 39.903 };
+        TableModel model = CreateLinear(new Schema { Columns = [column], Label = new SchemaLabel("price") });
+
+        double[] predicted = Predict(model, ["latitude", .. latitudes.Select(latitude => $"{latitude:0.000000}")]);
+        byte[] file = OnnxExport.Write(model with { Features = new WideFeatures(model.Features) });
+
+        Assert.All(
+            predicted.Zip(OnnxAnswers.Of(file, latitudes.Length, ("latitude", latitudes)).Scores),
+            pair => Assert.Equal(pair.First, pair.Second, 1e-5));
+    }
+
+    private static TableModel CreateLinear(Schema schema)
+    {
+        var spec = ModelSpec.LinearRegression(schema.FeatureCount, 1, Initialisation.PyTorch);
+        return NetworkModel.Load(new TrainedModel(spec, spec.Initialise(3), new ModelCard { Schema = schema }));
+    }
+
+    private double[] Predict(TableModel model, string[] lines)
+    {
+        string path = Path.Combine(_directory.Path, "table.csv");
+        File.WriteAllLines(path, lines);
+        return [.. new TablePredictor(model, Table.Open(path, new TableOptions().By(model.Schema)), []).Run()
+            .Select(row => (double)row.Scores.Single())];
+    }
+
     private static IEnumerable<string> Draw(Func<string> cell) => Enumerable.Range(0, Rows).Select(_ => cell());
 
     private static TrainedModel ModelOf(string kind, bool hasOther)
@@ -77,5 +142,13 @@ public sealed class OnnxTableTests : IDisposable
             _ => ModelSpec.Mlp([schema.FeatureCount, 16, 3], Activation.Tanh, Loss.CrossEntropy, normalisation: Normalisation.Layer),
         };
         return new TrainedModel(spec, spec.Initialise(3), new ModelCard { Schema = schema });
+    }
+
+    /// <summary>Takes float64 inputs, as a site's combined model does.</summary>
+    private sealed class WideFeatures(ModelFeatures narrow) : ModelFeatures(narrow.Schema, narrow.Gaps)
+    {
+        public override IEnumerable<string> WideColumns => Sources;
+
+        public override string[] Export(OnnxGraph graph, string[] columns) => narrow.Export(graph, columns);
     }
 }

@@ -17,6 +17,7 @@ import xgboost
 _NUMBER = re.compile(r"[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?")
 _DATE = re.compile(r"\d{4}-\d\d-\d\d([ T].+)?")
 _DURATION = re.compile(r"(-?\d+ days?,? \+?)?\d+:\d\d:\d\d(\.\d+)?|-?\d+ days?")
+_NARROW = {wide: wide - 0xFEE0 for wide in range(0xFF01, 0xFF5F)}
 _SEPARATORS = re.compile(r"(?<=[^\W_])[\s_-]+(?=[^\W_])|(?<=[^\W\d_]{2})[\s_.-]+(?=[^\W\d_])")
 
 
@@ -41,8 +42,8 @@ def matrix(model: xgboost.Booster, table: str | os.PathLike[str] | pandas.DataFr
 
 
 def _key(text: str) -> str:
-    """Ignores case and separators, and the decimals of 1.0."""
-    text = re.sub(r"^(-?\d+)\.0+$", r"\1", unicodedata.normalize("NFC", text).strip())
+    """Ignores case, width and separators, and the decimals of 1.0."""
+    text = re.sub(r"^(-?\d+)\.0+$", r"\1", unicodedata.normalize("NFC", text.translate(_NARROW)).strip())
     return _SEPARATORS.sub(" ", text).lower()
 
 

@@ -102,6 +102,45 @@ internal static class Accents
         return joined.ToString();
     }
 
+    /// <summary>Returns every text that <see cref="Join(string)"/> turns into the character.</summary>
+    public static IEnumerable<string> ListSpellings(char letter)
+    {
+        yield return $"{letter}";
+        if (FullWidth.Widen(letter) is { } wide)
+        {
+            yield return $"{wide}";
+        }
+
+        if (Split(letter) is var (first, accent))
+        {
+            foreach (string spelling in ListSpellings(first))
+            {
+                yield return spelling + accent;
+            }
+        }
+    }
+
+    private static (char Letter, char Accent)? Split(char joined)
+    {
+        if (joined - FirstSyllable is >= 0 and < Leads * Vowels * Tails and var syllable)
+        {
+            int tail = syllable % Tails;
+            return tail > 0
+                ? ((char)(joined - tail), (char)(FirstTail + tail))
+                : ((char)(FirstLead + (syllable / Tails / Vowels)), (char)(FirstVowel + (syllable / Tails % Vowels)));
+        }
+
+        foreach ((char accent, string letters, string composed) in Pairs)
+        {
+            if (composed.IndexOf(joined, StringComparison.Ordinal) is >= 0 and var at)
+            {
+                return (letters[at], accent);
+            }
+        }
+
+        return null;
+    }
+
     private static char? Join(char letter, char next)
     {
         int lead = letter - FirstLead, vowel = next - FirstVowel, syllable = letter - FirstSyllable, tail = next - FirstTail;

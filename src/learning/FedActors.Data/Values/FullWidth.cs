@@ -7,6 +7,9 @@ internal static class FullWidth
 
     public static bool IsIn(ReadOnlySpan<char> text) => text.ContainsAnyInRange(First, Last);
 
+    /// <summary>Returns the full-width form of an ASCII character, or null if it has none.</summary>
+    public static char? Widen(char letter) => letter is >= Narrow and <= '~' ? (char)(letter - Narrow + First) : null;
+
     /// <summary>Replaces every full-width character with its ASCII equivalent.</summary>
     public static string Plain(ReadOnlySpan<char> text) => string.Create(text.Length, text, static (plain, wide) =>
     {

@@ -29,14 +29,16 @@ internal static class OnnxFeatures
     }
 
     /// <summary>
-    /// Scales the numbers in float64, as the table reader does, because float32 cannot represent a date to the minute.
+    /// Rounds the numbers to float32 and scales them in float64, as the table reader does. An input can be float64, because
+    /// another part of the model needs that.
     /// </summary>
     private static string Numbers(OnnxGraph graph, SchemaColumn[] columns, string values)
     {
         string ForEach(Func<SchemaColumn, double> value) => graph.Constant([.. columns.Select(value)], 1, columns.Length);
-        string isGap = graph.Node("IsNaN", [values]);
-        string filled = graph.Node("Where", [isGap, ForEach(column => column.FillNumber is { } fill ? (double)(float)fill : double.NaN), values]);
-        string centred = graph.Node("Sub", [filled, ForEach(column => column.Mean)]);
+        float[] fills = [.. columns.Select(column => (float)(column.FillNumber ?? double.NaN))];
+        string rounded = graph.Cast(values, OnnxType.Float), isGap = graph.Node("IsNaN", [values]);
+        string filled = graph.Node("Where", [isGap, graph.Constant(fills, 1, fills.Length), rounded]);
+        string centred = graph.Node("Sub", [graph.Cast(filled, OnnxType.Double), ForEach(column => column.Mean)]);
         string scaled = graph.Node("Div", [centred, ForEach(column => column.Deviation)]);
         if (columns.Any(column => column.Limit is not null))
         {
@@ -54,34 +56,5 @@ internal static class OnnxFeatures
         string known = graph.Cast(graph.Apply("Equal", level, graph.Row([.. Enumerable.Range(0, column.Width)])), OnnxType.Float);
         float[] missing = [.. column.Categories.Select(value => column.FillCategory is null ? float.NaN : value == column.FillCategory ? 1f : 0f)];
         return graph.Node("Where", [graph.Apply("IsNaN", level), graph.Constant(missing, 1, missing.Length), known]);
-    }
-}
-
-/// <summary>
-/// Builds regular expressions that match all spellings that <see cref="CategoryKey"/> treats as equal to a given value.
-/// </summary>
-internal static class WordPattern
-{
-    private const string Space = @"\s\x{0B}\x{85}\p{Z}";
-
-    public static string Of(string value, bool isYesNo)
-    {
-        IEnumerable<string> words = isYesNo && Wording.YesOrNo(value) is { } yes ? Wording.WordsFor(yes) : [value];
-        return $"(?i)[{Space}]*(?:{string.Join('|', words.Select(Word))})[{Space}]*";
-    }
-
-    private static string Word(string value)
-    {
-        string key = CategoryKey.Of(value);
-        var pattern = new StringBuilder();
-        for (int i = 0; i < key.Length; i++)
-        {
-            bool isBetween = key[i] == ' ' && i > 0 && i + 1 < key.Length && char.IsLetterOrDigit(key[i - 1]) && char.IsLetterOrDigit(key[i + 1]);
-            pattern.Append(isBetween ? $"[{Space}_.-]+" : char.IsAscii(key[i]) && !char.IsAsciiLetterOrDigit(key[i])
-                ? $@"\x{{{(int)key[i]:X}}}" : $"{key[i]}");
-        }
-
-        // Accept a trailing ".0", which programs add to whole numbers in columns with missing values.
-        return key.AsSpan().TrimStart('-').ContainsAnyExceptInRange('0', '9') ? pattern.ToString() : $@"{pattern}(?:\.0+)?";
     }
 }
