@@ -11,10 +11,26 @@ public sealed class StarTests
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task A_seed_and_a_data_centre_form_a_cluster_talk_and_part_in_order()
+    [Theory]
+    [InlineData("site.x.6e6f727468")]
+    [InlineData("site.x.E58C97")]
+    [InlineData("site.x.e58c.97")]
+    [InlineData("site.x.e58c97zz")]
+    [InlineData("site.x.e58c9")]
+    [InlineData("site.x.")]
+    [InlineData("site.北")]
+    public void A_member_has_only_one_address(string host)
     {
-        await using TestMember seed = TestMember.Seed("zulu"), centre = TestMember.Centre("alpha");
+        Assert.Equal("北", MemberName.Parse("site.x.e58c97")?.Name);
+        Assert.Null(MemberName.Parse(host));
+    }
+
+    [Theory]
+    [InlineData("alpha")]
+    [InlineData("华中科技大学同济医学院附属协和医院肿瘤中心")]
+    public async Task A_seed_and_a_data_centre_form_a_cluster_talk_and_part_in_order(string site)
+    {
+        await using TestMember seed = TestMember.Seed("zulu"), centre = TestMember.Centre(site);
         using var line = LocalLine.Between(seed, centre);
         seed.Join(seed);
         centre.Join(seed);

@@ -30,7 +30,8 @@ internal static class KitCommands
     {
         Option<string> role = Options.Required("--role", "ROLE", $"The role of the kit's holder: {Roles}.");
         role.CompletionSources.Add("node", "seed", "operator", "researcher", "auditor");
-        Option<string> name = Options.Required("--name", "NAME", "The kit's name: a-z, 0-9 and hyphen, at most 63 characters.");
+        Option<string> name = Options.Required("--name", "NAME",
+            "The kit's name: a-z, 0-9 and hyphen, at most 63 characters. A site's name may be in any script.");
         Option<string> to = Options.Required("--to", "DIR", "The kit directory: either a new directory, or the one in which "
             + "the signing request was created.");
         Option<string[]> hosts = Options.Several("--host", "HOST", "A host name or address at which nodes reach the seed "

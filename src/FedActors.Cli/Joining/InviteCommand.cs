@@ -11,7 +11,8 @@ internal static class InviteCommand
     {
         var names = new Argument<string[]>("NAME[:ROLE]")
         {
-            Description = "The name of each new site or person (a-z, 0-9 and hyphen) and, if it differs from --role, their role.",
+            Description = "The name of each new site or person (a-z, 0-9 and hyphen; a site's may be in any script) and, if it "
+                + "differs from --role, their role.",
             Arity = ArgumentArity.OneOrMore,
         };
         Option<string?> role = Options.Text("--role", "ROLE",
@@ -46,11 +47,12 @@ internal static class InviteCommand
             throw new UsageException($"unknown option '{option}'. See fedactors invite --help.");
         }
 
-        IssueOrder[] guests = [.. arguments.Select(each => each.Split(':', 2)).Select(parts => new IssueOrder
-        {
-            Name = SiteNames.Require("NAME", parts[0]),
-            Role = parts is [var name, var role] ? KitCommands.RoleOf(role, $"the role of {name}") : usual,
-        })];
+        IssueOrder[] guests =
+        [
+            .. from parts in arguments.Select(each => each.Split(':', 2))
+               let role = parts.Length == 2 ? KitCommands.RoleOf(parts[1], $"the role of {parts[0]}") : usual
+               select new IssueOrder { Name = SiteNames.Require("NAME", parts[0], role), Role = role },
+        ];
         return guests.Any(guest => guest.Role == PeerRole.Seed)
             ? throw new UsageException("a seed node cannot be invited. Use `fedactors provision issue`.")
             : guests.GroupBy(guest => guest.Name).FirstOrDefault(same => same.Count() > 1) is { } repeated

@@ -58,8 +58,8 @@ internal sealed record LivePlan(ClusterOptions Cluster, IReadOnlyList<string> Si
                 + "Lower data.centres and run.cohort, or simulate in virtual time.");
         }
 
-        if (cluster.Fleet.Sites.FirstOrDefault(
-            site => !SiteNames.IsName(site.Name) || site.Name is LocalFederation.SeedName or LocalFederation.OperatorName) is { } odd)
+        if (cluster.Fleet.Sites.FirstOrDefault(site => !SiteNames.IsName(site.Name, PeerRole.Node)
+            || site.Name is LocalFederation.SeedName or LocalFederation.OperatorName) is { } odd)
         {
             throw new MalformedInputException(odd.Origin, $"a node cannot be named \"{odd.Name}\"; use a name such as north-2.");
         }

@@ -7,7 +7,8 @@ internal static class InitCommand
     {
         var sites = new Argument<string[]>("SITE[=FILE]")
         {
-            Description = "A site's name (a-z, 0-9 and hyphen) and, optionally, its table or its image folder, which has one "
+            Description = "A site's name (lower-case letters of any script, digits and hyphens) and, optionally, its table "
+                + "or its image folder, which has one "
                 + "subfolder per class. The data are read in place, not copied. Without files, --label or --analysis, "
                 + "the sites use generated data. With --host, give only names, or none.",
             Arity = ArgumentArity.ZeroOrMore,

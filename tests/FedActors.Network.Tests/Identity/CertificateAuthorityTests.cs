@@ -105,7 +105,17 @@ public sealed class CertificateAuthorityTests : IDisposable
     [InlineData("../ca")]
     [InlineData("hospital\0")]
     [InlineData("hospital\n")]
-    [InlineData("h\u00f6pital")]
+    [InlineData("<b>")]
+    [InlineData("H\u00f6pital")]
+    [InlineData("\u00D6land")]
+    [InlineData("ho\u0308pital")]
+    [InlineData("北京/..")]
+    [InlineData("北京\u202E")]
+    [InlineData("北京\u3164")]
+    [InlineData("北京１")]
+    [InlineData("北京-")]
+    [InlineData("%E5%8C%97")]
+    [InlineData("北京北京北京北京北京北京北京北京北京北京北京")]
     [InlineData("aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
     public void A_name_is_checked(string name)
     {
@@ -114,6 +124,35 @@ public sealed class CertificateAuthorityTests : IDisposable
         Refused(() => SigningRequest.Make(In("other"), name), "allowed: 1 to 63 characters");
         Assert.False(Directory.Exists(In("other")));
         Assert.Empty(Authority.Read().Certificates);
+    }
+
+    [Theory]
+    [InlineData("北京协和医院-2")]
+    [InlineData("h\u00f6pital")]
+    [InlineData("москва")]
+    [InlineData("दिल्ली")]
+    [InlineData("𠮷田センター")]
+    public void Only_a_site_can_have_a_name_in_another_script(string name)
+    {
+        Refused(() => Authority.Issue(new IssueOrder { Role = PeerRole.Operator, Name = name }), "allowed: 1 to 63");
+        Refused(() => CertificateAuthority.Init(In("other"), name, TimeSpan.FromDays(9)), "allowed: 1 to 63");
+
+        using var certificate = X509Certificate2.CreateFromPem(Authority.Issue(Node(name)).Certificate);
+
+        Assert.Equal(name, PeerIdentity.Read(certificate)!.Name);
+    }
+
+    [Theory]
+    [InlineData("node:%6Eorth:0")]
+    [InlineData("node:%e5%8c%97:0")]
+    [InlineData("node:%E5%8C:0")]
+    [InlineData("node:%2E%2E%2Fx:0")]
+    [InlineData("node:A:0")]
+    [InlineData("seed:%E5%8C%97")]
+    public void A_certificate_has_only_one_way_to_spell_a_name(string holder)
+    {
+        Assert.Equal("北", PeerUrn.Parse("urn:fedactors:trial:node:%E5%8C%97:0")?.Name);
+        Assert.Null(PeerUrn.Parse($"urn:fedactors:trial:{holder}"));
     }
 
     [Theory]

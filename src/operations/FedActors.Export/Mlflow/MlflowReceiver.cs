@@ -132,5 +132,5 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
     /// a folder, so that part must not be the name of another metric.
     /// </summary>
     private static string KeyOf(Figure figure, string? site) =>
-        site is null ? figure.Name : $"site_{figure.Name}/{string.Concat(site.Select(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' ? c : '_'))}";
+        site is null ? figure.Name : $"site_{figure.Name}/{string.Concat(site.Select(c => char.IsLetterOrDigit(c) || c is '-' or '_' ? c : '_'))}";
 }

@@ -13,7 +13,7 @@ internal readonly record struct Frame
     public const int BytesMax = PayloadBytesMax + HeadBytes + (2 * HostBytesMax);
 
     // The header holds the kind, priority flag, association, sequence number, acknowledgement and the lengths of both names.
-    private const int HeadBytes = 2 + (3 * sizeof(long)) + 2, HostBytesMax = 80;
+    private const int HeadBytes = 2 + (3 * sizeof(long)) + 2, HostBytesMax = 140;
 
     public required FrameKind Kind { get; init; }
 

@@ -28,7 +28,7 @@ public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
 }
 
 /// <summary>A site's human-readable name, and the number that identifies the site in state machines and messages.</summary>
-/// <param name="Name">The name in the site's certificate: 1 to 63 characters of a-z, 0-9 and hyphen.</param>
+/// <param name="Name">The name in the site's certificate: up to 63 bytes of letters, digits and hyphens.</param>
 /// <param name="Client">
 /// The site's number. Like the name, it comes from the certificate, so a run's result does not depend on the order in which
 /// sites join.

@@ -22,7 +22,7 @@ internal static class IssueRules
     /// </exception>
     public static MemberTerms Accept(AuthorityIndex index, IssueOrder order, DateTimeOffset now)
     {
-        SiteNames.Require("--name", order.Name);
+        SiteNames.Require("--name", order.Name, order.Role);
         RequireLifetime(order.Lifetime);
         IReadOnlyList<IssuedCertificate> earlier = index.Of(order.Name);
         if (earlier.FirstOrDefault(certificate => certificate.Role != order.Role) is { } other)

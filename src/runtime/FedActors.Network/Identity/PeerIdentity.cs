@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Network.Identity;
 
 /// <summary>A peer's identity according to its certificate.</summary>
-/// <param name="Name">1 to 63 characters of a-z, 0-9 and hyphen.</param>
+/// <param name="Name">See <see cref="SiteNames"/>.</param>
 /// <param name="Client">A node's number; null for seed nodes and operators.</param>
 /// <param name="SerialNumber">The certificate's serial number in hexadecimal, which revocations refer to.</param>
 internal sealed record PeerIdentity(string Federation, PeerRole Role, string Name, ClientId? Client, string SerialNumber)

@@ -5,16 +5,17 @@ namespace FedActors.Network.Identity;
 /// <summary>The URI in a certificate that identifies its holder: <c>urn:fedactors:FEDERATION:ROLE:NAME[:NUMBER]</c>.</summary>
 internal static partial class PeerUrn
 {
-    /// <summary>The naming rule for federations, sites and seed nodes, as worded in error messages.</summary>
+    /// <summary>The naming rule for federations, projects, people and seed nodes, as worded in error messages.</summary>
     public const string NameRule = "1 to 63 characters from a-z, 0-9 and the hyphen, not starting or ending with a hyphen";
 
-    /// <summary>The maximum name length. A name must also be a valid common name and DNS label.</summary>
+    /// <summary>The maximum name length, in bytes of UTF-8. A name must also be a valid common name.</summary>
     public const int NameLengthMax = 63;
 
     public static bool IsName(string text) => text.Length <= NameLengthMax && NamePattern().IsMatch(text);
 
     public static string Of(string federation, PeerRole role, string name, ClientId? client) =>
-        $"urn:fedactors:{federation}:{Word(role)}:{name}{(client is { } number ? $":{number.Value}" : "")}";
+        $"urn:fedactors:{federation}:{Word(role)}:{Uri.EscapeDataString(name)}"
+        + (client is { } number ? $":{number.Value}" : "");
 
     public static string OfAuthority(string federation) => $"urn:fedactors:{federation}:authority";
 
@@ -32,8 +33,10 @@ internal static partial class PeerUrn
             return null;
         }
 
-        (string federation, string name, string number) = (match.Groups["federation"].Value, match.Groups["name"].Value, match.Groups["number"].Value);
-        if (federation.Length > NameLengthMax || name.Length > NameLengthMax || role == PeerRole.Node != number.Length > 0)
+        (string federation, string escaped) = (match.Groups["federation"].Value, match.Groups["name"].Value);
+        (string name, string number) = (Uri.UnescapeDataString(escaped), match.Groups["number"].Value);
+        bool isName = SiteNames.IsName(name, role) && Uri.EscapeDataString(name) == escaped;
+        if (federation.Length > NameLengthMax || !isName || role == PeerRole.Node != number.Length > 0)
         {
             return null;
         }
@@ -56,22 +59,9 @@ internal static partial class PeerUrn
     [GeneratedRegex(@"\A[a-z0-9](?:[a-z0-9-]*[a-z0-9])?\z")]
     private static partial Regex NamePattern();
 
-    [GeneratedRegex(@"\Aurn:fedactors:(?<federation>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?):(?<role>node|seed|operator|researcher|auditor):(?<name>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)(?::(?<number>0|[1-9][0-9]{0,9}))?\z")]
+    [GeneratedRegex(@"\Aurn:fedactors:(?<federation>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?):(?<role>node|seed|operator|researcher|auditor):(?<name>[a-z0-9%A-F-]+)(?::(?<number>0|[1-9][0-9]{0,9}))?\z")]
     private static partial Regex HolderPattern();
 
     [GeneratedRegex(@"\Aurn:fedactors:(?<federation>[a-z0-9](?:[a-z0-9-]*[a-z0-9])?):authority\z")]
     private static partial Regex AuthorityPattern();
-}
-
-internal static class SiteNames
-{
-    public static bool IsName(string text) => PeerUrn.IsName(text);
-
-    /// <summary>Validates a name and returns it.</summary>
-    /// <exception cref="ArgumentException">The name is invalid. The message states the rule.</exception>
-    public static string Require(string what, string name) => PeerUrn.IsName(name) ? name
-        : throw new ArgumentException($"{what} is '{Shown(name)}'{(name.Length > PeerUrn.NameLengthMax ? $" ({name.Length} characters)" : "")}; allowed: {PeerUrn.NameRule}.");
-
-    // Truncates the name, so that accidentally pasted text is not echoed in full.
-    private static string Shown(string name) => ShownText.Shorten(name, 80);
 }

@@ -21,7 +21,7 @@ internal static class SigningRequest
     /// <exception cref="MalformedInputException">The directory already contains a key or a request.</exception>
     public static void Make(string directory, string name)
     {
-        SiteNames.Require("the site's name", name);
+        SiteNames.Require("the site's name", name, PeerRole.Node);
         FileOwner.RequireNotForeign(directory);
         foreach (string file in (string[])[SiteKit.KeyFile, FileName])
         {

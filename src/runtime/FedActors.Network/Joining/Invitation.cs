@@ -19,7 +19,7 @@ internal sealed record Invitation(
 
     public static Invitation Parse(string line) =>
         line.Trim().Split(',') is ["fa1", var word, var name, var end, var seeds, { Length: 43 } root, { Length: 32 } secret]
-        && Enum.TryParse(word, ignoreCase: true, out PeerRole role) && PeerUrn.IsName(name)
+        && Enum.TryParse(word, ignoreCase: true, out PeerRole role) && SiteNames.IsName(name, role)
         && uint.TryParse(end, out uint seconds)
         && seeds.Split('+').All(seed => SeedUri.Parse(seed) is not null)
             ? new Invitation(role, name, DateTimeOffset.FromUnixTimeSeconds(seconds), root, secret, seeds)

@@ -54,7 +54,7 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
     }
 
     /// <summary>Returns the open invitation for a name, or null.</summary>
-    public Invitation? Find(string name) => PeerUrn.IsName(name) && File.Exists(FileOf(name))
+    public Invitation? Find(string name) => SiteNames.IsName(name, PeerRole.Node) && File.Exists(FileOf(name))
         && Invitation.Parse(File.ReadAllText(FileOf(name))) is var found && seeds.Time.GetUtcNow() < found.Expires ? found : null;
 
     /// <summary>Opens an invitation, or resumes the open one for that name.</summary>
