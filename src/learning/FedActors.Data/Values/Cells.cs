@@ -19,11 +19,15 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
         "k.a.", "k. a.", "n.v.", "n/v", "n.b.", "n. b.", "n.e.", "keine", "keine angabe", "ohne angabe", "unbekannt", "nicht bekannt", "nicht verfügbar", "nicht erhoben", "nicht gemessen", "entfällt", "fehlt",
         "inf", "+inf", "-inf", "infinity", "+infinity", "-infinity", "na", "nan", "nat",
         "s/o", "s/d", "s.d.", "inconnu", "manquant", "non disponible", "desconocido", "no disponible", "sin datos", "sconosciuto", "onbekend", "brak", "brak danych", "(null)", "(none)", "(blank)", "(leer)", "(vide)",
+        "无", "暂无", "暂无数据", "无数据", "没有数据", "暂无信息", "暂无资料", "暂缺", "缺失", "缺失值", "缺", "缺测", "空", "空值", "空白", "(空白)", "未知", "不详", "不明",
+        "不清楚", "不知道", "不适用", "未填", "未填写", "未提供", "未记录", "无记录", "未测", "未测量", "未检测", "未查", "未做", "未公布", "未披露", "待定", "待查", "保密",
+        "無", "暫無", "暫無數據", "暫無資料", "無數據", "無資料", "不詳", "不適用", "未填寫", "未測", "なし", "無し", "データなし", "該当なし", "欠損", "欠測", "未測定", "未記入",
+        "無回答", "없음", "미상", "모름", "결측", "해당없음", "н/д", "нет данных", "неизвестно",
     ];
 
     // The characters used in two kinds of missing-value marker: runs of dashes or similar punctuation, and the all-zero date
     // that SAP and MySQL write.
-    private static readonly SearchValues<char> Strokes = SearchValues.Create("?*.-_/ \u2013\u2014"), Zeros = SearchValues.Create("0.-/: ");
+    private static readonly SearchValues<char> Strokes = SearchValues.Create("?*.-_/ \u2013\u2014\u2015\uFF0D\uFF0F\uFF1F"), Zeros = SearchValues.Create("0.-/: ");
 
     // An empty string among the configured markers disables the built-in markers.
     private readonly bool _areUsual = stated?.Contains("") != true;
@@ -49,6 +53,10 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     /// <summary>Whether a marker is a word, such as "none", as opposed to punctuation or SAS's ".A".</summary>
     public static bool IsWord(string marker) => marker.Any(char.IsLetter) && !IsSpecial(marker);
 
+    /// <summary>Whether a marker means "none", which can also be a class or the lowest level of a scale.</summary>
+    public static bool MeansNone(string marker) =>
+        Wording.Key(marker) is "none" or "nil" or "keine" or "无" or "無" or "なし" or "無し" or "없음";
+
     /// <summary>Whether the cell is missing in a numeric or date column.</summary>
     public bool IsMissingNumber(ReadOnlySpan<char> cell) => IsMissing(cell) || _numberWords.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell)
         || (_areUsual && (IsStrokes(cell) || (cell.Length >= DateLengthMin && !cell.ContainsAnyExcept(Zeros)) || IsSpecial(cell)));
@@ -59,7 +67,8 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     public string MissingPattern()
     {
         static string Literal(string word) => string.Concat(word.Select(letter => char.IsAscii(letter) && !char.IsAsciiLetterOrDigit(letter) ? $@"\x{{{(int)letter:X}}}" : $"{letter}"));
-        string[] usual = _areUsual ? [@"[?*._/ \x{2013}\x{2014}-]*", $"[0./: -]{{{DateLengthMin},}}", "#.+[!?]"] : [];
+        string[] usual = _areUsual
+            ? [@"[?*._/ \x{2013}\x{2014}\x{2015}\x{FF0D}\x{FF0F}\x{FF1F}-]*", $"[0./: -]{{{DateLengthMin},}}", "#.+[!?]"] : [];
         return $@"(?i)\s*(?:|{string.Join('|', _words.Union(_numberWords).Order(StringComparer.Ordinal).Select(Literal).Concat(usual))})\s*";
     }
 

@@ -81,7 +81,7 @@ internal static class MixedColumn
 
     // "none" cannot be the lowest level of a scale that has a 0.
     private static bool MayBeLevel(string word, ColumnScan column) =>
-        Wording.Key(word) is var key && (key == "x" || (key is "none" or "nil" or "keine" && column.Numbers.Least > 0));
+        Wording.Key(word) == "x" || (Cells.MeansNone(word) && column.Numbers.Least > 0);
 
     /// <summary>Whether a word is a code such as the diagnosis V57.</summary>
     private static bool IsCode(string word) => char.IsUpper(word[0]) && char.IsAsciiDigit(word[^1]);
