@@ -33,6 +33,32 @@ public sealed class AsianTableTests : IDisposable
     public void None_stays_the_lowest_level_of_a_short_scale() =>
         Assert.Equal(["1", "2", "无"], Profile("无", "1", "2", "1", "2", "无").Categories.Select(level => level.Value));
 
+    [Theory]
+    [InlineData("年", 160, "70年", "40年", "50年")]
+    [InlineData("年", 160, "７０年", "４０年", "５０年")]
+    [InlineData("元/平米", 7.5, "3.2元/平米", "2.8元/平米", "1.5元/平米", "暂无数据")]
+    [InlineData("万", 25.5, "5万", "8万", "12.5万", "0")]
+    [InlineData("万", 46_034, "9800万", "3.5亿", "1,234万")]
+    [InlineData("元", 29_500, "9500元", "1.2万元", "8千元")]
+    [InlineData("ones", 20_663, "8563", "1.2万", "100")]
+    [InlineData("克", 3_250, "500克", "2千克", "750克")]
+    [InlineData(null, 60, "￥10", "￥20", "￥30")]
+    public void Numerals_are_converted_to_the_smallest_unit_of_a_column(string? unit, double sum, params string[] cells)
+    {
+        ColumnProfile column = Profile(cells);
+
+        Assert.Equal((ColumnKind.Number, null, unit), (column.Kind, column.Doubt, column.Unit));
+        Assert.Equal(sum, column.Mean * column.Present, 1e-6);
+    }
+
+    [Theory]
+    [InlineData("万", "2亿", 20_000)]
+    [InlineData("万元", "9500元", 0.95)]
+    [InlineData("万元", "480", 480)]
+    [InlineData("ones", "3万", 30_000)]
+    public void A_later_cell_is_read_in_the_unit_of_the_model(string unit, string cell, double expected) =>
+        Assert.Equal(expected, double.Parse(UnitText.Without(cell, unit)));
+
     private ColumnProfile Profile(params string[] cells)
     {
         string text = "x,y\n" + string.Concat(cells.Select((cell, row) => $"\"{cell}\",{row % 2}\n"));

@@ -13,7 +13,7 @@ internal static class NumberText
     // The number of decimal digits that always fit in 64 bits.
     private const int DigitsMax = 19;
 
-    private const string Currency = "$€£¥₹₽₺₩₪฿₫₴₦";
+    private const string Currency = "$€£¥￥₹₽₺₩₪฿₫₴₦";
 
     private static readonly SearchValues<char> Currencies = SearchValues.Create(Currency);
     private static readonly SearchValues<char> Spaces = SearchValues.Create(" \u00A0\u2009\u202F\t");

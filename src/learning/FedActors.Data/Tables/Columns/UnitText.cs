@@ -1,11 +1,25 @@
 namespace FedActors.Data.Tables.Columns;
 
-/// <summary>Detects the unit after each number of a column, as in 37.1 °C, or the currency before it, as in EUR 12.50.</summary>
+/// <summary>
+/// Detects the unit after each number of a column, as in 37.1 °C, or the currency before it, as in EUR 12.50. Units that differ
+/// only in a numeral, as in 9500元 and 1.2万元, are converted to the smallest of them.
+/// </summary>
 internal static class UnitText
 {
     private const int LengthMax = 16, DifferentMin = 3, OthersShare = 10;
 
-    private static readonly SearchValues<char> OfNumbers = SearchValues.Create("0123456789.,'+-<> \u00A0\u2009\u202F\u2019\u2212");
+    // The unit of a column with 8563 and 1.2万. It tells that column from one in 万 at another site.
+    private const string Ones = "ones";
+
+    private static readonly SearchValues<char> OfNumbers =
+        SearchValues.Create("0123456789.,'+-<> \u00A0\u2009\u202F\u2019\u2212０１２３４５６７８９．，＋－");
+
+    // The numerals of Chinese, Japanese and Korean, with their powers of ten. A compound comes before its parts.
+    private static readonly (string Word, int Power)[] Numerals =
+    [
+        ("万亿", 12), ("千万", 7), ("千萬", 7), ("百万", 6), ("百萬", 6), ("천만", 7), ("백만", 6),
+        ("亿", 8), ("億", 8), ("억", 8), ("万", 4), ("萬", 4), ("만", 4), ("千", 3), ("천", 3),
+    ];
 
     // Only currencies are accepted before a number, because a value such as "Ward 3" is a name, not a quantity.
     private static readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> Currencies = new HashSet<string>(StringComparer.OrdinalIgnoreCase)
@@ -23,21 +37,50 @@ internal static class UnitText
     {
         // Do not mistake a suffix that dates share for a unit. For example, all dates in one month may end in /02/2024, and all
         // whole hours end in :00.
-        KeyValuePair<string, int>[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)
-            .CountBy(word => UnitOf(word.First.Text, openDecimal) is var found && word.Kind == WordKind.Date && found.Any(char.IsAsciiDigit) ? "" : found)];
-        (string unit, int count) = units.Where(unit => unit.Key.Length > 0).OrderByDescending(unit => unit.Value).FirstOrDefault(KeyValuePair.Create("", 0));
+        string[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)
+            .Select(word => UnitOf(word.First.Text, openDecimal) is var found
+                && word.Kind == WordKind.Date && found.Any(char.IsAsciiDigit) ? "" : found)];
+        string[] alike = [.. units.Where(unit => unit.Length > 0).GroupBy(unit => Split(unit).Measure)
+            .MaxBy(same => same.Count())?.OrderBy(unit => Split(unit).Power) ?? Enumerable.Empty<string>()];
+        if (alike is not [var smallest, ..] || (units.Length - alike.Length) * OthersShare > alike.Length)
+        {
+            return null;
+        }
+
+        if (Split(smallest).Measure.Length == 0 && words.Any(word => word is { Kind: WordKind.Number, Value: not 0 }))
+        {
+            return Ones;
+        }
 
         // The stages 1a, 2a and 3a beside 1, 2 and 3 are levels of their own.
-        bool isSuffix = unit.Length == 1 && count < OthersShare && words.Any(word => word.Kind == WordKind.Number)
+        bool isSuffix = smallest.Length == 1 && Split(smallest).Power == 0 && alike.Length < OthersShare
+            && words.Any(word => word.Kind == WordKind.Number)
             && !words.Any(word => word.Kind == WordKind.Word && word.First.Text.ContainsAny(' ', '.', ','));
-        return !isSuffix && count >= DifferentMin
-            && (units.Sum(other => other.Value) - count) * OthersShare <= count ? unit : null;
+        return !isSuffix && alike.Length >= DifferentMin ? smallest : null;
     }
 
-    public static ReadOnlySpan<char> Without(ReadOnlySpan<char> cell, string? unit) =>
-        unit is null || cell.Length <= unit.Length ? cell
-        : cell.EndsWith(unit, StringComparison.Ordinal) ? cell[..^unit.Length].TrimEnd()
-        : cell.StartsWith(unit, StringComparison.Ordinal) ? cell[unit.Length..].TrimStart() : cell;
+    /// <summary>Returns the text of a cell's number in the unit, or the cell itself if it has no such unit.</summary>
+    public static ReadOnlySpan<char> Without(ReadOnlySpan<char> cell, string? unit)
+    {
+        if (unit is null)
+        {
+            return cell;
+        }
+
+        (int power, string measure) = Split(unit);
+        ReadOnlySpan<char> number = RemoveMeasure(cell, measure);
+        (string numeral, int ownPower) = FindLastNumeral(number);
+        if (numeral.Length == 0 && number.Length == cell.Length)
+        {
+            return cell;
+        }
+
+        // The languages with such numerals use a comma only between thousands.
+        number = number[..^numeral.Length].TrimEnd();
+        return ownPower == power
+            ? number
+            : $"{FullWidth.Plain(number).Replace(",", "", StringComparison.Ordinal)}e{ownPower - power}";
+    }
 
     /// <summary>Returns the unit next to the number, or the empty string if there is none.</summary>
     public static string UnitOf(ReadOnlySpan<char> text, char openDecimal)
@@ -48,4 +91,39 @@ internal static class UnitText
         NumberSigns signs = NumberSigns.None;
         return unit.Length is > 0 and <= LengthMax && NumberText.TryRead(number, openDecimal, out _, ref signs) ? unit.ToString() : "";
     }
+
+    /// <summary>Splits a unit such as 万元 into the power of its numeral and the rest.</summary>
+    private static (int Power, string Measure) Split(string unit)
+    {
+        foreach ((string word, int power) in Ascii.IsValid(unit) ? [] : Numerals)
+        {
+            if (unit.StartsWith(word, StringComparison.Ordinal))
+            {
+                return (power, unit[word.Length..]);
+            }
+        }
+
+        return (0, unit);
+    }
+
+    private static (string Word, int Power) FindLastNumeral(ReadOnlySpan<char> text)
+    {
+        foreach ((string Word, int Power) numeral in Ascii.IsValid(text) ? [] : Numerals)
+        {
+            if (text.EndsWith(numeral.Word, StringComparison.Ordinal))
+            {
+                return numeral;
+            }
+        }
+
+        return ("", 0);
+    }
+
+    private static ReadOnlySpan<char> RemoveMeasure(ReadOnlySpan<char> cell, string measure) => cell switch
+    {
+        _ when cell.Length <= measure.Length => cell,
+        _ when cell.EndsWith(measure, StringComparison.Ordinal) => cell[..^measure.Length].TrimEnd(),
+        _ when cell.StartsWith(measure, StringComparison.Ordinal) => cell[measure.Length..].TrimStart(),
+        _ => cell,
+    };
 }
