@@ -97,6 +97,10 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Finding>? Findings { get; init; }
 
+    /// <summary>Those of the <see cref="Notes"/> that need no action; null if there are none, and in queries.</summary>
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? Remarks { get; init; }
+
     /// <summary>Whether people have several rows, so that answers have a <see cref="PeopleField"/>.</summary>
     internal bool CountsPeople => RowsPerPerson > 0;
 

@@ -67,7 +67,8 @@ internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, C
     }
 
     private static StudyRevision Build(Study study, Func<Study, Computation[]> create) =>
-        new(study, JsonSerializer.SerializeToElement(study with { Findings = null }, ResultJson.Default.Study), create(study));
+        new(study, JsonSerializer.SerializeToElement(study with { Findings = null, Remarks = null }, ResultJson.Default.Study),
+            create(study));
 
     private Study Load(StudyState state) => state.Grown is { } key
         ? JsonSerializer.Deserialize(pages.Get(key), ResultJson.Default.Study)! with { Observe = first.Observe }

@@ -109,6 +109,7 @@ internal static class InitCommand
 
         InitTable?[] bySite = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
         InitTable[] tables = [.. bySite.OfType<InitTable>()];
+        InitFindings.Report([.. tables.Select(table => table.Findings).OfType<InitFindings>()]);
         InitDisclosure.SkipCodes(plan, tables);
         InitClasses.Agree(plan, hasDistinctClasses);
         Schema? schema = InitSchema.Of(plan);

@@ -6,6 +6,8 @@ namespace FedActors.Cli.Local;
 /// <param name="Skipped">The columns that the site offers, but does not use as features.</param>
 internal sealed record InitTable(long Rows, SiteTable Description, SiteColumn[] Guessed, ColumnProfile[] Skipped)
 {
+    public InitFindings? Findings { get; init; }
+
     /// <summary>The label and the columns that the site does not skip. A study has its label among the columns.</summary>
     public IEnumerable<SiteColumn> Disclosed => Description.Columns.Where(column => column.PassedOver is null)
         .Prepend(new SiteColumn(Description.Label, ColumnKind.Category) { Words = Description.Classes })

@@ -5,8 +5,6 @@ namespace FedActors.Cli.Local;
 /// <summary>Reads the sites' settings and tables as their nodes would, so that <c>init</c> reports errors early.</summary>
 internal static class InitTables
 {
-    private const string GrantText = "To grant that at every site, add --set 'node.policy.permissions=[free-text]'.";
-
     /// <summary>Returns what the run will use of a site's table, or null if the site has no table yet.</summary>
     /// <exception cref="MalformedInputException">The table is damaged, or lacks a column that the run needs.</exception>
     public static InitTable? Check(InitPlan plan, InitSite site)
@@ -84,10 +82,11 @@ internal static class InitTables
 
         (DataOptions data, DataRequest request) = (node.Federation.Data, run.Data.RequestForSites);
         using SiteRows rows = SiteRows.Open(data, request);
-        CheckRows(rows, request, data);
+        RequireKindOfLabel(request, rows.Table, data);
         RequireFeature(run, rows.Table);
         SiteTable description = SiteTable.Of(rows, node.Rules.CellMin);
-        return InitTable.Inspect(rows.Table, rows.Table.Lines.Length, description, request, needs: null);
+        return InitTable.Inspect(rows.Table, rows.Table.Lines.Length, description, request, needs: null)
+            with { Findings = InitFindings.Collect(data, rows) };
     }
 
     private static InitTable? CheckForStudy(InitPlan plan, StudyOptions run, InitSite site, NodeOptions node)
@@ -103,7 +102,7 @@ internal static class InitTables
 
         using SiteRows rows =
             SiteRows.OpenForStudy(StudyNeeds.Prepare(data, run.Plan, needs), request, needs.Columns, needs.UsesFeatures);
-        CheckRows(rows, request, data);
+        RequireKindOfLabel(request, rows.Table, data);
         StudyTable table = StudyTable.Read(rows, run.Plan, needs, permissions: rules.Permissions);
         if (needs.UsesFeatures && table.Columns.Count < 2)
         {
@@ -111,17 +110,9 @@ internal static class InitTables
         }
 
         RequireHorizon(run, table);
-        ErrorLine.Warn(table.Skipped.Where(column => column.Reason == PlannedColumns.NoPermission)
-            .Select(column => $"{data.Csv.File}: column \"{column.Name}\" is skipped: {column.Reason}. {GrantText}"));
-        return InitTable.Inspect(rows.Table, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs);
-    }
-
-    private static void CheckRows(SiteRows rows, DataRequest request, DataOptions data)
-    {
-        ErrorLine.Warn(rows.Table.Profile.EncodingNote is { } encoding ? [$"{data.Csv.File}: {encoding}."] : []);
-        RequireKindOfLabel(request, rows.Table, data);
-        ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);
-        ErrorLine.Warn(rows.OverlapWarning is { } overlap ? [$"{data.Csv.File}: {overlap}."] : []);
+        string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
+        return InitTable.Inspect(rows.Table, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs)
+            with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts } };
     }
 
     private static void RequireHorizon(StudyOptions run, StudyTable table)
@@ -160,6 +151,6 @@ internal static class InitTables
         string reasons = string.Concat(skipped.Select(column => $" Column \"{column.Name}\" is skipped: {column.Reason}."));
         string model = plansFeatures ? "" : " Free text needs --model auto and the permission free-text.";
         return new UsageException($"{table.Profile.Source}: no column can be a feature for \"{table.Options.Label}\".{reasons}"
-            + (hasText ? $"{model} {GrantText}" : ""));
+            + (hasText ? $"{model} {InitFindings.GrantText}" : ""));
     }
 }

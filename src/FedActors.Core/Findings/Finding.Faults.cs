@@ -106,9 +106,14 @@ internal partial record Finding
     /// <summary>A numeric column or label whose values at some sites have another order of magnitude.</summary>
     public sealed record OtherUnits(string Column, bool IsLabel, IReadOnlyList<string> Sites, bool IsLarger) : Finding
     {
-        public override string Describe() =>
+        public static string DescribeColumns(IEnumerable<OtherUnits> findings) =>
+            $"{string.Join("; ", findings.Select(each => each.Compare()))}. If a site uses another unit, convert the values in "
+            + "its table, and start the run again.";
+
+        public override string Describe() => DescribeColumns([this]);
+
+        private string Compare() =>
             $"{(IsLabel ? "the label" : "column")} \"{Column}\" has far {(IsLarger ? "larger" : "smaller")} values at "
-            + $"{string.Join(", ", Sites)} than elsewhere. If a site uses another unit, convert the values in its table, and "
-            + "start the run again.";
+            + $"{string.Join(", ", Sites)} than elsewhere";
     }
 }

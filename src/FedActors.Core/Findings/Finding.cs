@@ -30,6 +30,11 @@ internal partial record Finding
         .. CheckTraining(evidence),
     ];
 
+    /// <summary>Returns the warnings in order. The findings on units, of which each column has its own, become one.</summary>
+    public static IEnumerable<string> DescribeAll(IReadOnlyList<Finding> findings) => findings
+        .Select(finding => finding is OtherUnits ? OtherUnits.DescribeColumns(findings.OfType<OtherUnits>()) : finding.Describe())
+        .Distinct();
+
     /// <summary>Returns the warning, which starts in lower case and ends with a full stop.</summary>
     public virtual string Describe() =>
         "the seed node has a warning that this release cannot show. Read it on the dashboard, or upgrade FedActors here.";

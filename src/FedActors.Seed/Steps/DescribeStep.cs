@@ -202,11 +202,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
 
         // The draft's notes include its findings.
-        IEnumerable<string> findings =
-            agreement.Checks.ListFindings(schema).Except(draft.Findings).Select(each => each.Describe());
+        IEnumerable<string> findings = Finding.DescribeAll([.. agreement.Checks.ListFindings(schema).Except(draft.Findings)]);
         foreach (string note in draft.Notes.Concat(findings).Append(agreement.SeriesWarning).OfType<string>())
         {
-            run.Log.Event(LogLevel.Warning, "columns", note);
+            run.Log.Event(draft.Remarks.Contains(note) ? LogLevel.Information : LogLevel.Warning, "columns", note);
         }
 
         if (string.Join(", ", sites.Where(site => !site.HasTable).Select(site => site.Site)) is { Length: > 0 } others)

@@ -49,8 +49,8 @@ public sealed class ColumnSumsTests
     {
         TableProfile[] sites = [Profile([1, 2, 3, 4], [70, 80, 75, 64]), Profile([2, 3, 1, 4], [66, 91, 72, 59]), Profile([4, 1, 2, 3], [71_000, 84_000, 62_000, 90_000])];
         Schema schema = AddUp(sites, out Schema draft).Complete(draft);
-        Assert.Contains("\"income\"", Assert.Single(UnitDoubt.Of(schema, sites[0])), StringComparison.Ordinal);
-        Assert.Empty(UnitDoubt.Of(AddUp(sites[..2], out draft).Complete(draft), sites[0]));
+        Assert.Contains("\"income\"", UnitDoubt.Of(schema, sites[0]), StringComparison.Ordinal);
+        Assert.Null(UnitDoubt.Of(AddUp(sites[..2], out draft).Complete(draft), sites[0]));
     }
 
     private static FederationStatistics AddUp(TableProfile[] sites, out Schema draft)

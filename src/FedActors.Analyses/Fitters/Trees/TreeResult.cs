@@ -93,6 +93,9 @@ internal static class TreeResult
                 : $"The prediction never falls as one of these features rises: {string.Join(", ", options.Increasing)}.",
             options.Decreasing.Count == 0 ? null
                 : $"The prediction never rises as one of these features rises: {string.Join(", ", options.Decreasing)}.",
+            problem.LeafRowsMin == options.MinRows ? null
+                : $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the sites' highest disclosure threshold"
+                    + $"{(problem.Study.CountsPeople ? ", allowing for people with several rows" : "")}.",
             Explain(outcome.Choice),
             options.BestBy is not { } metric ? null
                 : $"Training stopped after {Counted(outcome.Trained)}; the model keeps the number of trees that gave the best "
@@ -113,14 +116,6 @@ internal static class TreeResult
         foreach (string warning in CountWarnings(problem, training))
         {
             yield return warning;
-        }
-
-        if (problem.LeafRowsMin > problem.Options.MinRows)
-        {
-            yield return $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the highest node.policy.cell-min "
-                + $"among the sites{(problem.Study.CountsPeople ? ", allowing for people with several rows" : "")}. "
-                + "To reproduce this model locally with `fedactors run`, set model.trees.min-rows = "
-                + $"{problem.LeafRowsMin}.";
         }
 
         if (test is null && outcome.Labels.TestRows == 0 && problem.Options.TestShare > 0)

@@ -5,8 +5,27 @@ namespace FedActors.Computations.Agreement;
 internal sealed record CategoryClusters(IReadOnlyList<string> Sites, IReadOnlyList<string> Words)
 {
     /// <summary>
-    /// Groups the sites. More than one group usually means that the sites use different names for the same levels.
+    /// Whether groups without a common level probably name the same levels differently, as with m and f beside male and female.
+    /// Otherwise the levels belong to the sites, as a hospital's name, its state or the towns around it do.
     /// </summary>
+    public static bool SeemRespelt(IReadOnlyList<CategoryClusters> clusters)
+    {
+        // A single level says nothing of the rows. It describes the site.
+        CategoryClusters[] varied = [.. clusters.Where(cluster => cluster.Words.Count > 1)];
+        if (varied.Length < 2)
+        {
+            return false;
+        }
+
+        bool mostAgree = 2 * varied.Max(cluster => cluster.Sites.Count) > clusters.Sum(cluster => cluster.Sites.Count);
+        (int fewest, int most) = (varied.Min(cluster => cluster.Words.Count), varied.Max(cluster => cluster.Words.Count));
+
+        // Only two answers have so many usual spellings that three groups of sites can each choose another.
+        bool canBePaired = varied.Length == 2 ? most - fewest <= 1 : most == 2;
+        return mostAgree || canBePaired;
+    }
+
+    /// <summary>Groups the sites.</summary>
     /// <param name="sites">The levels of each site. Sites without levels are not assigned to any group.</param>
     public static IReadOnlyList<CategoryClusters> Of(IEnumerable<(string Site, IReadOnlyList<string> Words)> sites)
     {

@@ -6,7 +6,8 @@ namespace FedActors.Computations.Agreement;
 /// Determines the common label and features of a model that is trained as a study. Columns that cannot be features are skipped
 /// with a note. The order of features and levels does not depend on which site has which rows.
 /// </summary>
-internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table)[] sites, List<string> notes)
+internal sealed class FeatureMerge(
+    StudyPlan plan, (string Site, SiteTable Table)[] sites, List<string> notes, ColumnNotes onColumns)
 {
     private const int LevelsMax = 1000;
 
@@ -68,8 +69,8 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             }
             else if (levels.Count > LevelsMax)
             {
-                notes.Add($"column \"{column.Name}\" is skipped: it has {levels.Count} distinct values across the sites, but the "
-                    + $"limit is {LevelsMax}");
+                onColumns.Skip(ColumnTopic.Lost, column.Name,
+                    $"it has {levels.Count} distinct values across the sites, but the limit is {LevelsMax}");
             }
             else
             {
@@ -110,7 +111,8 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         reason ??= DescribeMixedText(found);
         if (reason is not null)
         {
-            notes.Add($"column \"{name}\" is skipped: {reason}");
+            bool isOfUse = found.Any(each => each.Column is { PassedOver: null, IsEmpty: false });
+            onColumns.Skip(isOfUse ? ColumnTopic.Lost : ColumnTopic.Unused, name, reason);
         }
 
         return reason is not null;

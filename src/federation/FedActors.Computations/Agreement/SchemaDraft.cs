@@ -13,6 +13,9 @@ internal sealed record SchemaDraft(Schema Schema, long RowsUnit)
     /// <summary>Notes for the user, such as which columns are skipped and why.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    /// <summary>Those of the notes that need no action. The others are warnings.</summary>
+    public IReadOnlyList<string> Remarks { get; init; } = [];
+
     /// <summary>Those of the notes that the run's result repeats.</summary>
     public Finding[] Findings { get; init; } = [];
 }

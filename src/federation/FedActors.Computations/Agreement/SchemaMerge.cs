@@ -24,6 +24,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     /// <summary>The highest disclosure threshold of the sites.</summary>
     public int CellMin => sites.Max(each => each.Table.CellMin ?? DataSetRules.CellMinDefault);
 
+    public ColumnNotes OnColumns { get; } = new();
+
     /// <summary>Returns the merged schema, without means and standard deviations.</summary>
     /// <exception cref="AgreementException">The tables are incompatible.</exception>
     public SchemaDraft Run()
@@ -49,7 +51,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             if (ReasonAgainst(group) is { } reason)
             {
-                _notes.Add($"column \"{group.Name}\" is skipped: {reason}");
+                bool isOfUse = group.Filled.Any(found => found.Column.PassedOver is null);
+                OnColumns.Skip(isOfUse ? ColumnTopic.Lost : ColumnTopic.Unused, group.Name, reason);
                 ignored.Add(group.Name);
                 continue;
             }
@@ -57,8 +60,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             SchemaColumn column = Column(group);
             if (column.Categories.Count > CategoriesMax)
             {
-                _notes.Add(
-                    $"column \"{group.Name}\" is skipped: it has {column.Categories.Count} distinct values across the sites");
+                OnColumns.Skip(
+                    ColumnTopic.Lost, group.Name, $"it has {column.Categories.Count} distinct values across the sites");
                 ignored.Add(group.Name);
                 continue;
             }
@@ -66,16 +69,12 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             columns.Add(column.HasCategories ? column : column with { Deviation = Math.Pow(2, group.Found.Max(found => found.Column.Magnitude + (column.Unit == SchemaColumn.Percent && found.Column.IsPercent ? PercentMagnitude : 0))) });
         }
 
-        string[] shared = [.. groups.Where(group => group.Found.Count == sites.Count).Select(group =>
-            $"column \"{group.Name}\" is skipped: ")];
+        string[] shared = [.. groups.Where(group => group.Found.Count == sites.Count).Select(group => group.Name)];
         if (columns.Count == 0 && shared.Length > 0)
         {
             throw new AgreementException(
                 $"no feature column is left to predict \"{label.Name}\". Every column that all sites have was excluded: "
-                + $"{string.Join("; ", _notes.Where(IsAboutShared))}. `fedactors data show FILE` shows "
-                + "how each column is read.");
-
-            bool IsAboutShared(string note) => shared.Any(name => note.StartsWith(name, StringComparison.Ordinal));
+                + $"{OnColumns.DescribeColumns(shared)}. `fedactors data show FILE` shows how each column is read.");
         }
 
         if (columns.Count == 0)
@@ -92,7 +91,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     /// <summary>
     /// Returns the columns that all sites describe, without the feature selection and scaling that training needs.
     /// </summary>
-    /// <param name="notes">Receives notes for the user about the columns.</param>
+    /// <param name="notes">Receives the warnings that are not in <see cref="OnColumns"/>.</param>
     /// <exception cref="AgreementException">The sites disagree on the kind or unit of a column.</exception>
     public IReadOnlyList<SchemaColumn> Columns(List<string> notes)
     {
@@ -105,18 +104,28 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     private SchemaDraft Pictures()
     {
         IGrouping<PictureShape?, (string Site, SiteTable Table)>[] alike = [.. sites.GroupBy(each => PictureShape.Of(each.Table.Picture))];
-        return alike is [{ Key: { } shape }] ? new SchemaDraft(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit: 1) { Notes = _notes, Findings = _findings }
+        return alike is [{ Key: { } shape }]
+            ? AddNotes(new(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit: 1))
             : throw new AgreementException(
                 "the sites' examples differ in shape: "
                 + $"{string.Join("; ", alike.Select(same => $"{Have(same.Select(each => each.Site))} {(same.Key is null ? "a table" : $"images of {same.Key} (channels, height, width)")}"))}. "
                 + "Use the same data.pictures.size and data.pictures.grey at all sites.");
     }
 
-    private SchemaDraft Draft(IReadOnlyList<SchemaColumn> columns, SchemaLabel label, IReadOnlyList<string> ignored) => new(
-        new Schema { Columns = columns, Label = label, Ignored = ignored, MissingWords = MissingWordsOf(columns, label) }, 1L << Math.Clamp(sites.Max(each => each.Table.RowsMagnitude), 0, RowsMagnitudeMax)) { Notes = _notes, Findings = _findings };
+    private SchemaDraft Draft(IReadOnlyList<SchemaColumn> columns, SchemaLabel label, IReadOnlyList<string> ignored) =>
+        AddNotes(new(
+            new Schema { Columns = columns, Label = label, Ignored = ignored, MissingWords = MissingWordsOf(columns, label) },
+            1L << Math.Clamp(sites.Max(each => each.Table.RowsMagnitude), 0, RowsMagnitudeMax)));
+
+    private SchemaDraft AddNotes(SchemaDraft draft) => draft with
+    {
+        Notes = [.. _notes, .. OnColumns.ListWarnings(), .. OnColumns.ListRemarks()], Remarks = OnColumns.ListRemarks(),
+        Findings = _findings,
+    };
 
     private IReadOnlyList<string> MissingWordsOf(IReadOnlyList<SchemaColumn> columns, SchemaLabel label) =>
-        written is { MissingWords: { Count: > 0 } said } ? said : MissingUnion.Of(sites, columns.SelectMany(column => column.Categories).Concat(label.Classes), _notes);
+        written is { MissingWords: { Count: > 0 } said } ? said : MissingUnion.Of(
+            sites, columns.SelectMany(column => column.Categories).Concat(label.Classes), OnColumns.OtherRemarks);
 
     private int MagnitudeOf(string column) => sites
         .SelectMany(each => each.Table.Columns).Where(own => Wording.Key(own.Name) == Wording.Key(column)).Select(own => own.Magnitude).DefaultIfEmpty(0).Max();
@@ -174,7 +183,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             .Select(each => (One(each.Site), (IEnumerable<string>)each.Words))];
         if (fewer.Length > 0 && classes.Count > 2)
         {
-            _notes.Add(
+            OnColumns.OtherRemarks.Add(
                 $"not every site has all {classes.Count} classes of \"{name}\": "
                 + $"{Listed(fewer)}{(fewer.Length > 5 ? $"; and {fewer.Length - 5} more" : "")}. If one site's class covers "
                 + $"several classes at other sites, align the classes with {_spellings}");
@@ -334,8 +343,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             (string Site, SiteColumn Column)[] plain = [.. filled.Where(found => percent.Length > 0 && !found.Column.IsPercent && found.Column.Magnitude - percent.Max(each => each.Column.Magnitude) > PercentMagnitude / 2)];
             if (plain.Length > 0)
             {
-                _notes.Add(
-                    $"column \"{group.Name}\" has percentages at {Names(percent.Select(found => found.Site))} and numbers "
+                OnColumns.Add(ColumnTopic.Assumed, group.Name,
+                    $" has percentages at {Names(percent.Select(found => found.Site))} and numbers "
                     + $"without a percent sign at {Names(plain.Select(found => found.Site))}: a value such as 12 % is read as "
                     + "12");
                 return new SchemaColumn(group.Name, kinds[0]) { Unit = SchemaColumn.Percent };
@@ -375,15 +384,26 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         if (!isYesNo && CategoryClusters.Of(words.Select(found => (found.Site, found.Column.Words!))) is { Count: > 1 } clusters)
         {
-            _notes.Add(
-                $"column \"{group.Name}\": {Listed(clusters)}, with no level in common. If these are different names for the "
-                + $"same levels, {HowToMap(clusters)}");
+            NoteDisjointLevels(group.Name, clusters);
         }
 
         return new SchemaColumn(group.Name, isYesNo && categories.Count == 2 ? ColumnKind.YesNo : ColumnKind.Category)
         {
             Categories = categories, OtherCategory = other, FillCategory = isYesNo && words.Any(found => found.Column.IsTicked) ? categories[0] : null,
         };
+    }
+
+    private void NoteDisjointLevels(string column, IReadOnlyList<CategoryClusters> clusters)
+    {
+        if (!CategoryClusters.SeemRespelt(clusters))
+        {
+            OnColumns.Add(ColumnTopic.OwnLevels, column, " has separate levels at different sites");
+            return;
+        }
+
+        OnColumns.Add(ColumnTopic.Respelt, column,
+            $": {Listed(clusters)}, with no level in common. If these are different names for the same levels, "
+            + HowToMap([.. clusters.Where(cluster => cluster.Words.Count > 1)]));
     }
 
     /// <summary>Returns null unless all sites state a slot, because a node of an earlier release knows none.</summary>
@@ -423,9 +443,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         isYesNo = false;
         other = named.FirstOrDefault(word => CategoryKey.Of(word) == SchemaColumn.Other) ?? SchemaColumn.Other;
-        _notes.Add(
-            $"column \"{group.Name}\": any levels with fewer than {CellMin} rows at every site become \"{other}\" "
-            + "(node.policy.cell-min)");
+        OnColumns.Add(ColumnTopic.RareLevels, group.Name,
+            $": any levels with fewer than {CellMin} rows at every site become \"{other}\" (node.policy.cell-min)");
         IReadOnlyList<string> all = Distinct([.. named, other]);
         other = all.First(word => CategoryKey.Of(word) == SchemaColumn.Other);
         return all;

@@ -7,11 +7,14 @@ internal static class StudyLevels
     // column of identifiers.
     private const int ComparedMax = 50;
 
+    // Two answers have three levels if a site spells one of them differently.
+    private const int AnswersMax = 3;
+
     /// <param name="merged">The column after merging the sites' descriptions with the same rules as for a training run.</param>
     /// <param name="found">Each site's description of the column.</param>
     /// <exception cref="AgreementException">The configured reference is not one of the levels.</exception>
     public static IReadOnlyList<string> Of(
-        StudyPlan plan, string name, SchemaColumn merged, (string Site, SiteColumn Column)[] found, List<string> notes)
+        StudyPlan plan, string name, SchemaColumn merged, (string Site, SiteColumn Column)[] found, ColumnNotes notes)
     {
         string[] words = [.. found.SelectMany(each => each.Column.Words ?? [])];
         IReadOnlyList<string> distinct = SchemaMerge.Distinct(words);
@@ -22,14 +25,14 @@ internal static class StudyLevels
             && found.All(each => each.Column.IsEmpty || each.Column.Kind != ColumnKind.Category);
         if (isYesNo && distinct.Count > 2 && distinct.Any(word => Wording.Key(word) is [not ('y' or 'n' or '0' or '1')]))
         {
-            notes.Add(
-                $"column \"{name}\": the sites' values {Cells.List(distinct)} are read as {Cells.List(merged.Categories)}");
+            notes.Add(ColumnTopic.Assumed, name,
+                $": the sites' values {Cells.List(distinct)} are read as {Cells.List(merged.Categories)}");
         }
 
         if (found.Where(each => each.Column.IsTicked).Select(each => each.Site).ToArray() is [_, ..] ticked)
         {
-            notes.Add(
-                $"column \"{name}\": at {SchemaMerge.Names(ticked)} the column has only ticks, so an empty cell counts as no. "
+            notes.Add(ColumnTopic.Assumed, name,
+                $": at {SchemaMerge.Names(ticked)} the column has only ticks, so an empty cell counts as no. "
                 + "To treat empty cells as missing, add \"\" to data.csv.missing there");
         }
 
@@ -41,8 +44,8 @@ internal static class StudyLevels
         if (!isYesNo && StudyNeeds.For(plan.Levels, name) is null && !StudyNeeds.IsSite(name)
             && Twins(distinct, found) is var (one, other))
         {
-            notes.Add(
-                $"column \"{name}\": \"{one}\" and \"{other}\" are treated as separate levels. If they mean the same, map one "
+            notes.Add(ColumnTopic.Respelt, name,
+                $": \"{one}\" and \"{other}\" are treated as separate levels. If they mean the same, map one "
                 + "to the other with data.csv.spellings");
         }
 
@@ -88,9 +91,17 @@ internal static class StudyLevels
             return (same.First(), same.Last());
         }
 
-        ClassTwins? twins = levels.Count > ComparedMax || AreNumbers(levels) ? null
-            : ClassTwins.Of(found.Select(each => (each.Site, each.Column.Words ?? [])));
-        return twins is { Usual.Word: var one, Other.Word: var other } && Wording.AreAlike(one, other) ? (one, other) : null;
+        (string, IReadOnlyList<string>)[] bySite = [.. found.Select(each => (each.Site, each.Column.Words ?? []))];
+        if (levels.Count > ComparedMax || AreNumbers(levels) || CategoryClusters.Of(bySite).Count > 1
+            || ClassTwins.Of(bySite) is not { Usual.Word: var one, Other.Word: var other })
+        {
+            return null;
+        }
+
+        // Among more levels, two often look alike by chance, as COPD and Coma do.
+        return Wording.AreAlike(one, other) && (levels.Count <= AnswersMax || Wording.IsMisspelt(one, other))
+            ? (one, other)
+            : null;
     }
 
     private static double? NumberOf(string level) =>

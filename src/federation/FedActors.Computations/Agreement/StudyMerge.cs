@@ -13,6 +13,7 @@ internal sealed class StudyMerge
     // replaced by its sites.
     private readonly (string Site, SiteTable Table)[] _members, _sites;
     private readonly List<string> _notes = [];
+    private readonly ColumnNotes _onColumns = new();
     private readonly FeatureMerge? _features;
     private readonly Finding[]? _scoredUnits;
     private readonly Edition _edition;
@@ -32,14 +33,14 @@ internal sealed class StudyMerge
         }
         else if (needs.UsesFeatures)
         {
-            _features = new FeatureMerge(plan, _sites, _notes);
+            _features = new FeatureMerge(plan, _sites, _notes, _onColumns);
             (_needs, _sites) = (_features.WithLabel(needs), _features.Common());
         }
         else if (needs.FollowsOtherAnalyses)
         {
             // A description of all columns names those that it leaves out.
             RequireEverywhere();
-            _sites = new FeatureMerge(plan, _sites, _notes).Common();
+            _sites = new FeatureMerge(plan, _sites, _notes, _onColumns).Common();
         }
     }
 
@@ -59,19 +60,16 @@ internal sealed class StudyMerge
                 + "(node.policy.cell-min). Correct or widen data.where.");
         }
 
-        var notes = new List<string>();
-
         // If a formula contains ".", keep the table's column order. Otherwise list the columns in the order in which the
         // formulas name them.
         List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
-        List<StudyColumn> columns = [.. merge.Columns(notes).Where(IsUsable).Select(ColumnOf).OrderBy(column => (uint)order.IndexOf(column.Name))];
+        List<StudyColumn> columns = [.. merge.Columns(_notes).Where(IsUsable).Select(ColumnOf)
+            .OrderBy(column => (uint)order.IndexOf(column.Name))];
         columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!, merge.CellMin)];
 
-        // Drop the notes about levels that differ between sites if such differences are expected: for the site column, for
-        // numeric levels and for declared levels.
-        _notes.AddRange(notes.Where(note => !columns.Any(column =>
-            (StudyNeeds.IsSite(column.Name) || StudyLevels.AreNumbers(column.Levels) || StudyNeeds.For(_plan.Levels, column.Name) is not null)
-            && note.StartsWith($"column \"{column.Name}\":", StringComparison.Ordinal))));
+        _onColumns.AddAll(merge.OnColumns, expectsOwnLevels: name => StudyNeeds.IsSite(name)
+            || StudyNeeds.For(_plan.Levels, name) is not null
+            || columns.Exists(column => DataRequest.Names([column.Name], name) && StudyLevels.AreNumbers(column.Levels)));
         string[] names = [.. _members.Select(each => each.Site)];
         if (Named.FirstOrDefault(StudyNeeds.IsSite) is { } site && !columns.Exists(column => StudyNeeds.IsSite(column.Name)))
         {
@@ -84,12 +82,12 @@ internal sealed class StudyMerge
         Finding[] units = _scoredUnits ?? FindOtherUnits(columns.Select(column => column.Name));
 
         // Trees show their findings in the model's summary.
-        _notes.AddRange(_plan.HoldsOut ? [] : units.Select(finding => finding.Describe().TrimEnd('.')));
+        _notes.AddRange(_plan.HoldsOut ? [] : Finding.DescribeAll(units).Select(text => text.TrimEnd('.')));
         string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
         if (regions.Length > 0)
         {
-            _notes.Add($"each region ({string.Join(", ", regions)}) counts as one site, but strata, folds and concordance pairs "
-                + "are formed separately at each site in the region");
+            _onColumns.OtherRemarks.Add($"each region ({string.Join(", ", regions)}) counts as one site, but strata, folds and "
+                + "concordance pairs are formed separately at each site in the region");
         }
 
         int rowsPerPerson = _sites.Max(each => each.Table.RowsPerPerson ?? 1);
@@ -113,6 +111,8 @@ internal sealed class StudyMerge
                 + "of an earlier release. Upgrade all nodes for better forecasts with intervals");
         }
 
+        string[] remarks = _onColumns.ListRemarks();
+        _notes.AddRange([.. _onColumns.ListWarnings(), .. remarks]);
         var study = new Study(columns, names)
         {
             CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0,
@@ -120,7 +120,7 @@ internal sealed class StudyMerge
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
             Findings = units is [] ? null : units,
             GroupName = _sites.Select(each => each.Table.GroupName).OfType<string>().FirstOrDefault(),
-            Edition = _edition,
+            Edition = _edition, Remarks = remarks is [] ? null : remarks,
         };
         return new SplitAgreement(_sites).Apply(_plan, study);
     }
@@ -189,7 +189,8 @@ internal sealed class StudyMerge
             return true;
         }
 
-        _notes.Add($"column \"{column.Name}\" is omitted: at every site, it has too few values of the same kind to be disclosed");
+        _onColumns.Add(ColumnTopic.Unused, column.Name,
+            " is omitted: at every site, it has too few values of the same kind to be disclosed");
         return false;
     }
 
@@ -210,7 +211,7 @@ internal sealed class StudyMerge
             Slot = merged.Slot, IsLocalTime = ChooseLocalTime(name, found),
             IsText = found.Any(each => each.Column.IsText) } : column with
         {
-            Levels = StudyLevels.Of(_plan, name, merged, found, _notes),
+            Levels = StudyLevels.Of(_plan, name, merged, found, _onColumns),
             HoldsNumbers = !isStated && found.All(each => each.Column.IsEmpty || each.Column is { Kind: ColumnKind.Number, Words: not null }),
         };
     }

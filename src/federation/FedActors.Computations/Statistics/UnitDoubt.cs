@@ -10,19 +10,33 @@ internal static class UnitDoubt
     // all sites use the same unit, site means normally vary less than the values within one site.
     private const double FarApart = 6;
 
-    /// <summary>Returns a warning for each column whose unit may differ between sites.</summary>
+    // A unit also changes the size of the values. A latitude or a postal code varies between sites without doing that.
+    private const double SizeRatioMin = 1.5;
+
+    private const int NamedMax = 5;
+
+    /// <summary>Returns the warning of the columns whose unit may differ between sites, or null if there are none.</summary>
     /// <param name="agreed">The agreed schema, with the means and standard deviations over all sites.</param>
-    public static IEnumerable<string> Of(Schema agreed, TableProfile own)
+    public static string? Of(Schema agreed, TableProfile own)
     {
-        foreach (SchemaColumn column in agreed.Columns.Where(column => !column.HasCategories && column.Kind != ColumnKind.Date))
+        string[] doubts = [.. agreed.Columns.Where(column => column.Kind == ColumnKind.Number)
+            .Select(column => Compare(column, own.Find(column.Name))).OfType<string>().Take(NamedMax)];
+        return doubts is [] ? null : $"{string.Join("; ", doubts)}: does another site use a different unit?";
+    }
+
+    private static string? Compare(SchemaColumn column, ColumnProfile? here)
+    {
+        if (here is not { Present: > 1, Squares: > 0 })
         {
-            if (own.Find(column.Name) is { Present: > 1, Squares: > 0 } here && Math.Sqrt(here.Squares / here.Present) * FarApart < column.Deviation)
-            {
-                yield return string.Create(CultureInfo.InvariantCulture,
-                    $"column \"{column.Name}\" has mean {here.Mean:G4} and standard deviation "
-                    + $"{Math.Sqrt(here.Squares / here.Present):G3} here, but {column.Mean:G4} and {column.Deviation:G3} over "
-                    + $"all sites: does another site use a different unit?");
-            }
+            return null;
         }
+
+        double deviation = Math.Sqrt(here.Squares / here.Present);
+        double ratio = double.Hypot(column.Mean, column.Deviation) / double.Hypot(here.Mean, deviation);
+        return deviation * FarApart < column.Deviation && Math.Max(ratio, 1 / ratio) >= SizeRatioMin
+            ? string.Create(CultureInfo.InvariantCulture,
+                $"column \"{column.Name}\" has mean {here.Mean:G4} and standard deviation {deviation:G3} here, but "
+                + $"{column.Mean:G4} and {column.Deviation:G3} over all sites")
+            : null;
     }
 }

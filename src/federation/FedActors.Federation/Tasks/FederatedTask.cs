@@ -174,6 +174,10 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; init; }
 
+    /// <summary>The notes, and the warning of a time series, which the examples of several sites have only once.</summary>
+    public IReadOnlyList<string> Lines =>
+        SeriesColumn is null ? Notes : [.. Notes, $"warning: {TimeSeries.Warning(SeriesColumn)}"];
+
     /// <summary>What was found while the sites agreed on their columns; null if they have not described them.</summary>
     public IReadOnlyList<Finding>? AgreedFindings { get; init; }
 

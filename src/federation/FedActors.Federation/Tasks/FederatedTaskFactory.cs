@@ -98,7 +98,7 @@ internal static class FederatedTaskFactory
             Picture = examples.Picture(),
             DataLines =
             [
-                .. examples.Notes, .. ValidationSplit.NotesOn(options, examples),
+                .. examples.Lines, .. ValidationSplit.NotesOn(options, examples),
                 .. RunSplit.DescribeAssumption(options, examples.HasGroups),
             ],
             DataFindings = examples.CheckData(options),

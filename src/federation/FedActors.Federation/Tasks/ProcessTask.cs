@@ -86,7 +86,7 @@ internal static class ProcessTask
                 DataLines =
                 [
                     .. RunSplit.DescribeAssumption(options, examples is { HasGroups: true }),
-                    .. examples?.Notes ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains",
+                    .. examples?.Lines ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains",
                     .. TorchrunCommand.Describe(options), .. ValidationSplit.NotesOn(options, examples),
                 ],
                 Processes = processes,
@@ -123,7 +123,7 @@ internal static class ProcessTask
         ExampleSet like = examples.Train[0];
         return FederatedTask.Of(options, new SyntheticSites(client => examples.Train[client.Value].Count), FirstNetwork(options, like.Picture, like.FeatureCount, like.ClassCount)) with
         {
-            ClassNames = examples.ClassNames, Picture = examples.Picture(), DataLines = examples.Notes,
+            ClassNames = examples.ClassNames, Picture = examples.Picture(), DataLines = examples.Lines,
         };
     }
 

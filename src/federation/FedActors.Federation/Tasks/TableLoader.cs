@@ -76,7 +76,6 @@ internal static class TableLoader
                 .. TableSummary.Of(table.Profile, schema, rows), .. opened?.Notes ?? [],
                 .. options.Partition.WarnOfKey(csv.Table.Key, options.Data.Centres),
                 .. isTested ? OfGroups(table, rows, test) : [],
-                .. selected.SeriesColumn is { } series ? [$"warning: {TimeSeries.Warning(series)}"] : (string[])[],
             ],
         };
 

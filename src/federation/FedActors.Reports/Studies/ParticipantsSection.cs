@@ -24,6 +24,7 @@ internal static class ParticipantsSection
             + $"{(missing.Length > 0 ? $"<ul>{missing}</ul>" : "")}</div>\n";
         page.Heading(2, "Participants");
         page.Warnings(StudyWarnings.Of(result.Study, rows));
+        StudyWarnings.ListRemarks(result.Study, rows).ToList().ForEach(remark => page.Paragraph(remark, "soft"));
         page.Figure(
             rows.Incomplete == 0 ? "Flow of participants. No row has a missing value in a required column."
             : "Flow of participants. All analyses use the same "

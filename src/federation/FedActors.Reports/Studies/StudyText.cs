@@ -79,6 +79,7 @@ internal static class StudyText
             .. Paragraph(withholds
                 ? $"A count is withheld if a site's policy requires it, if the count is below {study.CellMin}, or if it would "
                     + "reveal another count that small." : null),
+            .. StudyWarnings.ListRemarks(study, participants).SelectMany(remark => Paragraph($"note: {remark}")),
             .. StudyWarnings.Of(study, participants).SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
     }

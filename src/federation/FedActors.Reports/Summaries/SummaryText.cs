@@ -11,7 +11,11 @@ internal sealed record SummaryText(
 
     public static SummaryText Of(ModelSummary summary)
     {
-        string[] warnings = [.. FindingList.Read(summary).Select(finding => finding.Message)];
+        string[] warnings =
+        [
+            .. Finding.DescribeAll(summary.Findings ?? []),
+            .. FindingList.Read(summary with { Findings = null }).Select(finding => finding.Message),
+        ];
         if (summary.Scores is not [var main, ..])
         {
             return new($"There is no pooled test score: {summary.Unavailable}.", [], [], warnings);

@@ -3,6 +3,8 @@ namespace FedActors.Data.Values;
 /// <summary>Compares different spellings of column names and values.</summary>
 internal static class Wording
 {
+    private const char FirstEastAsian = '\u2E80';
+
     private static readonly HashSet<string> YesWords = 
     [
         "yes", "y", "true", "t", "1", "on", "x", "✓", "✔", "☑", "☒", "ja", "j", "wahr", "oui", "o", "vrai", "si", "sí", "s", "verdadero", "vero", "sim", "verdadeiro", "waar", "tak", "ano", "da", "да", "igen", "kyllä", "evet", "是",
@@ -54,6 +56,10 @@ internal static class Wording
     /// <summary>Whether there are exactly two values, one meaning "yes" and the other "no".</summary>
     public static bool AreYesNo(IReadOnlyList<string> values) => values.Count == 2 && values.Select(YesOrNo).OfType<bool>().Distinct().Count() == 2;
 
+    /// <summary>Returns the subject of a sentence about one or more columns. It always takes a verb in the singular.</summary>
+    public static string NameColumns(IReadOnlyList<string> names) =>
+        (names.Count == 1 ? "column " : "each of the columns ") + string.Join(", ", names.Select(name => $"\"{name}\""));
+
     internal static IEnumerable<string> WordsFor(bool yes) => yes ? YesWords : NoWords;
 
     /// <summary>
@@ -74,14 +80,15 @@ internal static class Wording
 
     /// <summary>
     /// Whether two words may be variants of each other, such as died and dead, or pos and positive. Numbers and single letters,
-    /// as in type A and type B, never count as variants.
+    /// as in type A and type B, never count as variants. Neither do words that differ in a Chinese character.
     /// </summary>
     public static bool AreAlike(string one, string other)
     {
         string[] words = Key(one).Split(' '), others = Key(other).Split(' ');
         (string First, string Second)[] differ = words.Length == others.Length ? [.. words.Zip(others).Where(pair => pair.First != pair.Second)] : [];
         return differ is [var (a, b)] && Math.Min(a.Length, b.Length) is >= 3 and var least && a[0] == b[0] && a.All(char.IsLetter) && b.All(char.IsLetter)
-            && (a.StartsWith(b, StringComparison.Ordinal) || b.StartsWith(a, StringComparison.Ordinal) || (least > 3 && 2 * Distance(a, b) <= least));
+            && (a.StartsWith(b, StringComparison.Ordinal) || b.StartsWith(a, StringComparison.Ordinal)
+                || (least > 3 && a.All(letter => letter < FirstEastAsian) && 2 * Distance(a, b) <= least));
     }
 
     /// <summary>

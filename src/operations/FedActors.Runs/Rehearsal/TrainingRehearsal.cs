@@ -68,14 +68,19 @@ internal sealed class TrainingRehearsal
                 RunBrief brief = agreement is null ? UseGivenSchema() : Scale(agreement.Draft);
                 SiteExamples?[] sites = [.. _parts.Select(part => part.Refusal is null ? Read(part, brief) : null)];
                 Array.ForEach(Accepting, part => part.PrepareUpdate());
-                _warnings.AddRange([.. agreement?.Draft.Notes ?? [], .. DeclinedSites.Describe(_parts)]);
+                IReadOnlyList<string> remarks = agreement?.Draft.Remarks ?? [];
+                _warnings.AddRange([.. agreement?.Draft.Notes.Except(remarks) ?? [], .. DeclinedSites.Describe(_parts)]);
                 SiteExamples joined = JoinedExamples.Join([.. _parts.Select(Name)], sites);
                 Schema? schema = brief.IsUnscaled ? brief.Schema : joined.Schema;
                 return (joined with
                 {
                     Schema = schema?.Deriving(_run.Data.Request.Derive),
                     AgreedFindings = agreement?.Checks.ListFindings(schema),
-                    Notes = [.. joined.Notes, .. _warnings.Distinct().Select(warning => $"warning: {warning}")],
+                    Notes =
+                    [
+                        .. joined.Notes, .. remarks.Select(remark => $"note: {remark}"),
+                        .. _warnings.Distinct().Select(warning => $"warning: {warning}"),
+                    ],
                 }, agreement?.Checks);
             }
             catch (SiteLeftException)

@@ -64,12 +64,9 @@ internal static class LocalSchema
         {
             schema = OwnScale.Of(schema!, table.ProfileBy(schema!));
         }
-        else if (table is not null)
+        else if (table is not null && UnitDoubt.Of(schema!, table.ProfileBy(schema!)) is { } doubt)
         {
-            foreach (string doubt in UnitDoubt.Of(schema!, table.ProfileBy(schema!)).Take(NamedMax))
-            {
-                log.Event(LogLevel.Warning, "columns", doubt);
-            }
+            log.Event(LogLevel.Warning, "columns", doubt);
         }
 
         NodeOptions options = part.Options;
