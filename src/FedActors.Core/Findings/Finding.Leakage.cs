@@ -7,7 +7,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(LabelLeak), "label-leak")]
 internal partial record Finding
 {
-    /// <summary>A model is nearly perfect because of one or two columns, or is perfect on many test rows.</summary>
+    /// <summary>A model is nearly perfect because of a few columns, or is perfect on many test rows.</summary>
     /// <param name="Columns">The suspects; empty if only a cluster's sites can apply the model.</param>
     /// <param name="Share">Their share of the effect of all columns.</param>
     /// <param name="Score">See <see cref="FitScore.Describe"/>.</param>
@@ -17,7 +17,50 @@ internal partial record Finding
     {
         private const double OneColumnShare = 0.6, TwoColumnsShare = 0.85;
 
-        public static IEnumerable<LabelLeak> Find(TableFit? fit)
+        // A group of columns dominates if each has this share and together they have nearly all, and if the next column falls
+        // short of each by this factor.
+        private const double MemberShareMin = 0.02, GroupShare = 0.95, GroupLead = 4;
+        private const int OthersMin = 3;
+
+        /// <summary>Also considers the log loss. An AUC stays moderate if a leak misses a few cases of a rare class.</summary>
+        public static IEnumerable<LabelLeak> Find(ModelEvidence evidence)
+        {
+            if (evidence is not { Fit: { } fit, ClassCount: 2, Summary: { Privacy: null } summary }
+                || summary.Find(SummaryMetric.LogLoss) is not { } loss)
+            {
+                return Find(evidence.Fit);
+            }
+
+            var score = new FitScore(FitMeasure.Loss, loss.Estimate)
+            {
+                Constant = loss.Constant, Rows = summary.Rows, IsHeldOut = true,
+            };
+            return Find(fit with { Scores = [.. fit.Scores, score] });
+        }
+
+        public override string Describe() => ToWarning().ToString();
+
+        /// <summary>Returns the form that JSON has as <c>leak</c>.</summary>
+        public LeakWarning ToWarning()
+        {
+            string model = Round is null ? "the model" : $"the model of round {Round}";
+            string[] quoted = [.. Columns.Select(name => $"\"{name}\"")];
+            string names = quoted is [_, .., var last] ? $"{string.Join(", ", quoted[..^1])} and {last}" : string.Concat(quoted);
+            string reliance =
+                $"It relies most on {names} ({100 * Share:0} % of the effect of all columns), which may leak the label";
+            (string suspicion, string column) = Columns.Count switch
+            {
+                0 => ("A column may leak the label", "a column"),
+                1 => (reliance, "that column"),
+                _ => (reliance, "such a column"),
+            };
+            return new LeakWarning(
+                $"{model} is nearly perfect, with {Score}",
+                suspicion,
+                $"if {column} is known only after the label \"{Label}\" is known, or is derived from the label, {Advise()}");
+        }
+
+        private static IEnumerable<LabelLeak> Find(TableFit? fit)
         {
             if (fit?.Scores.FirstOrDefault(each => each.IsNearlyPerfect) is not { } score)
             {
@@ -37,30 +80,18 @@ internal partial record Finding
             return [new LabelLeak(fit.Label, names, share, score.Describe(), score.Round, fit.Source)];
         }
 
-        public override string Describe() => ToWarning().ToString();
-
-        /// <summary>Returns the form that JSON has as <c>leak</c>.</summary>
-        public LeakWarning ToWarning()
-        {
-            string model = Round is null ? "the model" : $"the model of round {Round}";
-            string names = string.Join(" and ", Columns.Select(name => $"\"{name}\""));
-            string reliance =
-                $"It relies most on {names} ({100 * Share:0} % of the effect of all columns), which may leak the label";
-            (string suspicion, string column) = Columns.Count switch
-            {
-                0 => ("A column may leak the label", "a column"),
-                1 => (reliance, "that column"),
-                _ => (reliance, "such a column"),
-            };
-            return new LeakWarning(
-                $"{model} is nearly perfect, with {Score}",
-                suspicion,
-                $"if {column} is known only after the label \"{Label}\" is known, or is derived from the label, {Advise()}");
-        }
-
-        /// <summary>Returns the number of columns that dominate the predictions: 1, 2, or 0 if they depend on many.</summary>
+        /// <summary>Returns the number of columns that dominate the predictions, or 0 if they depend on many.</summary>
         private static int CountDominant(IReadOnlyList<ColumnShare> ranked)
         {
+            for (int count = 3; count <= ranked.Count - OthersMin && ranked[count - 1].Share >= MemberShareMin; count++)
+            {
+                if (ranked.Take(count).Sum(each => each.Share) >= GroupShare
+                    && ranked[count - 1].Share >= GroupLead * ranked[count].Share)
+                {
+                    return count;
+                }
+            }
+
             if (ranked is [var first, var second, _, _, _, ..]
                 && first.Share + second.Share >= TwoColumnsShare
                 && second.Share >= first.Share / 2)

@@ -25,7 +25,7 @@ internal partial record Finding
         .. CheckCoverage(evidence),
         .. evidence.OnData,
         .. CheckSites(evidence),
-        .. LabelLeak.Find(evidence.Fit),
+        .. LabelLeak.Find(evidence),
         .. CheckScores(evidence),
         .. CheckTraining(evidence),
     ];

@@ -60,6 +60,28 @@ public sealed class FindingRuleTests
         Assert.Empty(Finding.FindAll(new ModelEvidence { Fit = fit with { Harmless = ["a"] } }));
     }
 
+    [Theory]
+    [InlineData(0.02, 4, 0.33, 0.27, 0.26, 0.13, 0.005, 0.003, 0.002)]
+    [InlineData(0.02, 3, 0.4, 0.3, 0.27, 0.01, 0.01, 0.01)]
+    [InlineData(0.08, 0, 0.33, 0.27, 0.26, 0.13, 0.005, 0.003, 0.002)]
+    [InlineData(0.02, 0, 0.4, 0.25, 0.15, 0.1, 0.05, 0.03, 0.015, 0.005, 0)]
+    [InlineData(0.02, 0, 0.33, 0.27, 0.26, 0.13, 0.01)]
+    public void A_leak_can_be_spread_over_columns_that_leave_nothing_to_the_others(double loss, int named, params double[] shares)
+    {
+        var evidence = new ModelEvidence
+        {
+            ClassCount = 2,
+            Summary = new([new SummaryScore(SummaryMetric.LogLoss, loss, Constant: 0.15)], []) { Rows = 600 },
+            Fit = new TableFit("failure")
+            {
+                Scores = [new FitScore(FitMeasure.Auc, 0.958) { Rows = 600, IsHeldOut = true }],
+                RankColumns = () => [.. shares.Select((share, at) => new ColumnShare($"c{at}", share))],
+            },
+        };
+
+        Assert.Equal(named, Finding.FindAll(evidence).OfType<Finding.LabelLeak>().Sum(leak => leak.Columns.Count));
+    }
+
     /// <summary>Returns sites of 100 rows each, with these accuracies.</summary>
     private static CentresSummary Score(params double[] accuracies)
     {

@@ -14,7 +14,7 @@ internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> 
     {
         var reliance = new Lazy<ColumnReliance?>(model.MeasureReliance);
         TableFit? fit = new NetworkFit(model with { MeasureReliance = () => reliance.Value }).Describe();
-        LeakWarning? leak = Finding.LabelLeak.Find(fit).FirstOrDefault()?.ToWarning();
+        LeakWarning? leak = Finding.LabelLeak.Find(model.Evidence with { Fit = fit }).FirstOrDefault()?.ToWarning();
         string? approximate = Approximation.Of(model.Card);
         if (!model.IsFinal)
         {
