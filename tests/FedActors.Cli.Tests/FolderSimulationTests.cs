@@ -38,6 +38,29 @@ public sealed class FolderSimulationTests : IDisposable
     }
 
     [Theory]
+    [InlineData("--model trees --set model.trees.count=2")]
+    [InlineData("--set run.rounds=30")]
+    public void Dated_tables_with_Chinese_names_and_rare_levels_get_one_warning(string model)
+    {
+        string[] sites = ["北京", "上海", "广州"];
+        foreach (string site in sites)
+        {
+            File.WriteAllLines(_directory[$"{site}.csv"], File.ReadLines(_directory["east.csv"]).Select((line, row) => row == 0
+                ? $"id,day,hospital,ward,{line}"
+                : $"{row},{1000 + row},{site},{(row == 1 ? "rare" : $"ward {row % 2}")},{line}"));
+        }
+
+        string files = string.Join(' ', sites.Select(site => $"{site}={site}.csv"));
+        CliOutcome init = Run($"init --to study {files} --label died --set data.ignored=[pressure] {model}");
+        CliOutcome run = Run("simulate study");
+
+        Assert.All([init, run], each => Assert.Contains(
+            "rows look like a time series",
+            Assert.Single((each.Output + each.Errors).Split('\n'), line => line.Contains("warning:"))));
+        Assert.Matches("note: .olumn \"hospital\" has separate levels", run.Output + run.Errors);
+    }
+
+    [Theory]
     [InlineData("--label died --set run.rounds=3", 0, "began without south")]
     [InlineData("--label died --model trees --set model.trees.count=2", 0, "began without south")]
     [InlineData("--analysis glm --family gaussian --formula pressure~age", 5, "run.wait-max for south")]

@@ -8,9 +8,8 @@ internal static class InitCommand
         var sites = new Argument<string[]>("SITE[=FILE]")
         {
             Description = "A site's name (lower-case letters of any script, digits and hyphens) and, optionally, its table "
-                + "or its image folder, which has one "
-                + "subfolder per class. The data are read in place, not copied. Without files, --label or --analysis, "
-                + "the sites use generated data. With --host, give only names, or none.",
+                + "or its image folder, which has one subfolder per class. The data are read in place, not copied. Without "
+                + "files, --label or --analysis, the sites use generated data. With --host, give only names, or none.",
             Arity = ArgumentArity.ZeroOrMore,
         };
         Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "

@@ -55,7 +55,8 @@ internal sealed record InitSite(string Name, string? File)
             throw new UsageException($"{argument} is a file name without a site name. Write NAME={argument}.");
         }
 
-        if (SiteNames.Require("a site's name", site.Name, PeerRole.Node) is LocalFederation.SeedName or LocalFederation.OperatorName)
+        if (SiteNames.Require("a site's name", site.Name, PeerRole.Node)
+            is LocalFederation.SeedName or LocalFederation.OperatorName)
         {
             throw new UsageException($"the name {site.Name} is reserved for the seed node's or the operator's kit. Give the "
                 + "site another name.");

@@ -53,6 +53,14 @@ public sealed class ColumnSumsTests
         Assert.Null(UnitDoubt.Of(AddUp(sites[..2], out draft).Complete(draft), sites[0]));
     }
 
+    [Fact]
+    public void A_latitude_that_differs_between_sites_has_no_other_unit()
+    {
+        TableProfile[] sites = [Profile([1, 2, 3, 4], [40.1, 40.2, 40.3, 40]), Profile([2, 3, 1, 4], [31.1, 31.2, 31.3, 31])];
+        Schema schema = AddUp(sites, out Schema draft).Complete(draft);
+        Assert.All(sites, site => Assert.Null(UnitDoubt.Of(schema, site)));
+    }
+
     private static FederationStatistics AddUp(TableProfile[] sites, out Schema draft)
     {
         var agreed = new AgreedColumns(sites, cellMin: 1, isMasked: false);

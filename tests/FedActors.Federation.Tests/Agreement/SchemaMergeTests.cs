@@ -229,6 +229,43 @@ public sealed class SchemaMergeTests
     }
 
     /// <summary>Returns sites named a, b, c and so on, with the given classes.</summary>
+    [Theory]
+    [InlineData("m f,male female", true)]
+    [InlineData("m f,male female unknown", true)]
+    [InlineData("m f,male female,M1 F1", true)]
+    [InlineData("low mid high,low mid high top,l h", true)]
+    [InlineData("NY,CA,TX", false)]
+    [InlineData("NY,NY,CA", false)]
+    [InlineData("NY NJ,CA", false)]
+    [InlineData("Albany Troy Utica,Fresno Napa Irvine,Austin Waco Plano", false)]
+    [InlineData("Albany Troy,Fresno Napa Irvine Chico", false)]
+    public void Disjoint_levels_are_a_warning_only_if_they_could_be_spellings(string levels, bool warns)
+    {
+        SchemaDraft draft = Merge(
+            [.. levels.Split(',').Select((own, site) => ($"s{site}", Table(["no", "yes"], Words("x", own.Split(' ')))))]);
+
+        Assert.Equal(warns, Assert.Single(draft.Notes).Contains("data.csv.spellings", StringComparison.Ordinal));
+        Assert.Equal(warns ? [] : draft.Notes, draft.Remarks);
+    }
+
+    [Fact]
+    public void Each_kind_of_note_appears_once_with_its_columns()
+    {
+        SiteColumn id = Number("id") with { PassedOver = "it is a row number" };
+        SchemaDraft draft = Merge(
+            ("anna", Table(["no", "yes"], id, Words("clinic", "Anna"), Words("state", "NY"), Number("pulse"), Number("weight"))),
+            ("ben", Table(["no", "yes"], id, Words("clinic", "Ben"), Words("state", "CA"))));
+
+        Assert.Equal(
+            ["each of the columns \"pulse\", \"weight\" is skipped: ben has no such column"], draft.Notes.Except(draft.Remarks));
+        Assert.Equal(
+            [
+                "column \"id\" is skipped: at anna and ben it is a row number",
+                "each of the columns \"clinic\", \"state\" has separate levels at different sites",
+            ],
+            draft.Remarks);
+    }
+
     private static (string, SiteTable)[] ByLetter(string classes) => [.. classes.Split(',').Select((words, site) => ($"{(char)('a' + site)}", Table(words.Split(' '), Number("x"))))];
 
     private static SchemaDraft Merge(params (string, SiteTable)[] sites) => new SchemaMerge(sites).Run();

@@ -68,6 +68,17 @@ public sealed class StudyColumnTests
     public void Levels_that_may_mean_the_same_stay_apart_and_get_a_note(string table, string note) =>
         Assert.Contains(note, Assert.Single(new StudyTrial(Glm("y ~ x"), ["y,x\n1,alive\n2,dead", table]).Study.Notes!));
 
+    [Theory]
+    [InlineData("COPD", "Coma", false)]
+    [InlineData("北京一厂", "北京二厂", false)]
+    [InlineData("asthma", "astma", true)]
+    public void Among_several_levels_only_a_slip_is_taken_for_another_spelling(string one, string other, bool warns)
+    {
+        string[] tables = [$"y,x\n1,flu\n2,gout\n3,{one}", $"y,x\n1,flu\n2,gout\n3,{other}"];
+
+        Assert.Equal(warns, new StudyTrial(Glm("y ~ x"), tables).Study.Notes is not null);
+    }
+
     [Fact]
     public void A_level_of_incomplete_rows_only_is_dropped_as_in_R() =>
         Assert.Equal(["b", "c"], new StudyTrial(Glm("y ~ x"), ["y,x\n,a\n1,b\n2,c\n4,c"]).Study.Column("x").Levels);

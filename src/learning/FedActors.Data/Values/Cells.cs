@@ -27,7 +27,8 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
 
     // The characters used in two kinds of missing-value marker: runs of dashes or similar punctuation, and the all-zero date
     // that SAP and MySQL write.
-    private static readonly SearchValues<char> Strokes = SearchValues.Create("?*.-_/ \u2013\u2014\u2015\uFF0D\uFF0F\uFF1F"), Zeros = SearchValues.Create("0.-/: ");
+    private static readonly SearchValues<char> Strokes = SearchValues.Create("?*.-_/ \u2013\u2014\u2015\uFF0D\uFF0F\uFF1F"),
+        Zeros = SearchValues.Create("0.-/: ");
 
     // An empty string among the configured markers disables the built-in markers.
     private readonly bool _areUsual = stated?.Contains("") != true;

@@ -58,6 +58,7 @@ internal sealed class TensorBoardFiles(string directory) : IRunReceiver
     /// <summary>Converts a name to a safe folder name. Names are untrusted and must not allow path traversal.</summary>
     private static string NameOf(string name) =>
         Encoding.UTF8.GetByteCount(name) <= FileNames.LengthMax / 2
-        && name.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.') && !name.StartsWith('.') && !FileNames.IsReservedByWindows(name)
+        && name.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.')
+        && !name.StartsWith('.') && !FileNames.IsReservedByWindows(name)
             ? name : FileNames.Distinct(name);
 }
