@@ -22,20 +22,22 @@ internal partial record Finding
         private const double MemberShareMin = 0.02, GroupShare = 0.95, GroupLead = 4;
         private const int OthersMin = 3;
 
-        /// <summary>Also considers the log loss. An AUC stays moderate if a leak misses a few cases of a rare class.</summary>
+        /// <summary>
+        /// Also compares the log loss and the errors with a constant's. An AUC stays moderate if a leak misses a few cases of a
+        /// rare class.
+        /// </summary>
         public static IEnumerable<LabelLeak> Find(ModelEvidence evidence)
         {
-            if (evidence is not { Fit: { } fit, ClassCount: 2, Summary: { Privacy: null } summary }
-                || summary.Find(SummaryMetric.LogLoss) is not { } loss)
+            if (evidence is not { Fit: { } fit, ClassCount: 2, Summary: { Privacy: null } summary })
             {
                 return Find(evidence.Fit);
             }
 
-            var score = new FitScore(FitMeasure.Loss, loss.Estimate)
-            {
-                Constant = loss.Constant, Rows = summary.Rows, IsHeldOut = true,
-            };
-            return Find(fit with { Scores = [.. fit.Scores, score] });
+            FitScore[] Read(SummaryMetric metric, FitMeasure measure) => summary.Find(metric) is { } score
+                ? [new(measure, score.Estimate) { Constant = score.Constant, Rows = summary.Rows, IsHeldOut = true }]
+                : [];
+            FitScore[] loss = Read(SummaryMetric.LogLoss, FitMeasure.Loss);
+            return Find(fit with { Scores = [.. fit.Scores, .. loss, .. Read(SummaryMetric.Accuracy, FitMeasure.Accuracy)] });
         }
 
         public override string Describe() => ToWarning().ToString();

@@ -59,8 +59,8 @@ public sealed class TreeColumnTests
         StudyResult result = new StudyTrial(Trees + Label, [Table("boat")], cellMin: 5, isMasked: true).Run();
 
         Assert.Equal(DigestOf(new StudyTrial(Trees + Label, [Table("")])), TreeModelFile.Of(result)!.Digest);
-        Assert.Contains(StudyWarnings.Of(result.Study, result.Participants),
-            warning => warning.Contains("model.trees.levels { \"home\""));
+        Assert.Contains(StudyWarnings.ListRemarks(result.Study, result.Participants),
+            remark => remark.Contains("model.trees.levels { \"home\""));
         Assert.Null(new StudyTrial(Trees + Label + Declared, [Table("boat")], cellMin: 5, isMasked: true).Run()
             .Participants.WithRareLevels);
     }

@@ -1,8 +1,8 @@
-using FedActors.Data.Schemas;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Columns;
 using FedActors.Data.Tables.Options;
 using FedActors.Data.Values;
+using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Tables;
