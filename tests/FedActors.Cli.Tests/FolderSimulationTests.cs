@@ -54,9 +54,9 @@ public sealed class FolderSimulationTests : IDisposable
         CliOutcome init = Run($"init --to study {files} --label died --set data.ignored=[pressure] {model}");
         CliOutcome run = Run("simulate study");
 
-        Assert.All([init, run], each => Assert.Contains(
-            "rows look like a time series",
-            Assert.Single((each.Output + each.Errors).Split('\n'), line => line.Contains("warning:"))));
+        // Two trees are too few, which is a warning about the model and not about the tables.
+        Assert.All([init, run], each => Assert.Contains("rows look like a time series", Assert.Single(
+            (each.Output + each.Errors).Split('\n'), line => line.Contains("warning:") && !line.Contains("still improving"))));
         Assert.Matches("note: .olumn \"hospital\" has separate levels", run.Output + run.Errors);
     }
 

@@ -85,6 +85,18 @@ internal partial record Finding
         /// <summary>Returns the number of columns that dominate the predictions, or 0 if they depend on many.</summary>
         private static int CountDominant(IReadOnlyList<ColumnShare> ranked)
         {
+            if (ranked is [var first, var second, _, _, _, ..]
+                && first.Share + second.Share >= TwoColumnsShare
+                && second.Share >= first.Share / 2)
+            {
+                return 2;
+            }
+
+            if (ranked is [{ Share: >= OneColumnShare }, _, ..])
+            {
+                return 1;
+            }
+
             for (int count = 3; count <= ranked.Count - OthersMin && ranked[count - 1].Share >= MemberShareMin; count++)
             {
                 if (ranked.Take(count).Sum(each => each.Share) >= GroupShare
@@ -94,14 +106,7 @@ internal partial record Finding
                 }
             }
 
-            if (ranked is [var first, var second, _, _, _, ..]
-                && first.Share + second.Share >= TwoColumnsShare
-                && second.Share >= first.Share / 2)
-            {
-                return 2;
-            }
-
-            return ranked is [{ Share: >= OneColumnShare }, _, ..] ? 1 : 0;
+            return 0;
         }
 
         private static string QuoteForRunFile(string name)

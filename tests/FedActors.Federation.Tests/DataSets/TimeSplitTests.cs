@@ -93,7 +93,7 @@ public sealed class TimeSplitTests
         using var table = new Wards(Enumerable.Range(0, 90)
             .Select(row => $"{1 + (row % 30)},{row % 7},{row % 2},{"abc"[row % 3]}").Prepend($"{name},age,died,name"));
 
-        string warning = Assert.Single(table.Load("label = died").Notes, note => note.Contains("time series"));
+        string warning = Assert.Single(table.Load("label = died").Lines, note => note.Contains("time series"));
         Assert.Equal(hasCondition, warning.Contains("whole dates"));
     }
 
