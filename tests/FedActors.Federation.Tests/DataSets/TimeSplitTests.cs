@@ -70,7 +70,7 @@ public sealed class TimeSplitTests
         using Wards table = Table(row => $"{First.AddDays(Math.Pow(row, power)):yyyy-MM-dd}", isShuffled);
 
         Assert.Equal(warns,
-            table.Load($"label = died\n{settings}").Notes.Any(note => note.Contains("data.time-column = \"when\"")));
+            table.Load($"label = died\n{settings}").Lines.Any(note => note.Contains("data.time-column = \"when\"")));
     }
 
     [Theory]
