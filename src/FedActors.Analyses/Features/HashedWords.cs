@@ -31,7 +31,7 @@ internal static class HashedWords
             }
 
             // In a script without spaces, two characters are often one word.
-            bool isUnspaced = FreeText.IsUnspaced(Rune.GetRuneAt(token, 0));
+            bool isUnspaced = Sentences.IsUnspaced(Rune.GetRuneAt(token, 0));
             if (previous != 0)
             {
                 buckets.Add(BucketOf(RowFingerprints.Mix(previous) + hash) + (isUnspaced && wasUnspaced ? 0 : WordBuckets));
@@ -54,8 +54,8 @@ internal static class HashedWords
         int digits = 0;
         foreach (Rune rune in $"{Accents.Join(FullWidth.Plain(text))} ".EnumerateRunes())
         {
-            bool standsAlone = FreeText.IsUnspaced(rune) || Rune.IsSymbol(rune) || rune.Value is '!' or '?' or '%';
-            if (!standsAlone && FreeText.IsInWord(rune))
+            bool standsAlone = Sentences.IsUnspaced(rune) || Rune.IsSymbol(rune) || rune.Value is '!' or '?' or '%';
+            if (!standsAlone && Sentences.IsInWord(rune))
             {
                 word.Append(Rune.ToLowerInvariant(rune).ToString());
                 digits += Rune.IsDigit(rune) ? 1 : 0;

@@ -180,6 +180,10 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDate { get; init; }
 
+    /// <inheritdoc cref="SchemaColumn.OtherCategory"/>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? OtherLevel { get; init; }
+
     /// <summary>Whether the column holds free text. Its numeric values are then hashes of the cells.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool IsText { get; init; }

@@ -135,7 +135,7 @@ internal sealed class CodedRows
         own = own.AsCategory();
         double[] levels = agreed.Levels is null
             ? [.. own.Words!.Select(word => Cells.Usual.IsMissingNumber(word) ? double.NaN : -1)]
-            : LevelsOf(own, agreed.Levels);
+            : LevelsOf(own, agreed.Levels, agreed.OtherLevel);
         double[] values = levels.Index().All(each => each.Item == each.Index) ? own.Values
             : Array.ConvertAll(own.Values, word => double.IsNaN(word) ? word : levels[(int)word]);
         isUnlisted = levels.Contains(-1) && complete.Any(row => values[row] == -1);
@@ -143,15 +143,22 @@ internal sealed class CodedRows
     }
 
     /// <summary>
-    /// Returns the level index of each distinct value, or -1 for a value that matches no level. Synonyms of a level are
-    /// accepted only in a yes/no column.
+    /// Returns the level index of each distinct value, or -1 for a value that matches no level if there is no catch-all
+    /// level. Synonyms of a level are accepted only in a yes/no column.
     /// </summary>
-    private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels)
+    private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels, string? other)
     {
         var index = new CategoryIndex(levels);
+        double FindUnlisted(string word) => (other, Cells.Usual.IsMissingNumber(word)) switch
+        {
+            (null, _) => -1,
+            (_, true) => double.NaN,
+            _ => index.Of(other),
+        };
         bool IsSame(string word, int level) =>
             own.Profile.Kind != ColumnKind.Category || CategoryKey.Of(levels[level]) == CategoryKey.Of(word);
-        return [.. own.Words!.Select(word => index.Of(word) is >= 0 and var level && IsSame(word, level) ? level : -1)];
+        return [.. own.Words!.Select(
+            word => index.Of(word) is >= 0 and var level && IsSame(word, level) ? level : FindUnlisted(word))];
     }
 
     private static double[] GroupsOf(int[] groups, int[] rows)

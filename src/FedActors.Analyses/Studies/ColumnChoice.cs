@@ -35,10 +35,11 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 
         Skipped = !needs.UsesFeatures
             ? [.. rest.Where(column => needs.FollowsOtherAnalyses && !IsTaken(column))
-                .Select(each => (each.Name, each.PassedOver!))]
+                .Select(each => (each.Name, each.PassedOver ?? FrequentLevels.TooMany))]
             : [.. _offered.Where(column => !DataRequest.Names([.. named, key?.Name ?? ""], column.Name))
             .Select(column => (column.Name, Reason: WhyNoFeature(column)!)).Where(column => column.Reason is not null)];
-        bool IsTaken(ColumnProfile column) => needs.UsesAllColumns || (needs.FollowsOtherAnalyses && column.PassedOver is null)
+        bool IsTaken(ColumnProfile column) => needs.UsesAllColumns
+            || (needs.FollowsOtherAnalyses && column is { PassedOver: null, LongList: null })
             || (needs.UsesFeatures && WhyNoFeature(column) is null);
         return
         [

@@ -114,12 +114,16 @@ internal sealed class StudyTable
             StudyNeeds.IsSite(name) || DataRequest.Names(needs.Categorical, name)
                 || StudyNeeds.For(plan.References, name) is not null;
 
+        // An analysis reports every level, so it cannot combine the rare ones of a long list.
+        bool IsTooLong(ValueColumn column) => !needs.UsesFeatures && column.Profile.LongList is not null;
+
         // Only a feature plan has hours and weekdays. The column that orders the rows must not jump with summer time.
         bool MayBeLocal(ValueColumn column) => needs.PlansFeatures && column.Profile.Kind == ColumnKind.Date
             && !DataRequest.Names([rows.TimeColumn ?? ""], column.Name);
         ValueColumn[] columns = [.. values
             .Select(each => MayBeLocal(each) ? each with { HasOffsets = table.FindSupplied(each.Name)?.HasOffsets } : each)
-            .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
+            .Select(column => IsCategory(column.Name) || IsTooLong(column)
+                ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
         (ValueColumn[] texts, IReadOnlyList<(string Name, string Reason)> skipped) =
             needs.PlansFeatures ? PlannedColumns.ReadTexts(table, choice.Skipped, permissions) : ([], choice.Skipped);
         bool[] isRequired = [.. chosen.Select(each => each.IsRequired), .. new bool[texts.Length]];
@@ -219,9 +223,8 @@ internal sealed class StudyTable
 
     private static ValueColumn FewLevels(ValueColumn column, string source)
     {
-        string problem =
-            $"the analysis uses \"{column.Name}\" as a category, but it has more than {ColumnScan.WordsMax} different values. "
+        string problem = $"the analysis uses \"{column.Name}\" as a category, but {FrequentLevels.TooMany}. "
             + "Use it as a number, or group its values.";
-        return column.Words!.Count <= ColumnScan.WordsMax ? column : throw new DataRequestException(source, problem, problem);
+        return column.Words!.Count <= FrequentLevels.CountMax ? column : throw new DataRequestException(source, problem, problem);
     }
 }

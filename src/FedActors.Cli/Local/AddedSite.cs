@@ -5,8 +5,8 @@ namespace FedActors.Cli.Local;
 /// </summary>
 internal sealed class AddedSite(LocalFederation federation, InitSite site)
 {
-    // These name a port, files or a speed that belong to the first site alone.
-    private static readonly string[] Personal = ["node.probes", "node.data-sets", "node.emulate"];
+    // These name a port, files, a speed or evidence that belong to the first site alone.
+    private static readonly string[] Personal = ["node.probes", "node.data-sets", "node.emulate", InitEvidence.Setting];
 
     private string Kit => federation.KitOf(site.Name);
 
@@ -91,7 +91,9 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         }
 
         Table.Open(file, data.Csv.Table);
-        return ["data.source=csv", $"data.csv.file={path}"];
+        IEnumerable<CsvOptions> others =
+            nodes.Select(node => node.Federation.Data).Where(other => other.Source == DataSource.Csv).Select(other => other.Csv);
+        return ["data.source=csv", $"data.csv.file={path}", .. InitEvidence.ForNewcomer(file, data.Csv.Table, others)];
     }
 
     private static string? FindFile(NodeOptions node) => node.Federation.Data switch

@@ -106,6 +106,7 @@ internal static class InitCommand
             return (InitPrivacy.Check(plan, study), null, []);
         }
 
+        plan.ShareEvidence();
         InitTable?[] bySite = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
         InitTable[] tables = [.. bySite.OfType<InitTable>()];
         InitFindings.Report([.. tables.Select(table => table.Findings).OfType<InitFindings>()]);

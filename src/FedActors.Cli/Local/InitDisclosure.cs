@@ -3,14 +3,12 @@ namespace FedActors.Cli.Local;
 /// <summary>Keeps codes of people out of the runs of <c>init</c>, and says what the first makes public.</summary>
 internal static class InitDisclosure
 {
-    private const string SingleSiteReason = $"the sites share hardly any value, so {PersonCodes.LevelsReason}";
-
     /// <summary>Finds the columns that look like people only when the files are compared, which no site can do.</summary>
     public static string[] CompareSites(IReadOnlyList<InitTable> tables) =>
     [
         .. from column in tables.SelectMany(table => table.Guessed)
            group column by Wording.Key(column.Name) into same
-           where PersonCodes.AreOfSingleSites([.. same.Select(column => column.Words!)])
+           where PersonCodes.AreOfSingleSites([.. same.Select(column => column.Levels)])
                || tables.SelectMany(table => table.Skipped).Any(each => each.MayHoldCodes && Wording.Key(each.Name) == same.Key)
            select same.First().Name,
     ];
@@ -24,7 +22,7 @@ internal static class InitDisclosure
         }
 
         string[] compared = CompareSites(tables);
-        ErrorLine.Warn(ListSkipped(tables, compared).Select(each => $"column \"{each.Name}\" is skipped: {each.Reason}."));
+        ErrorLine.Warn(WarnOfSkipped(tables, compared));
 
         // A node refuses to ignore a column that it lacks.
         ILookup<bool, string> isEverywhere = compared.ToLookup(name => plan.Sites.Count == tables.Count(
@@ -51,7 +49,8 @@ internal static class InitDisclosure
             + "(one list for all such columns)");
         return tables.SelectMany(table => table.Skipped).Where(column => column.MayHoldCodes)
             .Select(column => Advise(column.Name, column.PassedOver!, column.Kind))
-            .Concat(compared.Select(name => Advise(name, SingleSiteReason, ColumnKind.Category)))
+            .Concat(compared.Select(
+                name => Advise(name, PersonCodes.OfSingleSites.Explain(ColumnKind.Category), ColumnKind.Category)))
             .DistinctBy(each => Wording.Key(each.Name));
     }
 
@@ -66,6 +65,19 @@ internal static class InitDisclosure
             [.. PublicNames.OfColumns([.. ListColumns(plan, tables)]).Lines.Select(line => $"  {SafeText.Line(line)}")];
         string person = DescribePerson(plan, tables);
         return names is [] ? [person] : ["The run makes these names public:", .. names, person];
+    }
+
+    /// <summary>A sure identifier needs no decision from the user, unless it predicts the label.</summary>
+    private static IEnumerable<string> WarnOfSkipped(IReadOnlyList<InitTable> tables, string[] compared)
+    {
+        WithheldPredictor[] predictors = [.. tables.SelectMany(table => table.Predictors)];
+        string[] settled = [.. tables.SelectMany(table => table.Skipped)
+            .Where(column => column.Clearance == Clearance.Declaration)
+            .Concat(predictors.Select(predictor => predictor.Column)).Select(column => column.Name)];
+        string[] doubtful = [.. ListSkipped(tables, compared).Where(each => !DataRequest.Names(settled, each.Name))
+            .Select(each => $"column \"{each.Name}\" is skipped: {each.Reason}.")];
+        return WithheldPredictor.Warn(predictors).Select(warning => $"{warning}. With init, pass the setting to --set.")
+            .Concat(doubtful is [] ? [] : [string.Join(' ', doubtful)]);
     }
 
     private static IEnumerable<StudyColumn> ListColumns(InitPlan plan, IReadOnlyList<InitTable> tables)
@@ -104,7 +116,8 @@ internal static class InitDisclosure
             return $"A site's rows with the same \"{group}\" count as one person.";
         }
 
-        string advice = tables.SelectMany(table => table.Skipped).FirstOrDefault(column => column.RepeatsPersons) is { } repeated
+        string advice = tables.SelectMany(table => table.Skipped).Where(column => column.RepeatsPersons)
+            .MaxBy(column => column.Clearance) is { } repeated
             ? $"If \"{repeated.Name}\" identifies people, add --set 'data.csv.group={HoconText.Quoted(repeated.Name)}'."
             : "If a person can have several rows, add --set data.csv.group=COLUMN.";
         return $"Each row counts as one person. {advice}";

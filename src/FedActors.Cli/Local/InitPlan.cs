@@ -40,7 +40,7 @@ internal sealed class InitPlan
         }
     }
 
-    public IReadOnlyList<InitSite> Sites { get; }
+    public IReadOnlyList<InitSite> Sites { get; private set; }
 
     public bool HasImages => Sites[0].HasImages;
 
@@ -86,6 +86,9 @@ internal sealed class InitPlan
         _runSettings = [.. _runSettings, setting];
         Run = FederationReader.ReadAlone(Parse(_defaults));
     }
+
+    /// <summary>Gives each site what the comparison of all files shows about its columns.</summary>
+    public void ShareEvidence() => Sites = InitEvidence.Add(Sites, site => NodeOf(site).Federation.Data, Run.Data.Request);
 
     /// <summary>Keeps columns out of every run, at all sites.</summary>
     public void Withhold(IEnumerable<string> columns)

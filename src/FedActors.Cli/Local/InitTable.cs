@@ -4,7 +4,7 @@ namespace FedActors.Cli.Local;
 /// <param name="Description">What the site's node would send to the seed node of an exact run.</param>
 /// <param name="Guessed">The categories that no setting or analysis names.</param>
 /// <param name="Skipped">The columns that the site offers, but does not use as features.</param>
-internal sealed record InitTable(long Rows, SiteTable Description, SiteColumn[] Guessed, ColumnProfile[] Skipped)
+internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile[] Guessed, ColumnProfile[] Skipped)
 {
     public InitFindings? Findings { get; init; }
 
@@ -13,14 +13,17 @@ internal sealed record InitTable(long Rows, SiteTable Description, SiteColumn[] 
         .Prepend(new SiteColumn(Description.Label, ColumnKind.Category) { Words = Description.Classes })
         .Where(column => column.Name is not ("" or DataRequest.NoLabel));
 
+    public WithheldPredictor[] Predictors { get; private init; } = [];
+
     public static InitTable Inspect(Table table, long rows, SiteTable description, DataRequest request, AnalysisNeeds? needs)
     {
         string[] named = [.. request.Columns, .. needs?.Columns ?? [], .. needs?.OptionalColumns ?? []];
         ColumnRole[] roles = ColumnRole.Of([.. description.Columns.Select(column => column.Name)], table.Options);
-        SiteColumn[] guessed = [.. description.Columns.Where((column, place) =>
-            column.Words is [_, ..] && !roles[place].IsNamed && !DataRequest.Names(named, column.Name))];
+        ColumnProfile[] guessed = [.. description.Columns
+            .Where((column, place) => column.Words is [_, ..] && !roles[place].IsNamed && !DataRequest.Names(named, column.Name))
+            .Select(column => table.Profile.Find(column.Name)!)];
         ColumnProfile[] skipped = [.. description.Columns.Where(column => column.PassedOver is not null)
             .Select(column => table.Profile.Find(column.Name)!)];
-        return new(rows, description, guessed, skipped);
+        return new(rows, description, guessed, skipped) { Predictors = WithheldPredictor.Find(table) };
     }
 }

@@ -52,6 +52,12 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         }
     }
 
+    /// <summary>A private run counts unlisted levels as missing, so it needs no catch-all level.</summary>
+    private static StudyColumn DropOtherLevel(StudyColumn column) =>
+        column.OtherLevel is { } other ? column with { Levels = [.. column.Levels!.Where(level => level != other)] } : column;
+
+    private NodeOptions ReadNode(InitSite site) => InitPlan.ReadNode(site, nodeSettings);
+
     private bool IsDeclared(string column) => ((string[])["bounds", "levels"])
         .Any(name => DataRequest.Names(_stated.Section(PrivateJob.Section).Section(name).Value.Fields.Keys, column));
 
@@ -61,7 +67,8 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         AnalysisNeeds needs = StudyNeeds.Of(run.Plan, run.Methods);
         string[] outcomes = [.. run.Plan.Analyses.SelectMany(PrivateCatalogue.Outcomes)];
         needs = needs with { Categorical = [.. needs.Categorical.Union(outcomes)] };
-        InitTable[] read = [.. sites.Zip(_nodes, (site, node) => Describe(site, node, run, needs))];
+        InitTable[] read = [.. InitEvidence.Add(sites, site => ReadNode(site).Federation.Data, run.Data.Request)
+            .Select(site => Describe(site, ReadNode(site), run, needs))];
         (string Site, SiteTable Table)[] tables = [.. sites.Zip(read, (site, table) => (site.Name, table.Description))];
         string[] compared = InitDisclosure.CompareSites(read);
         foreach ((string name, string reason) in InitDisclosure.ListSkipped(read, compared))
@@ -89,8 +96,9 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
 
         ErrorLine.Warn(
             _skipped.Where(each => !IsDeclared(each.Key)).Select(each => $"column \"{each.Key}\" is skipped: {each.Value}."));
+        ErrorLine.Warn(WithheldPredictor.Warn(read.SelectMany(table => table.Predictors)));
         ErrorLine.Warn((agreed.Findings ?? []).Select(finding => finding.Describe()));
-        StudyColumn[] used = [.. agreed.Columns.Where(column => !DataRequest.Names(compared, column.Name))
+        StudyColumn[] used = [.. agreed.Columns.Select(DropOtherLevel).Where(column => !DataRequest.Names(compared, column.Name))
             .Where(column => !column.IsAuxiliary && !IsDeclared(column.Name) && FindObstacle(column) is null)];
         return PublicNames.OfColumns(used) with { Formats = _formats };
     }

@@ -101,7 +101,8 @@ internal static class TableScreen
         {
             string kind = column.Kind == ColumnKind.YesNo ? "yes-no" : column.Kind.ToString().ToLowerInvariant();
             string values = column.HasCategories ? $", values = [{string.Join(", ", column.Categories.Select(Quoted))}]" : "";
-            yield return $"      {{ name = {Quoted(column.Name)}, kind = {kind}{values} }}";
+            string other = column.OtherCategory is { } rest ? $", other = {Quoted(rest)}" : "";
+            yield return $"      {{ name = {Quoted(column.Name)}, kind = {kind}{values}{other} }}";
         }
 
         yield return "    ]";
@@ -112,9 +113,10 @@ internal static class TableScreen
     private static string[] RowOf(ColumnProfile column, bool isLabel)
     {
         string kind = column.Kind switch { ColumnKind.YesNo => "yes/no", var other => other.ToString().ToLowerInvariant() };
-        string values = column.Categories.Count > 0
-            ? string.Join(", ", column.Categories.OrderByDescending(category => category.Count).Take(ValuesMax).Select(category => $"{Short(category.Value)} ({category.Count})"))
-                + (column.Categories.Count > ValuesMax ? $" and {column.Categories.Count - ValuesMax} more" : "")
+        string values = column.Levels.Count > 0
+            ? string.Join(", ", column.Levels.OrderByDescending(category => category.Count).Take(ValuesMax)
+                .Select(category => $"{Short(category.Value)} ({category.Count})"))
+                + (column.Levels.Count > ValuesMax ? $" and {column.Levels.Count - ValuesMax} more" : "")
             : column.Quantiles.Count == 0 ? ""
             : column.Kind == ColumnKind.Date ? $"{DateOf(column.Quantiles[0])} to {DateOf(column.Quantiles[^1])}"
             : $"{Figures.Value(column.Quantiles[0])} to {Figures.Value(column.Quantiles[^1])}, mean {Figures.Value(column.Mean)}";

@@ -186,7 +186,7 @@ public sealed class SchemaMergeTests
         Assert.Contains("every value is different", Assert.Single(draft.Notes), StringComparison.Ordinal);
 
         string remarks = string.Concat(Enumerable.Range(0, 1001).Select(i => $"w{i}z;{i % 7};{(i % 2 == 0 ? "a" : "b")}\n"));
-        Assert.Contains("column \"remark\" is skipped: at anna it has more than 1000 different values",
+        Assert.Contains("column \"remark\" is skipped: at anna every value is different",
             Merge(("anna", Of($"remark;x;y\n{remarks}")), ("ben", Of("remark;x;y\nlow;1;a\nhigh;2;b\nlow;3;a\n"))).Notes);
     }
 

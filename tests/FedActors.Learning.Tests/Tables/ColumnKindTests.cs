@@ -14,6 +14,9 @@ namespace FedActors.Learning.Tests.Tables;
 /// <summary>Tests column type inference, and the rejection of ambiguous columns.</summary>
 public sealed class ColumnKindTests : IDisposable
 {
+    private const string Serials =
+        "it may identify people, because its values are serial numbers (if not, list it in data.csv.categorical)";
+
     private readonly TemporaryDirectory _directory = new();
 
     public void Dispose() => _directory.Dispose();
@@ -79,8 +82,8 @@ public sealed class ColumnKindTests : IDisposable
     [InlineData("subject_id", "{0}", 50, "it identifies a person or other subject")]
     [InlineData("Kundennummer", "{0}", 3, "it identifies a person or other subject")]
     [InlineData("Nachname", "Huber {0}", 50, "it identifies a person or other subject")]
-    [InlineData("bed", "B{0:000}", 3, PersonCodes.LevelsReason)]
-    [InlineData("bed", "B{0:000}", 30, PersonCodes.LevelsReason)]
+    [InlineData("bed", "B{0:000}", 3, Serials)]
+    [InlineData("bed", "B{0:000}", 30, Serials)]
     [InlineData("stay", "{0}", 3, null)]
     [InlineData("patient age", "{0}", 3, null)]
     [InlineData("patients", "{0}", 3, null)]

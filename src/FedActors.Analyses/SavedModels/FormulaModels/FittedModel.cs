@@ -79,7 +79,10 @@ internal sealed class FittedModel
         {
             Unit = column.Unit, Slot = column.Slot, IsLocalTime = column.IsLocalTime,
         }
-        : new(column.Name, Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category) { Categories = levels };
+        : new(column.Name, Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category)
+        {
+            Categories = levels, OtherCategory = column.OtherLevel,
+        };
 
     private SchemaColumn InputOf(StudyColumn column) => ReadingOf(column, Frame.Variables.Zip(Design.Coding.Levels)
         .Where(each => each.First.Column == column && each.First.Levels is not null)

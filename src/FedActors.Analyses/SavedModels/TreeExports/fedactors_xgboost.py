@@ -75,7 +75,9 @@ class _Reader:
         if self.allows_ticks and "no" in places and {self.answers.get(_key(cell)) for cell in cells if cell} == {True}:
             places[""] = places["no"]
         unknown = sorted(cell for cell in cells if _key(cell) not in places and not self.missing.fullmatch(cell))
-        if unknown:
+        if "other" in column:
+            places.update(dict.fromkeys(map(_key, unknown), places[_key(column["other"])]))
+        elif unknown:
             warnings.warn(f'"{column["name"]}": {unknown[:5]} are unknown to the model and count as missing.', stacklevel=4)
         return {cell: places.get(_key(cell), math.nan) for cell in cells}
 

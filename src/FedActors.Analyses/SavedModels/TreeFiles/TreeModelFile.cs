@@ -118,6 +118,6 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     public static StudyColumn ColumnOf(SchemaColumn column) =>
         new(column.Name, column.HasCategories ? column.Categories : null)
         {
-            Unit = column.Unit, IsDate = column.Kind == ColumnKind.Date, Slot = column.Slot,
+            Unit = column.Unit, IsDate = column.Kind == ColumnKind.Date, Slot = column.Slot, OtherLevel = column.OtherCategory,
         };
 }

@@ -9,8 +9,6 @@ namespace FedActors.Computations.Agreement;
 internal sealed class FeatureMerge(
     StudyPlan plan, (string Site, SiteTable Table)[] sites, List<string> notes, ColumnNotes onColumns)
 {
-    private const int LevelsMax = 1000;
-
     /// <summary>Returns the analysis requirements, extended with the label column that the sites have selected.</summary>
     /// <exception cref="AgreementException">
     /// The sites use different label columns, or disagree on whether the task is classification or regression.
@@ -44,10 +42,10 @@ internal sealed class FeatureMerge(
         }))];
     }
 
-    /// <summary>Orders the levels of the merged columns, and skips features that have too many levels.</summary>
+    /// <summary>Orders the levels of the merged columns, and shortens long lists.</summary>
     public IEnumerable<StudyColumn> Arrange(IEnumerable<StudyColumn> columns, string label, int cellMin)
     {
-        foreach (StudyColumn column in columns)
+        foreach (StudyColumn column in columns.Select(column => column.Name == label ? column : Shorten(column)))
         {
             bool isLabel = column.Name == label;
             if (column.Levels is not { } levels || StudyNeeds.For(plan.Levels, column.Name) is not null
@@ -67,11 +65,6 @@ internal sealed class FeatureMerge(
                 // With two classes, the second is the positive class, as in other models.
                 yield return levels.Count == 2 ? column with { Levels = [.. levels.Order(StringComparer.Ordinal)] } : column;
             }
-            else if (levels.Count > LevelsMax)
-            {
-                onColumns.Skip(ColumnTopic.Lost, column.Name,
-                    $"it has {levels.Count} distinct values across the sites, but the limit is {LevelsMax}");
-            }
             else
             {
                 // Sort by the normalised name, because the most frequent spelling of a level depends on which sites take part.
@@ -90,6 +83,16 @@ internal sealed class FeatureMerge(
         string[] others = [.. found.Where(each => each.Column is { IsText: false, IsEmpty: false }).Select(each => each.Site)];
         return others is [] || !found.Any(each => each.Column!.IsText) ? null
             : $"it is free text at some sites, but at {SchemaMerge.Names(others)} it has numbers or only a few different values";
+    }
+
+    private StudyColumn Shorten(StudyColumn column)
+    {
+        SiteColumn[] found =
+            [.. sites.SelectMany(each => each.Table.Columns).Where(own => DataRequest.Names([own.Name], column.Name))];
+        bool isOpen = column is { Levels: not null, IsAuxiliary: false } && StudyNeeds.For(plan.Levels, column.Name) is null;
+        return isOpen && SiteColumn.Shorten(column.Levels!, found) is var (levels, other)
+            ? column with { Levels = levels, OtherLevel = other }
+            : column;
     }
 
     private bool HasRareLevel(string name) =>

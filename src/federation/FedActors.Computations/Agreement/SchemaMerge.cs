@@ -12,8 +12,7 @@ namespace FedActors.Computations.Agreement;
 /// </param>
 internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> sites, Schema? written = null)
 {
-    /// <summary>A column with more levels than CategoriesMax is treated as free text.</summary>
-    private const int CategoriesMax = 1000, RowsMagnitudeMax = 28, PercentMagnitude = 7;
+    private const int RowsMagnitudeMax = 28, PercentMagnitude = 7;
 
     private readonly List<string> _notes = [];
     private Finding[] _findings = [];
@@ -58,12 +57,9 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             }
 
             SchemaColumn column = Column(group);
-            if (column.Categories.Count > CategoriesMax)
+            if (SiteColumn.Shorten(column.Categories, [.. group.Found.Select(found => found.Column)]) is var (levels, other))
             {
-                OnColumns.Skip(
-                    ColumnTopic.Lost, group.Name, $"it has {column.Categories.Count} distinct values across the sites");
-                ignored.Add(group.Name);
-                continue;
+                column = column with { Kind = ColumnKind.Category, Categories = levels, OtherCategory = other };
             }
 
             columns.Add(column.HasCategories ? column : column with { Deviation = Math.Pow(2, group.Found.Max(found => found.Column.Magnitude + (column.Unit == SchemaColumn.Percent && found.Column.IsPercent ? PercentMagnitude : 0))) });

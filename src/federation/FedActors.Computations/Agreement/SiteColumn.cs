@@ -16,6 +16,10 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     /// <summary>Whether the column also has levels that are too rare at this site to disclose.</summary>
     public bool HasOther { get; init; }
 
+    /// <summary>Whether <see cref="Words"/> are only the frequent levels of a long list.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsLongList { get; init; }
+
     /// <summary>Whether the site withholds levels that a study lacks; see <see cref="SiteTable.WithholdsNewWords"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasNewWords { get; init; }
@@ -95,8 +99,8 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
         var named = new CategoryIndex(words);
         return new SiteColumn(column.Name, column.Kind)
         {
-            Words = words, HasOther = reason is null && column.Categories.Any(category => named.Of(category.Value) < 0), IsTicked = column.IsTicked,
-            PassedOver = reason,
+            Words = words, HasOther = reason is null && column.Levels.Any(category => named.Of(category.Value) < 0),
+            IsTicked = column.IsTicked, PassedOver = reason, IsLongList = reason is null && column.LongList is not null,
         };
     }
 
@@ -116,7 +120,15 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
 
     /// <summary>Returns the levels or classes that a site may disclose.</summary>
     internal static IReadOnlyList<string> Named(ColumnProfile column, int cellMin, IReadOnlyList<string>? declared) =>
-        [.. column.Categories.Where(category => category.Count >= cellMin).Select(category => category.Value).Concat(declared ?? []).DistinctBy(CategoryKey.Of)];
+        [.. FrequentLevels.Choose(column, cellMin).Concat(declared ?? []).DistinctBy(CategoryKey.Of)];
+
+    /// <summary>Applies <see cref="FrequentLevels"/> to a feature. Returns null unless its levels are a long list.</summary>
+    /// <param name="levels">The levels of all sites.</param>
+    /// <param name="found">Each site's description of the column.</param>
+    internal static (string[] Levels, string Other)? Shorten(IReadOnlyList<string> levels, IReadOnlyList<SiteColumn> found) =>
+        levels.Count > FrequentLevels.CountMax || found.Any(column => column.IsLongList)
+            ? FrequentLevels.Merge(levels, found.Select(column => column.Words ?? []))
+            : null;
 
     internal static int MagnitudeOf(ColumnProfile column, int cellMin)
     {

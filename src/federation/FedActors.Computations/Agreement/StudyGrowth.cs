@@ -24,7 +24,7 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
         {
             SiteColumn own = Match(column, table);
             string[] words = column.Levels is null ? [] : StudyWords.ListNew(own, column.Levels);
-            if (words is [] && !own.HasNewWords)
+            if ((words is [] && !own.HasNewWords) || column.OtherLevel is not null)
             {
                 continue;
             }
@@ -60,6 +60,12 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
         SiteColumn own = table.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], agreed.Name))
             ?? throw new AgreementException($"its table has no column \"{agreed.Name}\". Map the site's name for it with "
                 + "data.csv.spellings, or add an empty column, and restart the node.");
+        if (own.PassedOver is { } reason)
+        {
+            throw new AgreementException($"the run uses the column \"{agreed.Name}\", which this site withholds: {reason}. "
+                + "Declare the column in the site's node.conf and restart the node, or start a new run without the column.");
+        }
+
         if (agreed.Slot?.FindMisfit(own.Slot) is { } misfit)
         {
             throw new AgreementException(misfit);
@@ -78,7 +84,7 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
 
     private static bool Fits(SiteColumn own, StudyColumn agreed)
     {
-        if (own.PassedOver is not null || (own.IsText != agreed.IsText && !own.IsEmpty))
+        if (own.IsText != agreed.IsText && !own.IsEmpty)
         {
             return false;
         }

@@ -13,14 +13,14 @@ internal static class PeopleProfile
         }
 
         var reader = new ValueReader(rows.Table,
-            [.. profile.Columns.Where(column => column.Present > 0 && IsReadable(column))
+            [.. profile.Columns.Where(column => column.Present > 0 && (IsReadable(column) || IsLongFeature(column)))
                 .Select(column => (column, (IReadOnlyList<string>?)null))]) { SkipsInvalid = true };
         Dictionary<string, ColumnProfile> read =
             reader.Run().ToDictionary(column => column.Name, column => OfColumn(column, people, cellMin));
+        CategoryCount Doubt(CategoryCount level) => level.Count < people.RowsMin(cellMin) ? level with { Count = 1 } : level;
         ColumnProfile Unread(ColumnProfile column) => column with
         {
-            Categories = [.. column.Categories.Select(
-                level => level.Count < people.RowsMin(cellMin) ? level with { Count = 1 } : level)],
+            Categories = [.. column.Categories.Select(Doubt)], LongList = column.LongList?.Select(Doubt).ToArray(),
         };
         return profile with
         {
@@ -37,13 +37,16 @@ internal static class PeopleProfile
     {
         double[] values = column.Values;
         long present = values.Contains(double.NaN) ? people.Count(row => !double.IsNaN(values[row])) : people.All;
-        return column.Profile with
+        CategoryCount[] levels = column.Words is not { } words ? [] : [.. words
+            .Zip(people.CountByCell(words.Count, row => double.IsNaN(values[row]) ? -1 : (int)values[row]),
+                (word, count) => new CategoryCount(word, count))
+            .Where(level => level.Count > 0).OrderBy(level => level.Value, StringComparer.Ordinal)];
+        ColumnProfile profile = column.Profile with
         {
             Present = present < cellMin ? present : Math.Max(present, column.Profile.Present),
-            Categories = column.Words is not { } words ? [] : [.. words
-                .Zip(people.CountByCell(words.Count, row => double.IsNaN(values[row]) ? -1 : (int)values[row]),
-                    (word, count) => new CategoryCount(word, count))
-                .Where(level => level.Count > 0).OrderBy(level => level.Value, StringComparer.Ordinal)],
         };
+        return profile.LongList is null ? profile with { Categories = levels } : profile with { LongList = levels };
     }
+
+    private static bool IsLongFeature(ColumnProfile column) => column is { Doubt: null, PassedOver: null, LongList: not null };
 }

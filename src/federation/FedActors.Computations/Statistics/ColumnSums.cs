@@ -59,7 +59,7 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
     private static long[] Count(ColumnProfile column, ColumnLayout.Field wanted)
     {
         IReadOnlyList<string> words = wanted.Words!;
-        if (column.Categories.Count == 0 && Wording.AreYesNo(words))
+        if (column.Levels.Count == 0 && Wording.AreYesNo(words))
         {
             // This site stores the column as 0 and 1, whereas other sites store it as text.
             long ones = (long)Math.Round(column.Present * column.Mean), zeros = column.Present - ones;
@@ -69,12 +69,17 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
         var places = new CategoryIndex(words);
         int other = wanted.Other is { } name ? places.Of(name) : -1;
         long[] counts = new long[words.Count];
-        foreach (CategoryCount category in column.Categories)
+        foreach (CategoryCount category in column.Levels)
         {
             if ((places.Of(category.Value) is >= 0 and var known ? known : other) is >= 0 and var place)
             {
                 counts[place] += category.Count;
             }
+        }
+
+        if (other >= 0 && column.LongList is { } counted)
+        {
+            counts[other] += column.Present - counted.Sum(level => level.Count);
         }
 
         return counts;

@@ -58,6 +58,10 @@ internal static class CsvSettings
         .Set("numeric", Texts, o => o.Numeric,
             "Columns to treat as numbers even if they look like codes, such as 027 or 20240201.")
             .In(OwnTable)
+        .Set("recurring", Texts, o => o.Recurring,
+            "Columns whose values recur at other sites as categories do. init lists them after comparing the files. They are "
+            + "used despite many uncommon values, unless those look like serial numbers, hashes, names or addresses.")
+            .In(OwnTable)
         .Set("ignored", Texts, o => o.Ignored, "Columns to ignore.").CountsAlways().In(OwnTable | SentToSites)
         .Set("missing-values", OneOf<MissingValues>(), o => o.MissingValues,
             "How to handle a row with a missing feature. fill: use the mean or the most frequent value. drop: skip the row. "

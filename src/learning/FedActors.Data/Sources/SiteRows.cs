@@ -49,6 +49,9 @@ internal sealed class SiteRows : IDisposable
     /// <summary>The warning that groups defeat the time split, or null. It is also one of the <see cref="Notes"/>.</summary>
     public string? OverlapWarning { get; private set; }
 
+    /// <summary>The skipped columns that predict the label. The <see cref="Notes"/> warn of them.</summary>
+    public WithheldPredictor[] Predictors { get; private set; } = [];
+
     /// <summary>The sides that a node has settled against its earlier runs; null if they are as drawn.</summary>
     public Side[]? SettledSides { get; set; }
 
@@ -336,6 +339,8 @@ internal sealed class SiteRows : IDisposable
                 notes.Add($"warning: {rows.OverlapWarning}");
             }
 
+            rows.Predictors = needsLabel ? WithheldPredictor.Find(table) : [];
+            notes.AddRange(WithheldPredictor.Warn(rows.Predictors).Select(warning => $"warning: {warning}"));
             return rows;
         }
         catch

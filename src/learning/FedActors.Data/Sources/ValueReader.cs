@@ -110,6 +110,7 @@ internal sealed class ValueReader
     private double Read(ColumnEncoder encoder, CellRows cells)
     {
         int found = encoder.Decode(cells[encoder.Place], out double number);
+        found = found == ColumnEncoder.Unknown && encoder.OtherRank >= 0 ? encoder.OtherRank : found;
         return found == ColumnEncoder.Missing || (SkipsInvalid && found == ColumnEncoder.Unknown) ? double.NaN
             : found == ColumnEncoder.Unknown ? throw Unknown(encoder.Column, cells[encoder.Place].ToString(), cells.Line)
             : encoder.Column.HasCategories ? found : number;
@@ -133,6 +134,7 @@ internal sealed class ValueReader
     private ColumnEncoder EncoderOf(ColumnProfile column, IReadOnlyList<string>? levels)
     {
         int place = _table.PlaceOf(column.Name)!.Value;
+        string? other = null;
         if (levels is not null)
         {
             column = column with { Kind = Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category };
@@ -141,11 +143,17 @@ internal sealed class ValueReader
         {
             throw Refusal(column.Name, doubt, "has a value that cannot be read unless the site specifies its format");
         }
+        else if (column.LongList is { } counted)
+        {
+            string[] known = [.. counted.Select(level => level.Value)];
+            other = FrequentLevels.FindOther(known) ?? SchemaColumn.Other;
+            levels = [.. known.Union([other])];
+        }
         else if (column is { Kind: ColumnKind.Category, Present: > 0, Categories: [] })
         {
             throw Refusal(
                 column.Name,
-                    $"it has more than {ColumnScan.WordsMax} different values, which is too many for a category. If it should "
+                    $"{FrequentLevels.TooMany}, which is too many for a category. If it should "
                     + "be numeric, correct the values that are not numbers.", "has too many different values for a category");
         }
         else if (column.Present == 0 && WordsOfEmpty(place) is [_, ..] words)
@@ -156,6 +164,7 @@ internal sealed class ValueReader
         var schema = new SchemaColumn(column.Name, column.Kind)
         {
             Categories = levels ?? [.. column.Categories.Select(category => category.Value)], Unit = column.Unit,
+            OtherCategory = other,
         };
         return new ColumnEncoder(place, schema, _table.Readings[place], _cells, _table.Options) { Profile = column };
     }

@@ -20,7 +20,7 @@ internal sealed class CachedRowReader(CachedRows kept, IReadOnlyList<ColumnScan?
 
     /// <summary>Whether all columns were cached in the form that the schema requires.</summary>
     public static bool Fits(IReadOnlyList<ColumnScan?> columns, IEnumerable<ColumnEncoder> encoders) => encoders.All(encoder =>
-        columns[encoder.Place] is { } column && column.Words is not { Count: > ColumnScan.WordsMax * 2 } && column.Uncounted.All(count => count == 0)
+        columns[encoder.Place] is { } column && column.Uncounted.All(count => count == 0)
         && column.Reading.AreTicks == encoder.IsTicked
         && (encoder.Column.HasCategories ? column.Words is not null : column.Words is null && encoder.Column.Kind == ColumnKind.Number && !(encoder.Column.Unit == SchemaColumn.Percent && (column.NumberSigns & NumberSigns.Percent) != 0)));
 

@@ -20,6 +20,7 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
     // Prefer the unit in the run's schema, because unit detection is unreliable in a file with few rows. A value with a
     // different unit is not read as a number.
     private readonly string? _unit = column.Unit ?? reading.Unit;
+    private Dictionary<string, int>? _levels;
 
     public int Place => place;
 
@@ -126,7 +127,7 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         if (!ranks.TryGetValue(cell, out int rank))
         {
             rank = Find(cell.ToString());
-            if (_ranks.Count < ColumnScan.WordsMax * 10)
+            if (_ranks.Count < 2 * ColumnScan.CountedMax)
             {
                 ranks[cell] = rank;
             }
@@ -165,12 +166,11 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         }
 
         string key = CategoryKey.Of(options.SpelledValue(cell, column.Name));
-        for (int i = 0; i < column.Categories.Count; i++)
+        _levels ??= column.Categories.Select(CategoryKey.Of).Index().DistinctBy(level => level.Item)
+            .ToDictionary(level => level.Item, level => level.Index, StringComparer.Ordinal);
+        if (_levels.TryGetValue(key, out int listed))
         {
-            if (CategoryKey.Of(column.Categories[i]) == key)
-            {
-                return i;
-            }
+            return listed;
         }
 
         bool? meant = column.Kind == ColumnKind.YesNo ? Wording.YesOrNo(key) : null;

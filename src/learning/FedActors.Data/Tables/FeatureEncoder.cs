@@ -73,13 +73,7 @@ internal sealed class FeatureEncoder
         for (int i = 0, next = 0; i < Columns.Length; next += Columns[i++].Width)
         {
             ColumnEncoder encoder = Columns[i];
-            int found = encoder.Decode(row, out double number);
-            if (found == ColumnEncoder.Unknown && encoder.OtherRank >= 0)
-            {
-                found = encoder.OtherRank;
-                _others[i]++;
-            }
-
+            int found = Decode(row, i, out double number);
             if (!values.IsEmpty)
             {
                 double known = encoder.Column.HasCategories ? found : number;
@@ -116,7 +110,7 @@ internal sealed class FeatureEncoder
     {
         for (int i = 0; i < Columns.Length; i++)
         {
-            int found = Columns[i].Decode(row, out double number);
+            int found = Decode(row, i, out double number);
             values[i] = found < 0 ? double.NaN : Columns[i].Column.HasCategories ? found : number;
             if (found < 0 && !_mayFill(row, i, found == ColumnEncoder.Missing ? CellGap.Missing : CellGap.Unknown))
             {
@@ -138,5 +132,17 @@ internal sealed class FeatureEncoder
                     _table!.Profile.Source, $"column \"{_table.Layout.Names[encoder.Place]}\": {doubt}");
             }
         }
+    }
+
+    private int Decode(CellRows row, int column, out double number)
+    {
+        int found = Columns[column].Decode(row, out number);
+        if (found != ColumnEncoder.Unknown || Columns[column].OtherRank < 0)
+        {
+            return found;
+        }
+
+        _others[column]++;
+        return Columns[column].OtherRank;
     }
 }

@@ -73,7 +73,9 @@ internal static class SchemaFit
     /// <exception cref="MalformedInputException">A named column does not exist.</exception>
     public static void RequireNamed(TableProfile profile, TableOptions options)
     {
-        foreach (string name in options.Categorical.Concat(options.Numeric).Concat(options.Ignored).Concat(options.Categories.Keys).Concat(new[] { options.Label, options.Key, options.Group }.OfType<string>()))
+        foreach (string name in options.Categorical.Concat(options.Numeric).Concat(options.Recurring)
+            .Concat(options.Ignored).Concat(options.Categories.Keys)
+            .Concat(new[] { options.Label, options.Key, options.Group }.OfType<string>()))
         {
             Require(profile, name);
         }
@@ -117,6 +119,13 @@ internal static class SchemaFit
         }
 
         IReadOnlyList<string> values = declared ?? [.. column.Categories.Select(category => category.Value)];
+        string? other = null;
+        if (declared is null && column.LongList is not null)
+        {
+            string[] frequent = FrequentLevels.Choose(column, cellMin: 1);
+            (values, other) = FrequentLevels.Merge(frequent, [frequent]);
+        }
+
         if (values.Count == 0)
         {
             throw new MalformedInputException(source, $"column \"{column.Name}\": {column.PassedOver}, which is too many for a "
@@ -126,7 +135,7 @@ internal static class SchemaFit
         string? most = column.UsualCategory;
         return new SchemaColumn(column.Name, column.Kind == ColumnKind.YesNo && values.Count == 2 ? ColumnKind.YesNo : ColumnKind.Category)
         {
-            Categories = values,
+            Categories = values, OtherCategory = other,
             FillCategory = values.FirstOrDefault(value => most is not null && CategoryKey.Of(value) == CategoryKey.Of(most)) ?? values[0],
         };
     }

@@ -65,7 +65,7 @@ internal sealed class Table
 
     /// <summary>An estimate of the memory for the profile, and for each row's line number, fingerprint and person.</summary>
     public long Bytes =>
-        (32L * Lines.Length) + Profile.Columns.Sum(column => 2048L + (4 * column.Sample.Count) + (128 * column.Categories.Count));
+        (32L * Lines.Length) + Profile.Columns.Sum(column => 2048L + (4 * column.Sample.Count) + (128 * column.Levels.Count));
 
     /// <summary>The line number of each row, in ascending order.</summary>
     public long[] Lines { get; }

@@ -84,6 +84,7 @@ internal static class NewWords
         IEnumerable<NewWord> categories =
             from known in schema.Columns
             join own in table.Columns on Wording.Key(known.Name) equals Wording.Key(own.Name)
+            where known.Categories.Count < FrequentLevels.CountMax && !(own.IsLongList && known.OtherCategory is not null)
             from word in FindNew(known, own.Name, own.Words, known.Name)
             select word;
         NewWord[] words = [.. classes, .. categories];

@@ -7,10 +7,7 @@ namespace FedActors.Data.Tables.Columns;
 /// </summary>
 internal sealed unsafe class CachedRows(int columns) : IDisposable
 {
-    /// <summary>
-    /// The placeholder that is cached for a level that is not tracked because the column has too many distinct strings. To get
-    /// the actual level, the file must be read again.
-    /// </summary>
+    /// <summary>The placeholder for a cell of a column that must be scanned again.</summary>
     public const float Lost = float.NegativeInfinity;
 
     // The block size is above 32 MiB, because the C allocator returns blocks of that size to the operating system as soon as

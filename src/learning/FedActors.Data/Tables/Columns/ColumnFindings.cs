@@ -1,13 +1,13 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>Builds the profile of a column from the results of a scan.</summary>
-internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judge, ColumnScan column)
+/// <param name="table">The scans of all columns; null for an ignored one.</param>
+internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judge, ColumnScan column, ColumnScan?[] table)
 {
     // A column with at most CodesMax distinct values is not suspected of numbering its rows.
     private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4;
 
-    // Above this value, float32 cannot represent every integer, so distinct integers may appear equal in the sample.
-    private const int ExactMax = 1 << 24;
+    private const string Personal = "it identifies a person or other subject";
 
     public ColumnProfile Profile()
     {
@@ -32,12 +32,15 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
     {
         RunningMoments spread = kind == ColumnKind.Date ? column.Dates : column.Numbers;
         (double mean, double squares) = spread.Moments();
-        float[] sample = [.. column.Sample.Where(value => !float.IsNaN(value))];
-        Array.Sort(sample);
+        double[] rows = [.. column.ExactSample.Where(value => !double.IsNaN(value))], sorted = [.. rows];
+        Array.Sort(sorted);
+        float[] sample = Array.ConvertAll(sorted, value => (float)value);
         long dashes = column.Words?.Values.Where(word => word.Kind == WordKind.Dash).Sum(word => word.Count) ?? 0;
         bool isOpen = kind == ColumnKind.Number && !IsWanted(kind);
-        string? reason = isOpen ? WhyNoMeasurement(sample, spread) : null;
-        bool mayHoldCodes = isOpen && reason is null && column.Reading.Unit is null && PersonCodes.LookLikeCodes(sample);
+        PersonNumbers? numbers = isOpen && column.Reading.Unit is null ? PersonNumbers.Read(column.Name, rows, sorted) : null;
+        string? reason = isOpen ? WhyNoMeasurement(sorted, spread, numbers) : null;
+        Suspicion? suspicion = reason is null ? numbers?.Suspect(() => HaveAges(column.ExactSample)) : null;
+        bool mayBePeople = suspicion is not null || (kind == ColumnKind.Number && Identifiers.NamesWhose(column.Name));
         return new ColumnProfile(column.Name, kind)
         {
             Present = spread.Count,
@@ -46,11 +49,10 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             Squares = squares,
             Quantiles = QuantilesOf(sample, spread),
             Sample = sample,
-            PassedOver = mayHoldCodes ? PersonCodes.NumbersReason : reason,
-            MayHoldCodes = mayHoldCodes,
+            PassedOver = suspicion?.Explain(kind) ?? reason,
+            MayHoldCodes = suspicion is not null,
             Doubt = doubt,
-            RepeatsPersons = mayHoldCodes || (kind == ColumnKind.Number && spread.Greatest <= ExactMax
-                && Identifiers.NamesWhose(column.Name) && Repeat(sample.Distinct().Count(), sample.Length)),
+            RepeatsPersons = mayBePeople && Repeat(sorted.Distinct().Count(), sorted.Length),
             Unit = column.Reading.Unit,
             IsPercent = kind == ColumnKind.Number && (column.NumberSigns & NumberSigns.Percent) != 0,
         };
@@ -58,18 +60,29 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     private bool IsWanted(ColumnKind kind) => column.Role.IsNamed || (kind == ColumnKind.Number && column.Role.IsNumber);
 
-    private string? WhyNoMeasurement(float[] sample, RunningMoments spread)
+    private bool HaveAges(IReadOnlyList<double> keys) =>
+        PersonTraits.Exist(keys, table.OfType<ColumnScan>().Where(other => other != column));
+
+    private string? WhyNoMeasurement(double[] sample, RunningMoments spread, PersonNumbers? numbers)
     {
         if (column.CountsUp && column.Missing == 0 && spread.Count >= DifferentMin && spread.Least is 0 or 1)
         {
             return "it is a row number";
         }
 
-        int different = sample.All(float.IsInteger) ? sample.Distinct().Count() : 0;
-        return different > CodesMax && Identifiers.NamesWhose(column.Name) ? "it identifies a person or other subject"
-            : different >= CodesMax && spread.Least >= 1000 && different * 10L >= sample.Length * 9L && Identifiers.Names(column.Name) ?
-                "its name suggests an identifier, and nearly every value is different"
-            : null;
+        int different = sample.All(double.IsInteger) ? sample.Distinct().Count() : 0;
+        if (different > CodesMax && Identifiers.NamesWhose(column.Name))
+        {
+            return Personal;
+        }
+
+        bool namesIdentifier = spread.Least >= 1000 ? Identifiers.Names(column.Name) : Identifiers.NamesKey(column.Name);
+        if (namesIdentifier && different >= CodesMax && different * 10L >= sample.Length * 9L)
+        {
+            return "its name suggests an identifier, and nearly every value is different";
+        }
+
+        return numbers is { AreRowKeys: true } ? "it numbers the rows" : null;
     }
 
     private static double[] QuantilesOf(float[] sorted, RunningMoments spread)
@@ -97,36 +110,87 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             .OrderBy(category => category.Value, StringComparer.Ordinal)];
         long uncounted = column.Uncounted[(int)WordKind.Word] + column.Uncounted[(int)WordKind.Number] + column.Uncounted[(int)WordKind.Date] + column.Uncounted[(int)WordKind.Dash];
         long present = categories.Sum(category => category.Count) + uncounted;
-        bool areMany = categories.Length > ColumnScan.WordsMax || uncounted > 0;
+        bool areMany = categories.Length > FrequentLevels.CountMax || uncounted > 0;
         bool areYesNo = !areMany && categories.Length is 1 or 2 && categories.Select(category => Wording.YesOrNo(category.Value)) is var meant
             && !column.Reading.IsLiteral && meant.All(yes => yes is not null) && meant.Distinct().Count() == categories.Length;
-        bool isOpen = !IsWanted(ColumnKind.Category), areCodes = isOpen && PersonCodes.LookLikeCodes(categories);
-        bool namesPeople = Identifiers.NamesWhose(column.Name) && categories.All(each => each.Value.Any(char.IsAsciiDigit));
-        string? reason =
-            areMany ? $"it has more than {ColumnScan.WordsMax} different values" : WhyNoCategory(categories, present);
-        bool mayHoldCodes = isOpen && reason is null && (areCodes || PersonCodes.AreScattered(categories));
-        return new ColumnProfile(column.Name, areYesNo ? ColumnKind.YesNo : ColumnKind.Category)
+        var profile = new ColumnProfile(column.Name, areYesNo ? ColumnKind.YesNo : ColumnKind.Category)
         {
             Present = present,
             Missing = column.Missing + dashes.Sum(word => word.Count),
             Categories = areMany ? [] : categories,
-            RepeatsPersons = (areCodes || namesPeople) && Repeat(categories.Length, present - uncounted),
+            LongList = areMany && !column.Role.IsLabel ? categories : null,
             IsTicked = areYesNo && column.Reading.AreTicks,
-            PassedOver = mayHoldCodes ? PersonCodes.LevelsReason : reason,
-            MayHoldCodes = mayHoldCodes,
+            RepeatsPersons = Identifiers.NamesWhose(column.Name) && categories.All(each => each.Value.Any(char.IsAsciiDigit))
+                && Repeat(categories.Length, present - uncounted),
+            PassedOver = areMany && column.Role.IsLabel ? FrequentLevels.TooMany : null,
             Doubt = doubt ?? CaseDoubt(categories.Length),
+        };
+        if (IsWanted(ColumnKind.Category) || categories is [])
+        {
+            return profile;
+        }
+
+        ColumnProfile judged = Judge(profile, uncounted);
+        bool isCleared = judged.Clearance != Clearance.Declaration && options.Recurring.Any(IsThisColumn);
+        return isCleared ? profile : judged;
+    }
+
+    private bool IsThisColumn(string name) => Wording.Key(name) == Wording.Key(column.Name);
+
+    /// <summary>Marks a category that the site's own rows do not tell from identifiers or free text.</summary>
+    private ColumnProfile Judge(ColumnProfile profile, long uncounted)
+    {
+        IReadOnlyList<CategoryCount> levels = profile.Levels;
+        ValueShape shape = PersonCodes.FindShape(levels);
+        Suspicion? suspicion = PersonCodes.Suspect(shape, levels, () => HaveAges(column.SampledWords));
+        bool isPersonal = Identifiers.TellWhose(column.Name, levels), isText = IsFreeText(levels);
+        string? diversity = shape == ValueShape.Band ? null : DescribeDiversity(levels.Count + uncounted, profile.Present);
+        string advice = Identifiers.AreFrequentCodes(levels) ? " (to use it, list it in data.csv.categorical)" : "";
+        string? reason = (isPersonal, isText) switch
+        {
+            _ when diversity is not null => diversity,
+            (true, _) => Personal + advice,
+            (_, true) => "it is free text",
+            _ => null,
+        };
+        if (reason is null && suspicion is null)
+        {
+            return profile;
+        }
+
+        Clearance clearance = isPersonal || isText ? Clearance.Declaration : suspicion?.Clearance ?? Clearance.Recurrence;
+
+        // Many people share a given name or a surname, so neither can group a person's rows.
+        bool areWords = shape is ValueShape.Word or ValueShape.Han or ValueShape.Title
+            || (shape == ValueShape.Name && 2 * levels.Count(level => level.Value.Contains(' ')) < levels.Count);
+        bool areCodes = suspicion is not null && !isText && !areWords;
+        return profile with
+        {
+            PassedOver = reason ?? suspicion!.Explain(profile.Kind),
+            MayHoldCodes = reason is null,
+            Clearance = clearance,
+            LongList = diversity is null || clearance != Clearance.Declaration ? profile.LongList : null,
+            RepeatsPersons = profile.RepeatsPersons
+                || (areCodes && Repeat(levels.Count, profile.Present - uncounted)),
         };
     }
 
-    private string? WhyNoCategory(CategoryCount[] categories, long present) => categories.Length switch
+    private static string? DescribeDiversity(long values, long rows) => values switch
     {
-        _ when IsWanted(ColumnKind.Category) => null,
-        >= DifferentMin when categories.Length == present => "every value is different",
-        > CodesMax when categories.Length * 2 > present => "nearly every value is different",
-        _ when Identifiers.TellWhose(column.Name, categories) => "it identifies a person or other subject"
-            + (Identifiers.AreFrequentCodes(categories) ? " (to use it, list it in data.csv.categorical)" : ""),
+        >= DifferentMin when values == rows => "every value is different",
+        > CodesMax when values * 2 > rows => "nearly every value is different",
         _ => null,
     };
+
+    /// <summary>Sentences are levels only if they come from a list, as the descriptions of diagnoses do.</summary>
+    private static bool IsFreeText(IReadOnlyList<CategoryCount> levels)
+    {
+        LevelSpread spread = LevelSpread.Measure(levels);
+        bool areListed = spread.IsConcentrated(PersonCodes.CodeUnevenness)
+            && 10 * levels.Count(level => level.Count == 1) < levels.Sum(level => level.Count);
+        return levels.Count > CodesMax && spread.IsScattered && !areListed
+            && Sentences.AreMost([.. levels.Select(level => level.Value)]);
+    }
 
     /// <summary>Asks about short codes in which case seems to carry the meaning, such as the genotypes AA, Aa and aa.</summary>
     private string? CaseDoubt(int levels) =>

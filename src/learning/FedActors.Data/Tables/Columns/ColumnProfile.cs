@@ -32,8 +32,18 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
 
     /// <summary>
     /// The levels of a category with their counts, in ordinal order. Each level is given in its most frequent spelling.
+    /// The list is empty if there are more than <see cref="FrequentLevels.CountMax"/>.
     /// </summary>
     public IReadOnlyList<CategoryCount> Categories { get; init; } = [];
+
+    /// <summary>
+    /// The counted levels of a possible feature that has too many for <see cref="Categories"/>; otherwise null. The rarest levels
+    /// of a very long list are not counted.
+    /// </summary>
+    public IReadOnlyList<CategoryCount>? LongList { get; init; }
+
+    /// <summary>The levels of a feature, however many they are.</summary>
+    public IReadOnlyList<CategoryCount> Levels => LongList ?? Categories;
 
     /// <summary>Whether an empty cell means "no", as in a column of tick marks.</summary>
     public bool IsTicked { get; init; }
@@ -42,7 +52,9 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// The fill value for missing cells: the most frequent level, or "no" in a column of tick marks. Null if there are no
     /// levels.
     /// </summary>
-    public string? UsualCategory => IsTicked ? Categories.First(category => Wording.YesOrNo(category.Value) == false).Value : Categories.MaxBy(category => category.Count)?.Value;
+    public string? UsualCategory => IsTicked
+        ? Categories.First(category => Wording.YesOrNo(category.Value) == false).Value
+        : Levels.MaxBy(category => category.Count)?.Value;
 
     /// <summary>
     /// The reason why the column is not used as a feature, as a clause such as "every value is different"; null if the column
@@ -52,6 +64,9 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
 
     /// <summary>Whether the column is skipped until a setting says what it is; see <see cref="PersonCodes"/>.</summary>
     public bool MayHoldCodes { get; init; }
+
+    /// <summary>What would make a skipped column a feature.</summary>
+    public Clearance Clearance { get; init; } = Clearance.Declaration;
 
     /// <summary>Whether the column holds personal identifiers, many of which occur in several rows.</summary>
     public bool RepeatsPersons { get; init; }

@@ -6,12 +6,11 @@ namespace FedActors.Data.Tables.Columns;
 /// </summary>
 internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, TableOptions options)
 {
-    /// <summary>The maximum number of levels of a category.</summary>
-    public const int WordsMax = 1000;
+    /// <summary>The most distinct strings that are counted at a time. The rarest ones then make room.</summary>
+    public const int CountedMax = 10 * FrequentLevels.CountMax;
 
-    private readonly List<float> _sample = [];
+    private readonly List<double> _sample = [], _sampledWords = [];
     private readonly HashSet<string> _markers = new(StringComparer.Ordinal);
-    private readonly HashSet<WordKind> _kinds = [];
     private Dictionary<string, SpellingCount>? _words = role.IsCategory || role.IsFactor ? new(StringComparer.Ordinal) : null;
     private Dictionary<string, SpellingCount>.AlternateLookup<ReadOnlySpan<char>> _spelled;
     private NumberSigns _numberSigns, _plainSigns;
@@ -79,7 +78,13 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
     public bool CountsUp => _countsUp && _numbers.Count > 1;
 
     /// <summary>The column's values in a uniform sample of rows, with NaN for cells that are not numbers.</summary>
-    public List<float> Sample => _sample;
+    public IReadOnlyList<double> ExactSample => _sample;
+
+    /// <summary>A copy of <see cref="ExactSample"/> in the precision of features.</summary>
+    public List<float> Sample => _sample.ConvertAll(value => (float)value);
+
+    /// <summary>For the same rows, a number that is equal for equal strings; empty as long as all cells are numbers.</summary>
+    public IReadOnlyList<double> SampledWords => _sampledWords;
 
     /// <summary>Whether the column must be scanned again to count its distinct strings.</summary>
     public bool WantsWords { get; private set; }
@@ -94,7 +99,7 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAddPlain(double number, NumberSigns signs) => number <= _plainMax && (signs & ~_plainSigns) == 0 && _numbers.AddWithin(number);
 
-    public void AddSample(float number, CellRows rows, int place)
+    public void AddSample(double number, CellRows rows, int place)
     {
         _sample.Add(number);
         if (_codes.IsOpen)
@@ -113,7 +118,7 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
 
         if (isSampled)
         {
-            _sample.Add(float.NaN);
+            _sample.Add(double.NaN);
         }
 
         if (_words is not null)
@@ -144,7 +149,11 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
 
         if (options.SpelledNumber(cell, name) is { } meant)
         {
-            _ = isSampled && _sample.Remove(float.NaN);
+            if (isSampled)
+            {
+                _sample.RemoveAt(_sample.Count - 1);
+            }
+
             return Add(meant, line, isSampled);
         }
 
@@ -167,9 +176,12 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
             return;
         }
 
-        float[] rest = [.. kept.Where(i => i < _sample.Count).Select(i => _sample[i])];
-        _sample.Clear();
-        _sample.AddRange(rest);
+        foreach (List<double> sample in (List<double>[])[_sample, _sampledWords])
+        {
+            double[] rest = [.. kept.Where(i => i < sample.Count).Select(i => sample[i])];
+            sample.Clear();
+            sample.AddRange(rest);
+        }
     }
 
     /// <summary>Returns each set of spellings that count as one level, except those of yes and no.</summary>
@@ -187,7 +199,7 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
         (_numbers, _dates, _numberSigns, _dateSigns, Missing, Dashes, _countsUp, _isAboveOne) = (default, default, NumberSigns.None, DateSigns.None, 0, 0, true, false);
         (OpenNumber, OpenDate, Limit, AboveOne, TooLarge, _codes) = (default, default, default, default, default, default);
         _sample.Clear();
-        _kinds.Clear();
+        _sampledWords.Clear();
         _markers.Clear();
         Array.Clear(Uncounted);
     }
@@ -214,7 +226,7 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
 
         if (isSampled)
         {
-            _sample[^1] = (float)number;
+            _sample[^1] = number;
             _codes.Look(cell, line);
         }
 
@@ -241,21 +253,20 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
 
         if (!_spelled.TryGetValue(cell, out SpellingCount? word))
         {
-            word = Classify(cell, line);
+            if (_words.Count == CountedMax)
+            {
+                ForgetRareWords();
+            }
 
-            // Always track the first string of each kind, even beyond the limit on distinct strings, because an error message
-            // may need to quote it.
-            if (_kinds.Add(word.Kind) || _words.Count < WordsMax * 2)
-            {
-                _spelled[cell] = word;
-            }
-            else
-            {
-                Uncounted[(int)word.Kind]++;
-            }
+            _spelled[cell] = word = Classify(cell, line);
         }
 
         word.Count++;
+        if (isSampled)
+        {
+            _sampledWords.Add(word.First.Line);
+        }
+
         switch (word.Kind)
         {
             case WordKind.Number:
@@ -265,7 +276,7 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
                 _dates.Add(word.Value);
                 if (isSampled)
                 {
-                    _sample[^1] = (float)word.Value;
+                    _sample[^1] = word.Value;
                 }
 
                 break;
@@ -275,6 +286,20 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
         }
 
         return word.Code;
+    }
+
+    /// <summary>
+    /// Keeps the most frequent strings of each kind. Counts are then lower bounds, so no level seems more frequent than it is.
+    /// </summary>
+    private void ForgetRareWords()
+    {
+        SpellingCount[] rare = [.. _words!.Values.GroupBy(word => word.Kind).SelectMany(
+            same => same.OrderByDescending(word => word.Count).ThenBy(word => word.First.Line).Skip(CountedMax / 8))];
+        foreach (SpellingCount word in rare)
+        {
+            Uncounted[(int)word.Kind] += word.Count;
+            _words.Remove(word.First.Text);
+        }
     }
 
     private SpellingCount Classify(ReadOnlySpan<char> cell, long line)
@@ -325,5 +350,5 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
         return Found(found, isMarker ? WordKind.Dash : WordKind.Word, 0);
     }
 
-    private SpellingCount Found(FoundCell first, WordKind kind, double value) => new(first, kind, value) { Code = _words!.Count < WordsMax * 2 ? _words.Count : CachedRows.Lost };
+    private SpellingCount Found(FoundCell first, WordKind kind, double value) => new(first, kind, value) { Code = _words!.Count };
 }

@@ -19,16 +19,30 @@ internal static partial class Identifiers
         "count", "days", "duration", "betrag", "saldo", "summe", "wert",
     ];
 
+    private static readonly HashSet<string> Times =
+        ["t", "time", "timestamp", "date", "minute", "hour", "day", "week", "month", "year", "period", "step", "cycle"];
+
+    private static readonly HashSet<string> Postcodes = ["zip", "zipcode", "postal", "postcode", "plz"];
+
     /// <summary>Whether the column's name suggests an identifier, such as account_no, but not account_balance.</summary>
-    public static bool Names(string column) => !NamesQuantity(WordsOf(column))
-        && (NamesCodes(column) || WordsOf(column).Any(IsIdentifierWord)
-            || column is [.., 'I', 'd'] || (column is [.., var before, 'I', 'D'] && !char.IsUpper(before)));
+    public static bool Names(string column) => !NamesQuantity(WordsOf(column)) && !WordsOf(column).Any(Postcodes.Contains)
+        && (NamesCodes(column) || WordsOf(column).Any(IsIdentifierWord) || NamesKey(column));
+
+    /// <summary>Whether the column's name ends like that of a key, as case_no and orderID do.</summary>
+    public static bool NamesKey(string column) => WordsOf(column)[^1] is "id" or "no" or "nr" or "key"
+        || column is [.., 'I', 'd'] || (column is [.., var before, 'I', 'D'] && !char.IsUpper(before));
+
+    /// <summary>Whether the column's name says that its numbers are amounts, times or postcodes.</summary>
+    public static bool NamesMeasurement(string column) =>
+        WordsOf(InnerCapital().Replace(column, " ")) is var words
+        && (NamesQuantity(words) || words.Any(word => Times.Contains(word) || Postcodes.Contains(word)));
 
     /// <summary>
     /// Whether the column's name suggests that it holds codes instead of measurements. If so, a text value among the numbers is
     /// treated as another code, not as an error.
     /// </summary>
-    public static bool NamesCodes(string column) => WordsOf(column).Any(word => word is "id" or "ids" or "code" or "codes" or "zip" or "zipcode" or "postal" or "postcode" or "plz");
+    public static bool NamesCodes(string column) =>
+        WordsOf(column).Any(word => word is "id" or "ids" or "code" or "codes" || Postcodes.Contains(word));
 
     /// <summary>
     /// Whether the column's name suggests that it identifies a person, such as patient_id or the German Kundennummer (customer
@@ -89,6 +103,9 @@ internal static partial class Identifiers
 
     private static bool AreFewAndFrequent(IReadOnlyCollection<CategoryCount> values) =>
         values.Count <= GroupsMax && values.Sum(value => value.Count) >= values.Count * RowsOfOneMax;
+
+    [GeneratedRegex(@"(?<=\p{Ll})(?=\p{Lu})")]
+    private static partial Regex InnerCapital();
 
     [GeneratedRegex("@|[0-9]{3}|0[0-9]")]
     private static partial Regex SerialOrAddress();

@@ -1,126 +1,127 @@
-using System.Text.RegularExpressions;
-
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
-/// Decides from a column's values alone whether they may stand for people. Values cannot tell 40 patients from 40 beds, so both
-/// are skipped until a setting says which they are. Decision 64 has the reasons for the limits.
+/// Decides from a column's levels whether they may stand for people. How the values are written sets how much evidence clears
+/// them. Decision 84 has the reasons for the limits.
 /// </summary>
-internal static partial class PersonCodes
+internal static class PersonCodes
 {
-    public const string LevelsReason = $"{Question}categories, list it in data.csv.categorical)";
-    public const string NumbersReason = $"{Question}measurements, list it in data.csv.numeric)";
+    /// <summary>The <see cref="LevelSpread.Unevenness"/> that clears codes at a site. People rarely reach it.</summary>
+    public const double CodeUnevenness = 4;
 
-    private const string Question =
-        "its values may identify people (if they do, name the column in each site's data.csv.group; if they are ";
+    /// <summary>The same for words, which are seldom pseudonyms.</summary>
+    public const double WordUnevenness = 2;
 
-    private const int CodesMax = 10, WordsMax = 20, LettersMin = 4, NumberMin = 100_000, RowsPerNumberMin = 3;
+    // The same for values that other sites have with similar frequencies.
+    private const double SharedUnevenness = 2.5;
 
-    // A value is common if it has this many rows, and this share of all rows.
-    private const double CommonRows = 20, CommonShare = 0.02;
+    // Words that are less uneven than this may be people with similar numbers of rows.
+    private const double EvenMax = 1.3;
 
-    /// <summary>Whether most values are written like codes, addresses or full names, however many rows each has.</summary>
-    public static bool LookLikeCodes(IReadOnlyList<CategoryCount> levels)
+    // The share of all rows whose value must occur at another site.
+    private const double RecurrenceMin = 0.8;
+
+    /// <summary>The suspicion of <see cref="AreOfSingleSites"/>.</summary>
+    public static Suspicion OfSingleSites { get; } = new("the sites share hardly any of its values");
+
+    public static ValueShape FindShape(IEnumerable<CategoryCount> levels) => ValueShapes.Find(
+        [.. levels.OrderByDescending(level => level.Count).Take(FrequentLevels.CountMax).Select(level => level.Value)]);
+
+    /// <summary>Returns null if the site's own rows show that the levels are categories.</summary>
+    /// <param name="haveAges">See <see cref="PersonTraits"/>. It is called only if it can matter.</param>
+    public static Suspicion? Suspect(ValueShape shape, IReadOnlyList<CategoryCount> levels, Func<bool> haveAges)
     {
-        string[] values = [.. levels.Select(level => level.Value)];
-        bool AreMost(int count) => count > 0 && 3 * count >= 2 * values.Length;
-        int tokens = values.Count(IsToken);
-        if (tokens > CodesMax || AreMost(tokens))
+        LevelSpread spread = LevelSpread.Measure(levels);
+        return Resolve(shape, spread.Unevenness) switch
         {
-            return !AreMost(CountBands(values));
+            ValueShape.Serial => new("its values are serial numbers"),
+            ValueShape.Hash => new("its values look like hashes or random keys"),
+            ValueShape.Name => new("its values look like names"),
+            ValueShape.Address => new("its values look like addresses"),
+            ValueShape.Opaque => new("its values look like pseudonyms", Clearance.SameFrequencies),
+            ValueShape.Band or ValueShape.Term => null,
+            ValueShape.Code when levels.Count <= ValueShapes.CodesMax => null,
+            ValueShape.Word when levels.Count <= ValueShapes.WordsMax || !spread.IsScattered => null,
+            _ when spread.IsConcentrated(CodeUnevenness) => null,
+            _ when haveAges() => new("rows with the same value have the same age or date", Clearance.SameFrequencies),
+            ValueShape.Word when spread.IsConcentrated(WordUnevenness) => null,
+            _ when shape == ValueShape.Han && spread.IsConcentrated(EvenMax) => null,
+            _ => new("it has many values, and none stands out", Clearance.Recurrence),
+        };
+    }
+
+    /// <summary>Whether the sites' files together show that a column holds categories, although some sites doubt it.</summary>
+    /// <param name="sites">The column at each site that has levels in it.</param>
+    public static bool AreClearedTogether(IReadOnlyList<ColumnProfile> sites)
+    {
+        Clearance? needed = sites.Where(site => site.PassedOver is not null).Max(site => (Clearance?)site.Clearance);
+        long rows = sites.Sum(site => site.Present);
+        bool haveRepeats = rows >= 2 * sites.Sum(site => site.Levels.Count);
+        if (needed is null or Clearance.Declaration || sites.Count < 2 || !haveRepeats)
+        {
+            return false;
         }
 
-        if (values.Length > WordsMax && AreMost(values.Count(value => Initials().IsMatch(value))))
+        ILookup<string, long> counts = sites.SelectMany(site => site.Levels)
+            .ToLookup(level => CategoryKey.Of(level.Value), level => level.Count);
+        long CountShared(ColumnProfile site) =>
+            site.Levels.Where(level => counts[CategoryKey.Of(level.Value)].Count() > 1).Sum(level => level.Count);
+        bool recursEverywhere = sites.All(site => site.PassedOver is null || 3 * CountShared(site) >= site.Present);
+        if (recursEverywhere && HaveSameFrequencies(sites, counts))
         {
             return true;
         }
 
-        return values.Length > CodesMax && !AreMost(CountBands(values))
-            && (AreMost(values.Count(IsCodeOrName)) || AreMost(CountOfOneLength(values)));
+        bool recurs = recursEverywhere && sites.Sum(CountShared) >= RecurrenceMin * rows;
+        return needed == Clearance.Recurrence && (recurs || 2 * sites.Where(IsSureOfWords).Sum(site => site.Present) >= rows);
     }
 
-    /// <summary>Whether many uncommon values share a third of the rows, as surnames do.</summary>
-    public static bool AreScattered(IReadOnlyList<CategoryCount> levels)
+    /// <summary>Whether there are many values with even rows, and nine in ten occur at only one site, as people do.</summary>
+    public static bool AreOfSingleSites(IReadOnlyList<IReadOnlyList<CategoryCount>> sites)
     {
-        long rows = levels.Sum(level => level.Count);
-        double common = Math.Max(CommonRows, CommonShare * rows);
-        return levels.Count(level => !Quantity().IsMatch(level.Value)) > WordsMax
-            && 3 * levels.Where(level => level.Count < common).Sum(level => level.Count) > rows;
+        int[] holders =
+            [.. sites.SelectMany(levels => levels).CountBy(level => CategoryKey.Of(level.Value)).Select(key => key.Value)];
+        if (holders.Length <= ValueShapes.WordsMax || 10 * holders.Count(count => count == 1) < 9 * holders.Length)
+        {
+            return false;
+        }
+
+        double[] unevenness = [.. sites.Where(levels => 2 * levels.Count > ValueShapes.CodesMax)
+            .Select(levels => LevelSpread.Measure(levels).Unevenness)];
+        return unevenness.Length > 1 && Resolve(FindShape(sites.SelectMany(levels => levels)), unevenness.Average()) switch
+        {
+            ValueShape.Band or ValueShape.Term => false,
+            ValueShape.Word => unevenness.Average() < EvenMax,
+            ValueShape.Code => unevenness.Average() < CodeUnevenness,
+            _ => true,
+        };
     }
 
-    /// <summary>Whether there are many values, and nine in ten occur at only one site, as people do.</summary>
-    public static bool AreOfSingleSites(IReadOnlyList<IReadOnlyList<string>> sites)
+    /// <summary>Titles may be long names if their rows are even. Otherwise they are ordinary words.</summary>
+    private static ValueShape Resolve(ValueShape shape, double unevenness) => shape switch
     {
-        int[] holders = [.. sites.SelectMany(values => values).CountBy(CategoryKey.Of).Select(value => value.Value)];
-        return holders.Length > WordsMax && sites.Count(values => 2 * values.Count > CodesMax) > 1
-            && 10 * holders.Count(count => count == 1) >= 9 * holders.Length;
-    }
+        ValueShape.Title when unevenness < EvenMax => ValueShape.Code,
+        ValueShape.Title or ValueShape.Han => ValueShape.Word,
+        _ => shape,
+    };
+
+    /// <summary>Each site may have places of its own. The larger sites then have enough rows to show what they are.</summary>
+    private static bool IsSureOfWords(ColumnProfile site) => site is { PassedOver: null, Levels.Count: > ValueShapes.WordsMax }
+        && LevelSpread.Measure(site.Levels).IsConcentrated(WordUnevenness);
 
     /// <summary>
-    /// Whether long whole numbers of one width repeat, and are consecutive or irregular. Measurements and times that repeat lie
-    /// on a grid, so that one distance between neighbours is frequent.
+    /// Compares the chance that two rows match across sites with that within a site, as the Morisita-Horn index does. Shared
+    /// patients recur too, but one with many rows at one site has no more than others at the next.
     /// </summary>
-    public static bool LookLikeCodes(float[] sorted)
+    private static bool HaveSameFrequencies(IReadOnlyList<ColumnProfile> sites, ILookup<string, long> counts)
     {
-        if (sorted is not [>= NumberMin and var least, .., var greatest]
-            || (int)Math.Log10(least) != (int)Math.Log10(greatest) || !sorted.All(float.IsInteger))
-        {
-            return false;
-        }
-
-        float[] values = [.. sorted.Distinct()];
-        if (values.Length <= CodesMax || sorted.Length < RowsPerNumberMin * values.Length)
-        {
-            return false;
-        }
-
-        bool areMonths = values.All(value => value is > 190_000 and < 210_000 && value % 100 is >= 1 and <= 12);
-        bool areConsecutive = greatest - least == values.Length - 1;
-        int onGrid = values.Zip(values.Skip(1)).CountBy(pair => pair.Second - pair.First).Max(distance => distance.Value);
-        return !areMonths && (areConsecutive || 4 * onGrid < values.Length);
+        string placeholder = counts.MaxBy(same => same.Sum())!.Key;
+        long[][] values = [.. counts.Where(same => same.Key != placeholder).Select(same => same.ToArray())];
+        long[] rows = [.. sites.Select(
+            site => site.Levels.Where(level => CategoryKey.Of(level.Value) != placeholder).Sum(level => level.Count))];
+        static double CountWithin(long[] sizes) => sizes.Sum(size => size * (size - 1.0));
+        static double CountAcross(long[] sizes) => CountWithin([sizes.Sum()]) - CountWithin(sizes);
+        double within = values.Sum(CountWithin) / CountWithin(rows), across = values.Sum(CountAcross) / CountAcross(rows);
+        return across * values.Length >= SharedUnevenness && 2 * across >= within;
     }
-
-    private static bool IsToken(string value) => !value.Contains(' ') && Token().IsMatch(value);
-
-    private static bool IsCodeOrName(string value) =>
-        FullName().IsMatch(value) || (value.Any(char.IsDigit) && !Quantity().IsMatch(value) && value.Count(' ') < 3);
-
-    /// <summary>Counts values such as 20-24 and 25-29. If they overlap, as 01-003 and 01-004 do, none is a band.</summary>
-    private static int CountBands(string[] values)
-    {
-        static double Read(Group number) => double.Parse(number.ValueSpan, CultureInfo.InvariantCulture);
-        double[] limits = [.. values.Select(value => Band().Match(value)).Where(band => band.Success)
-            .Select(band => new[] { Read(band.Groups["from"]), Read(band.Groups["to"]) })
-            .OrderBy(band => band[0]).SelectMany(band => band)];
-        return limits.Order().SequenceEqual(limits) ? limits.Length / 2 : 0;
-    }
-
-    /// <summary>Codes of letters have one length, and words do not. A prefix, as in "ward A", does not count.</summary>
-    private static int CountOfOneLength(string[] values)
-    {
-        string[] same = [.. values.GroupBy(value => value.Length).MaxBy(group => group.Count())!];
-        int prefix = same.Min(value => value.AsSpan().CommonPrefixLength(same[0]));
-        return same[0].Length - prefix < LettersMin ? 0 : same.Count(value => value.All(IsInLetterCode));
-    }
-
-    private static bool IsInLetterCode(char letter) => char.IsAscii(letter) && letter is not (' ' or (>= '0' and <= '9'));
-
-    // An e-mail address, a hash or UUID, or a serial number such as P00123 or 0012345.
-    [GeneratedRegex(@"\w@[\w-]+\.\w|[0-9a-fA-F]{8}|^(\p{L}|\p{Lu}{1,4})[-_]?[0-9]{5}|^0[0-9]{5,}$")]
-    private static partial Regex Token();
-
-    [GeneratedRegex(@"^\p{Lu}[^ ,]*(, ?| )([^ ]+ ){0,2}\p{Lu}[^ ]+$")]
-    private static partial Regex FullName();
-
-    // Three capitals, or initials such as F.T.
-    [GeneratedRegex(@"^(\p{Lu}{3}|(\p{Lu}\. ?){2,3})$")]
-    private static partial Regex Initials();
-
-    // A small number, a fraction, a number with a unit, a time of day, or a period such as 2024-Q1.
-    [GeneratedRegex(@"^([-<>=≤≥ ]*([0-9]{1,2}\+?|[0-9]+[.,][0-9]{1,2}|[0-9.,]+\+? [\p{L}%/]+)|[0-9]{1,2}:[0-9]{2}"
-        + @"|(19|20)[0-9]{2}([-/ ]?[QWM]?[0-9]{1,2})?|(Q[1-4]|\p{Lu}\p{Ll}+)[-/ ](19|20)[0-9]{2})$")]
-    private static partial Regex Quantity();
-
-    [GeneratedRegex(@"^[^0-9]*(?<from>[0-9]+(\.[0-9]+)?)[^0-9.]+(?<to>[0-9]+(\.[0-9]+)?)[^0-9]*$")]
-    private static partial Regex Band();
 }

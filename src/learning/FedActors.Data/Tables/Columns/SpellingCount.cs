@@ -12,8 +12,8 @@ internal sealed class SpellingCount(FoundCell first, WordKind kind, double value
 
     public long Count { get; set; }
 
-    /// <summary>The index that represents this string in cached rows.</summary>
-    public float Code { get; init; } = CachedRows.Lost;
+    /// <summary>The index that represents this string in cached rows, unless some strings are uncounted.</summary>
+    public float Code { get; init; }
 }
 
 internal enum WordKind

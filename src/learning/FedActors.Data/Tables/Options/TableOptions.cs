@@ -29,6 +29,9 @@ internal sealed record TableOptions
     /// <summary>Columns to treat as numbers, even if their values look like codes.</summary>
     public IReadOnlyList<string> Numeric { get; init; } = [];
 
+    /// <summary>Columns whose values recur at other sites as categories do. That is evidence, and no declaration.</summary>
+    public IReadOnlyList<string> Recurring { get; init; } = [];
+
     /// <summary>
     /// The columns that a study uses. Their names help to locate the worksheet and the header line, and their values are read
     /// as numbers even if they look like codes. This property is not a configuration setting.

@@ -36,7 +36,7 @@ internal sealed class RowScan(ColumnScan?[] columns, Cells cells)
             values[place] = (float)_numbers[i];
             if (isSampled)
             {
-                column.AddSample(values[place], rows, place);
+                column.AddSample(_numbers[i], rows, place);
             }
         }
     }

@@ -71,7 +71,8 @@ internal sealed class RowSelection
     };
 
     private static ColumnProfile KeepSkipped(ColumnProfile own, ColumnProfile all) =>
-        own.PassedOver is null ? own with { PassedOver = all.PassedOver, MayHoldCodes = all.MayHoldCodes } : own;
+        own.PassedOver is not null ? own
+        : own with { PassedOver = all.PassedOver, MayHoldCodes = all.MayHoldCodes, Clearance = all.Clearance };
 
     private static bool IsLabel(string name, TableOptions options) => options.Label is { } label && Wording.Key(label) == Wording.Key(name);
 }

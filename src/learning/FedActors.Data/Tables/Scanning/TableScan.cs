@@ -72,7 +72,7 @@ internal sealed class TableScan
         }
 
         return _misshapen is [var first, ..] ? throw first.Error : [.. _columns.Select((column, i) => column is null ? Unread(i)
-            : new ColumnFindings(_options, _selection?.JudgeOf(i, _options) ?? judge, column).Profile())];
+            : new ColumnFindings(_options, _selection?.JudgeOf(i, _options) ?? judge, column, _columns).Profile())];
     }
 
     /// <summary>Repeats the scan until every column's format has been determined.</summary>

@@ -1,0 +1,228 @@
+using FedActors.Data.Sources;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Columns;
+using FedActors.Data.Tables.Options;
+using FedActors.Learning.Tests.Datasets;
+
+namespace FedActors.Learning.Tests.Tables;
+
+/// <summary>Plants identifiers and categories at three sites of random sizes. The heading is always "x".</summary>
+public sealed class PeopleEvidenceTests : IDisposable
+{
+    private const int Seeds = 6;
+
+    private static readonly string[] Surnames =
+        ["Smith", "Okoye", "Müller", "Lind", "Garcia", "Abara", "Wang", "Fink", "Nguyen", "Dorn", "Patel", "Eder"];
+
+    private readonly TemporaryDirectory _directory = new();
+    private Random _random = new(0);
+
+    public void Dispose() => _directory.Dispose();
+
+    /// <param name="skew">The exponent of Zipf's law, by which all sites draw from the same people.</param>
+    [Theory]
+    [InlineData("serial", 3000, 1.1)]
+    [InlineData("short serial", 400, 1.1)]
+    [InlineData("short serial", 60, 0)]
+    [InlineData("padded", 60, 0)]
+    [InlineData("hash", 3000, 1.1)]
+    [InlineData("short hash", 300, 1.1)]
+    [InlineData("pseudonym", 40, 0)]
+    [InlineData("mail", 500, 1)]
+    [InlineData("phone", 200, 1)]
+    [InlineData("full name", 3000, 1.1)]
+    [InlineData("full name", 30, 0)]
+    [InlineData("surname", 500, 0.8)]
+    [InlineData("Chinese name", 100, 0.8)]
+    [InlineData("address", 2000, 1.1)]
+    [InlineData("address", 25, 0)]
+    [InlineData("number", 300, 0)]
+    [InlineData("number", 2000, 0.8)]
+    [InlineData("number of any width", 60, 0)]
+    [InlineData("dense number", 60, 0)]
+    public void People_stay_withheld_although_all_sites_share_them(string shape, int count, double skew) => Repeat(() =>
+    {
+        ColumnProfile[] sites = DrawSites(shape, count, skew);
+
+        Assert.All(sites, site => Assert.NotNull(site.PassedOver));
+        Assert.False(PersonCodes.AreClearedTogether(sites));
+    });
+
+    [Theory]
+    [InlineData("diagnosis", 30, 0)]
+    [InlineData("diagnosis", 3000, 1.1)]
+    [InlineData("old diagnosis", 700, 1)]
+    [InlineData("airport", 40, 0)]
+    [InlineData("airport", 200, 1)]
+    [InlineData("town", 60, 0)]
+    [InlineData("town", 400, 1)]
+    [InlineData("postcode", 300, 1)]
+    [InlineData("floor plan", 30, 0.5)]
+    public void Categories_are_used_once_the_files_are_compared(string shape, int count, double skew) => Repeat(() =>
+    {
+        ColumnProfile[] sites = DrawSites(shape, count, skew);
+
+        Assert.True(sites.All(site => site.PassedOver is null) || PersonCodes.AreClearedTogether(sites));
+    });
+
+    [Theory]
+    [InlineData("band")]
+    [InlineData("band of money")]
+    [InlineData("interval")]
+    public void Bands_are_categories_at_a_site_of_any_size(string shape) => Repeat(() =>
+        Assert.Null(Read(_random.GetItems(ListValues(shape, 40), _random.Next(10, 300))).PassedOver));
+
+    [Fact]
+    public void A_site_alone_uses_a_long_list_with_frequent_codes() => Repeat(() =>
+        Assert.Null(Read(Draw(ListValues("diagnosis", 3000), skew: 1.1, rows: 5000)).PassedOver));
+
+    [Fact]
+    public void Codes_that_the_sites_do_not_share_are_not_cleared() => Repeat(() => Assert.False(PersonCodes.AreClearedTogether(
+        [.. Enumerable.Range(0, 3).Select(_ => Read(Draw(ListValues("diagnosis", 40), skew: 0, rows: 500)))])));
+
+    [Fact]
+    public void A_placeholder_in_most_rows_does_not_hide_the_people_in_the_rest() => Repeat(() => Assert.NotNull(
+        Read([.. Draw(ListValues("town", 80), skew: 0, rows: 500), .. Enumerable.Repeat("walk-in", 2000)]).PassedOver));
+
+    [Theory]
+    [InlineData("diagnosis", true)]
+    [InlineData("serial", false)]
+    [InlineData("hash", false)]
+    [InlineData("full name", false)]
+    public void The_evidence_in_a_kit_is_no_declaration(string shape, bool isUsed) => Assert.Equal(
+        isUsed, Read(Draw(ListValues(shape, 40), skew: 0, rows: 400), new() { Recurring = ["X"] }).PassedOver is null);
+
+    [Fact]
+    public void Shared_patients_under_plain_words_are_given_away_by_their_ages() => Repeat(() =>
+    {
+        string[] people = ListValues("town", 80);
+        Dictionary<string, int> ages = people.ToDictionary(person => person, _ => _random.Next(20, 90));
+        ColumnProfile DrawSite() => Open("x;age", Draw(people, skew: 0, rows: 600).Select(person => $"{person};{ages[person]}"))
+            .Profile.Columns[0];
+
+        Assert.False(PersonCodes.AreClearedTogether([DrawSite(), DrawSite(), DrawSite()]));
+    });
+
+    [Theory]
+    [InlineData(60, 12, "in order")]
+    [InlineData(60, 12, "with ages")]
+    [InlineData(500, 2, "shuffled")]
+    [InlineData(500, 1, "shuffled")]
+    public void People_who_are_numbered_from_1_are_no_feature(int people, int visits, string form) => Repeat(() =>
+    {
+        string[] rows = [.. Enumerable.Range(1, people).Select(person => (person, age: _random.Next(20, 90))).SelectMany(
+            each => Enumerable.Range(0, _random.Next(1, 2 * visits))
+                .Select(_ => $"{each.person};{(form == "with ages" ? each.age : _random.Next(20, 90))}"))];
+        _random.Shuffle(form == "in order" ? [] : rows);
+
+        Assert.NotNull(Open("x;age", rows).Profile.Columns[0].PassedOver);
+    });
+
+    [Theory]
+    [InlineData("score")]
+    [InlineData("income")]
+    [InlineData("turnover")]
+    [InlineData("price")]
+    [InlineData("income of a person")]
+    public void Whole_measurements_stay_features(string kind) => Repeat(() =>
+    {
+        double DrawAround(double median) =>
+            Math.Round(median * Math.Exp(Enumerable.Range(0, 12).Sum(_ => _random.NextDouble()) - 6));
+        double DrawValue() => kind switch
+        {
+            "score" => _random.Next(0, 101),
+            "turnover" => DrawAround(3e7),
+            "price" => 1000 * DrawAround(400),
+            _ => DrawAround(50_000),
+        };
+        IEnumerable<string> rows = Enumerable.Range(0, _random.Next(500, 2000))
+            .SelectMany(_ => Enumerable.Repeat($"{DrawValue():0};{_random.Next(20, 90)}", kind == "income of a person" ? 3 : 1));
+
+        Assert.Null(Open("x;age", rows).Profile.Columns[0].PassedOver);
+    });
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public void The_steward_hears_only_of_a_withheld_column_that_predicts(bool predicts, bool isNumber) => Repeat(() =>
+    {
+        string[] people = ListValues("serial", 50);
+        IEnumerable<string> rows = Draw(people, skew: 0, rows: 400).Select(
+            person => $"{person};{(_random.NextDouble() < (predicts && person[^1] % 2 == 0 ? 0.8 : 0.1) ? 1 : 0)}");
+
+        WithheldPredictor[] found = WithheldPredictor.Find(Open("x;y", rows, new() { Label = "y", IsRegression = isNumber }));
+
+        Assert.Equal(predicts ? ["x"] : [], found.Select(each => each.Column.Name));
+    });
+
+    private void Repeat(Action check)
+    {
+        for (int seed = 0; seed < Seeds; seed++)
+        {
+            _random = new(seed);
+            check();
+        }
+    }
+
+    private ColumnProfile[] DrawSites(string shape, int count, double skew)
+    {
+        string[] values = ListValues(shape, count);
+        return [.. ((int[])[150, 400, 1500]).Select(rows => Read(Draw(values, skew, _random.Next(rows, 2 * rows))))];
+    }
+
+    private string[] Draw(string[] values, double skew, int rows)
+    {
+        double total = 0;
+        double[] limits = [.. values.Select((_, rank) => total += Math.Pow(rank + 3, -skew))];
+        return [.. Enumerable.Range(0, rows).Select(_ => values[~Array.BinarySearch(limits, total * _random.NextDouble())])];
+    }
+
+    private string[] ListValues(string shape, int count) =>
+        [.. Enumerable.Range(1, 50 * count).Select(number => Write(shape, number)).Distinct().Take(count)];
+
+    private string Write(string shape, int number) => shape switch
+    {
+        "serial" => $"P{number:00000}",
+        "short serial" => $"P{number}",
+        "padded" => $"{number:000}",
+        "hash" => _random.GetHexString(16, lowercase: true),
+        "short hash" => $"{_random.GetHexString(6, lowercase: true)}",
+        "pseudonym" => $"{WriteCapitals(2)}{_random.Next(100):00}",
+        "mail" => $"{WriteWord()}@example.org",
+        "phone" => $"+49 {_random.Next(150, 180)} {_random.Next(1_000_000, 9_999_999)}",
+        "full name" => $"{WriteWord()} {WriteWord()}",
+        "surname" => number <= Surnames.Length ? Surnames[number - 1] : WriteWord(),
+        "Chinese name" => _random.GetString("王李张刘陈杨", 1) + _random.GetString("伟芳娜敏静丽强磊军洋", _random.Next(1, 3)),
+        "address" => $"{_random.Next(1, 200)} {WriteWord()} Road",
+        "number" => $"{_random.Next(100_000, 190_000_000)}",
+        "number of any width" => $"{Math.Pow(10, 5 + (4 * _random.NextDouble())):0}",
+        "dense number" => $"{730_250 + number}",
+        "diagnosis" => $"{WriteCapitals(1)}{_random.Next(100):00}.{_random.Next(10)}",
+        "old diagnosis" => (number % 8) switch
+        {
+            0 => $"V{_random.Next(10, 90)}",
+            1 => $"250.{_random.Next(11, 99)}",
+            _ => $"{_random.Next(100, 999)}",
+        },
+        "airport" => WriteCapitals(3),
+        "town" => number % 3 == 0 ? $"{WriteWord()} {WriteWord()}" : WriteWord(),
+        "postcode" => $"{_random.Next(1000, 20_000):00000}",
+        "floor plan" => $"{_random.Next(1, 7)}室{_random.Next(4)}厅{_random.Next(3)}卫",
+        "band" => $"{655 + (5 * number)}-{659 + (5 * number)}",
+        "band of money" => string.Create(CultureInfo.InvariantCulture, $"${5000 * number:N0} to ${(5000 * number) + 4999:N0}"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"({(number - 9) / 2.0:0.0}, {(number - 8) / 2.0:0.0}]"),
+    };
+
+    private string WriteCapitals(int count) => _random.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZ", count);
+
+    private string WriteWord() => WriteCapitals(1) + _random.GetString("abcdefghiklmnoprstuvz", _random.Next(4, 10));
+
+    private ColumnProfile Read(string[] cells, TableOptions? options = null) =>
+        Open("x;y", cells.Select(cell => $"{cell};a"), options).Profile.Columns[0];
+
+    private Table Open(string header, IEnumerable<string> rows, TableOptions? options = null) => Table.Open(
+        _directory.Write("a.csv", $"{header}\n{string.Join('\n', rows)}\n"),
+        (options ?? new()) with { HasHeader = true, Delimiter = ';' });
+}
