@@ -23,7 +23,7 @@ internal sealed partial class TimeSpelling
         }
 
         List<Func<DateTime, string>[]> unused = ListParts(unit);
-        _writers = [.. _examples[0].Tokens.Select((_, place) => Learn(place, unused))];
+        _writers = [.. _examples[0].Tokens.Select((_, place) => Learn(place, unused, unit))];
     }
 
     public string Write(DateTime time) => string.Concat(_writers.Select(write => write(time)));
@@ -57,7 +57,7 @@ internal sealed partial class TimeSpelling
         ],
     };
 
-    private Func<DateTime, string> Learn(int place, List<Func<DateTime, string>[]> unused)
+    private Func<DateTime, string> Learn(int place, List<Func<DateTime, string>[]> unused, TimeKind? unit)
     {
         if (unused.SelectMany(ways => ways).FirstOrDefault(way => _examples.All(each => way(each.Time) == each.Tokens[place]))
             is { } found)
@@ -72,7 +72,9 @@ internal sealed partial class TimeSpelling
             return time => Array.Find(_examples, each => each.Time.Month == time.Month).Tokens?[place] ?? Format(time, "MMM");
         }
 
-        return time => _examples.FirstOrDefault(each => each.Time.DayOfWeek == time.DayOfWeek, _examples[0]).Tokens[place];
+        // So do numerals, as in 2021年第一季度.
+        int Tell(DateTime time) => unit is TimeKind.Month or TimeKind.Quarter ? time.Month : (int)time.DayOfWeek;
+        return time => _examples.FirstOrDefault(each => Tell(each.Time) == Tell(time), _examples[0]).Tokens[place];
     }
 
     private Func<DateTime, string> LearnDecimalYears((DateTime Time, string Text)[] examples)

@@ -53,7 +53,7 @@ internal sealed class TimeWriter
         {
             if (Read(past[^back].Text) is { } time)
             {
-                yield return (time, DateText.RemoveOffset(past[^back].Text).ToString());
+                yield return (time, FullWidth.Plain(DateText.RemoveOffset(past[^back].Text)));
             }
         }
     }

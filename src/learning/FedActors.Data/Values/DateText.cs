@@ -31,6 +31,7 @@ internal static class DateText
     {
         days = 0;
         text = FullWidth.IsIn(text) ? FullWidth.Plain(text) : text;
+        text = text.Length <= LengthMax && EastAsianTimes.TranslateDate(text) is { } translated ? translated : text;
         if (text.Length is < 4 or > LengthMax || text.IndexOfAnyInRange('0', '9') < 0)
         {
             return false;

@@ -17,6 +17,8 @@ internal static partial class PeriodText
     /// <summary>Returns null if the text names no period of this unit.</summary>
     public static DateTime? Read(string text, TimeKind unit)
     {
+        text = EastAsianTimes.TranslatePeriod(FullWidth.IsIn(text) ? FullWidth.Plain(text) : text);
+
         // pandas writes whole numbers so if one of them is missing.
         text = text.EndsWith(".0", StringComparison.Ordinal) ? text[..^2] : text;
         return unit switch
