@@ -23,8 +23,12 @@ internal static class CalendarParts
         return parts.Where(part => part.Applies).Select(part => new PlannedFeature(part.Kind, column) { Levels = part.Levels });
     }
 
-    public static double[] Compute(PlannedFeature feature, double[] cells, SeriesPlan? series) =>
-        Array.ConvertAll(cells, cell => Compute(feature.Kind, feature.Column == series?.Time ? series.FindStart(cell) : cell));
+    public static double[] Compute(PlannedFeature feature, double[] cells, SeriesPlan? series)
+    {
+        double[] days = feature.Column == series?.Time ? Array.ConvertAll(cells, series.FindStart) : cells;
+        bool keepsDates = feature.Kind == FeatureKind.DayOfYear && feature.Column == series?.Time && series.HasLeapYears;
+        return Array.ConvertAll(days, day => keepsDates ? FindDayOfLeapYear(day) : Compute(feature.Kind, day));
+    }
 
     public static double Compute(FeatureKind kind, double days)
     {
@@ -44,4 +48,8 @@ internal static class CalendarParts
             _ => date.Hour + (24 * sinceMonday),
         };
     }
+
+    /// <summary>Gives a date the same number in every year, so that Christmas does not move after 29 February.</summary>
+    private static double FindDayOfLeapYear(double days) =>
+        SeriesPlan.ToDate(days) is { } date ? new DateOnly(2000, date.Month, date.Day).DayOfYear : double.NaN;
 }

@@ -36,7 +36,17 @@ internal sealed record FeaturePlan(
     [JsonIgnore]
     public bool HasLevel => Series is { Horizon: > 0 } && Label.Classes == 0 && !StartsAtOrigin;
 
-    
+    /// <summary>Whether release 0.7.0 would misplace the plan's points of the year.</summary>
+    [JsonIgnore]
+    public bool DependsOnLeapYears => Series is { HasLeapYears: true } series && (series.MainCycle.WeeksPerStep > 0
+        || Features.Any(feature => feature.Kind == FeatureKind.DayOfYear && feature.Column == series.Time));
+
+    /// <summary>Returns how a column is smoothed. Only the label has a shared season or counts as an amount.</summary>
+    public SmoothingRules FindSmoothing(string column)
+    {
+        SmoothingRules rules = column == Label.Column.Name ? Smoothing! : new(IsAmount: false, Smoothing!.Seasons);
+        return rules with { WeeksPerStep = Series!.CreateCycle(rules.Period).WeeksPerStep };
+    }
 
     /// <summary>Returns the indices of the features that trees read.</summary>
     public int[] SelectForTrees() => [.. Enumerable.Range(0, Features.Count).Where(at => !Features[at].IsCombination)];

@@ -107,7 +107,7 @@ internal sealed class SeriesHistory
         {
             (Track labels, double origin) = (_labels[SeriesOf(row)], OriginOf(row));
             (double value, double error) = smoothed[SeriesOf(row)].Forecast(labels.CountUntil(origin), Times[row]);
-            double repeated = labels.RepeatSeason(Times[row], origin, _series.Season);
+            double repeated = labels.RepeatSeason(Times[row], origin, _series.MainCycle);
             forecasts[row] = new(value, labels.Latest(origin), repeated, error, error > 0 && HasHistory(row) ? error : 0)
             {
                 IsAmount = smoothed[SeriesOf(row)].IsAmount(labels.CountUntil(origin)),
@@ -120,6 +120,7 @@ internal sealed class SeriesHistory
     private double Read(PlannedFeature feature, Track track, int row)
     {
         double origin = OriginOf(row), end = origin - feature.Lag;
+        Cycle season = _series.CreateCycle(feature.Season);
         return feature.Kind switch
         {
             FeatureKind.Past => track.Latest(end),
@@ -130,8 +131,8 @@ internal sealed class SeriesHistory
             FeatureKind.LastError => MeasureLastError(feature.Column, track, row),
             FeatureKind.Departure or FeatureKind.ProportionalDeparture => MeasureDeparture(feature, track, row),
             _ when _plan.StartsAtOrigin =>
-                track.SeasonalMean(Track.StepBack(Times[row], origin, feature.Season), origin, feature.Season, feature.Length),
-            _ => track.SeasonalMean(end, origin, feature.Season, feature.Length),
+                track.SeasonalMean(season.StepBack(Times[row], origin), origin, season, feature.Length),
+            _ => track.SeasonalMean(end, origin, season, feature.Length),
         };
     }
 

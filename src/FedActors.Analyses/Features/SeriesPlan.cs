@@ -1,3 +1,5 @@
+using FedActors.Analyses.Smoothing;
+
 namespace FedActors.Analyses.Features;
 
 /// <summary>The clock of a table whose rows follow each other in time. Lengths are in steps of that clock.</summary>
@@ -18,6 +20,10 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeKind? Calendar { get; init; }
 
+    /// <summary>Whether the forecast was trained with <see cref="Capability.LocalCalendar"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasLocalCalendar { get; init; }
+
     /// <summary>The main season; 0 if there is none.</summary>
     public int Season { get; init; }
 
@@ -27,11 +33,27 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
     [JsonIgnore]
     public bool IsValid => Step > 0 && double.IsFinite(Step) && Horizon >= 0 && Season >= 0 && Window > 0;
 
+    /// <summary>Whether a point of the year is a date or a week's number, although years differ in length.</summary>
+    [JsonIgnore]
+    public bool HasLeapYears => HasLocalCalendar && Clock == SeriesClock.Seconds;
+
+    /// <summary>The main season, or else a single step.</summary>
+    [JsonIgnore]
+    public Cycle MainCycle => CreateCycle(Math.Max(1, Season));
+
     /// <summary>Returns the date of a cell, or null if it has none.</summary>
     public static DateTime? ToDate(double days) =>
         days is >= DayMin and <= DayMax ? DateTime.UnixEpoch.AddSeconds(Math.Round(days * SecondsPerDay)) : null;
 
     public static double ToCell(DateTime date) => (date - DateTime.UnixEpoch).TotalDays;
+
+    /// <param name="length">A season's length in steps.</param>
+    public Cycle CreateCycle(int length)
+    {
+        double weeks = Step / (7 * SecondsPerDay);
+        bool isYear = HasLeapYears && length > 1 && double.IsInteger(weeks) && length * weeks == Cycle.WeeksPerYear;
+        return new Cycle(length, isYear ? (int)weeks : 0);
+    }
 
     /// <summary>Converts a cell of the time column to steps.</summary>
     public double ToSteps(double cell) => Clock switch

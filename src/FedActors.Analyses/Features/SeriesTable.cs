@@ -27,7 +27,7 @@ internal sealed class SeriesTable
 
     public double ReadCell(string column, int row) => _rows[column][row];
 
-    /// <summary>Returns a column's smoothing in each series. Only the label has a shared season or counts as an amount.</summary>
+    /// <summary>Returns a column's smoothing in each series.</summary>
     public SmoothedSeries[] Smooth(string column)
     {
         if (_smoothed.TryGetValue(column, out SmoothedSeries[]? known))
@@ -35,7 +35,7 @@ internal sealed class SeriesTable
             return known;
         }
 
-        SmoothingRules rules = column == _plan.Label.Column.Name ? _plan.Smoothing! : new(false, _plan.Smoothing!.Seasons);
+        SmoothingRules rules = _plan.FindSmoothing(column);
         return _smoothed[column] = Array.ConvertAll(FindTracks(column), track => track.Smooth(rules, _plan.Series!.Horizon));
     }
 

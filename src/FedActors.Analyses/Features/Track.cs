@@ -80,12 +80,12 @@ internal sealed class Track
     }
 
     /// <summary>Returns the mean of the values at a time and at whole seasons before it.</summary>
-    public double SeasonalMean(double time, double end, int season, int seasons)
+    public double SeasonalMean(double time, double end, Cycle season, int seasons)
     {
         (double sum, int count) = (0, 0);
         for (int back = 0; back < seasons; back++)
         {
-            double value = Near(time - ((double)back * season), end);
+            double value = Near(season.Shift(time, -back), end);
             (sum, count) = double.IsNaN(value) ? (sum, count) : (sum + value, count + 1);
         }
 
@@ -93,15 +93,11 @@ internal sealed class Track
     }
 
     /// <summary>Returns the value at a time's point of the latest known season, or else the latest value.</summary>
-    public double RepeatSeason(double time, double end, int season)
+    public double RepeatSeason(double time, double end, Cycle season)
     {
-        double repeated = Near(StepBack(time, end, Math.Max(1, season)), end);
+        double repeated = Near(season.StepBack(time, end), end);
         return double.IsNaN(repeated) ? Latest(end) : repeated;
     }
-
-    /// <summary>Goes back from a time by whole seasons, until it is known.</summary>
-    public static double StepBack(double time, double end, int season) =>
-        time - (season * Math.Ceiling(((time - end) / season) - 1e-9));
 
     public double GetTime(int index) => _times[index];
 

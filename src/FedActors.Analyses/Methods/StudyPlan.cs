@@ -12,6 +12,9 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>A linear model or a network that is trained with <c>person-privacy</c>.</summary>
     public const string PrivateModelKind = "private-model";
 
+    /// <summary>The setting that makes <see cref="ScoresByLocalCalendar"/> true.</summary>
+    public const string LocalCalendarSetting = "local-calendar";
+
     /// <summary>Whether the run is a count. Sites then keep one row per person, so every rule on rows counts people.</summary>
     [JsonIgnore]
     public bool CountsPeople => Analyses is [{ Kind: CountKind }];
@@ -44,6 +47,10 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>Whether the run has <c>model.horizon</c>.</summary>
     [JsonIgnore]
     public bool Forecasts => Analyses is [{ Kind: AutoKind } only] && only.Settings.ContainsKey("horizon");
+
+    /// <summary>Whether the run scores a forecast that was trained with <see cref="Capability.LocalCalendar"/>.</summary>
+    [JsonIgnore]
+    public bool ScoresByLocalCalendar => ScoresModel && Analyses[0].Settings.ContainsKey(LocalCalendarSetting);
 
     /// <summary>The run's <c>person-privacy</c>; null if results are exact.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -29,4 +29,7 @@ internal enum Capability
 
     /// <summary>The test rows are those of <see cref="HoldOut"/>.</summary>
     SharedHoldOut,
+
+    /// <summary>A forecast's year has the calendar's week 53 and leap day.</summary>
+    LocalCalendar,
 }

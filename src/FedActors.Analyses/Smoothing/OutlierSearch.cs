@@ -115,7 +115,7 @@ internal sealed class OutlierSearch
     /// <summary>Returns the place of the same point some cycles later, or a negative number.</summary>
     private int FindInCycle(int at, int cycles)
     {
-        double time = _times[at] + (cycles * _rules.Period);
+        double time = _rules.Cycle.Shift(_times[at], cycles);
         int found = Array.BinarySearch(_times, time - 0.5), next = found >= 0 ? found : ~found;
         return _rules.Period > 1 && Exists(next) && _times[next] < time + 0.5 ? next : -1;
     }

@@ -1,3 +1,5 @@
+using MathNet.Numerics.Statistics;
+
 namespace FedActors.Analyses.Smoothing;
 
 /// <summary>
@@ -24,7 +26,8 @@ internal sealed class SeasonProfile
     public SeasonProfile(double[] times, ReadOnlySpan<double> values, SmoothingRules rules)
     {
         (Effects, HeldOut) = (new double[rules.Period], new double[times.Length]);
-        _phases = Array.ConvertAll(times, time => SmoothingRules.FindPhase(time, rules.Period));
+        _phases = Array.ConvertAll(times, rules.Cycle.FindPhase);
+        int[] leapWeeks = [.. Enumerable.Range(0, times.Length).Where(at => rules.Cycle.IsLeapWeek(times[at]))];
         if (Detrended.Compute(times, values, rules) is { } detrended)
         {
             (_rest, _weights) = detrended;
@@ -33,6 +36,7 @@ internal sealed class SeasonProfile
                 _weights[at] *= Math.Pow(Fading, (times[^1] - times[at]) / rules.Period);
             }
 
+            Array.ForEach(leapWeeks, at => _weights[at] = 0);
             DiscountOutliers(rules);
         }
 
@@ -42,6 +46,7 @@ internal sealed class SeasonProfile
         }
 
         AddOwnLayers(rules);
+        Array.ForEach(leapWeeks, at => HeldOut[at] = FindEffect(Effects, rules.Cycle, times[at]));
     }
 
     /// <summary>One for each point of the main season.</summary>
@@ -49,6 +54,14 @@ internal sealed class SeasonProfile
 
     /// <summary>The effect at each time of the series, as the other cycles predict it.</summary>
     public double[] HeldOut { get; }
+
+    /// <summary>
+    /// Returns one of the <see cref="Effects"/>. Week 53 is too rare for an effect of its own. It gets the median of the four
+    /// weeks around it, which follows a smooth season but does not repeat a single peak.
+    /// </summary>
+    public static double FindEffect(double[] effects, Cycle cycle, double time) => cycle.IsLeapWeek(time)
+        ? new[] { effects[^2], effects[^1], effects[0], effects[1] }.Median()
+        : effects[cycle.FindPhase(time)];
 
     private void DiscountOutliers(SmoothingRules rules)
     {

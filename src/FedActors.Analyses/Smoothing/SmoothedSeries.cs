@@ -44,7 +44,7 @@ internal sealed class SmoothedSeries
         Fit fit = FindFit(known);
         int origin = known - fit.Count;
         (double level, double error) = fit.Bank.Forecast(origin, time - _times[known - 1]);
-        double effect = fit.Effects[SmoothingRules.FindPhase(time, _rules.Period)];
+        double effect = SeasonProfile.FindEffect(fit.Effects, _rules.Cycle, time);
         if (!fit.IsAmount)
         {
             return (level + effect, error);
@@ -75,9 +75,7 @@ internal sealed class SmoothedSeries
         Outlier[] outliers = OutlierSearch.Replace(times[..fitted], values.AsSpan(..fitted), rules);
         var season = new SeasonProfile(times[..fitted], values.AsSpan(..fitted), rules);
         double[] effects =
-        [
-            .. season.HeldOut, .. times[fitted..].Select(time => season.Effects[SmoothingRules.FindPhase(time, _rules.Period)]),
-        ];
+            [.. season.HeldOut, .. times[fitted..].Select(time => SeasonProfile.FindEffect(season.Effects, rules.Cycle, time))];
         Adjusted adjusted = rules.IsAmount
             ? Adjusted.Divide(times, values, effects, values[..fitted].Average())
             : Adjusted.Subtract(times, values, effects);

@@ -23,6 +23,14 @@ internal sealed record SmoothingRules(bool IsAmount, int[] Seasons)
     [JsonIgnore]
     public int Period => Seasons is [.., var main] ? main : 1;
 
+    /// <summary>See <see cref="Smoothing.Cycle.WeeksPerStep"/>. It follows from the plan's clock, so it is not stored.</summary>
+    [JsonIgnore]
+    public int WeeksPerStep { get; init; }
+
+    /// <summary>The main season.</summary>
+    [JsonIgnore]
+    public Cycle Cycle => new(Period, WeeksPerStep);
+
     [JsonIgnore]
     public bool IsValid => Seasons is { Length: <= 3 } && Seasons.All(season => season > 1 && Period % season == 0)
         && Period is > 0 and <= PeriodMax && (SharedSeason ?? []).All(float.IsFinite)
@@ -34,7 +42,4 @@ internal sealed record SmoothingRules(bool IsAmount, int[] Seasons)
 
     /// <summary>Returns a copy of some values in which no amount is negative.</summary>
     public double[] Bound(double[] values) => Array.ConvertAll(values, value => IsAmount ? Math.Max(0, value) : value);
-
-    /// <summary>Returns the point of a season at which a time lies.</summary>
-    public static int FindPhase(double time, int period) => (int)((((long)Math.Floor(time + 1e-6) % period) + period) % period);
 }

@@ -39,6 +39,9 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     /// <summary>Whether a node of release 0.6.0 takes part in a forecast.</summary>
     public bool HasOlderNode { get; init; }
 
+    /// <summary>Whether a node of release 0.7.0 does.</summary>
+    public bool LacksLocalCalendar { get; init; }
+
     public string? Group { get; init; }
 
     /// <summary>Every so many rounds, a site loses its memory and the seed node resumes from a checkpoint.</summary>
@@ -81,6 +84,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         Study study = Merge(names.Take(Founders))
             .With(Capability.ProtectedEdges, ProtectsEdges)
             .With(Capability.StaggeredTrees, StaggersTrees)
+            .With(Capability.LocalCalendar, plan.Forecasts && !HasOlderNode && !LacksLocalCalendar)
             .With(Capability.OriginForecasts, plan.Forecasts && !HasOlderNode) with
         {
             IsMasked = IsMasked, Core = Attends is null ? null : Core,

@@ -94,6 +94,19 @@ public sealed class EditionTests
     }
 
     [Fact]
+    public void The_local_calendar_is_optional_in_training_but_not_in_scoring()
+    {
+        SiteTable upgraded = Current with { Capabilities = ["localCalendar"] };
+        StudyPlan scoring = new([new AnalysisSpec(
+            "score", "score", new Dictionary<string, IReadOnlyList<string>> { [StudyPlan.LocalCalendarSetting] = ["true"] })]);
+
+        Assert.True(new EditionAgreement(Forecast, [("a", upgraded)]).Agree().Has(Capability.LocalCalendar));
+        Assert.False(new EditionAgreement(Forecast, [("a", upgraded), ("b", Current)]).Agree().Has(Capability.LocalCalendar));
+        Assert.True(new EditionAgreement(scoring, [("a", upgraded)]).Agree().Has(Capability.LocalCalendar));
+        Assert.Throws<AgreementException>(() => new EditionAgreement(scoring, [("a", upgraded), ("b", Current)]).Agree());
+    }
+
+    [Fact]
     public void A_newcomer_needs_every_capability_that_its_study_uses()
     {
         Study study = new Study([], ["a"]).With(Capability.StaggeredTrees);

@@ -114,7 +114,7 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
             double Miss(double guess) =>
                 StepScoring.MeasureMiss(plan.Label, double.IsNaN(guess) ? plan.Label.Mean : guess, rows.Outcomes[row]);
             lastValue.Add(Miss(labels.Latest(origin)));
-            lastSeason.Add(Miss(labels.RepeatSeason(history.Times[source], origin, plan.Series.Season)));
+            lastSeason.Add(Miss(labels.RepeatSeason(history.Times[source], origin, plan.Series.MainCycle)));
             mean.Add(Miss(labels.Mean(origin, int.MaxValue)));
         }
 

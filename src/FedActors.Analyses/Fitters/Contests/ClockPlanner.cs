@@ -33,7 +33,11 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
 
         (SeriesClock clock, double step) = ChooseClock(time, survey);
         int horizon = forecasts ? CountHorizon(problem.Options.Horizon!, time, clock, step) : 0;
-        return new SeriesPlan(time.Name, clock, step, horizon) { Calendar = time.Calendar };
+        return new SeriesPlan(time.Name, clock, step, horizon)
+        {
+            Calendar = time.Calendar,
+            HasLocalCalendar = time.Calendar is not null && problem.Study.Uses(Capability.LocalCalendar),
+        };
     }
 
     /// <summary>Checks a horizon against one site's time column, before there is a run.</summary>

@@ -37,7 +37,7 @@ internal sealed class SeasonStage(ContestProblem problem) : IContestStage<Poolin
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {
         ContestRows rows = problem.RowsOf(query, data);
-        SmoothingRules rules = rows.Basis.Plan.Smoothing!;
+        SmoothingRules rules = rows.Basis.Plan.FindSmoothing(problem.Raw.Label.Name);
         double end = rows.Training.Select(row => rows.Series!.Times[rows.Sources[row]]).DefaultIfEmpty(double.MinValue).Max();
         (long[] counts, OrderlessSum[] sums) = (new long[2 * rules.Period], new OrderlessSum[2 * rules.Period]);
         int series = 0;
@@ -45,9 +45,10 @@ internal sealed class SeasonStage(ContestProblem problem) : IContestStage<Poolin
         {
             double[] deviations = ListDeviations(track, end, rules);
             series += Math.Min(1, deviations.Length);
-            foreach ((int at, double deviation) in deviations.Index())
+            foreach ((int at, double deviation) in deviations.Index()
+                .Where(each => !rules.Cycle.IsLeapWeek(track.GetTime(each.Index))))
             {
-                int cell = SmoothingRules.FindPhase(track.GetTime(at), counts.Length);
+                int cell = rules.Cycle.FindPhaseOfPair(track.GetTime(at));
                 counts[cell]++;
                 sums[cell].Add(deviation);
             }

@@ -68,7 +68,7 @@ internal static class StepScoring
         {
             int source = rows.Sources[row];
             (Track labels, double origin) = (history.TrackOf(plan.Label.Column.Name, source), history.OriginOf(source));
-            double repeated = labels.RepeatSeason(history.Times[source], origin, plan.Series!.Season);
+            double repeated = labels.RepeatSeason(history.Times[source], origin, plan.Series!.MainCycle);
             double last = labels.Latest(origin);
             return (double[])[Decide(plan.Label, values), last, repeated, history.SimpleForecasts?[source].Smoothed ?? last];
         })];

@@ -15,7 +15,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
     private const string  PartialNote = "fedactors.partial", Weights = "linear.weights";
 
     // Earlier releases read this version from the note of boosted trees, and ask for an upgrade.
-    private const string Version = "2", OriginVersion = "3";
+    private const string Version = "2", OriginVersion = "3", CalendarVersion = "4";
 
     // The simple method of a forecast and its error scale, and the shared season. As tensors, they count for the digest.
     private const string Method = "forecast.method", ErrorScale = "forecast.error-scale", Season = "forecast.season";
@@ -71,10 +71,10 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
             return null;
         }
 
-        if (notes.GetValueOrDefault(TreeModelFile.Note) is not (Version or OriginVersion))
+        if (notes.GetValueOrDefault(TreeModelFile.Note) is not (Version or OriginVersion or CalendarVersion))
         {
             throw new MalformedInputException(
-                source, $"this release reads feature plans of formats {Version} and {OriginVersion} only. Upgrade FedActors.");
+                source, $"this release reads feature plans of formats {Version} to {CalendarVersion} only. Upgrade FedActors.");
         }
 
         try
@@ -93,7 +93,12 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
         FeaturePlan noted = ReplaceSeason(Plan, []);
         var notes = new Dictionary<string, string>(new ModelCard { Split = Split }.ToNotes())
         {
-            [TreeModelFile.Note] = Plan.StartsAtOrigin ? OriginVersion : Version,
+            [TreeModelFile.Note] = Plan switch
+            {
+                { DependsOnLeapYears: true } => CalendarVersion,
+                { StartsAtOrigin: true } => OriginVersion,
+                _ => Version,
+            },
             [TreeModelFile.PlanNote] =
                 JsonSerializer.Serialize(new(noted, Model.Link, MissingWords, Derived), AutoModelJson.Default.PlanNote),
         };

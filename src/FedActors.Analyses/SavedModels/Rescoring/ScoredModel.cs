@@ -102,6 +102,7 @@ internal sealed record ScoredModel(AnalysisSpec Fit, IReadOnlyList<StudyColumn> 
             fit = fit.With("time-column", series.Time);
             fit = series.Key is { } key ? fit.With("series", key) : fit;
             fit = series.Calendar is null ? fit : fit.With(AutoMethod.StepSetting, series.Describe(1));
+            fit = series.HasLocalCalendar ? fit.With(StudyPlan.LocalCalendarSetting, "true") : fit;
         }
 
         PlannedModel bare = file.Model with { Trees = TreeCodec.Decode(TreeCodec.ForSites(file.Model.Trees)) };

@@ -33,7 +33,8 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
             return;
         }
 
-        string work = missing.Contains(Capability.OriginForecasts) ? "make this forecast" : "answer this run's queries";
+        bool forecasts = missing.Any(each => each is Capability.OriginForecasts or Capability.LocalCalendar);
+        string work = forecasts ? "make this forecast" : "answer this run's queries";
         throw new AgreementException($"its node is of an earlier release, which cannot {work}. Upgrade it.");
     }
 
@@ -47,8 +48,18 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
         return fallsBack ? first.AddFindings([new Finding.EarlierRecipe(earlier)]) : study;
     }
 
-    public Edition Agree() => Enum.GetValues<Capability>().Where(IsWanted)
-        .Aggregate(Edition.Unmarked, (edition, wanted) => edition.With(wanted, ListSitesWithout(wanted) is []));
+    /// <exception cref="AgreementException">A node would misread the model that the run scores.</exception>
+    public Edition Agree()
+    {
+        if (plan.ScoresByLocalCalendar && ListSitesWithout(Capability.LocalCalendar) is [_, ..] earlier)
+        {
+            throw new AgreementException(
+                $"{SchemaMerge.Have(earlier)} a node of an earlier release, which cannot score this forecast. Upgrade it.");
+        }
+
+        return Enum.GetValues<Capability>().Where(IsWanted)
+            .Aggregate(Edition.Unmarked, (edition, wanted) => edition.With(wanted, ListSitesWithout(wanted) is []));
+    }
 
     public string[] ListSitesWithout(Capability capability) =>
         [.. sites.Where(each => !ReadAnnounced(each.Table).Has(capability)).Select(each => each.Site)];
@@ -68,6 +79,7 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
         Capability.TreeTrial => plan.ChoosesTrees,
         Capability.StaggeredTrees => plan is { TrainsModel: true, Privacy: null },
         Capability.OriginForecasts => plan.Forecasts,
+        Capability.LocalCalendar => plan.Forecasts || plan.ScoresByLocalCalendar,
 
         // Only an existing run file for trees keeps its bin edges.
         Capability.ProtectedEdges => plan.HoldsOut && (plan.SharesHoldOut || !plan.TrainsTrees),
