@@ -30,6 +30,6 @@ internal enum Capability
     /// <summary>The test rows are those of <see cref="HoldOut"/>.</summary>
     SharedHoldOut,
 
-    /// <summary>A forecast's year has the calendar's week 53 and leap day.</summary>
+    /// <summary>A forecast's year has the calendar's week 53 and leap day, and a Parquet time keeps its zone.</summary>
     LocalCalendar,
 }

@@ -24,7 +24,7 @@ internal sealed class CodedRows
                     : throw new DisclosureException($"the query reads the text \"{column.Name}\" as numbers");
             }
 
-            coded[i] = own >= 0 ? Code(table.Columns[own], column, table.CompleteRows, out IsUnlisted[i])
+            coded[i] = own >= 0 ? Code(ChooseClock(table.Columns[own], study), column, table.CompleteRows, out IsUnlisted[i])
                 : SiteValues(column, site.Name, table.AllRows);
             if (IsUnlisted[i] && ToleratesUnlisted(study, column))
             {
@@ -114,6 +114,9 @@ internal sealed class CodedRows
             ? [.. Enumerable.Repeat((double)level, rows)]
             : throw new DisclosureException(
                 $"the query uses the column \"{column.Name}\", which is not in the run's description");
+
+    private static ValueColumn ChooseClock(ValueColumn own, Study study) =>
+        own.HasStatedZone && !study.Uses(Capability.LocalCalendar) ? own with { LocalTimes = null } : own;
 
     private static double[] Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
     {

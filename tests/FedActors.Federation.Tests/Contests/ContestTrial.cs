@@ -131,6 +131,18 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         return new Trained(source.Finish(state));
     }
 
+    /// <summary>Returns the path of a table that is given as its text, or as the path of a Parquet file.</summary>
+    private static string Save(string table, string path)
+    {
+        if (table.EndsWith(".parquet", StringComparison.Ordinal))
+        {
+            return table;
+        }
+
+        File.WriteAllText(path, table);
+        return path;
+    }
+
     private static Study AppendLevels(Study known, Study all) => known with
     {
         Columns =
@@ -140,11 +152,10 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     private StudyTable Read(string text, DataOptions run, StudyPlan plan, AnalysisNeeds needs)
     {
         using var directory = new TemporaryDirectory();
-        File.WriteAllText(directory["site.csv"], text);
         DataOptions data = run with
         {
             Source = DataSource.Csv, Request = DataRequest.None, HorizonUnit = needs.HorizonUnit,
-            Csv = run.Csv with { File = directory["site.csv"], Table = run.Csv.Table with { Group = Group } },
+            Csv = run.Csv with { File = Save(text, directory["site.csv"]), Table = run.Csv.Table with { Group = Group } },
         };
         using SiteRows rows = SiteRows.OpenForStudy(data, run.RequestForSites, needs.Columns, keepsLabel: true);
         return StudyTable.Read(rows, plan, needs, permissions: Permissions);
@@ -166,9 +177,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         public Prediction[] Predict(string table)
         {
             using var directory = new TemporaryDirectory();
-            File.WriteAllText(directory["new.csv"], table);
             SavedModel model = SavedModel.FromBytes(StudyModels.Find(Study)!.ToBytes(), "model");
-            using Scoring scoring = Scoring.Open(model, new PredictionRequest(directory["new.csv"]));
+            using Scoring scoring = Scoring.Open(model, new PredictionRequest(Save(table, directory["new.csv"])));
             return [.. scoring.Predictor.Run()];
         }
     }

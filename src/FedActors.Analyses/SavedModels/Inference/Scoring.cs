@@ -57,7 +57,7 @@ internal sealed class Scoring : IDisposable
     public static TablePredictor CreatePredictor(
         TableModel model, Table table, IReadOnlyList<string> kept, ForecastRequest forecast, bool explains = false) =>
         model.Features is PlanFeatures { Forecast: { } series }
-            ? new ForecastPredictor(model, series, ForecastTimes.Prepare(table, series), kept, explains) { Request = forecast }
+            ? new ForecastPredictor(model, series, ForecastTable.Open(table, series), kept, explains) { Request = forecast }
             : new TablePredictor(model, table, kept, explains);
 
     /// <exception cref="UsageException">The request asks for something that this kind of model cannot compute.</exception>

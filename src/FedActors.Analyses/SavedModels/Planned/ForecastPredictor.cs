@@ -23,12 +23,12 @@ internal sealed class ForecastPredictor : TablePredictor
 
     /// <param name="kept">The columns whose cells are copied to the output, after the series and the time.</param>
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
-    public ForecastPredictor(TableModel model, SeriesPlan series, Table table, IReadOnlyList<string> kept, bool explains)
-        : base(model, RequireColumns(table, ((PlanFeatures)model.Features).Plan), AddAxes(series, kept), explains)
+    public ForecastPredictor(TableModel model, SeriesPlan series, ForecastTable view, IReadOnlyList<string> kept, bool explains)
+        : base(model, RequireColumns(view.Table, ((PlanFeatures)model.Features).Plan), AddAxes(series, kept), explains)
     {
         (_features, _series) = ((PlanFeatures)model.Features, series);
-        (_source, _label) = (table.Profile.Source, model.Schema.Label.Name);
-        _times = new ForecastTimes(_features, series, table);
+        (_source, _label) = (view.Table.Profile.Source, model.Schema.Label.Name);
+        _times = new ForecastTimes(_features, series, view);
         _timePlace = Kept.ToList().FindIndex(column => DataRequest.Names([series.Time], column));
     }
 

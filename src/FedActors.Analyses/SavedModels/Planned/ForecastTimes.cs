@@ -7,12 +7,11 @@ namespace FedActors.Analyses.SavedModels.Planned;
 internal sealed record FutureTime(string Key, double Cell, string Text);
 
 /// <summary>Checks the times of a table against a forecast's clock, and continues them.</summary>
-/// <param name="table">A result of <see cref="Prepare"/>.</param>
-internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Table table)
+internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, ForecastTable view)
 {
     private const int RecentMonths = 24;
 
-    private readonly TimeWriter _writer = new(series, table);
+    private readonly TimeWriter _writer = new(series, view);
     private int _closedTimes;
 
     /// <summary>Set if the table states its zone otherwise than the training tables did.</summary>
@@ -20,20 +19,6 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
 
     /// <summary>The table's rows at closed times, for which nobody expects a prediction.</summary>
     public int ClosedRows { get; private set; }
-
-    /// <summary>Returns a view of a table that reads times such as 2005Q1.</summary>
-    /// <exception cref="DataRequestException">The times could mean two things.</exception>
-    public static Table Prepare(Table table, SeriesPlan series)
-    {
-        if (series is not { Calendar: not null, Step: >= SeriesPlan.SecondsPerDay }
-            || table.PlaceOf(series.Time) is not { } place)
-        {
-            return table;
-        }
-
-        var finder = new PeriodFinder(table.Profile.Source, series.Time, ForecastSpan.FindUnit(series.Step));
-        return table.WithPeriods(place, finder.Find(FreeText.ReadCells(table, series.Time)));
-    }
 
     /// <summary>Gives each row at a closed time its problem, and returns the open times that continue each series.</summary>
     /// <param name="written">Each row's time as the table writes it.</param>
@@ -104,8 +89,8 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
         if (spacing is < 0.5 or > 1.9)
         {
             double shown = isCalendar && spacing > 1 && series.Clock == SeriesClock.Months ? Math.Round(spacing) : spacing;
-            throw new MalformedInputException(table.Profile.Source, $"its rows are {series.Describe(shown)} apart, but the "
-                + $"model has learnt from rows that are {series.Describe(1)} apart. Give it such rows.");
+            throw new MalformedInputException(view.Table.Profile.Source, $"its rows are {series.Describe(shown)} apart, but "
+                + $"the model has learnt from rows that are {series.Describe(1)} apart. Give it such rows.");
         }
     }
 
@@ -136,6 +121,11 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
     private IEnumerable<double> ListHorizon(double[] known)
     {
         IEnumerable<double> times = Enumerable.Range(1, series.Horizon).Select(step => series.Advance(known[^1], step));
+        if (view.Zone is { } zone && series.Step < SeriesPlan.SecondsPerDay)
+        {
+            return times.Where(time => SeriesPlan.ToDate(time) is { } local && !zone.Skips(local));
+        }
+
         if (series is not { Calendar: not null, Clock: SeriesClock.Months })
         {
             return times;

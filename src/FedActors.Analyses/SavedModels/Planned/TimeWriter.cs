@@ -10,9 +10,11 @@ internal sealed class TimeWriter
     private readonly SeriesPlan _series;
     private readonly TimeKind? _unit;
     private readonly ColumnEncoder _localClock;
+    private readonly StatedZone? _zone;
 
-    public TimeWriter(SeriesPlan series, Table table)
+    public TimeWriter(SeriesPlan series, ForecastTable view)
     {
+        (Table table, _zone) = (view.Table, view.Zone);
         int place = table.PlaceOf(series.Time)!.Value;
         var column = new SchemaColumn(series.Time, ColumnKind.Date) { IsLocalTime = true };
         (_series, _unit) = (series, table.Readings[place].Periods);
@@ -41,7 +43,7 @@ internal sealed class TimeWriter
         }
 
         string offset = text[DateText.RemoveOffset(text).Length..];
-        return Array.ConvertAll(texts, each => each + offset);
+        return [.. texts.Zip(local, (each, cell) => each + (_zone?.FormatOffset(SeriesPlan.ToDate(cell) ?? default) ?? offset))];
     }
 
     private DateTime? Read(string text) => _localClock.Read(text, out double days) == 0 ? SeriesPlan.ToDate(days) : null;

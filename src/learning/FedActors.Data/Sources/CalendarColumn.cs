@@ -6,11 +6,19 @@ namespace FedActors.Data.Sources;
 /// <param name="Days">Each row's time in days since 1970; null if the table reads the column so anyway.</param>
 internal sealed record CalendarColumn(TimeKind Kind, double[]? Days)
 {
+    /// <summary>Null unless a Parquet file states the zone.</summary>
+    public StatedZone? Zone { get; private init; }
+
     /// <summary>Returns null if the column is no calendar, such as a count of cycles.</summary>
     /// <param name="stated">The unit of the horizon.</param>
     /// <exception cref="DataRequestException">The times could mean two things, or one of them is invalid.</exception>
     public static CalendarColumn? Read(Table table, ColumnProfile column, TimeKind stated)
     {
+        if (StatedZone.Find(table, column.Name) is { } zone)
+        {
+            return new(TimeKind.Offset, Days: null) { Zone = zone };
+        }
+
         string[] cells = FreeText.ReadCells(table, column.Name);
         TimeKind? unit = new PeriodFinder(table.Profile.Source, column.Name, stated).Find(cells);
         if (unit is null && column.Kind == ColumnKind.Date)

@@ -191,7 +191,11 @@ internal sealed class SiteRows : IDisposable
             read.Insert(at, new ValueColumn(time with { Kind = ColumnKind.Date, Doubt = null }, days!, Words: null));
         }
 
-        read[at] = read[at] with { Calendar = _calendar.Kind, LocalTimes = days ?? read[at].LocalTimes };
+        days = _calendar.Zone is { } zone ? Array.ConvertAll(read[at].Values, zone.ToLocal) : days;
+        read[at] = read[at] with
+        {
+            Calendar = _calendar.Kind, LocalTimes = days ?? read[at].LocalTimes, HasStatedZone = _calendar.Zone is not null,
+        };
         return [.. read];
     }
 

@@ -13,6 +13,9 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
     /// <summary>The times on their local clocks, or the first days of periods; null if the values are just that.</summary>
     public double[]? LocalTimes { get; init; }
 
+    /// <summary>Whether the local times come from a <see cref="StatedZone"/>, which release 0.7.0 ignores.</summary>
+    public bool HasStatedZone { get; init; }
+
     /// <summary>Whether a program's times have offsets; null if the run cannot choose their local time.</summary>
     public bool? HasOffsets { get; init; }
 

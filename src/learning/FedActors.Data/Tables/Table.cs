@@ -201,6 +201,10 @@ internal sealed class Table
     /// <summary>Returns null unless a program has supplied the column.</summary>
     internal SuppliedColumn? FindSupplied(string name) => Options.Supplied?.ElementAtOrDefault(PlaceOf(name) ?? -1);
 
+    /// <summary>Returns the zone that a Parquet file states for a column, whose cells are in UTC; otherwise null.</summary>
+    internal string? FindZoneName(int place) =>
+        _selection?.Whole.Computed.Contains(_layout.Names[place]) == true ? null : _file.Parquet?.Zones.ElementAtOrDefault(place);
+
     internal CachedRows? TakeKept()
     {
         CachedRows? kept = Kept;

@@ -1,6 +1,8 @@
 using Apache.Arrow.Ipc;
 using ParquetSharp;
 using DurationType = Apache.Arrow.Types.DurationType;
+using IArrowType = Apache.Arrow.Types.IArrowType;
+using TimestampType = Apache.Arrow.Types.TimestampType;
 
 namespace FedActors.Data.Tables.Formats;
 
@@ -10,6 +12,9 @@ namespace FedActors.Data.Tables.Formats;
 /// <param name="IsIndex">Whether pandas stored the column as the row index.</param>
 internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, ParquetColumn>? Open, bool IsIndex)
 {
+    /// <summary>The zone that Arrow states for timestamps, such as Europe/London or +08:00; otherwise null.</summary>
+    public string? Zone { get; private init; }
+
     /// <summary>
     /// Lists the file's columns. A struct member uses its field name, or its full path if the field name is not unique.
     /// </summary>
@@ -17,7 +22,7 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
     {
         IReadOnlyDictionary<string, string> notes = file.KeyValueMetadata;
         HashSet<string> index = IndexOf(notes);
-        Dictionary<string, double> durations = DurationsOf(notes);
+        Dictionary<string, IArrowType> types = ReadArrowTypes(notes);
         var fields = new List<(ParquetField Field, string Path)>();
         for (int leaf = 0; leaf < file.NumColumns; leaf++)
         {
@@ -27,8 +32,14 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
             string path = string.Join('.', parts);
             if (column.MaxRepetitionLevel == 0)
             {
-                double? ticks = durations.TryGetValue(path, out double unit) ? unit : null;
-                fields.Add((new ParquetField(parts[^1], leaf, ParquetTypes.Find(column, ticks), index.Contains(path)), path));
+                // The units of a duration are seconds, milliseconds, microseconds and nanoseconds, numbered from 0.
+                IArrowType? type = types.GetValueOrDefault(path);
+                double? ticks = type is DurationType span ? TimeSpan.TicksPerSecond / Math.Pow(1000, (int)span.Unit) : null;
+                var field = new ParquetField(parts[^1], leaf, ParquetTypes.Find(column, ticks), index.Contains(path))
+                {
+                    Zone = type is TimestampType { Timezone: [_, ..] zone } ? zone : null,
+                };
+                fields.Add((field, path));
             }
             else if (!fields.Exists(known => known.Path == parts[0]))
             {
@@ -55,16 +66,13 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
         }
     }
 
-    /// <summary>
-    /// Finds the duration columns and their units. Parquet has no duration type, so Arrow stores durations as plain integers
-    /// and records the unit in the Arrow schema.
-    /// </summary>
-    private static Dictionary<string, double> DurationsOf(IReadOnlyDictionary<string, string> notes)
+    /// <summary>Parquet has no durations and no zones, so Arrow records them in a schema of its own.</summary>
+    private static Dictionary<string, IArrowType> ReadArrowTypes(IReadOnlyDictionary<string, string> notes)
     {
-        var ticks = new Dictionary<string, double>(StringComparer.Ordinal);
+        var types = new Dictionary<string, IArrowType>(StringComparer.Ordinal);
         if (!notes.TryGetValue("ARROW:schema", out string? encoded))
         {
-            return ticks;
+            return types;
         }
 
         try
@@ -72,11 +80,7 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
             using var reader = new ArrowStreamReader(Convert.FromBase64String(encoded));
             foreach (Apache.Arrow.Field field in reader.Schema?.FieldsList ?? [])
             {
-                if (field.DataType is DurationType duration)
-                {
-                    // The units are seconds, milliseconds, microseconds and nanoseconds, numbered from 0.
-                    ticks[field.Name] = TimeSpan.TicksPerSecond / Math.Pow(1000, (int)duration.Unit);
-                }
+                types[field.Name] = field.DataType;
             }
         }
         catch (Exception error) when (error is FormatException or InvalidDataException or ArgumentException or NotSupportedException)
@@ -85,6 +89,6 @@ internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, Pa
             // schema.
         }
 
-        return ticks;
+        return types;
     }
 }

@@ -14,6 +14,7 @@ internal sealed class ParquetTable
         IReadOnlyList<ParquetField> first = FieldsOf(source, parts[0]);
         Names = NamesOf(parts[0], first);
         Index = first.Where(field => field.IsIndex).Select(field => field.Name).ToHashSet(StringComparer.Ordinal);
+        Zones = [.. first.Select(field => field.Zone)];
         Unread = [.. first.Where(field => field.Open is null).Select(field => field.Name)];
         foreach (ParquetPart part in parts.Skip(1))
         {
@@ -37,6 +38,9 @@ internal sealed class ParquetTable
 
     /// <summary>The columns of the first part, followed by its partition keys.</summary>
     public IReadOnlyList<string> Names { get; }
+
+    /// <summary>Each <see cref="ParquetField.Zone"/> of the first part.</summary>
+    public IReadOnlyList<string?> Zones { get; }
 
     /// <summary>The columns that pandas stored as the row index.</summary>
     public IReadOnlySet<string> Index { get; }
