@@ -20,12 +20,9 @@ internal sealed class Table
         (Options, _file, _selection) = (options, file, selection);
         (TableScan scan, IReadOnlyList<ColumnProfile> columns) = _file.ReadWhole(() =>
         {
-            Kept?.Dispose();
             TableLayout layout = selection?.Whole.Layout ?? LayoutFinder.Find(_file, path, options);
             laidOut?.Invoke(layout, RowsOf(layout));
-            Kept = isReadNext ? new CachedRows(layout.Names.Count) : null;
-            var scan = new TableScan(_file, layout, options, Kept, selection);
-            return (scan, scan.Run());
+            return Scan(layout, isReadNext);
         });
         _layout = scan.Layout;
         _readings = scan.Readings;
@@ -213,6 +210,26 @@ internal sealed class Table
     }
 
     internal CellRows OpenRows() => _file.OpenRows(_layout.Delimiter);
+
+    private (TableScan Scan, IReadOnlyList<ColumnProfile> Columns) Scan(TableLayout layout, bool isReadNext)
+    {
+        Kept?.Dispose();
+        Kept = isReadNext ? new CachedRows(layout.Names.Count) : null;
+        var scan = new TableScan(_file, layout, Options, Kept, _selection);
+        try
+        {
+            return (scan, scan.Run());
+        }
+        catch (MalformedInputException) when (scan.HasMisshapenRows && !layout.OmitsLastFields)
+        {
+            if (!ShortRows.OmitLastField(_file, layout))
+            {
+                throw;
+            }
+
+            return Scan(layout with { OmitsLastFields = true }, isReadNext);
+        }
+    }
 
     private IEnumerable<CellRows> RowsOf(TableLayout layout)
     {

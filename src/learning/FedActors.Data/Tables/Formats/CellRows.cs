@@ -30,6 +30,9 @@ internal abstract class CellRows : IDisposable
         return false;
     }
 
+    /// <summary>Adds an empty cell to the current row. Returns false if the format keeps no cell in its place.</summary>
+    public virtual bool TryAppendEmpty() => false;
+
     /// <summary>Advances to the next row. Returns false at the end of the file.</summary>
     public abstract bool Read();
 

@@ -11,7 +11,7 @@ internal sealed class DelimitedRows : CellRows
 
     private readonly SepReader _reader;
     private readonly char[] _last = new char[PlainNumber.Room];
-    private int _count;
+    private int _count, _written;
     private long _line;
     private bool _beginsQuoted;
 
@@ -29,9 +29,15 @@ internal sealed class DelimitedRows : CellRows
     {
         get
         {
-            ReadOnlySpan<char> text = _reader.Current[cell].Span;
+            ReadOnlySpan<char> text = cell < _written ? _reader.Current[cell].Span : [];
             return text.Length > 0 && (text[0] <= ' ' || text[^1] <= ' ' || text[0] is '\u00A0' or '=' or '\'' || text[^1] == '\u00A0') ? Unquoted(text.Trim(Ends).Trim()) : text;
         }
+    }
+
+    public override bool TryAppendEmpty()
+    {
+        _count++;
+        return true;
     }
 
     public override bool Read()
@@ -43,7 +49,7 @@ internal sealed class DelimitedRows : CellRows
 
         SepReader.Row row = _reader.Current;
         _line = _line == 0 ? 1 : row.LineNumberFrom;
-        _count = row.ColCount;
+        _count = _written = row.ColCount;
         _beginsQuoted = row.Span.StartsWith('"');
         if (row.LineNumberToExcl - row.LineNumberFrom > 1)
         {
@@ -60,7 +66,7 @@ internal sealed class DelimitedRows : CellRows
         ref char end = ref Unsafe.Add(ref MemoryMarshal.GetReference(text), text.Length);
         for (int i = 0; i < places.Length; i++)
         {
-            ReadOnlySpan<char> cell = row[places[i]].Span;
+            ReadOnlySpan<char> cell = places[i] < _written ? row[places[i]].Span : [];
             ref char start = ref MemoryMarshal.GetReference(cell);
             if (cell.IsEmpty || Unsafe.ByteOffset(ref start, ref end) < PlainNumber.Room * sizeof(char))
             {

@@ -17,6 +17,9 @@ internal sealed record TableLayout
     /// <summary>Whether the last line before the data holds the columns' units.</summary>
     public bool HasUnits { get; init; }
 
+    /// <summary>Whether a row that is one field short has an empty last field.</summary>
+    public bool OmitsLastFields { get; init; }
+
     /// <summary>The line number at which the totals or footer begin. That line and all later lines are not data.</summary>
     public long TotalsLine { get; init; } = long.MaxValue;
 

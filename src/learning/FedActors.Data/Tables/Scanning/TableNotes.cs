@@ -25,6 +25,7 @@ internal static class TableNotes
         Say(layout.HeaderLine == 0, $"there is no header line: the columns are called c1 to c{layout.Names.Count}");
         Say(layout.HeaderLine > 1, $"the column names are on line {layout.HeaderLine}");
         Say(layout.HasUnits, $"line {layout.LinesBefore} contains units and is skipped");
+        Say(layout.OmitsLastFields, $"rows that are one field short have no value for \"{layout.Names[^1]}\"");
         Say(scan.NamesAgain > 0,
             $"skipped {scan.NamesAgain} row{(scan.NamesAgain == 1 ? " that repeats" : "s that repeat")} the header");
         Say(scan.EmptyRows > 0, $"{scan.EmptyRows} empty row{(scan.EmptyRows == 1 ? " is" : "s are")} skipped");

@@ -45,6 +45,9 @@ internal sealed class TableScan
     /// <summary>The number of times that the header is repeated among the rows.</summary>
     public long NamesAgain { get; private set; }
 
+    /// <summary>Whether the last pass has met a row with the wrong number of fields.</summary>
+    public bool HasMisshapenRows => _misshapen.Count > 0;
+
     /// <summary>The decisions about the rows at the end of the file.</summary>
     public IReadOnlyList<ReaderDecision> FooterDecisions { get; private set; } = [];
 
@@ -140,6 +143,11 @@ internal sealed class TableScan
             {
                 emptyRows++;
                 continue;
+            }
+
+            if (layout.OmitsLastFields && rows.Count == layout.Names.Count - 1 && rows.TryAppendEmpty())
+            {
+                return true;
             }
 
             MalformedInputException? error = WidthFlaw(rows, layout);
