@@ -16,6 +16,10 @@ internal sealed record SeriesPlan(string Time, SeriesClock Clock, double Step, i
     /// <summary>The column that tells the series of one table apart; null if a table is one series.</summary>
     public string? Key { get; init; }
 
+    /// <summary>The table's columns behind <see cref="Key"/>, which can be a <see cref="JoinedName"/>.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> KeyColumns => JoinedName.ListColumns(Key);
+
     /// <summary>How the training tables wrote their times; null for plain numbers, and in plans of earlier releases.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeKind? Calendar { get; init; }

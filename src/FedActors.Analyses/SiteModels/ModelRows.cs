@@ -13,7 +13,7 @@ internal sealed class ModelRows
     public ModelRows(TableModel model, Table table, OwnRows own, CancellationToken cancellation)
     {
         (Model, _all) = (model, new InputBlock(model.Features));
-        table = table.By(model.Schema, isReadNext: false);
+        table = JoinedTime.AddForModel(table.By(model.Schema, isReadNext: false), model.Schema);
         if (table.PlaceOf(Study.SiteColumn) is null && model.Schema.Columns.Any(column => StudyNeeds.IsSite(column.Name)))
         {
             table = table.With(table.Options, [Study.SiteColumn], (_, _) => own.Site);

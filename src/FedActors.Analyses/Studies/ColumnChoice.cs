@@ -5,8 +5,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 {
     private readonly ColumnProfile[] _offered = [.. table.Profile.Columns
         .Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))
-        .Where(column =>
-        !DataRequest.Names([needs.SeriesColumn ?? ""], column.Name) || DataRequest.Names(needs.OptionalColumns, column.Name))
+        .Where(column => !DataRequest.Names(JoinedName.ListColumns(needs.SeriesColumn), column.Name)
+            || DataRequest.Names(needs.OptionalColumns, column.Name))
         .Where(column => !(key is { NamesSites: true } && StudyNeeds.IsSite(key.Name) && StudyNeeds.IsSite(column.Name)))];
 
     /// <summary>The candidate columns that are unusable, with the reason for each. Set by <see cref="Run"/>.</summary>

@@ -22,13 +22,16 @@ internal static class PlannedColumns
 
     /// <summary>Returns a number for each row's series, or null if the table is one series.</summary>
     /// <exception cref="DataRequestException">The site does not offer the column.</exception>
-    public static double[]? ReadSeries(SiteRows rows, string? column, int[]? groups)
+    public static double[]? ReadSeries(SiteRows rows, string? series, int[]? groups)
     {
-        if (column is null || DataRequest.Names([rows.Table.Options.Group ?? ""], column))
-        {
-            return groups is null ? null : Array.ConvertAll(groups, group => (double)group);
-        }
+        double[]? ofGroups = groups is null ? null : Array.ConvertAll(groups, group => (double)group);
+        double[] Read(string column) =>
+            ofGroups is not null && DataRequest.Names([rows.Table.Options.Group!], column) ? ofGroups : ReadKeys(rows, column);
+        return series is null ? ofGroups : JoinedName.ListColumns(series).Select(Read).Aggregate(FreeText.CombineKeys);
+    }
 
+    private static double[] ReadKeys(SiteRows rows, string column)
+    {
         TableOptions own = rows.Offered.Options;
         IEnumerable<string> excluded = own.Ignored.Except(own.Unused).Concat(own.Owners());
         if (rows.Table.PlaceOf(column) is not null && !DataRequest.Names(excluded, column))

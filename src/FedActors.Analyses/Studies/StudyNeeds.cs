@@ -62,7 +62,11 @@ internal static class StudyNeeds
 
     /// <summary>Returns a site's data options with what the study states about its columns.</summary>
     public static DataOptions Prepare(DataOptions data, StudyPlan plan, AnalysisNeeds needs) =>
-        data.WithFactors(Factors(plan, needs)) with { HorizonUnit = needs.HorizonUnit };
+        data.WithFactors(Factors(plan, needs)) with
+        {
+            HorizonUnit = needs.HorizonUnit,
+            ReadsJoinedTime = needs.OptionalColumns.Any(name => JoinedName.Parse(name) is not null),
+        };
 
     /// <summary>
     /// Returns the columns whose levels are read as written. The outcome is not among them, because an outcome of "unknown"

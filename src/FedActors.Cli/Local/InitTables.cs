@@ -1,5 +1,3 @@
-using FedActors.Analyses.Fitters.Contests;
-
 namespace FedActors.Cli.Local;
 
 /// <summary>Reads the sites' settings and tables as their nodes would, so that <c>init</c> reports errors early.</summary>
@@ -22,6 +20,10 @@ internal static class InitTables
         catch (DataRequestException error) when (error.Problem == DataProblem.TooManyClasses)
         {
             throw new UsageException($"{error.Message} To set it, add --regression.");
+        }
+        catch (DataRequestException error) when (error.Answers is not [])
+        {
+            throw new UsageException($"{error.Message} To set it, add {ForecastCheck.WriteOptions(error.Answers)}.");
         }
     }
 
@@ -109,28 +111,10 @@ internal static class InitTables
             throw RefuseTable(rows.Table, table.Skipped, needs.PlansFeatures);
         }
 
-        RequireHorizon(run, table);
+        ForecastCheck.Require(run, rows, table);
         string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
         return InitTable.Inspect(rows.Table, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs)
             with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts } };
-    }
-
-    private static void RequireHorizon(StudyOptions run, StudyTable table)
-    {
-        if (!run.Plan.Forecasts)
-        {
-            return;
-        }
-
-        try
-        {
-            ValueColumn time = table.Columns.First(column => DataRequest.Names([run.Data.TimeColumn!], column.Name));
-            ClockPlanner.RequireHorizon(run.Model.Auto.Horizon!, time, table.Series);
-        }
-        catch (AnalysisException error)
-        {
-            throw new UsageException($"model.horizon: {error.Message}");
-        }
     }
 
     /// <summary>A column that is constant at one site can still differ between sites.</summary>

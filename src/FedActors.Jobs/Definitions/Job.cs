@@ -76,7 +76,7 @@ public sealed record Job
 
     /// <summary>Learns to forecast the number in a column from its past, with <see cref="ModelType.Auto"/>.</summary>
     /// <param name="label">The column to forecast.</param>
-    /// <param name="time">The column of dates and times.</param>
+    /// <param name="time">The column of dates and times, or several as in <c>"[Date, Hour]"</c>.</param>
     /// <param name="horizon">How far ahead the model forecasts.</param>
     public static Job Forecast(string label, string time, TimeSpan horizon) => Regress(label, ModelType.Auto)
         .With("data.time-column", RequireText(time))

@@ -27,7 +27,7 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
 
     /// <summary>The columns that the model reads.</summary>
     public IReadOnlyList<string> Columns =>
-        Model is null ? [] : [.. Model.Schema.Columns.Select(column => column.Name).Union(ListFurtherColumns(Model))];
+        Model is null ? [] : [.. Model.Schema.Columns.SelectMany(ListParts).Union(ListFurtherColumns(Model))];
 
     /// <summary>The names of the scores; empty if the scores are not the probabilities of classes.</summary>
     public IReadOnlyList<string> Classes { get; init; } = Model?.Schema.Label.Classes ?? [];
@@ -57,7 +57,8 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
             RowDescriber<TRow>.Declared is { } layout ? new RowBinding(Name, model.Schema, ListInputs(layout), layout) : null;
 
         // In a table, a float has the digits that a file would have, which matters to a model that computes in float64.
-        if (model.Schema.Derived is { Count: > 0 } || Forecasts(model) || model.IsFloat64)
+        bool computesColumns = model.Schema.Derived is { Count: > 0 } || model.Schema.Columns.Any(IsJoinedTime);
+        if (computesColumns || Forecasts(model) || model.IsFloat64)
         {
             return new ScorerPool<TRow>(() => new TableScorer<TRow>(model, CreateBound<TRow>(), Classes, Coverages));
         }
@@ -111,6 +112,12 @@ internal sealed record ModelEngine(string Name, TableModel? Model)
         : throw new InvalidModelException($"{Name} is no network, so it has no encoded features. Call Predict.");
 
     private static bool Forecasts(TableModel model) => model.Features is PlanFeatures { Forecast: not null };
+
+    private static bool IsJoinedTime(SchemaColumn column) =>
+        column.Kind == ColumnKind.Date && JoinedName.Parse(column.Name) is not null;
+
+    private static IReadOnlyList<string> ListParts(SchemaColumn column) =>
+        IsJoinedTime(column) ? JoinedName.ListColumns(column.Name) : [column.Name];
 
     private static string[] ListFurtherColumns(TableModel model) =>
         Forecasts(model) ? [.. model.Features.WrittenColumns, model.Schema.Label.Name] : model.Features.WrittenColumns;

@@ -152,9 +152,9 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     private StudyTable Read(string text, DataOptions run, StudyPlan plan, AnalysisNeeds needs)
     {
         using var directory = new TemporaryDirectory();
-        DataOptions data = run with
+        DataOptions data = StudyNeeds.Prepare(run, plan, needs) with
         {
-            Source = DataSource.Csv, Request = DataRequest.None, HorizonUnit = needs.HorizonUnit,
+            Source = DataSource.Csv, Request = DataRequest.None,
             Csv = run.Csv with { File = Save(text, directory["site.csv"]), Table = run.Csv.Table with { Group = Group } },
         };
         using SiteRows rows = SiteRows.OpenForStudy(data, run.RequestForSites, needs.Columns, keepsLabel: true);

@@ -80,6 +80,22 @@ public sealed class ForecastUseTests : LibraryTest
             call => Assert.Contains("is not a forecast", Assert.Throws<InvalidModelException>(call).Message));
     }
 
+    [Fact]
+    public async Task A_time_and_a_series_may_have_several_properties()
+    {
+        static Visit[] Count(int level) => [.. Enumerable.Range(0, 96)
+            .Select(at => new Visit(2020 + (at / 24), 1 + (at / 2 % 12), "north", at % 2, level + (at % 24) + (at % 5)))];
+        Job job = Job.Forecast("Count", time: "[Year, Month]", TimeSpan.FromDays(30))
+            .With("model.series", new[] { "Region", "Age" }).With("model.candidates", new[] { "linear" });
+        Site[] sites = [.. Patient.Hospitals.Select((name, at) => Site.From(name, Count(50 + at)))];
+
+        FederatedModel model = (await new SimulatedFederation(sites).RunAsync(job, CancellationToken.None)).Model;
+
+        Assert.Equal(
+            [("north, 0", "2024 1", new DateTime(2024, 1, 1)), ("north, 1", "2024 1", new DateTime(2024, 1, 1))],
+            model.Forecast(Count(50)).Select(step => (step.Series!, step.Time, step.Date!.Value)));
+    }
+
     private static async Task<FederatedModel> TrainAsync(Job job)
     {
         Site[] shops = [.. Patient.Hospitals.Select((name, at) => Site.From(name, Draw(name, 10 + (5 * at))))];
@@ -93,4 +109,6 @@ public sealed class ForecastUseTests : LibraryTest
     }
 
     private sealed record Sale(string Shop, DateOnly Day, int? Sold);
+
+    private sealed record Visit(int Year, int Month, string Region, int Age, int Count);
 }

@@ -62,7 +62,7 @@ internal sealed class SettingTrials : IDisposable
         ["model.trees.edges"] = ["{ a = [0, 1] }"], ["model.trees.levels"] = ["{ z = [up, down] }"],
         ["person-privacy.bounds"] = ["{ a = [0, 1] }"], ["person-privacy.levels"] = ["{ z = [up, down] }"],
         ["data.csv.file"] = ["other.csv"], ["data.where"] = ["\"a > 0\""], ["data.declared.picture"] = ["[1, 4, 4]"],
-        ["data.time-column"] = ["a"],
+        ["data.time-column"] = ["a"], ["data.time-format"] = ["\"%y\", data.time-column = a"],
         ["training.parameters"] = ["[\"*.bias\"]"], ["training.class-weights"] = ["[1, 2, 3, 4]"], ["strategy.name"] = ["fedadam"],
         ["data.regression"] = ["true"], ["data.csv.header"] = ["false"], ["compression.error-feedback"] = ["true"], ["privacy.accountant"] = ["pld", "rdp"],
         ["privacy.adaptive-clip.enabled"] = ["true, privacy.adaptive-clip.count-noise = 5"], ["aggregation.krum.attackers"] = ["4", "1"], ["aggregation.multi-krum.attackers"] = ["3"],

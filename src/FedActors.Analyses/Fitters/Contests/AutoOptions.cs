@@ -16,7 +16,7 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
     /// </summary>
     public string? Horizon { get; init; }
 
-    /// <summary>The column that tells a table's series apart; null to use its groups, if it has any.</summary>
+    /// <summary>The column or <see cref="JoinedName"/> that tells a table's series apart; null to use its groups.</summary>
     public string? Series { get; init; }
 
     /// <summary>The columns whose values are known in advance, so that a forecast may read them in its own row.</summary>
@@ -78,7 +78,14 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
             return ("known", $"found \"{Label}\", which is the column to predict. Remove it.");
         }
 
-        bool hasOtherRole = Series is not null && DataRequest.Names([Label, TimeColumn!], Series);
-        return hasOtherRole ? ("series", $"found \"{Series}\"; expected a column other than the label and the time.") : null;
+        if (JoinedName.Parse(TimeColumn)?.Columns.FirstOrDefault(column => DataRequest.Names(Known, column)) is { } part)
+        {
+            return ("known", $"found \"{part}\", which is a part of the time and so always known. Remove it.");
+        }
+
+        string[] taken = [Label, .. JoinedName.ListColumns(TimeColumn)];
+        return JoinedName.ListColumns(Series).FirstOrDefault(column => DataRequest.Names(taken, column)) is { } twice
+            ? ("series", $"found \"{twice}\"; expected a column other than the label and the time.")
+            : null;
     }
 }

@@ -86,8 +86,9 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
         if (survey.HasEvents)
         {
             return $"many rows have the same \"{time}\" as another row, but another \"{problem.Raw.Label.Name}\". If a table has "
-                + "several series, such as one for each machine, name the column that tells them apart in model.series. If "
-                + "its rows are events, add them up for each hour or day.";
+                + "several series, such as one for each machine, name the columns that tell them apart in model.series. If "
+                + "the time has further parts, such as the hour, list all its columns in data.time-column. If "
+                + "the rows are events, add them up for each hour or day.";
         }
 
         return survey.StepSpread <= survey.Step / 5 ? null : $"the sites' rows are differently spaced in \"{time}\", as hourly "

@@ -34,11 +34,11 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
 
     public ModelCard Card => new() { Schema = Schema, Split = Split };
 
-    /// <summary>The columns that are read as they are written: the texts, and the one that tells series apart.</summary>
+    /// <summary>The columns that are read as they are written: the texts, and those that tell series apart.</summary>
     public string[] WrittenColumns =>
     [
         .. Plan.Inputs.Where(column => column.IsText).Select(column => column.Name),
-        .. Plan is { ReadsPast: true, Series.Key: { } key } ? [key] : (string[])[],
+        .. Plan is { ReadsPast: true, Series: { } series } ? series.KeyColumns : [],
     ];
 
     /// <summary>The base margins and the trees, over the plan's features.</summary>

@@ -58,7 +58,7 @@ internal sealed class Scoring : IDisposable
         TableModel model, Table table, IReadOnlyList<string> kept, ForecastRequest forecast, bool explains = false) =>
         model.Features is PlanFeatures { Forecast: { } series }
             ? new ForecastPredictor(model, series, ForecastTable.Open(table, series), kept, explains) { Request = forecast }
-            : new TablePredictor(model, table, kept, explains);
+            : new TablePredictor(model, JoinedTime.AddForModel(table, model.Schema), kept, explains);
 
     /// <exception cref="UsageException">The request asks for something that this kind of model cannot compute.</exception>
     public static void RequireFit(SavedModel model, PredictionRequest request, bool needsTrainer = false)

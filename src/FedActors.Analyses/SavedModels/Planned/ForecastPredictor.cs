@@ -12,7 +12,8 @@ internal sealed class ForecastPredictor : TablePredictor
     private readonly SeriesPlan _series;
     private readonly ForecastTimes _times;
     private readonly string _source, _label;
-    private readonly int _timePlace;
+    private readonly IReadOnlyList<string> _timeColumns;
+    private readonly int[] _timePlaces;
     private ForecastTracer? _tracer;
 
     // For each row, the warning about its series' values, if there is one.
@@ -24,12 +25,13 @@ internal sealed class ForecastPredictor : TablePredictor
     /// <param name="kept">The columns whose cells are copied to the output, after the series and the time.</param>
     /// <exception cref="MalformedInputException">The table lacks a column.</exception>
     public ForecastPredictor(TableModel model, SeriesPlan series, ForecastTable view, IReadOnlyList<string> kept, bool explains)
-        : base(model, RequireColumns(view.Table, ((PlanFeatures)model.Features).Plan), AddAxes(series, kept), explains)
+        : base(model, RequireColumns(view.Table, ((PlanFeatures)model.Features).Plan), AddAxes(series, view, kept), explains)
     {
         (_features, _series) = ((PlanFeatures)model.Features, series);
         (_source, _label) = (view.Table.Profile.Source, model.Schema.Label.Name);
         _times = new ForecastTimes(_features, series, view);
-        _timePlace = Kept.ToList().FindIndex(column => DataRequest.Names([series.Time], column));
+        _timeColumns = view.Joined?.Columns ?? [series.Time];
+        _timePlaces = [.. _timeColumns.Select(time => Kept.ToList().FindIndex(column => DataRequest.Names([time], column)))];
     }
 
     public required ForecastRequest Request { get; init; }
@@ -47,7 +49,7 @@ internal sealed class ForecastPredictor : TablePredictor
     /// <summary>Says which future rows a table must have; null if the model can add them itself.</summary>
     public string? DescribeFutureRows() => KnownInAdvance is []
         ? null
-        : $"to forecast later times, add rows with {Cells.List([_series.Time, .. KnownInAdvance])} and no label";
+        : $"to forecast later times, add rows with {Cells.List([.. _timeColumns, .. KnownInAdvance])} and no label";
 
     protected override IEnumerable<string> DescribeRows() =>
         KnownInAdvance is [] ? DescribeForecast() : [.. base.DescribeRows(), .. DescribeForecast()];
@@ -57,7 +59,7 @@ internal sealed class ForecastPredictor : TablePredictor
         (double[] times, double[] keys) = (_features.ReadTimes(block), _features.NumberSeries(block));
         int[] labelled = [.. Enumerable.Range(0, block.Count).Where(row => block.Problems[row] is null && HasLabel(block, row))];
         RequireSeparateSeries(labelled.Select(row => (keys[row], times[row], block.Truths[row])));
-        FutureTime[] future = _times.Review(block, [.. read.Select(row => row.Kept[_timePlace])]);
+        FutureTime[] future = _times.Review(block, [.. read.Select(WriteTime)]);
         if (Request.ContinuesSeries && KnownInAdvance is [])
         {
             read.AddRange(future.Select(time => AddRow(block, time)));
@@ -80,7 +82,7 @@ internal sealed class ForecastPredictor : TablePredictor
         }
 
         _caveats += answer.Caveat is null || HasLabel(block, row) ? 0 : 1;
-        _tracer?.Record(row, read.Kept[_timePlace], answer);
+        _tracer?.Record(row, WriteTime(read), answer);
         return answer;
     }
 
@@ -88,8 +90,10 @@ internal sealed class ForecastPredictor : TablePredictor
 
     private static bool HasLabel(InputBlock block, int row) => !double.IsNaN(block.Truths[row]);
 
-    private static string[] AddAxes(SeriesPlan series, IReadOnlyList<string> kept) =>
-        [.. new[] { series.Key, series.Time }.OfType<string>().Where(name => !DataRequest.Names(kept, name)), .. kept];
+    private static string[] AddAxes(SeriesPlan series, ForecastTable view, IReadOnlyList<string> kept) =>
+    [
+        .. series.KeyColumns.Concat(view.Joined?.Columns ?? [series.Time]).Where(name => !DataRequest.Names(kept, name)), .. kept,
+    ];
 
     private static Table RequireColumns(Table table, FeaturePlan plan)
     {
@@ -100,7 +104,7 @@ internal sealed class ForecastPredictor : TablePredictor
                 + $"there is no such column. Give it at least {DescribeHistory(plan)} of each series.");
         }
 
-        if (series.Key is { } key && table.PlaceOf(key) is null)
+        if (series.KeyColumns.FirstOrDefault(column => table.PlaceOf(column) is null) is { } key)
         {
             throw new MalformedInputException(table.Profile.Source, $"the model tells series apart by \"{key}\", but there is no "
                 + "such column. Add it, or map its name with data.csv.spellings.");
@@ -108,6 +112,8 @@ internal sealed class ForecastPredictor : TablePredictor
 
         return table;
     }
+
+    private string WriteTime(EncodedRow row) => string.Join(' ', _timePlaces.Select(place => row.Kept[place]));
 
     private void RequireSeparateSeries(IEnumerable<(double Series, double Time, double Label)> rows)
     {
@@ -138,16 +144,8 @@ internal sealed class ForecastPredictor : TablePredictor
 
     private EncodedRow AddRow(InputBlock block, FutureTime time)
     {
-        string FormatCell(string column)
-        {
-            if (DataRequest.Names([_series.Time], column))
-            {
-                return time.Text;
-            }
-
-            return DataRequest.Names([_series.Key ?? ""], column) ? time.Key : "";
-        }
-
+        (string Column, string Cell)[] cells = [.. _timeColumns.Zip(time.Texts), .. _series.KeyColumns.Zip(time.Key)];
+        string FormatCell(string column) => Array.Find(cells, each => DataRequest.Names([each.Column], column)).Cell ?? "";
         Span<double> values = block.GetValues(block.Add([.. _features.WrittenColumns.Select(FormatCell)]));
         values.Fill(double.NaN);
         values[Array.IndexOf(_features.Sources, _series.Time)] = time.Cell;

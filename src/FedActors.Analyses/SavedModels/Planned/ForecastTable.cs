@@ -8,9 +8,18 @@ internal sealed record ForecastTable(Table Table)
     /// <summary>Null unless the times have got their offsets from a Parquet file's zone.</summary>
     public StatedZone? Zone { get; private init; }
 
-    /// <exception cref="DataRequestException">The times could mean two things.</exception>
+    /// <summary>Null if the time is a plain column.</summary>
+    public JoinedTime? Joined { get; private init; }
+
+    /// <exception cref="DataRequestException">The times could mean two things, or a joined one is invalid.</exception>
     public static ForecastTable Open(Table table, SeriesPlan series)
     {
+        TimeKind? unit = series.Calendar >= TimeKind.Week ? series.Calendar : ForecastSpan.FindUnit(series.Step);
+        if (JoinedTime.Read(table, series.Time, unit) is { } joined)
+        {
+            return new(joined.AddTo(table)) { Joined = joined };
+        }
+
         if (series.Calendar is null || table.PlaceOf(series.Time) is not { } place)
         {
             return new(table);

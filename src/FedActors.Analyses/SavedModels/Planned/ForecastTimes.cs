@@ -3,8 +3,9 @@ using FedActors.Analyses.Features;
 namespace FedActors.Analyses.SavedModels.Planned;
 
 /// <summary>A time after the last row of a series.</summary>
-/// <param name="Text">The time as the table would write it.</param>
-internal sealed record FutureTime(string Key, double Cell, string Text);
+/// <param name="Key">The cells that tell its series apart.</param>
+/// <param name="Texts">The time as the table would write it, in one column or several.</param>
+internal sealed record FutureTime(string[] Key, double Cell, string[] Texts);
 
 /// <summary>Checks the times of a table against a forecast's clock, and continues them.</summary>
 internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, ForecastTable view)
@@ -12,6 +13,7 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Fo
     private const int RecentMonths = 24;
 
     private readonly TimeWriter _writer = new(series, view);
+    private readonly JoinedTimeWriter? _joinedWriter = view.Joined is { } joined ? new(joined) : null;
     private int _closedTimes;
 
     /// <summary>Set if the table states its zone otherwise than the training tables did.</summary>
@@ -29,7 +31,9 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Fo
         int[][] allSeries = [.. Enumerable.Range(0, block.Count).Where(row => double.IsFinite(series.ToSteps(times[row])))
             .GroupBy(row => keys[row], (_, rows) => rows.OrderBy(row => times[row]).ToArray())];
         RequireSpacing(allSeries, times);
-        TimeKind zone = CalendarColumn.FindZone(series.Calendar is null ? written[^1..] : written);
+        TimeKind zone = view.Joined is null
+            ? CalendarColumn.FindZone(series.Calendar is null ? written[^1..] : written)
+            : TimeKind.Clock;
         Warning = DescribeZone(zone);
 
         // Models of earlier releases write ISO 8601.
@@ -38,11 +42,9 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Fo
         foreach (int[] rows in allSeries)
         {
             double[] future = ReviewSeries(block, rows, times);
-            string[] texts = series.Calendar is null || future is []
-                ? Array.ConvertAll(future, time => series.FormatTime(time, format))
-                : _writer.Write(future, Array.ConvertAll(rows, row => (times[row], written[row])));
-            string key = series.Key is null ? "" : block.Written[rows.Min()][^1];
-            all.AddRange(future.Zip(texts, (time, text) => new FutureTime(key, time, text)));
+            IEnumerable<string[]> texts = Write(future, Array.ConvertAll(rows, row => (times[row], written[row])), format);
+            string[] key = features.ReadKey(block, rows.Min());
+            all.AddRange(future.Zip(texts, (time, cells) => new FutureTime(key, time, cells)));
         }
 
         return [.. all];
@@ -60,6 +62,19 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Fo
             yield return $"there is no forecast for {ForecastSpan.Count(_closedTimes, "closed time")}, "
                 + "at which a series usually has no rows";
         }
+    }
+
+    private IEnumerable<string[]> Write(double[] future, (double Cell, string Text)[] past, string? format)
+    {
+        if (_joinedWriter is { } writer)
+        {
+            return future.Select(time => writer.Write(SeriesPlan.ToDate(time) ?? DateTime.UnixEpoch));
+        }
+
+        string[] texts = series.Calendar is null || future is []
+            ? Array.ConvertAll(future, time => series.FormatTime(time, format))
+            : _writer.Write(future, past);
+        return texts.Select(text => new[] { text });
     }
 
     private string? DescribeZone(TimeKind zone) => (series.Calendar, zone) switch

@@ -17,7 +17,7 @@ internal sealed class ForecastTracer
     {
         (_features, _block, _times, _keys) = (features, block, features.ReadTimes(block), features.NumberSeries(block));
         _series = Enumerable.Range(0, block.Count).GroupBy(row => _keys[row]).ToDictionary(rows => rows.Key, rows => (
-            features.Forecast!.Key is null ? null : block.Written[rows.First()][^1],
+            features.Forecast!.Key is null ? null : string.Join(", ", features.ReadKey(block, rows.First())),
             rows.Where(row => double.IsFinite(block.Truths[row] + _times[row])).Max(row => (double?)_times[row])));
         IEnumerable<double> shown = coverages is [] && features.HasIntervals ? UsualCoverages : coverages;
         Trace = new ForecastTrace(features.Forecast!, features.Schema.Label.Name, [.. shown.OrderDescending()]);

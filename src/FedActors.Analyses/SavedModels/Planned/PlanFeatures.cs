@@ -8,6 +8,7 @@ internal sealed class PlanFeatures : ModelFeatures
 {
     private readonly Func<InputBlock, PlannedRows> _compute;
     private readonly bool[] _isCell;
+    private readonly int _keyCount;
     private readonly ConcurrentDictionary<double, double> _quantiles = new();
 
     public PlanFeatures(FeaturePlan plan, Schema schema, string[] written)
@@ -18,6 +19,7 @@ internal sealed class PlanFeatures : ModelFeatures
             [.. base.Sources.Union(plan.Words.Select(each => each.Column)).Union(plan.Features.Select(each => each.Column))];
         SourceIndices = [.. plan.Features.Select(feature => Array.IndexOf(Sources, feature.Column))];
         _isCell = [.. plan.Features.Select(feature => feature.Kind == FeatureKind.Value)];
+        _keyCount = plan is { ReadsPast: true, Series: { } series } ? series.KeyColumns.Count : 0;
     }
 
     public FeaturePlan Plan { get; }
@@ -55,9 +57,12 @@ internal sealed class PlanFeatures : ModelFeatures
     public double[] ReadTimes(InputBlock rows) => rows.CopyColumn(Array.IndexOf(Sources, Plan.Series!.Time));
 
     /// <summary>Returns the same number for all rows of a series.</summary>
-    public double[] NumberSeries(InputBlock rows) => Plan is { Series.Key: not null, ReadsPast: true }
-        ? FreeText.NumberKeys(rows.Written.Select(cells => cells[^1]))
-        : new double[rows.Count];
+    public double[] NumberSeries(InputBlock rows) => Enumerable.Range(1, _keyCount)
+        .Select(back => FreeText.NumberKeys(rows.Written.Select(cells => cells[^back])))
+        .Aggregate(new double[rows.Count], FreeText.CombineKeys);
+
+    /// <summary>Returns a row's cells in the columns that tell series apart.</summary>
+    public string[] ReadKey(InputBlock rows, int row) => rows.Written[row][^_keyCount..];
 
     /// <summary>Returns the range that holds a share of the outcomes, or NaN if the series is too short for one.</summary>
     public (double Lower, double Upper) FindInterval(InputBlock rows, int row, double prediction, double coverage)

@@ -39,10 +39,15 @@ internal static class RequestSettings
         .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },
             "The fraction of rows held out for testing; null uses the test-share configured for the data source, such as "
             + "data.csv.test-share.").In((Split | SentToSites).Strictly)
-        .Set("time-column", TextOrNull, o => o.Request.TimeColumn,
+        .Set("time-column", ColumnsOrNull, o => JoinedName.Join(JoinedName.ListColumns(o.Request.TimeColumn)),
             (o, v) => o with { Request = o.Request with { TimeColumn = v } },
             "A column of dates or numbers by which each site holds out its latest rows for testing and validation; null chooses "
-            + "those rows at random. See docs/models/tables.md.")
+            + "those rows at random. A list names the parts of a time, as in [date, hour]. See docs/models/tables.md.")
+        .OmittedIfUsual().In(Tables)
+        .Set("time-format", TextOrNull.Unless(format => format is null ? null : TimeFormat.Validate(format)),
+            o => JoinedName.Parse(o.Request.TimeColumn)?.Format, StateFormat,
+            "How data.time-column is written, such as \"%d-%m-%Y %H.%M\"; null recognises the usual spellings. "
+            + "See docs/models/calendars.md.")
         .OmittedIfUsual().In(Tables)
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
             "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. "
@@ -70,6 +75,11 @@ internal static class RequestSettings
         var request = new DataRequest { Derive = ReadDefinitions(data, "derive") };
         return request.Validate() is var (setting, problem) ? throw data.Error(setting, problem) : request.Derive;
     }
+
+    private static DataOptions StateFormat(DataOptions data, string? format) => data with
+    {
+        Request = data.Request with { TimeColumn = JoinedName.Join(JoinedName.ListColumns(data.Request.TimeColumn), format) },
+    };
 
     private static JsonObject JsonOf(IReadOnlyDictionary<string, string>? definitions) =>
         new((definitions?.ToArray() ?? []).Select(each => KeyValuePair.Create(each.Key, (JsonNode?)each.Value)));
@@ -106,6 +116,11 @@ internal static class RequestSettings
         if ((data.Source == DataSource.Declared ? data.RequestForSites : data.Request).Validate() is var (setting, problem))
         {
             throw section.Error(section.HasValue(setting) ? setting : $"csv.{setting}", problem);
+        }
+
+        if (data.Request.TimeColumn is null && section.HasValue("time-format"))
+        {
+            throw section.Error("time-format", "this setting describes data.time-column, which is not set. Set that too.");
         }
 
         if (data is { Request.TimeColumn: not null, Split: SplitKind.Shuffled })

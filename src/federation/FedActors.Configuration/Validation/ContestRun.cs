@@ -9,7 +9,7 @@ internal static class ContestRun
 {
     private static readonly string[] Used =
     [
-        "model.kind", "export", "data.time-column", "training.automatic", "training.chosen",
+        "model.kind", "export", "data.time-column", "data.time-format", "training.automatic", "training.chosen",
         .. AutoSettings.Names.Select(name => $"model.{name}"),
         .. from name in new[] { "label", "regression", "test-share" }
            from section in new[] { "data", "data.csv", "data.sql" }

@@ -64,8 +64,9 @@ internal static class ScoreRun
     /// <summary>Given a setting that analyses ignore, explains why scoring ignores it too, or returns null.</summary>
     public static string? WhyIgnored(string path, StudyPlan plan) => path switch
     {
-        "data.time-column" when plan.Analyses[0].Settings.ContainsKey("label") => null,
-        "data.time-column" => "has no effect on the scores of a GLM or Cox model. Select later rows with data.where.",
+        "data.time-column" or "data.time-format" when plan.Analyses[0].Settings.ContainsKey("label") => null,
+        "data.time-column" or "data.time-format" =>
+            "has no effect on the scores of a GLM or Cox model. Select later rows with data.where.",
         _ when Used.Contains(path) => null,
         _ => "has no effect with run.rounds = 0, which trains nothing.",
     };

@@ -7,7 +7,7 @@ internal static class StudyRun
     [
         "model", "trainer", "training", "strategy", "compression", "selection", "privacy", "export", "aggregation", "run",
         "partition.test-share", "data.label", "data.regression", "data.test-share", "data.split", "data.declared",
-        "data.time-column",
+        "data.time-column", "data.time-format",
         .. new[] { "label", "regression", "test-share", "standardise", "missing-values" }.SelectMany(
             name => new[] { $"data.csv.{name}", $"data.sql.{name}" }),
     ];

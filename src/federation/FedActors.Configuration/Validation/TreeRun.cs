@@ -14,7 +14,7 @@ internal static class TreeRun
     private static readonly string[] Used =
     [
         "model.kind", "model.trees", "model.from", "training.class-weights", "run.best-by", "run.best-direction", "run.patience",
-        "run.target", "export", "data.time-column", "training.chosen",
+        "run.target", "export", "data.time-column", "data.time-format", "training.chosen",
         .. new[] { Label, "regression", "test-share" }
             .SelectMany(name => new[] { $"data.{name}", $"data.csv.{name}", $"data.sql.{name}" }),
     ];

@@ -30,6 +30,7 @@ internal sealed record DataRequest
     public double? TestShare { get; init; }
 
     /// <summary>The column by which the latest rows are held out; null to choose them at random.</summary>
+    /// <remarks>It can be a <see cref="JoinedName"/>.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TimeColumn { get; init; }
 
@@ -89,6 +90,12 @@ internal sealed record DataRequest
         {
             return ("ignored", $"found \"{both}\", which is also in data.{(both == Label ? "label" : "columns")}; remove it "
                 + "from one of the two settings.");
+        }
+
+        IReadOnlyList<string> times = JoinedName.ListColumns(TimeColumn);
+        if (times.DistinctBy(Wording.Key).Count() < times.Count)
+        {
+            return ("time-column", "found a column twice; expected each part of the time once.");
         }
 
         if (TestShare is not (null or (>= 0 and < 1)))

@@ -25,6 +25,9 @@ internal sealed class DataRequestException(string source, string message, string
     public string? Column { get; init; }
 
     public DataProblem Problem { get; init; }
+
+    /// <summary>Alternative settings that would solve the problem, as <c>--set</c> takes them.</summary>
+    public IReadOnlyList<string> Answers { get; init; } = [];
 }
 
 /// <summary>Why a table cannot satisfy a request.</summary>

@@ -50,26 +50,6 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         };
     }
 
-    /// <param name="isRead">Whether a <c>CalendarColumn</c> has read all cells.</param>
-    /// <exception cref="DataRequestException">The column cannot put the rows in order.</exception>
-    public void RequireTimes(string name, string? label, bool isRead)
-    {
-        ColumnProfile column = Offered(name, "time-column");
-        string? flaw = column switch
-        {
-            _ when DataRequest.Names([label ?? ""], name) => "is the column to predict",
-            { Doubt: not null } when !isRead => "has a value that cannot be read",
-            { Kind: not (ColumnKind.Date or ColumnKind.Number) } when !isRead => "holds text",
-            { IsConstant: true } => "has fewer than two different values",
-            _ => null,
-        };
-        if (flaw is not null)
-        {
-            string problem = $"data.time-column names \"{name}\", which {flaw}; expected dates or numbers that order the rows.";
-            throw new DataRequestException(table.Profile.Source, $"{problem} {column.Doubt}".TrimEnd(), problem);
-        }
-    }
-
     /// <summary>Computes the request's derived columns, if any. Only the table's owner may replace a column.</summary>
     public Derivation? Derive()
     {

@@ -47,10 +47,19 @@ internal sealed record CalendarColumn(TimeKind Kind, double[]? Days)
             return null;
         }
 
-        string flaw = $"is no valid {DescribeUnit(unit)}. Correct it, or write the times as dates.";
-        return invalid < 0 ? new(unit ?? TimeKind.Offset, days) : throw new DataRequestException(table.Profile.Source,
-            $"line {table.Lines[invalid]}: \"{Cells.Shorten(cells[invalid])}\" in \"{column.Name}\" {flaw}",
-            $"a time in \"{column.Name}\" {flaw}");
+        if (invalid < 0)
+        {
+            return new(unit ?? TimeKind.Offset, days);
+        }
+
+        string flaw = $"is no valid {DescribeUnit(unit)}. Correct it, or state how the times are written in data.time-format.";
+        string[] answers = [.. FormatSuggestions.List([.. cells.Where(cell => cell is not "")]).Select(TimeAdvice.WriteFormat)];
+        string problem = $"{new FoundCell(table.Lines[invalid], cells[invalid])} in \"{column.Name}\" {flaw}";
+        throw new DataRequestException(
+            table.Profile.Source, $"{problem} {TimeAdvice.Offer(answers)}".TrimEnd(), $"a time in \"{column.Name}\" {flaw}")
+        {
+            Answers = answers,
+        };
     }
 
     /// <summary>Returns how dates and times state their zone.</summary>

@@ -63,6 +63,9 @@ internal sealed record DataOptions
     /// <summary>The unit of a forecast's horizon; null for other runs. This property is not a setting.</summary>
     public TimeKind? HorizonUnit { get; init; }
 
+    /// <summary>Whether the model reads a joined time instead of its parts. This property is not a setting.</summary>
+    public bool ReadsJoinedTime { get; init; }
+
     public bool IsRegression => Request.Regression ?? (Csv.Table.IsRegression && (Csv.Table.Label is not { } own || DataRequest.Names([own], Label!)));
 
     /// <summary>The fraction of rows, images or text examples that is held out for testing.</summary>

@@ -37,6 +37,13 @@ internal static class FreeText
             cell => (double)(byCell.TryGetValue(cell, out int known) ? known : byCell[cell] = Number(CategoryKey.Of(cell))))];
     }
 
+    /// <summary>Numbers the combinations of two results of <see cref="NumberKeys"/>.</summary>
+    public static double[] CombineKeys(double[] first, double[] second)
+    {
+        Dictionary<(double, double), int> known = [];
+        return [.. first.Zip(second).Select(pair => (double)(known.TryAdd(pair, known.Count) ? known.Count - 1 : known[pair]))];
+    }
+
     /// <summary>Removes each row's own codes from its text, because a word in several rows can become a feature.</summary>
     private static string[] RemoveCodes(Table table, string[] texts) => table.Profile.Columns
         .Where(column => column is { PassedOver: not null } and ({ MayHoldCodes: true } or { RepeatsPersons: true }))

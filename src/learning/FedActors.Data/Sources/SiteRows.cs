@@ -11,10 +11,8 @@ internal sealed class SiteRows : IDisposable
     private readonly SourceRows _source;
     private readonly bool _ownsSource;
 
-    // The source with its owner's derived columns. It still has the columns that the run does not use as features.
-    private Table? _whole;
     private Lazy<string?>? _series;
-    private CalendarColumn? _calendar;
+    private RowTimes? _times;
 
     private SiteRows(SourceRows source, bool ownsSource, Table table, DataOptions data, IReadOnlyList<string> notes)
     {
@@ -41,7 +39,7 @@ internal sealed class SiteRows : IDisposable
     public ulong[] Fingerprints => field ??= _source.FingerprintsOf(Table.Lines);
 
     /// <inheritdoc cref="DataOptions.TimeColumn"/>
-    public string? TimeColumn { get; private init; }
+    public string? TimeColumn => _times?.Name;
 
     /// <summary>The column that suggests a time series although test rows are random; otherwise null.</summary>
     public string? SeriesColumn => _series?.Value;
@@ -142,7 +140,7 @@ internal sealed class SiteRows : IDisposable
             : lines.Length == Table.Lines.Length ? Table : Table.Select(Table.Options, lines, isReadNext: false);
         return new SiteRows(_source, ownsSource: false, table, Data, Notes)
         {
-            TimeColumn = TimeColumn, _whole = _whole, _series = _series, _calendar = _calendar,
+            _series = _series, _times = _times,
         };
     }
 
@@ -163,27 +161,19 @@ internal sealed class SiteRows : IDisposable
     public RowKeys Identify(string[] first) => RowKeys.Find(_source, first);
 
     /// <summary>Returns each line's value in <see cref="TimeColumn"/>, or null if there is no such column.</summary>
-    public double[]? TimesOf(IEnumerable<long> lines)
-    {
-        if (TimeColumn is null)
-        {
-            return null;
-        }
-
-        double[] times = _calendar?.Days ?? new ValueReader(_whole!, [(_whole!.Profile.Find(TimeColumn)!, null)]).Run()[0].Values;
-        return [.. lines.Select(line => times[Array.BinarySearch(_whole!.Lines, line)])];
-    }
+    public double[]? TimesOf(IEnumerable<long> lines) => _times?.Select(lines);
 
     /// <summary>Reads columns of the selected rows. A forecast's time column comes with its calendar.</summary>
     public ValueColumn[] ReadColumns(List<(ColumnProfile Column, IReadOnlyList<string>? Levels)> columns)
     {
-        int at = columns.FindIndex(each => _calendar is not null && DataRequest.Names([TimeColumn!], each.Column.Name));
+        CalendarColumn? calendar = _times?.Calendar;
+        int at = columns.FindIndex(each => calendar is not null && DataRequest.Names([TimeColumn!], each.Column.Name));
         if (at < 0)
         {
             return new ValueReader(Table, columns).Run();
         }
 
-        (ColumnProfile time, double[]? days) = (columns[at].Column, _calendar!.Days is null ? null : TimesOf(Table.Lines));
+        (ColumnProfile time, double[]? days) = (columns[at].Column, calendar!.Days is null ? null : TimesOf(Table.Lines));
         bool isText = days is not null && time is not { Kind: ColumnKind.Number or ColumnKind.Date, Doubt: null };
         List<ValueColumn> read = [.. new ValueReader(Table, [.. columns.Where((_, place) => !isText || place != at)]).Run()];
         if (isText)
@@ -191,10 +181,10 @@ internal sealed class SiteRows : IDisposable
             read.Insert(at, new ValueColumn(time with { Kind = ColumnKind.Date, Doubt = null }, days!, Words: null));
         }
 
-        days = _calendar.Zone is { } zone ? Array.ConvertAll(read[at].Values, zone.ToLocal) : days;
+        days = calendar.Zone is { } zone ? Array.ConvertAll(read[at].Values, zone.ToLocal) : days;
         read[at] = read[at] with
         {
-            Calendar = _calendar.Kind, LocalTimes = days ?? read[at].LocalTimes, HasStatedZone = _calendar.Zone is not null,
+            Calendar = calendar.Kind, LocalTimes = days ?? read[at].LocalTimes, HasStatedZone = calendar.Zone is not null,
         };
         return [.. read];
     }
@@ -314,15 +304,12 @@ internal sealed class SiteRows : IDisposable
             _ = source.People;
             CsvOptions csv = data.Csv with { TestShare = request.TestShare ?? data.TestShare };
             string? time = needsLabel ? request.TimeColumn ?? data.Request.TimeColumn : null;
-            CalendarColumn? calendar = null;
-            if (time is not null)
+            RowTimes? times = time is null ? null : RowTimes.Read(time, whole, time == data.Request.TimeColumn ? whole : offered,
+                request.Beyond(data.Request), table.Options.Label, data.HorizonUnit);
+            if (times is not null)
             {
-                // A run cannot order rows by its own expressions, which could single out a person.
-                var columns = new RequestedColumns(time == data.Request.TimeColumn ? whole : offered, request, isOfRun: true);
-                ColumnProfile times = columns.Offered(time, "time-column");
-                calendar = data.HorizonUnit is { } unit ? CalendarColumn.Read(whole, times, unit) : null;
-                columns.RequireTimes(time, table.Options.Label, isRead: calendar?.Days is not null);
-                notes.Add(NoteOnTimes(whole.Profile.Find(time)!, source.People));
+                table = data.ReadsJoinedTime && times.Joined is { } joined ? joined.AddTo(table, replacesParts: true) : table;
+                notes.Add(NoteOnTimes(times.Whole.Profile.Find(times.Name)!, source.People));
             }
 
             IReadOnlyList<string> named = (ReferenceEquals(request, DataRequest.None) ? data.Request : request).Ignored;
@@ -332,7 +319,7 @@ internal sealed class SiteRows : IDisposable
             var rows = new SiteRows(source, ownsSource: true, table,
                 data with { Csv = csv, Split = ChooseSplit(request, data) }, notes)
             {
-                Offered = offered, Derived = derived, TimeColumn = time, _whole = whole, _calendar = calendar,
+                Offered = offered, Derived = derived, _times = times,
                 _series = needsLabel && time is null && csv.TestShare > 0 ? new(() => TimeSeries.Find(whole, MayRead)) : null,
             };
             if (time is not null && rows.People.Repeat

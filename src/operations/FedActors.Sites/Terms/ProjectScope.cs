@@ -32,7 +32,9 @@ internal static class ProjectScope
 
     /// <summary>Returns the first of these columns, or of the inputs of derived ones, that the project does not list.</summary>
     public static string? ColumnOutside(this Project project, RunDescription run, IEnumerable<string> columns) =>
-        project.Columns is not { } listed ? null : columns.Where(name => !DataRequest.Names(run.Data.Derive?.Keys ?? [], name))
+        project.Columns is not { } listed ? null : columns
+            .SelectMany(name => DataRequest.Names(listed, name) ? [name] : JoinedName.ListColumns(name))
+            .Where(name => !DataRequest.Names(run.Data.Derive?.Keys ?? [], name))
             .Concat(DerivedColumn.Parse(run.Data.Derive).SelectMany(derived => derived.Expression.Columns)
                 .Select(input => input.Text))
             .FirstOrDefault(name => !DataRequest.Names(listed, name));
