@@ -30,6 +30,16 @@ public sealed class ShortRowTests
         Assert.Contains("has 2 fields", Assert.ThrowsAny<MalformedInputException>(() => Open(End, table => table)).Message);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData(",,")]
+    public void Chinese_remarks_below_a_table_are_no_rows(string padding)
+    {
+        string remarks = $"\n注：每五年轮换一次基期。{padding}\n数据来源：国家统计局{padding}";
+
+        Assert.Equal(40, Open(row => row < 39 ? ",1" : $",2{remarks}", table => table.Profile.Rows));
+    }
+
     private static T Open<T>(Func<int, string> end, Func<Table, T> read)
     {
         using var directory = new TemporaryDirectory();

@@ -7,6 +7,9 @@ internal sealed record FooterRow(long Line, string[] Texts, bool IsApart, Malfor
 {
     private const int AddendsMin = 8, OthersPerSumMax = 7, SentenceSpacesMin = 3;
 
+    // Chinese and Japanese have no spaces, so their punctuation shows a sentence.
+    private const string WideMarks = "：。", WordBreaks = $" ，{WideMarks}";
+
     public string Text => TotalWords.Contains(First) ? First : string.Join(' ', Texts.Where(text => text.Length > 0));
 
     private int FirstPlace => Array.FindIndex(Texts, text => text.Length > 0);
@@ -18,7 +21,7 @@ internal sealed record FooterRow(long Line, string[] Texts, bool IsApart, Malfor
 
     /// <summary>Whether the row has only one cell, with several words that are not a level of its column.</summary>
     public bool IsPhrase(ColumnAbove[] above) => above.Length > 1 && Texts.Count(text => text.Length > 0) == 1
-        && First.Contains(' ') && BeginsWithNewText(above) && !above[FirstPlace].IsNumeric(First);
+        && First.AsSpan().ContainsAny(WordBreaks) && BeginsWithNewText(above) && !above[FirstPlace].IsNumeric(First);
 
     public bool HasSizeOfTotal(ColumnAbove[] above) =>
         Numbers(above).Any(cell => cell.Column.Addends >= AddendsMin && cell.Column.HasSizeOfSum(cell.Value));
@@ -60,7 +63,7 @@ internal sealed record FooterRow(long Line, string[] Texts, bool IsApart, Malfor
     {
         bool isMarked = IsApart || "(©*[#".Contains(First[0]), hasCount = false, hasSpace = false;
         if (IsPhrase(above) && (WidthError is not null || isMarked || First.Contains(": ", StringComparison.Ordinal)
-            || (Texts.Length > 2 && First.AsSpan().Count(' ') >= SentenceSpacesMin)))
+            || First.AsSpan().ContainsAny(WideMarks) || (Texts.Length > 2 && First.AsSpan().Count(' ') >= SentenceSpacesMin)))
         {
             return true;
         }
