@@ -31,9 +31,8 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Fo
         int[][] allSeries = [.. Enumerable.Range(0, block.Count).Where(row => double.IsFinite(series.ToSteps(times[row])))
             .GroupBy(row => keys[row], (_, rows) => rows.OrderBy(row => times[row]).ToArray())];
         RequireSpacing(allSeries, times);
-        TimeKind zone = view.Joined is null
-            ? CalendarColumn.FindZone(series.Calendar is null ? written[^1..] : written)
-            : TimeKind.Clock;
+        string[] telling = series.Calendar is null ? written[^1..] : written;
+        TimeKind zone = view.Joined is null ? CalendarColumn.FindZone(telling) : TimeKind.Clock;
         Warning = DescribeZone(zone);
 
         // Models of earlier releases write ISO 8601.

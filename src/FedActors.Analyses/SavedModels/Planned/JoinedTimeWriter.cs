@@ -52,7 +52,11 @@ internal sealed partial class JoinedTimeWriter
     private static partial Regex Digits();
 
     /// <summary>Returns the value of a date's own column. Midnight can be hour 24 of the day before.</summary>
-    private DateTime FindDay(DateTime time) => _format.Parts.Length == 1 ? time : time.AddTicks(_endsAt24 ? -1 : 0).Date;
+    private DateTime FindDay(DateTime time)
+    {
+        DateTime day = _endsAt24 ? time.AddTicks(-1).Date : time.Date;
+        return _format.Parts.Length == 1 ? time : day;
+    }
 
     private double Evaluate(TimePart part, DateTime time) => part switch
     {
