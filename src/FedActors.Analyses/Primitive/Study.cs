@@ -97,6 +97,10 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Finding>? Findings { get; init; }
 
+    /// <summary>Those of the <see cref="Notes"/> that need no action; null if there are none, and in queries.</summary>
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? Remarks { get; init; }
+
     /// <summary>Whether people have several rows, so that answers have a <see cref="PeopleField"/>.</summary>
     internal bool CountsPeople => RowsPerPerson > 0;
 
@@ -175,6 +179,10 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     /// <summary>Whether the values are dates, stored as days since 1970-01-01.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDate { get; init; }
+
+    /// <inheritdoc cref="SchemaColumn.OtherCategory"/>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? OtherLevel { get; init; }
 
     /// <summary>Whether the column holds free text. Its numeric values are then hashes of the cells.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -24,7 +24,7 @@ internal sealed class CodedRows
                     : throw new DisclosureException($"the query reads the text \"{column.Name}\" as numbers");
             }
 
-            coded[i] = own >= 0 ? Code(table.Columns[own], column, table.CompleteRows, out IsUnlisted[i])
+            coded[i] = own >= 0 ? Code(ChooseClock(table.Columns[own], study), column, table.CompleteRows, out IsUnlisted[i])
                 : SiteValues(column, site.Name, table.AllRows);
             if (IsUnlisted[i] && ToleratesUnlisted(study, column))
             {
@@ -115,6 +115,9 @@ internal sealed class CodedRows
             : throw new DisclosureException(
                 $"the query uses the column \"{column.Name}\", which is not in the run's description");
 
+    private static ValueColumn ChooseClock(ValueColumn own, Study study) =>
+        own.HasStatedZone && !study.Uses(Capability.LocalCalendar) ? own with { LocalTimes = null } : own;
+
     private static double[] Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
     {
         if (agreed.Slot?.FindMisfit(own.Slot) is { } misfit)
@@ -135,7 +138,7 @@ internal sealed class CodedRows
         own = own.AsCategory();
         double[] levels = agreed.Levels is null
             ? [.. own.Words!.Select(word => Cells.Usual.IsMissingNumber(word) ? double.NaN : -1)]
-            : LevelsOf(own, agreed.Levels);
+            : LevelsOf(own, agreed.Levels, agreed.OtherLevel);
         double[] values = levels.Index().All(each => each.Item == each.Index) ? own.Values
             : Array.ConvertAll(own.Values, word => double.IsNaN(word) ? word : levels[(int)word]);
         isUnlisted = levels.Contains(-1) && complete.Any(row => values[row] == -1);
@@ -143,15 +146,22 @@ internal sealed class CodedRows
     }
 
     /// <summary>
-    /// Returns the level index of each distinct value, or -1 for a value that matches no level. Synonyms of a level are
-    /// accepted only in a yes/no column.
+    /// Returns the level index of each distinct value, or -1 for a value that matches no level if there is no catch-all
+    /// level. Synonyms of a level are accepted only in a yes/no column.
     /// </summary>
-    private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels)
+    private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels, string? other)
     {
         var index = new CategoryIndex(levels);
+        double FindUnlisted(string word) => (other, Cells.Usual.IsMissingNumber(word)) switch
+        {
+            (null, _) => -1,
+            (_, true) => double.NaN,
+            _ => index.Of(other),
+        };
         bool IsSame(string word, int level) =>
             own.Profile.Kind != ColumnKind.Category || CategoryKey.Of(levels[level]) == CategoryKey.Of(word);
-        return [.. own.Words!.Select(word => index.Of(word) is >= 0 and var level && IsSame(word, level) ? level : -1)];
+        return [.. own.Words!.Select(
+            word => index.Of(word) is >= 0 and var level && IsSame(word, level) ? level : FindUnlisted(word))];
     }
 
     private static double[] GroupsOf(int[] groups, int[] rows)

@@ -5,8 +5,8 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 {
     private readonly ColumnProfile[] _offered = [.. table.Profile.Columns
         .Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))
-        .Where(column =>
-        !DataRequest.Names([needs.SeriesColumn ?? ""], column.Name) || DataRequest.Names(needs.OptionalColumns, column.Name))
+        .Where(column => !DataRequest.Names(JoinedName.ListColumns(needs.SeriesColumn), column.Name)
+            || DataRequest.Names(needs.OptionalColumns, column.Name))
         .Where(column => !(key is { NamesSites: true } && StudyNeeds.IsSite(key.Name) && StudyNeeds.IsSite(column.Name)))];
 
     /// <summary>The candidate columns that are unusable, with the reason for each. Set by <see cref="Run"/>.</summary>
@@ -35,10 +35,11 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
 
         Skipped = !needs.UsesFeatures
             ? [.. rest.Where(column => needs.FollowsOtherAnalyses && !IsTaken(column))
-                .Select(each => (each.Name, each.PassedOver!))]
+                .Select(each => (each.Name, each.PassedOver ?? FrequentLevels.TooMany))]
             : [.. _offered.Where(column => !DataRequest.Names([.. named, key?.Name ?? ""], column.Name))
             .Select(column => (column.Name, Reason: WhyNoFeature(column)!)).Where(column => column.Reason is not null)];
-        bool IsTaken(ColumnProfile column) => needs.UsesAllColumns || (needs.FollowsOtherAnalyses && column.PassedOver is null)
+        bool IsTaken(ColumnProfile column) => needs.UsesAllColumns
+            || (needs.FollowsOtherAnalyses && column is { PassedOver: null, LongList: null })
             || (needs.UsesFeatures && WhyNoFeature(column) is null);
         return
         [

@@ -7,9 +7,9 @@ internal static class InitCommand
     {
         var sites = new Argument<string[]>("SITE[=FILE]")
         {
-            Description = "A site's name (a-z, 0-9 and hyphen) and, optionally, its table or its image folder, which has one "
-                + "subfolder per class. The data are read in place, not copied. Without files, --label or --analysis, "
-                + "the sites use generated data. With --host, give only names, or none.",
+            Description = "A site's name (lower-case letters of any script, digits and hyphens) and, optionally, its table "
+                + "or its image folder, which has one subfolder per class. The data are read in place, not copied. Without "
+                + "files, --label or --analysis, the sites use generated data. With --host, give only names, or none.",
             Arity = ArgumentArity.ZeroOrMore,
         };
         Option<string> to = Options.Required("--to", "DIR", "A new or empty directory for the federation. The run is named "
@@ -106,8 +106,10 @@ internal static class InitCommand
             return (InitPrivacy.Check(plan, study), null, []);
         }
 
+        plan.ShareEvidence();
         InitTable?[] bySite = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
         InitTable[] tables = [.. bySite.OfType<InitTable>()];
+        InitFindings.Report([.. tables.Select(table => table.Findings).OfType<InitFindings>()]);
         InitDisclosure.SkipCodes(plan, tables);
         InitClasses.Agree(plan, hasDistinctClasses);
         Schema? schema = InitSchema.Of(plan);

@@ -1,12 +1,8 @@
-using FedActors.Analyses.Fitters.Contests;
-
 namespace FedActors.Cli.Local;
 
 /// <summary>Reads the sites' settings and tables as their nodes would, so that <c>init</c> reports errors early.</summary>
 internal static class InitTables
 {
-    private const string GrantText = "To grant that at every site, add --set 'node.policy.permissions=[free-text]'.";
-
     /// <summary>Returns what the run will use of a site's table, or null if the site has no table yet.</summary>
     /// <exception cref="MalformedInputException">The table is damaged, or lacks a column that the run needs.</exception>
     public static InitTable? Check(InitPlan plan, InitSite site)
@@ -24,6 +20,10 @@ internal static class InitTables
         catch (DataRequestException error) when (error.Problem == DataProblem.TooManyClasses)
         {
             throw new UsageException($"{error.Message} To set it, add --regression.");
+        }
+        catch (DataRequestException error) when (error.Answers is not [])
+        {
+            throw new UsageException($"{error.Message} To set it, add {ForecastCheck.WriteOptions(error.Answers)}.");
         }
     }
 
@@ -84,10 +84,11 @@ internal static class InitTables
 
         (DataOptions data, DataRequest request) = (node.Federation.Data, run.Data.RequestForSites);
         using SiteRows rows = SiteRows.Open(data, request);
-        CheckRows(rows, request, data);
+        RequireKindOfLabel(request, rows.Table, data);
         RequireFeature(run, rows.Table);
         SiteTable description = SiteTable.Of(rows, node.Rules.CellMin);
-        return InitTable.Inspect(rows.Table, rows.Table.Lines.Length, description, request, needs: null);
+        return InitTable.Inspect(rows.Table, rows.Table.Lines.Length, description, request, needs: null)
+            with { Findings = InitFindings.Collect(data, rows) };
     }
 
     private static InitTable? CheckForStudy(InitPlan plan, StudyOptions run, InitSite site, NodeOptions node)
@@ -103,43 +104,17 @@ internal static class InitTables
 
         using SiteRows rows =
             SiteRows.OpenForStudy(StudyNeeds.Prepare(data, run.Plan, needs), request, needs.Columns, needs.UsesFeatures);
-        CheckRows(rows, request, data);
+        RequireKindOfLabel(request, rows.Table, data);
         StudyTable table = StudyTable.Read(rows, run.Plan, needs, permissions: rules.Permissions);
         if (needs.UsesFeatures && table.Columns.Count < 2)
         {
             throw RefuseTable(rows.Table, table.Skipped, needs.PlansFeatures);
         }
 
-        RequireHorizon(run, table);
-        ErrorLine.Warn(table.Skipped.Where(column => column.Reason == PlannedColumns.NoPermission)
-            .Select(column => $"{data.Csv.File}: column \"{column.Name}\" is skipped: {column.Reason}. {GrantText}"));
-        return InitTable.Inspect(rows.Table, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs);
-    }
-
-    private static void CheckRows(SiteRows rows, DataRequest request, DataOptions data)
-    {
-        ErrorLine.Warn(rows.Table.Profile.EncodingNote is { } encoding ? [$"{data.Csv.File}: {encoding}."] : []);
-        RequireKindOfLabel(request, rows.Table, data);
-        ErrorLine.Warn(rows.SeriesColumn is { } series ? [$"{data.Csv.File}: {TimeSeries.Warning(series)}."] : []);
-        ErrorLine.Warn(rows.OverlapWarning is { } overlap ? [$"{data.Csv.File}: {overlap}."] : []);
-    }
-
-    private static void RequireHorizon(StudyOptions run, StudyTable table)
-    {
-        if (!run.Plan.Forecasts)
-        {
-            return;
-        }
-
-        try
-        {
-            ValueColumn time = table.Columns.First(column => DataRequest.Names([run.Data.TimeColumn!], column.Name));
-            ClockPlanner.RequireHorizon(run.Model.Auto.Horizon!, time, table.Series);
-        }
-        catch (AnalysisException error)
-        {
-            throw new UsageException($"model.horizon: {error.Message}");
-        }
+        ForecastCheck.Require(run, rows, table);
+        string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
+        return InitTable.Inspect(rows.Table, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs)
+            with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts } };
     }
 
     /// <summary>A column that is constant at one site can still differ between sites.</summary>
@@ -160,6 +135,6 @@ internal static class InitTables
         string reasons = string.Concat(skipped.Select(column => $" Column \"{column.Name}\" is skipped: {column.Reason}."));
         string model = plansFeatures ? "" : " Free text needs --model auto and the permission free-text.";
         return new UsageException($"{table.Profile.Source}: no column can be a feature for \"{table.Options.Label}\".{reasons}"
-            + (hasText ? $"{model} {GrantText}" : ""));
+            + (hasText ? $"{model} {InitFindings.GrantText}" : ""));
     }
 }

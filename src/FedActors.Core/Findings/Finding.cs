@@ -25,10 +25,15 @@ internal partial record Finding
         .. CheckCoverage(evidence),
         .. evidence.OnData,
         .. CheckSites(evidence),
-        .. LabelLeak.Find(evidence.Fit),
+        .. LabelLeak.Find(evidence),
         .. CheckScores(evidence),
         .. CheckTraining(evidence),
     ];
+
+    /// <summary>Returns the warnings in order. The findings on units, of which each column has its own, become one.</summary>
+    public static IEnumerable<string> DescribeAll(IReadOnlyList<Finding> findings) => findings
+        .Select(finding => finding is OtherUnits ? OtherUnits.DescribeColumns(findings.OfType<OtherUnits>()) : finding.Describe())
+        .Distinct();
 
     /// <summary>Returns the warning, which starts in lower case and ends with a full stop.</summary>
     public virtual string Describe() =>

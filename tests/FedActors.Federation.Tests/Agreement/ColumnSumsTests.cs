@@ -49,8 +49,16 @@ public sealed class ColumnSumsTests
     {
         TableProfile[] sites = [Profile([1, 2, 3, 4], [70, 80, 75, 64]), Profile([2, 3, 1, 4], [66, 91, 72, 59]), Profile([4, 1, 2, 3], [71_000, 84_000, 62_000, 90_000])];
         Schema schema = AddUp(sites, out Schema draft).Complete(draft);
-        Assert.Contains("\"income\"", Assert.Single(UnitDoubt.Of(schema, sites[0])), StringComparison.Ordinal);
-        Assert.Empty(UnitDoubt.Of(AddUp(sites[..2], out draft).Complete(draft), sites[0]));
+        Assert.Contains("\"income\"", UnitDoubt.Of(schema, sites[0]), StringComparison.Ordinal);
+        Assert.Null(UnitDoubt.Of(AddUp(sites[..2], out draft).Complete(draft), sites[0]));
+    }
+
+    [Fact]
+    public void A_latitude_that_differs_between_sites_has_no_other_unit()
+    {
+        TableProfile[] sites = [Profile([1, 2, 3, 4], [40.1, 40.2, 40.3, 40]), Profile([2, 3, 1, 4], [31.1, 31.2, 31.3, 31])];
+        Schema schema = AddUp(sites, out Schema draft).Complete(draft);
+        Assert.All(sites, site => Assert.Null(UnitDoubt.Of(schema, site)));
     }
 
     private static FederationStatistics AddUp(TableProfile[] sites, out Schema draft)

@@ -39,6 +39,9 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     /// <summary>Whether a node of release 0.6.0 takes part in a forecast.</summary>
     public bool HasOlderNode { get; init; }
 
+    /// <summary>Whether a node of release 0.7.0 does.</summary>
+    public bool LacksLocalCalendar { get; init; }
+
     public string? Group { get; init; }
 
     /// <summary>Every so many rounds, a site loses its memory and the seed node resumes from a checkpoint.</summary>
@@ -81,6 +84,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         Study study = Merge(names.Take(Founders))
             .With(Capability.ProtectedEdges, ProtectsEdges)
             .With(Capability.StaggeredTrees, StaggersTrees)
+            .With(Capability.LocalCalendar, plan.Forecasts && !HasOlderNode && !LacksLocalCalendar)
             .With(Capability.OriginForecasts, plan.Forecasts && !HasOlderNode) with
         {
             IsMasked = IsMasked, Core = Attends is null ? null : Core,
@@ -127,6 +131,18 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         return new Trained(source.Finish(state));
     }
 
+    /// <summary>Returns the path of a table that is given as its text, or as the path of a Parquet file.</summary>
+    private static string Save(string table, string path)
+    {
+        if (table.EndsWith(".parquet", StringComparison.Ordinal))
+        {
+            return table;
+        }
+
+        File.WriteAllText(path, table);
+        return path;
+    }
+
     private static Study AppendLevels(Study known, Study all) => known with
     {
         Columns =
@@ -136,11 +152,10 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     private StudyTable Read(string text, DataOptions run, StudyPlan plan, AnalysisNeeds needs)
     {
         using var directory = new TemporaryDirectory();
-        File.WriteAllText(directory["site.csv"], text);
-        DataOptions data = run with
+        DataOptions data = StudyNeeds.Prepare(run, plan, needs) with
         {
-            Source = DataSource.Csv, Request = DataRequest.None, HorizonUnit = needs.HorizonUnit,
-            Csv = run.Csv with { File = directory["site.csv"], Table = run.Csv.Table with { Group = Group } },
+            Source = DataSource.Csv, Request = DataRequest.None,
+            Csv = run.Csv with { File = Save(text, directory["site.csv"]), Table = run.Csv.Table with { Group = Group } },
         };
         using SiteRows rows = SiteRows.OpenForStudy(data, run.RequestForSites, needs.Columns, keepsLabel: true);
         return StudyTable.Read(rows, plan, needs, permissions: Permissions);
@@ -162,9 +177,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         public Prediction[] Predict(string table)
         {
             using var directory = new TemporaryDirectory();
-            File.WriteAllText(directory["new.csv"], table);
             SavedModel model = SavedModel.FromBytes(StudyModels.Find(Study)!.ToBytes(), "model");
-            using Scoring scoring = Scoring.Open(model, new PredictionRequest(directory["new.csv"]));
+            using Scoring scoring = Scoring.Open(model, new PredictionRequest(Save(table, directory["new.csv"])));
             return [.. scoring.Predictor.Run()];
         }
     }

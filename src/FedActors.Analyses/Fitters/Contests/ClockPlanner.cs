@@ -33,7 +33,11 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
 
         (SeriesClock clock, double step) = ChooseClock(time, survey);
         int horizon = forecasts ? CountHorizon(problem.Options.Horizon!, time, clock, step) : 0;
-        return new SeriesPlan(time.Name, clock, step, horizon) { Calendar = time.Calendar };
+        return new SeriesPlan(time.Name, clock, step, horizon)
+        {
+            Calendar = time.Calendar,
+            HasLocalCalendar = time.Calendar is not null && problem.Study.Uses(Capability.LocalCalendar),
+        };
     }
 
     /// <summary>Checks a horizon against one site's time column, before there is a run.</summary>
@@ -82,8 +86,9 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
         if (survey.HasEvents)
         {
             return $"many rows have the same \"{time}\" as another row, but another \"{problem.Raw.Label.Name}\". If a table has "
-                + "several series, such as one for each machine, name the column that tells them apart in model.series. If "
-                + "its rows are events, add them up for each hour or day.";
+                + "several series, such as one for each machine, name the columns that tell them apart in model.series. If "
+                + "the time has further parts, such as the hour, list all its columns in data.time-column. If "
+                + "the rows are events, add them up for each hour or day.";
         }
 
         return survey.StepSpread <= survey.Step / 5 ? null : $"the sites' rows are differently spaced in \"{time}\", as hourly "

@@ -3,16 +3,17 @@ using FedActors.Analyses.Features;
 namespace FedActors.Analyses.SavedModels.Planned;
 
 /// <summary>A time after the last row of a series.</summary>
-/// <param name="Text">The time as the table would write it.</param>
-internal sealed record FutureTime(string Key, double Cell, string Text);
+/// <param name="Key">The cells that tell its series apart.</param>
+/// <param name="Texts">The time as the table would write it, in one column or several.</param>
+internal sealed record FutureTime(string[] Key, double Cell, string[] Texts);
 
 /// <summary>Checks the times of a table against a forecast's clock, and continues them.</summary>
-/// <param name="table">A result of <see cref="Prepare"/>.</param>
-internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Table table)
+internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, ForecastTable view)
 {
     private const int RecentMonths = 24;
 
-    private readonly TimeWriter _writer = new(series, table);
+    private readonly TimeWriter _writer = new(series, view);
+    private readonly JoinedTimeWriter? _joinedWriter = view.Joined is { } joined ? new(joined) : null;
     private int _closedTimes;
 
     /// <summary>Set if the table states its zone otherwise than the training tables did.</summary>
@@ -20,20 +21,6 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
 
     /// <summary>The table's rows at closed times, for which nobody expects a prediction.</summary>
     public int ClosedRows { get; private set; }
-
-    /// <summary>Returns a view of a table that reads times such as 2005Q1.</summary>
-    /// <exception cref="DataRequestException">The times could mean two things.</exception>
-    public static Table Prepare(Table table, SeriesPlan series)
-    {
-        if (series is not { Calendar: not null, Step: >= SeriesPlan.SecondsPerDay }
-            || table.PlaceOf(series.Time) is not { } place)
-        {
-            return table;
-        }
-
-        var finder = new PeriodFinder(table.Profile.Source, series.Time, ForecastSpan.FindUnit(series.Step));
-        return table.WithPeriods(place, finder.Find(FreeText.ReadCells(table, series.Time)));
-    }
 
     /// <summary>Gives each row at a closed time its problem, and returns the open times that continue each series.</summary>
     /// <param name="written">Each row's time as the table writes it.</param>
@@ -44,7 +31,8 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
         int[][] allSeries = [.. Enumerable.Range(0, block.Count).Where(row => double.IsFinite(series.ToSteps(times[row])))
             .GroupBy(row => keys[row], (_, rows) => rows.OrderBy(row => times[row]).ToArray())];
         RequireSpacing(allSeries, times);
-        TimeKind zone = CalendarColumn.FindZone(series.Calendar is null ? written[^1..] : written);
+        string[] telling = series.Calendar is null ? written[^1..] : written;
+        TimeKind zone = view.Joined is null ? CalendarColumn.FindZone(telling) : TimeKind.Clock;
         Warning = DescribeZone(zone);
 
         // Models of earlier releases write ISO 8601.
@@ -53,11 +41,9 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
         foreach (int[] rows in allSeries)
         {
             double[] future = ReviewSeries(block, rows, times);
-            string[] texts = series.Calendar is null || future is []
-                ? Array.ConvertAll(future, time => series.FormatTime(time, format))
-                : _writer.Write(future, Array.ConvertAll(rows, row => (times[row], written[row])));
-            string key = series.Key is null ? "" : block.Written[rows.Min()][^1];
-            all.AddRange(future.Zip(texts, (time, text) => new FutureTime(key, time, text)));
+            IEnumerable<string[]> texts = Write(future, Array.ConvertAll(rows, row => (times[row], written[row])), format);
+            string[] key = features.ReadKey(block, rows.Min());
+            all.AddRange(future.Zip(texts, (time, cells) => new FutureTime(key, time, cells)));
         }
 
         return [.. all];
@@ -75,6 +61,19 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
             yield return $"there is no forecast for {ForecastSpan.Count(_closedTimes, "closed time")}, "
                 + "at which a series usually has no rows";
         }
+    }
+
+    private IEnumerable<string[]> Write(double[] future, (double Cell, string Text)[] past, string? format)
+    {
+        if (_joinedWriter is { } writer)
+        {
+            return future.Select(time => writer.Write(SeriesPlan.ToDate(time) ?? DateTime.UnixEpoch));
+        }
+
+        string[] texts = series.Calendar is null || future is []
+            ? Array.ConvertAll(future, time => series.FormatTime(time, format))
+            : _writer.Write(future, past);
+        return texts.Select(text => new[] { text });
     }
 
     private string? DescribeZone(TimeKind zone) => (series.Calendar, zone) switch
@@ -104,8 +103,8 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
         if (spacing is < 0.5 or > 1.9)
         {
             double shown = isCalendar && spacing > 1 && series.Clock == SeriesClock.Months ? Math.Round(spacing) : spacing;
-            throw new MalformedInputException(table.Profile.Source, $"its rows are {series.Describe(shown)} apart, but the "
-                + $"model has learnt from rows that are {series.Describe(1)} apart. Give it such rows.");
+            throw new MalformedInputException(view.Table.Profile.Source, $"its rows are {series.Describe(shown)} apart, but "
+                + $"the model has learnt from rows that are {series.Describe(1)} apart. Give it such rows.");
         }
     }
 
@@ -136,6 +135,11 @@ internal sealed class ForecastTimes(PlanFeatures features, SeriesPlan series, Ta
     private IEnumerable<double> ListHorizon(double[] known)
     {
         IEnumerable<double> times = Enumerable.Range(1, series.Horizon).Select(step => series.Advance(known[^1], step));
+        if (view.Zone is { } zone && series.Step < SeriesPlan.SecondsPerDay)
+        {
+            return times.Where(time => SeriesPlan.ToDate(time) is { } local && !zone.Skips(local));
+        }
+
         if (series is not { Calendar: not null, Clock: SeriesClock.Months })
         {
             return times;

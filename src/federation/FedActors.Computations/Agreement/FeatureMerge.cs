@@ -6,10 +6,9 @@ namespace FedActors.Computations.Agreement;
 /// Determines the common label and features of a model that is trained as a study. Columns that cannot be features are skipped
 /// with a note. The order of features and levels does not depend on which site has which rows.
 /// </summary>
-internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table)[] sites, List<string> notes)
+internal sealed class FeatureMerge(
+    StudyPlan plan, (string Site, SiteTable Table)[] sites, List<string> notes, ColumnNotes onColumns)
 {
-    private const int LevelsMax = 1000;
-
     /// <summary>Returns the analysis requirements, extended with the label column that the sites have selected.</summary>
     /// <exception cref="AgreementException">
     /// The sites use different label columns, or disagree on whether the task is classification or regression.
@@ -43,10 +42,10 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         }))];
     }
 
-    /// <summary>Orders the levels of the merged columns, and skips features that have too many levels.</summary>
+    /// <summary>Orders the levels of the merged columns, and shortens long lists.</summary>
     public IEnumerable<StudyColumn> Arrange(IEnumerable<StudyColumn> columns, string label, int cellMin)
     {
-        foreach (StudyColumn column in columns)
+        foreach (StudyColumn column in columns.Select(column => column.Name == label ? column : Shorten(column)))
         {
             bool isLabel = column.Name == label;
             if (column.Levels is not { } levels || StudyNeeds.For(plan.Levels, column.Name) is not null
@@ -65,11 +64,6 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             {
                 // With two classes, the second is the positive class, as in other models.
                 yield return levels.Count == 2 ? column with { Levels = [.. levels.Order(StringComparer.Ordinal)] } : column;
-            }
-            else if (levels.Count > LevelsMax)
-            {
-                notes.Add($"column \"{column.Name}\" is skipped: it has {levels.Count} distinct values across the sites, but the "
-                    + $"limit is {LevelsMax}");
             }
             else
             {
@@ -91,6 +85,16 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
             : $"it is free text at some sites, but at {SchemaMerge.Names(others)} it has numbers or only a few different values";
     }
 
+    private StudyColumn Shorten(StudyColumn column)
+    {
+        SiteColumn[] found =
+            [.. sites.SelectMany(each => each.Table.Columns).Where(own => DataRequest.Names([own.Name], column.Name))];
+        bool isOpen = column is { Levels: not null, IsAuxiliary: false } && StudyNeeds.For(plan.Levels, column.Name) is null;
+        return isOpen && SiteColumn.Shorten(column.Levels!, found) is var (levels, other)
+            ? column with { Levels = levels, OtherLevel = other }
+            : column;
+    }
+
     private bool HasRareLevel(string name) =>
         sites.SelectMany(each => each.Table.Columns).Any(column => column.HasOther && DataRequest.Names([column.Name], name));
 
@@ -110,7 +114,8 @@ internal sealed class FeatureMerge(StudyPlan plan, (string Site, SiteTable Table
         reason ??= DescribeMixedText(found);
         if (reason is not null)
         {
-            notes.Add($"column \"{name}\" is skipped: {reason}");
+            bool isOfUse = found.Any(each => each.Column is { PassedOver: null, IsEmpty: false });
+            onColumns.Skip(isOfUse ? ColumnTopic.Lost : ColumnTopic.Unused, name, reason);
         }
 
         return reason is not null;

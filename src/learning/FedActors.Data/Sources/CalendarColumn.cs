@@ -6,11 +6,19 @@ namespace FedActors.Data.Sources;
 /// <param name="Days">Each row's time in days since 1970; null if the table reads the column so anyway.</param>
 internal sealed record CalendarColumn(TimeKind Kind, double[]? Days)
 {
+    /// <summary>Null unless a Parquet file states the zone.</summary>
+    public StatedZone? Zone { get; private init; }
+
     /// <summary>Returns null if the column is no calendar, such as a count of cycles.</summary>
     /// <param name="stated">The unit of the horizon.</param>
     /// <exception cref="DataRequestException">The times could mean two things, or one of them is invalid.</exception>
     public static CalendarColumn? Read(Table table, ColumnProfile column, TimeKind stated)
     {
+        if (StatedZone.Find(table, column.Name) is { } zone)
+        {
+            return new(TimeKind.Offset, Days: null) { Zone = zone };
+        }
+
         string[] cells = FreeText.ReadCells(table, column.Name);
         TimeKind? unit = new PeriodFinder(table.Profile.Source, column.Name, stated).Find(cells);
         if (unit is null && column.Kind == ColumnKind.Date)
@@ -39,10 +47,19 @@ internal sealed record CalendarColumn(TimeKind Kind, double[]? Days)
             return null;
         }
 
-        string flaw = $"is no valid {DescribeUnit(unit)}. Correct it, or write the times as dates.";
-        return invalid < 0 ? new(unit ?? TimeKind.Offset, days) : throw new DataRequestException(table.Profile.Source,
-            $"line {table.Lines[invalid]}: \"{Cells.Shorten(cells[invalid])}\" in \"{column.Name}\" {flaw}",
-            $"a time in \"{column.Name}\" {flaw}");
+        if (invalid < 0)
+        {
+            return new(unit ?? TimeKind.Offset, days);
+        }
+
+        string flaw = $"is no valid {DescribeUnit(unit)}. Correct it, or state how the times are written in data.time-format.";
+        string[] answers = [.. FormatSuggestions.List([.. cells.Where(cell => cell is not "")]).Select(TimeAdvice.WriteFormat)];
+        string problem = $"{new FoundCell(table.Lines[invalid], cells[invalid])} in \"{column.Name}\" {flaw}";
+        throw new DataRequestException(
+            table.Profile.Source, $"{problem} {TimeAdvice.Offer(answers)}".TrimEnd(), $"a time in \"{column.Name}\" {flaw}")
+        {
+            Answers = answers,
+        };
     }
 
     /// <summary>Returns how dates and times state their zone.</summary>

@@ -20,12 +20,9 @@ internal sealed class Table
         (Options, _file, _selection) = (options, file, selection);
         (TableScan scan, IReadOnlyList<ColumnProfile> columns) = _file.ReadWhole(() =>
         {
-            Kept?.Dispose();
             TableLayout layout = selection?.Whole.Layout ?? LayoutFinder.Find(_file, path, options);
             laidOut?.Invoke(layout, RowsOf(layout));
-            Kept = isReadNext ? new CachedRows(layout.Names.Count) : null;
-            var scan = new TableScan(_file, layout, options, Kept, selection);
-            return (scan, scan.Run());
+            return Scan(layout, isReadNext);
         });
         _layout = scan.Layout;
         _readings = scan.Readings;
@@ -65,7 +62,7 @@ internal sealed class Table
 
     /// <summary>An estimate of the memory for the profile, and for each row's line number, fingerprint and person.</summary>
     public long Bytes =>
-        (32L * Lines.Length) + Profile.Columns.Sum(column => 2048L + (4 * column.Sample.Count) + (128 * column.Categories.Count));
+        (32L * Lines.Length) + Profile.Columns.Sum(column => 2048L + (4 * column.Sample.Count) + (128 * column.Levels.Count));
 
     /// <summary>The line number of each row, in ascending order.</summary>
     public long[] Lines { get; }
@@ -201,6 +198,10 @@ internal sealed class Table
     /// <summary>Returns null unless a program has supplied the column.</summary>
     internal SuppliedColumn? FindSupplied(string name) => Options.Supplied?.ElementAtOrDefault(PlaceOf(name) ?? -1);
 
+    /// <summary>Returns the zone that a Parquet file states for a column, whose cells are in UTC; otherwise null.</summary>
+    internal string? FindZoneName(int place) =>
+        _selection?.Whole.Computed.Contains(_layout.Names[place]) == true ? null : _file.Parquet?.Zones.ElementAtOrDefault(place);
+
     internal CachedRows? TakeKept()
     {
         CachedRows? kept = Kept;
@@ -209,6 +210,26 @@ internal sealed class Table
     }
 
     internal CellRows OpenRows() => _file.OpenRows(_layout.Delimiter);
+
+    private (TableScan Scan, IReadOnlyList<ColumnProfile> Columns) Scan(TableLayout layout, bool isReadNext)
+    {
+        Kept?.Dispose();
+        Kept = isReadNext ? new CachedRows(layout.Names.Count) : null;
+        var scan = new TableScan(_file, layout, Options, Kept, _selection);
+        try
+        {
+            return (scan, scan.Run());
+        }
+        catch (MalformedInputException) when (scan.HasMisshapenRows && !layout.OmitsLastFields)
+        {
+            if (!ShortRows.OmitLastField(_file, layout))
+            {
+                throw;
+            }
+
+            return Scan(layout with { OmitsLastFields = true }, isReadNext);
+        }
+    }
 
     private IEnumerable<CellRows> RowsOf(TableLayout layout)
     {
