@@ -36,6 +36,11 @@ internal static class ResultsCommand
             }
 
             (StoredStudy? study, ScoredNetwork? network) = Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
+            if (directory is not null)
+            {
+                new ClusterRun(connection, network?.Run.RunId ?? study!.Facts.Run).SaveColumns(directory, study);
+            }
+
             if (network is not null)
             {
                 var trained = new ClusterRun(connection, network.Run.RunId);

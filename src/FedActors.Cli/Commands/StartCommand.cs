@@ -96,6 +96,11 @@ internal static class StartCommand
         }
 
         result.RequireResult();
+        if (parsed.GetValue(To) is { } directory)
+        {
+            run.SaveColumns(directory, result.Study);
+        }
+
         if (result.Study is { } study)
         {
             FinishStudy(parsed, study, result.Status);

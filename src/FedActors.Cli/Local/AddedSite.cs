@@ -39,6 +39,7 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         DurableFile.Write(federation.NodeFileOf(site.Name),
             $"# The settings of {site.Name}: a copy of those of {first}, and at the end its own.\n{File.ReadAllText(file)}\n"
             + $"# Only for {site.Name}:\n{HoconText.Lines(own)}");
+        federation.ShareColumns(site.Name, federation.ColumnsFile);
         authority.SignAhead().WriteTo(federation.KitOf(LocalFederation.SeedName));
         Console.Out.WriteLine(Screen.Printable($"Created {Kit} with the settings and the policy of {first}."));
         if (InitProject.Trusting(federation).Any())

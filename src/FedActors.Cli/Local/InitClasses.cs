@@ -7,7 +7,7 @@ internal static class InitClasses
         + "are different, even if the sites have none in common. The run file then lists them all.");
 
     /// <exception cref="MalformedInputException">The classes are doubtful, and the user has not confirmed them.</exception>
-    public static void Agree(InitPlan plan, bool areDistinct)
+    public static void Agree(InitPlan plan, InitTable[] tables, bool areDistinct)
     {
         bool isCompared = plan.UsesSiteData
             && plan.Run is TrainingOptions { SitesAgreeOnColumns: true, Data.IsRegression: false };
@@ -17,7 +17,8 @@ internal static class InitClasses
                 + $"Write {absent.Name}=FILE.");
         }
 
-        if (!isCompared || plan.Sites.Any(site => site.File is null) || DoubtOf(plan) is not { DistinctLabel: { } label } doubt)
+        if (!isCompared || plan.Sites.Any(site => site.File is null)
+            || DoubtOf(plan, tables) is not { DistinctLabel: { } label } doubt)
         {
             ErrorLine.Warn(areDistinct ? [$"{Distinct.Name} has no effect, because this run needs no such confirmation."] : []);
             return;
@@ -34,11 +35,11 @@ internal static class InitClasses
         plan.Add("data.open-classes=true");
     }
 
-    private static AgreementException? DoubtOf(InitPlan plan)
+    private static AgreementException? DoubtOf(InitPlan plan, InitTable[] tables)
     {
         try
         {
-            _ = InitSchema.Merge(plan);
+            _ = InitSchema.Agree(plan, tables);
             return null;
         }
         catch (AgreementException error)

@@ -84,7 +84,7 @@ internal static class InitCommand
             {
                 HasRun = !parsed.GetValue(noRun),
             };
-            (long?[] rows, Schema? schema, InitTable[] tables) = Check(plan, parsed.GetValue(InitClasses.Distinct));
+            (long?[] rows, Schema? schema, InitTable[] tables) = Prepare(plan, parsed.GetValue(InitClasses.Distinct));
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
             return Print(
@@ -99,6 +99,50 @@ internal static class InitCommand
         return ExitCode.Done;
     }
 
+    /// <summary>Checks the run against the sites' data, and drafts the table of columns.</summary>
+    private static (long?[] Rows, Schema? Schema, InitTable[] Tables) Prepare(InitPlan plan, bool hasDistinctClasses)
+    {
+        if (!plan.UsesSiteData || plan.HasImages)
+        {
+            return Check(plan, hasDistinctClasses);
+        }
+
+        var columns = new InitColumns(plan.Run, plan.Sites, plan.NodeOf);
+        plan.ReadBy(columns.Kinds);
+        int settings = plan.Sites.Sum(site => site.Settings.Count);
+        plan.ShareEvidence();
+        if (plan.Sites.Sum(site => site.Settings.Count) > settings)
+        {
+            // The evidence can clear a column that a site alone has skipped.
+            columns = new InitColumns(plan.Run, plan.Sites, plan.NodeOf);
+            plan.ReadBy(columns.Kinds);
+        }
+
+        InitQuestions questions = plan.Run.PersonPrivacy is null ? columns.Ask() : new();
+        if (questions.Columns.Any())
+        {
+            questions.RequireNone(questions.Columns.Any(columns.IsRequired) ? null : CheckWithout(plan, questions.Columns));
+        }
+
+        (long?[] Rows, Schema? Schema, InitTable[] Tables) result = Check(plan, hasDistinctClasses);
+        plan.ReadBy(columns.Draft(plan, result.Tables, result.Schema));
+        return result;
+
+        string? CheckWithout(InitPlan trial, IEnumerable<string> unclear)
+        {
+            unclear.Distinct().ToList().ForEach(name => trial.Add($"data.ignored+={HoconText.Quoted(name)}"));
+            try
+            {
+                _ = Check(trial, hasDistinctClasses);
+                return null;
+            }
+            catch (Exception error) when (error is UsageException or MalformedInputException)
+            {
+                return error.Message;
+            }
+        }
+    }
+
     private static (long?[] Rows, Schema? Schema, InitTable[] Tables) Check(InitPlan plan, bool hasDistinctClasses)
     {
         if (plan.Run.PrivateStudy() is { } study)
@@ -106,13 +150,13 @@ internal static class InitCommand
             return (InitPrivacy.Check(plan, study), null, []);
         }
 
-        plan.ShareEvidence();
         InitTable?[] bySite = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
         InitTable[] tables = [.. bySite.OfType<InitTable>()];
         InitFindings.Report([.. tables.Select(table => table.Findings).OfType<InitFindings>()]);
         InitDisclosure.SkipCodes(plan, tables);
-        InitClasses.Agree(plan, hasDistinctClasses);
-        Schema? schema = InitSchema.Of(plan);
+        InitClasses.Agree(plan, tables, hasDistinctClasses);
+        Schema? schema = InitSchema.Of(plan, tables);
+        InitSchema.RequireAgreement(plan, tables);
         long?[] rows = plan.HasImages
             ? [.. plan.Sites.Select(site => InitImages.Check(plan, site, schema!))]
             : [.. bySite.Select(table => table?.Rows)];
@@ -150,6 +194,15 @@ internal static class InitCommand
         {
             yield return $"The classes are {ImageFolder.Some(schema.Label.Classes)}.";
             yield return InitImages.Explain(shape);
+        }
+
+        if (plan.Columns is { } columns)
+        {
+            yield return $"Every site reads its file by this table. To correct a kind or a role, edit {federation.ColumnsFile}.";
+            foreach (string line in ColumnTableText.FormatLines(columns))
+            {
+                yield return line;
+            }
         }
 
         string task = plan.Run is StudyOptions { TrainsModel: false } study

@@ -14,6 +14,7 @@ internal sealed class InitPlan
 
     private readonly string? _runFile;
     private readonly string[] _defaults;
+    private readonly HashSet<string> _suspects = [];
     private string[] _runSettings;
 
     /// <param name="name">The run's name, used unless the run file or a setting specifies another name.</param>
@@ -62,6 +63,9 @@ internal sealed class InitPlan
 
     public FederationOptions Run { get; private set; }
 
+    /// <summary>The table by which the run and the sites read; null if no site has given a table.</summary>
+    public ColumnTable? Columns { get; private set; }
+
     /// <summary>
     /// Whether the first run brings its script, so that the sites stay free for other models. Other code is installed at the
     /// sites: it reads files beside itself, or earlier releases installed it.
@@ -90,9 +94,19 @@ internal sealed class InitPlan
     /// <summary>Gives each site what the comparison of all files shows about its columns.</summary>
     public void ShareEvidence() => Sites = InitEvidence.Add(Sites, site => NodeOf(site).Federation.Data, Run.Data.Request);
 
+    public void ReadBy(ColumnTable columns)
+    {
+        Columns = columns.Entries is [] ? null : columns;
+        Run = FederationReader.ReadAlone(Parse(_defaults));
+    }
+
+    /// <summary>Whether <see cref="Withhold"/>, and not the user, has kept the column out.</summary>
+    public bool Suspects(string column) => _suspects.Contains(Wording.Key(column));
+
     /// <summary>Keeps columns out of every run, at all sites.</summary>
     public void Withhold(IEnumerable<string> columns)
     {
+        _suspects.UnionWith(columns.Select(Wording.Key));
         IEnumerable<string> all = Withheld.Concat(columns).Select(HoconText.Quoted);
         NodeSettings = [.. NodeSettings, $"data.csv.ignored=[{string.Join(", ", all)}]"];
     }
@@ -103,7 +117,8 @@ internal sealed class InitPlan
         + "settings. To try different settings, also change the run's name.\n"
         + HoconText.Lines(_defaults)
         + (_runFile is null ? "" : $"include required({HoconText.PathFrom(directory, _runFile)})\n")
-        + HoconText.Lines([.. Network?.ListSettings(directory) ?? [], .. _runSettings]);
+        + HoconText.Lines([.. Network?.ListSettings(directory) ?? [], .. _runSettings])
+        + (Columns is null ? "" : $"# The kind and role of each column.\ninclude {HoconText.Quoted(KitColumns.FileName)}\n");
 
     /// <summary>Returns the lines that describe a site's data and policy in the given kit's node.conf.</summary>
     public string NodeText(InitSite site, string kit) =>
@@ -126,7 +141,20 @@ internal sealed class InitPlan
         && SiteConsent.Read(rules).SitesMin == 1;
 
     /// <summary>Returns a site's data settings and policy as its node will read them.</summary>
-    public NodeOptions NodeOf(InitSite site) => ReadNode(site, NodeSettings, NodesIncludeRun);
+    public NodeOptions NodeOf(InitSite site) => ReadBy(ReadNode(site, NodeSettings, NodesIncludeRun), Columns);
+
+    /// <summary>Returns a node's options as if its kit had this table of columns.</summary>
+    public static NodeOptions ReadBy(NodeOptions node, ColumnTable? columns)
+    {
+        if (columns is null)
+        {
+            return node;
+        }
+
+        ConfigSection data = ConfigurationLoader.Parse("", KitColumns.FileName, []).Section("data");
+        FederationOptions own = node.Federation;
+        return node with { Federation = own with { Data = ColumnRoles.FillSite(data, own.Data, columns) } };
+    }
 
     /// <inheritdoc cref="NodeOf"/>
     public static NodeOptions ReadNode(InitSite site, IEnumerable<string> settings, bool includesRun = false) =>
@@ -142,7 +170,8 @@ internal sealed class InitPlan
 
     private ConfigSection Parse(string[] defaults) => ConfigurationLoader.Parse(
         HoconText.Lines(defaults)
-            + (_runFile is null ? "" : $"include required({HoconText.Quoted(Path.GetFullPath(_runFile))})\n"),
+            + (_runFile is null ? "" : $"include required({HoconText.Quoted(Path.GetFullPath(_runFile))})\n")
+            + (Columns is null ? "" : ColumnTableText.FormatFile(Columns)),
         LocalFederation.RunFileName,
         [.. Network?.ListSettings(".") ?? [], .. _runSettings]);
 

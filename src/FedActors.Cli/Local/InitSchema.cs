@@ -1,13 +1,13 @@
 namespace FedActors.Cli.Local;
 
 /// <summary>
-/// Merges the sites' descriptions as the seed node will. A network's shape depends on the classes and categories of all sites.
+/// Lets the sites agree as they will before the run. A network's shape depends on the classes and categories of all sites.
 /// </summary>
 internal static class InitSchema
 {
     /// <summary>Returns the schema of images, or of tables for which a network must be initialised; otherwise null.</summary>
     /// <exception cref="MalformedInputException">The sites' data are incompatible with each other or with the model.</exception>
-    public static Schema? Of(InitPlan plan)
+    public static Schema? Of(InitPlan plan, InitTable[] tables)
     {
         FederationOptions run = plan.Run;
         bool needsShape = plan.UsesSiteData && run.Model is { IsKnownToSites: true, From: null }
@@ -25,8 +25,7 @@ internal static class InitSchema
 
         try
         {
-            Schema schema = SchemaOrder.Arrange(Merge(plan), run);
-            ModelFit.Require(run, schema);
+            Schema schema = Agree(plan, tables);
             if (run.Model.IsBuiltInNetwork)
             {
                 // Fails if the images are too small for the layers.
@@ -42,10 +41,48 @@ internal static class InitSchema
     }
 
     /// <exception cref="AgreementException">The sites' data are incompatible.</exception>
-    public static Schema Merge(InitPlan plan)
+    public static Schema Agree(InitPlan plan, InitTable[] tables) => ColumnAgreement.Reach(plan.Run, plan.HasImages
+        ? [.. plan.Sites.Select(site => (site.Name, InitImages.Describe(plan, site)))]
+        : ListDescriptions(plan, tables)).Draft.Schema;
+
+    /// <summary>Refuses a run that its sites could not agree on, unless a site has yet to get its file.</summary>
+    public static void RequireAgreement(InitPlan plan, InitTable[] tables)
     {
-        Func<InitPlan, InitSite, SiteTable> describe = plan.HasImages ? InitImages.Describe : InitTables.Describe;
-        (string, SiteTable)[] sites = [.. plan.Sites.Select(site => (site.Name, describe(plan, site)))];
-        return new SchemaMerge(sites, plan.Run.Data.Schema).Run().Schema;
+        if (!plan.HasRun || tables.Length < plan.Sites.Count)
+        {
+            return;
+        }
+
+        try
+        {
+            if (plan.Run is StudyOptions run)
+            {
+                var agreement = new StudyAgreement(run, run.IsMaskedWith(plan.Sites.Count));
+                _ = run.QueriesFor(agreement.Reach(StudyNeeds.Of(run.Plan, run.Methods),
+                    [.. ListDescriptions(plan, tables).OrderBy(each => each.Site, StringComparer.Ordinal)]));
+            }
+            else if (plan.Run.SitesAgreeOnColumns)
+            {
+                _ = Agree(plan, tables);
+            }
+        }
+        catch (Exception error) when (error is AgreementException or AnalysisFailedException)
+        {
+            throw new MalformedInputException($"run {plan.Run.Name}", $"{error.Message} With init, use --set 'SETTING=VALUE'.");
+        }
+    }
+
+    /// <summary>The descriptions were made before <c>init</c> withheld any column.</summary>
+    private static (string Site, SiteTable Table)[] ListDescriptions(InitPlan plan, InitTable[] tables)
+    {
+        string[] ignored = [.. plan.Withheld, .. plan.Run.Data.Request.Ignored];
+        return
+        [
+            .. from each in plan.Sites.Zip(tables)
+               where plan.Run.RequiredSites is [] || plan.Run.RequiredSites.Contains(each.First.Name)
+               let table = each.Second.Description
+               select (each.First.Name,
+                   table with { Columns = [.. table.Columns.Where(column => !DataRequest.Names(ignored, column.Name))] }),
+        ];
     }
 }

@@ -27,14 +27,6 @@ internal static class InitTables
         }
     }
 
-    /// <summary>Returns the description that the site's node will send to the seed node of a training run.</summary>
-    public static SiteTable Describe(InitPlan plan, InitSite site)
-    {
-        NodeOptions node = plan.NodeOf(site);
-        using SiteRows rows = SiteRows.Open(node.Federation.Data, plan.Run.Data.RequestForSites);
-        return SiteTable.Of(rows, node.Rules.CellMin);
-    }
-
     /// <summary>Adds the classes that are too rare for the site to disclose, so that its rows of them are skipped.</summary>
     public static Schema WithRareClasses(InitPlan plan, InitSite site, Schema schema)
     {

@@ -50,6 +50,11 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     {
         CertificateAuthority authority = CreateAuthority(federation);
         DurableFile.Write(federation.RunFile, plan.RunText(federation.Root));
+        if (plan.Columns is { } columns)
+        {
+            DurableFile.Write(federation.ColumnsFile, ColumnTableText.FormatFile(columns));
+        }
+
         string address = LocalFederation.AddressOf(port);
         void Issue(IssueOrder order, KitSettings settings) =>
             KitDirectory.Create(federation.KitOf(order.Name), authority.Issue(order with { Lifetime = lifetime }), settings);
@@ -72,6 +77,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             });
             File.AppendAllText(federation.NodeFileOf(site.Name),
                 plan.NodeText(site, federation.KitOf(site.Name)) + InitSandbox.WriteSettings(plan, site));
+            federation.ShareColumns(site.Name, federation.ColumnsFile);
         }
 
         authority.SignAhead().WriteTo(federation.KitOf(LocalFederation.SeedName));
@@ -97,7 +103,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     }
 
     private FederationOptions FirstSite() =>
-        NodeReader.Read(ConfigurationLoader.Load(federation.NodeFileOf(plan.Sites[0].Name), [])).Federation;
+        NodeReader.Read(ConfigurationLoader.Load(federation.NodeFileOf(plan.Sites[0].Name), [])).WithDataSet(null)!.Federation;
 
     private void SendCode(Schema? schema)
     {
@@ -164,6 +170,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         {
             File.Delete(federation.RunFile);
             File.Delete(federation.NetworkFile);
+            File.Delete(federation.ColumnsFile);
             if (!keepsRoot)
             {
                 Directory.Delete(federation.Root);

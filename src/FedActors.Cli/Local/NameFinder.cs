@@ -10,10 +10,11 @@ namespace FedActors.Cli.Local;
 /// <param name="settings">The run's settings. The columns that they declare are left out.</param>
 internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] settings, string[] nodeSettings, bool hasDistinctClasses)
 {
-    private readonly NodeOptions[] _nodes = [.. sites.Select(site => InitPlan.ReadNode(site, nodeSettings))];
     private readonly ConfigSection _stated = RemoteRun.Parse(settings);
     private readonly Dictionary<string, string> _skipped = [];
     private readonly Dictionary<string, string[]> _formats = [];
+    private ColumnTable? _columns;
+    private NodeOptions[] _nodes = [.. sites.Select(site => InitPlan.ReadNode(site, nodeSettings))];
 
     public PublicNames Find()
     {
@@ -56,7 +57,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
     private static StudyColumn DropOtherLevel(StudyColumn column) =>
         column.OtherLevel is { } other ? column with { Levels = [.. column.Levels!.Where(level => level != other)] } : column;
 
-    private NodeOptions ReadNode(InitSite site) => InitPlan.ReadNode(site, nodeSettings);
+    private NodeOptions ReadNode(InitSite site) => InitPlan.ReadBy(InitPlan.ReadNode(site, nodeSettings), _columns);
 
     private bool IsDeclared(string column) => ((string[])["bounds", "levels"])
         .Any(name => DataRequest.Names(_stated.Section(PrivateJob.Section).Section(name).Value.Fields.Keys, column));
@@ -67,8 +68,11 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         AnalysisNeeds needs = StudyNeeds.Of(run.Plan, run.Methods);
         string[] outcomes = [.. run.Plan.Analyses.SelectMany(PrivateCatalogue.Outcomes)];
         needs = needs with { Categorical = [.. needs.Categorical.Union(outcomes)] };
-        InitTable[] read = [.. InitEvidence.Add(sites, site => ReadNode(site).Federation.Data, run.Data.Request)
-            .Select(site => Describe(site, ReadNode(site), run, needs))];
+        _columns = new InitColumns(run, sites, ReadNode).Kinds;
+        _nodes = [.. sites.Select(ReadNode)];
+        InitSite[] informed = InitEvidence.Add(sites, site => ReadNode(site).Federation.Data, run.Data.Request);
+        new InitColumns(run, informed, ReadNode).Ask().RequireNone();
+        InitTable[] read = [.. informed.Select(site => Describe(site, ReadNode(site), run, needs))];
         (string Site, SiteTable Table)[] tables = [.. sites.Zip(read, (site, table) => (site.Name, table.Description))];
         string[] compared = InitDisclosure.CompareSites(read);
         foreach ((string name, string reason) in InitDisclosure.ListSkipped(read, compared))

@@ -25,6 +25,9 @@ internal sealed record LocalFederation(string Root)
 
     public string RunFile => Path.Combine(Root, RunFileName);
 
+    /// <summary>The table of columns. It exists only if <c>init</c> was given tables.</summary>
+    public string ColumnsFile => Path.Combine(Root, KitColumns.FileName);
+
     /// <summary>The file that names the user's own network. It exists only after <c>init --model FILE</c>.</summary>
     public string NetworkFile => Path.Combine(Root, "network.conf");
 
@@ -44,6 +47,17 @@ internal sealed record LocalFederation(string Root)
     public string KitOf(string name) => Path.Combine(Kits, name);
 
     public string NodeFileOf(string site) => Path.Combine(KitOf(site), KitDirectory.ConfigurationFile(PeerRole.Node));
+
+    /// <summary>Lets a site read by a table of columns, if that file exists.</summary>
+    public void ShareColumns(string site, string file)
+    {
+        if (File.Exists(file))
+        {
+            DurableFile.Write(Path.Combine(KitOf(site), KitColumns.FileName),
+                "# The node reads this site's table of columns for every run. Rows below the next line apply only to this site.\n"
+                + $"include required({HoconText.PathFrom(KitOf(site), file)})\n");
+        }
+    }
 
     public string LogOf(string name) => Path.Combine(Logs, $"{name}.log");
 

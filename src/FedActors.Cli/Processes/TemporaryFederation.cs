@@ -44,9 +44,12 @@ internal sealed class TemporaryFederation : IDisposable
     public static string Include(string path) => $"include required({HoconText.Quoted(Path.GetFullPath(path))})\n";
 
     /// <summary>Gives a node another node's data and policy. It keeps its own identity, addresses and state.</summary>
-    public void Imitate(string site, string nodeFile) => File.WriteAllText(
-        Local.NodeFileOf(site),
-        $$"""{{Include(nodeFile)}}node { kit = ".", seeds = ["{{Address}}"], state = "state", proxy = null, probes = null }""");
+    public void Imitate(string site, string nodeFile)
+    {
+        File.WriteAllText(Local.NodeFileOf(site), Include(nodeFile)
+            + $$"""node { kit = ".", seeds = ["{{Address}}"], state = "state", proxy = null, probes = null }""");
+        Local.ShareColumns(site, Path.Combine(Path.GetDirectoryName(nodeFile)!, KitColumns.FileName));
+    }
 
     public void Dispose()
     {

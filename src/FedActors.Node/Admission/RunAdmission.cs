@@ -27,7 +27,8 @@ internal sealed class RunAdmission(
         }
 
         Report();
-        if (lifecycle.Ask(new SiteActor.Consider(new SiteInput.Offered(lane, run, description?.Digest()))) is { } review)
+        Sha256Digest? digest = description?.DigestWithTable();
+        if (lifecycle.Ask(new SiteActor.Consider(new SiteInput.Offered(lane, run, digest))) is { } review)
         {
             if (_present is not { Setback.IsLasting: true } || _present.DescriptionDigest != description?.Digest())
             {

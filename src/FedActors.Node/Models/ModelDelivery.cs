@@ -33,7 +33,7 @@ internal sealed class ModelDelivery(SiteContext site, SiteExit exit, ILogger log
         var record = new ModelRecord(part.Run, ModelStage.Awaited, site.Time.GetUtcNow())
         {
             Data = part.Description?.Data, SharesHoldOut = part.Description?.Data.SharesHoldOut == true,
-            Study = part.Description?.Study, IsCombinable = part.IsCombinable,
+            Study = part.Description?.Study, IsCombinable = part.IsCombinable, Columns = part.Description?.Data.Table,
         };
         List<ModelFolder> expected = [];
         using Lock.Scope turn = _gate.EnterScope();

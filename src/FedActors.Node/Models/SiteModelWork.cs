@@ -12,7 +12,8 @@ namespace FedActors.Node.Models;
 internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
 {
     private readonly ModelRecord _record = folder.Record;
-    private readonly DataRequest _request = folder.Record.Data! with { SharesHoldOut = folder.Record.SharesHoldOut };
+    private readonly DataRequest _request =
+        folder.Record.Data! with { SharesHoldOut = folder.Record.SharesHoldOut, Table = folder.Record.Columns };
     private readonly NodeOptions _options = site.Options.WithDataSet(folder.Record.Data!.Set)
         ?? throw new MalformedInputException("node.data-sets", "the node no longer offers the run's data set.");
 

@@ -75,6 +75,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         }
 
         IReadOnlyList<AddedWord>? added = StoredEnds.LastOf(runs.Store, run)?.Added;
+        begun = begun with { Table = StoredTables.LoadAgreed(runs.Store, run) };
         return JsonSerializer.SerializeToDocument(
             begun with { Schema = begun.Schema?.Append(added), Added = added }, AgreementJson.Default.RunColumns);
     }

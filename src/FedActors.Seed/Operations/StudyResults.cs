@@ -160,6 +160,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
             RequestedBy = run?.Run.StartedBy,
             Plan = (run as StudyOptions)?.Plan,
             Data = run?.Data.RequestForSites,
+            Columns = StoredTables.LoadAgreed(runs.Store, known.RunId),
             Permissions = cohort?.Permissions ?? default,
             Rounds = last.Round.Value,
             Receipts = runs.Journal().Read(known.RunId).Sum(record => record.ReceiptsRoot is not { } root ? 0

@@ -30,7 +30,7 @@ internal sealed class RunScope
         };
         lane.Tables.Described = (site, table) =>
             term.Seed.Sites.Learn(site, Options.Data.Request.Set ?? SiteRequest.DefaultDataSet, table);
-        lane.Tables.Begin(Progress.Decisions);
+        lane.Tables.Begin(Progress.Decisions, StoredTables.LoadSettled(Store, Name));
         lane.ExpectRun();
         Present(Options);
         DescribeToSites(Options);

@@ -238,6 +238,7 @@ internal sealed class LifecycleHost : IRunKeeper
     private bool Delete(RunRecord record, string by)
     {
         StoredChecks.Delete(Store, record.Name);
+        StoredTables.Delete(Store, record.Name);
         RefusedWords.Delete(Store, record.Name);
         Newcomer.Delete(Store, record.Name);
         _term.Archive(record = record with { IsDeleted = true });

@@ -107,7 +107,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
                 run.Wait(new RunNotice.DecisionsPending(sites.Count), need with { Awaited = undecided });
             }
             else if (sites.Count < run.Expected
-                || (!run.Progress.IsQuorumGiven && tables.Decisions.With(Acceptance.Considering) is [_, ..]))
+                || (!run.Progress.IsQuorumGiven && tables.Decisions.With(Acceptance.Considering) is [_, ..])
+                || KindRequest.IsPending(run, sites))
             {
                 run.Wait(new RunNotice.SitesPrepare(sites.Count), need);
             }
@@ -171,6 +172,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         SchemaDraft draft = agreement.Draft;
         SeriesWarnings.Save(run.Store, run.Name, agreement.SeriesWarning);
         StoredChecks.Save(run.Store, run.Name, agreement.Checks);
+        KindRequest.KeepTable(run, sites);
         LogAgreement(run, sites, agreement);
         if (draft.Schema.Picture is not null)
         {

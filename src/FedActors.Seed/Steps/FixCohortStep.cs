@@ -91,6 +91,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             _ when lacksClass => new RunNotice.OneClass(here),
             _ when here.Length < wanted => new RunNotice.TooFewSites(here, wanted, fewest),
             _ when named.Count == 0 && OthersMayCome(run, here) => new RunNotice.SitesPrepare(here.Length),
+            _ when needs is not null && KindRequest.IsPending(run, ready) => new RunNotice.SitesPrepare(here.Length),
             _ => null,
         };
 
@@ -182,6 +183,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             Study study = needs is null
                 ? new Study([], [.. tables.Select(each => each.Site)]) { IsMasked = isMasked, Seed = options.Seed }
                 : new StudyAgreement(options, isMasked).Reach(needs, tables);
+            KindRequest.KeepTable(run, sites);
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {

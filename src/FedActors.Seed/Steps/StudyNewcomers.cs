@@ -49,6 +49,11 @@ internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study s
             return brief;
         }
 
+        if (!study.Sites.Contains(site) && brief.Description is { } description)
+        {
+            brief = brief with { Description = description.ReadBy(KindAgreement.AddForNewcomer(brief.Columns, study)) };
+        }
+
         Newcomer? answer = Array.Find(_answered, each => each.Site == site);
         if (study.Sites.Contains(site) || answer is { Refusal: null })
         {

@@ -40,6 +40,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>Null until the run's rounds begin.</summary>
     public INewcomers? Newcomers { get; set; }
 
+    /// <summary>The run's table of columns with the kinds that the agreement has settled; null if there are none.</summary>
+    public ColumnTable? Settled { get; private set; }
+
     /// <summary>The digest of the run description that is sent to nodes; null before the first run.</summary>
     public Sha256Digest? DescriptionDigest => _gate.Read(() => _described?.Digest);
 
@@ -131,8 +134,19 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     }
 
     /// <summary>Forgets the previous run at this address. Nodes wait until the new run's first step is announced.</summary>
-    public void Begin(SiteDecisions decisions) =>
-        _gate.Read(() => (Decisions, Newcomers, _described, _brief, _isBriefExpected) = (decisions, null, null, null, true));
+    /// <param name="settled">The <see cref="Settled"/> table of a run that resumes.</param>
+    public void Begin(SiteDecisions decisions, ColumnTable? settled = null) => _gate.Read(() =>
+        (Decisions, Settled, Newcomers, _described, _brief, _isBriefExpected) = (decisions, settled, null, null, null, true));
+
+    /// <summary>Announces settled kinds. A node then reads its table again, and describes it.</summary>
+    public void ReadBy(ColumnTable settled)
+    {
+        lock (_gate)
+        {
+            Settled = settled;
+            Repeat();
+        }
+    }
 
     /// <summary>Begins a run, for which every node must describe its table again.</summary>
     /// <param name="isAgain">Whether the same run is restarting, in which case reports of mismatched files are kept.</param>
@@ -196,6 +210,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         lock (_gate)
         {
             RunDescription? description = _described?.Description is { } known && brief is not null && known.Covers(brief.Run) ? known : null;
+            description = Settled is null ? description : description?.ReadBy(Settled);
             _brief = brief is null ? null : brief with { Version = ++_version, Description = description };
             _isBriefExpected = false;
         }

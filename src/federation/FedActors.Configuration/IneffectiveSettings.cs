@@ -24,6 +24,7 @@ internal static class IneffectiveSettings
         return
         [
             .. place.HasFlag(SettingPlace.Store) ? [] : PrivacyReview.Check(root, options),
+            .. place.HasFlag(SettingPlace.Store) ? [] : ColumnRoles.ListIneffective(root, options),
             .. Find([.. OfRun, .. place == SettingPlace.Run ? [] : OfWorld, .. more?.Settings ?? []], root, _ => use),
         ];
     }
@@ -41,6 +42,7 @@ internal static class IneffectiveSettings
         HashSet<string> runFiles = RunFilesOf(root, ReferenceConfiguration.Seed);
         return
         [
+            .. ColumnRoles.ListIneffective(root, seed.Federation),
             .. Find([.. OfRun, .. OfWorld, .. ReferenceConfiguration.Seed.Settings], root,
                 origin => new SettingUse(runFiles.Contains(origin.File) ? shared : own, seed.Federation, root)),
         ];

@@ -34,6 +34,14 @@ internal static class NodeReader
         }
 
         HostSettings.RejectUnknown(root);
+        string columns = Path.Combine(options.Kit, KitColumns.FileName);
+        if (root.IsLocal && section.HasValue("kit"))
+        {
+            // A mistake in the file stops the node here, and later only the run.
+            options = options with { ApplyColumns = data => KitColumns.Apply(columns, data) };
+            _ = options.WithDataSet(null);
+        }
+
         return options with
         {
             Ineffective = IneffectiveSettings.InNode(root, options), Federation = WithHiddenPaths(options, root),

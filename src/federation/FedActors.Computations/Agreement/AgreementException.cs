@@ -17,3 +17,6 @@ internal sealed class AgreementException(string message) : Exception(message)
     /// <summary>The label to declare if classes that seem misspelt are in fact distinct; null for other errors.</summary>
     public SchemaLabel? DistinctLabel { get; init; }
 }
+
+/// <summary>A column whose kind or unit differs between sites, with the sentences that say so.</summary>
+internal sealed record ColumnConflict(string Column, string Message);

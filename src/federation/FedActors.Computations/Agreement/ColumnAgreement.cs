@@ -9,7 +9,7 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
     public static ColumnAgreement Reach(FederationOptions run, IReadOnlyList<(string Site, SiteTable Table)> sites)
     {
         SchemaDraft draft = new SchemaMerge([.. sites], run.Data.Schema).Run();
-        draft = draft with { Schema = SchemaOrder.Arrange(draft.Schema, run) };
+        draft = draft with { Schema = SchemaOrder.Arrange(AddLevels(draft.Schema, run), run) };
         ModelFit.Require(run, draft.Schema);
 
         SiteTable[] tables = [.. sites.Select(site => site.Table)];
@@ -28,4 +28,24 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         $"{string.Join(", ", sites)}: the site's policy does not allow disclosing column names, so columns are matched by "
         + "position (see data.declared) and a wrong column order cannot be detected. Each site scales its columns using only "
         + "its own rows. Add \"columns\" and \"column-sums\" to node.policy.metrics, or set data.schema in the run file";
+
+    /// <summary>Keeps the shape of a network whose inputs were counted over sites that may now be absent.</summary>
+    private static Schema AddLevels(Schema schema, FederationOptions run)
+    {
+        if (run.Data is not { Request.Table: { } table, Schema: null or { IsPart: true } })
+        {
+            return schema;
+        }
+
+        IReadOnlyList<string> Unite(string name, IReadOnlyList<string> found) =>
+            table.Find(name)?.Levels is { } stored ? [.. stored.Concat(found).DistinctBy(CategoryKey.Of)] : found;
+        SchemaLabel label = schema.Label;
+        bool hasOpenClasses = label is { IsClass: true, IsYesNo: false } && run.Data.Schema is null;
+        return schema with
+        {
+            Columns = [.. schema.Columns.Select(column => column.Kind == ColumnKind.Category
+                ? column with { Categories = Unite(column.Name, column.Categories) } : column)],
+            Label = hasOpenClasses ? label with { Classes = Unite(label.Name, label.Classes) } : label,
+        };
+    }
 }

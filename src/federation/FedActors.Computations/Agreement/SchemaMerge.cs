@@ -14,6 +14,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 {
     private const int RowsMagnitudeMax = 28, PercentMagnitude = 7;
 
+    private const int ConflictsShown = 10;
+
     private readonly List<string> _notes = [];
     private Finding[] _findings = [];
 
@@ -46,6 +48,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         var ignored = new List<string>();
         Group[] groups = [.. Groups()];
         RefuseMisspelled(groups);
+        RefuseConflicts(groups.Where(group => ReasonAgainst(group) is null));
         foreach (Group group in groups)
         {
             if (ReasonAgainst(group) is { } reason)
@@ -91,9 +94,43 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     /// <exception cref="AgreementException">The sites disagree on the kind or unit of a column.</exception>
     public IReadOnlyList<SchemaColumn> Columns(List<string> notes)
     {
-        SchemaColumn[] columns = [.. Groups().Where(group => group.Found.Count == sites.Count).Select(Column)];
+        Group[] groups = [.. Groups().Where(group => group.Found.Count == sites.Count)];
+        RefuseConflicts(groups);
+        SchemaColumn[] columns = [.. groups.Select(Column)];
         notes.AddRange(_notes);
         return columns;
+    }
+
+    /// <summary>Returns the columns of all sites that cannot be merged.</summary>
+    public IEnumerable<ColumnConflict> ListConflicts() => ListConflicts(Groups().Where(group => ReasonAgainst(group) is null));
+
+    private List<ColumnConflict> ListConflicts(IEnumerable<Group> groups)
+    {
+        List<ColumnConflict> conflicts = [];
+        var trial = new SchemaMerge(sites, written);
+        foreach (Group group in groups)
+        {
+            try
+            {
+                _ = trial.Column(group);
+            }
+            catch (AgreementException error)
+            {
+                conflicts.Add(new(group.Name, error.Message));
+            }
+        }
+
+        return conflicts;
+    }
+
+    /// <summary>Names all such columns at once, because each correction can cost a site a day.</summary>
+    private void RefuseConflicts(IEnumerable<Group> groups)
+    {
+        if (ListConflicts(groups).Select(conflict => conflict.Message).Distinct().ToArray() is [_, ..] messages)
+        {
+            string more = messages.Length > ConflictsShown ? $" {messages.Length - ConflictsShown} more columns differ." : "";
+            throw new AgreementException(string.Join(" Also, ", messages.Take(ConflictsShown)) + more);
+        }
     }
 
     /// <summary>Merges image descriptions. The sites must agree on the classes and the image size.</summary>

@@ -70,6 +70,10 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public VectorSlot? Slot { get; init; }
 
+    /// <summary>Null if the site cannot be asked to read the column as another kind, like nodes of earlier releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public KindChoice? Choice { get; init; }
+
     /// <summary>Whether the description omits the column's contents, because too few rows have a value.</summary>
     [JsonIgnore]
     public bool IsEmpty => Words is { Count: 0 } && PassedOver is null;
@@ -92,6 +96,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
             {
                 Magnitude = MagnitudeOf(column, cellMin), PassedOver = reason, Unit = column.Unit, IsPercent = column.IsPercent,
                 IsBinary = Dominance.IsBinary(NumberDisclosure.Limit(column, column.Present, cellMin, isMasked: false)),
+                Choice = reason is null ? column.Choice : null,
             };
         }
 
@@ -101,8 +106,11 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
         {
             Words = words, HasOther = reason is null && column.Levels.Any(category => named.Of(category.Value) < 0),
             IsTicked = column.IsTicked, PassedOver = reason, IsLongList = reason is null && column.LongList is not null,
+            Choice = words is [] ? null : column.Choice,
         };
     }
+
+    public bool MayBe(ColumnType kind) => Choice?.Kinds.Contains(kind) == true;
 
     /// <summary>Adds the column's slot. Its name can be a word of the rows, so it needs enough rows that stand out.</summary>
     /// <param name="rowsMin">The disclosure threshold in rows.</param>

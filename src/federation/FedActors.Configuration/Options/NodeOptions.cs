@@ -58,18 +58,34 @@ internal sealed record NodeOptions
     /// <summary>The settings in the file that have no effect, to be logged as warnings.</summary>
     public IReadOnlyList<IneffectiveSetting> Ineffective { get; init; } = [];
 
+    /// <summary>Applies the present table of columns in the kit to the default data set; null if there is no kit.</summary>
+    public Func<DataOptions, DataOptions>? ApplyColumns { get; init; }
+
     /// <summary>
     /// Returns the options for the named data set, with that set's data, rules and ledgers, or null if the node has no such
     /// set.
     /// </summary>
     /// <param name="name">The name of the data set; null for the default set.</param>
-    public NodeOptions? WithDataSet(string? name) => name is null or DataSetRules.DefaultName ? HasDefaultDataSet ? this : null
+    /// <exception cref="HoconException">The table of columns in the kit is invalid.</exception>
+    public NodeOptions? WithDataSet(string? name) => name is null or DataSetRules.DefaultName ? OpenDefaultDataSet()
         : DataSets.FirstOrDefault(set => set.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is not { } found ? null
         : this with
         {
             Federation = Federation with { Data = found.Data }, Rules = found.Rules, Centre = null,
             State = Path.Combine(State, "data-sets", found.Name.ToLowerInvariant()),
         };
+
+    private NodeOptions? OpenDefaultDataSet()
+    {
+        if (!HasDefaultDataSet)
+        {
+            return null;
+        }
+
+        DataOptions data = ApplyColumns?.Invoke(Federation.Data) ?? Federation.Data;
+        return ReferenceEquals(data, Federation.Data) ? this
+            : this with { Federation = Federation with { Data = data }, ApplyColumns = null };
+    }
 }
 
 internal enum NodeMembership { Guest, Member }

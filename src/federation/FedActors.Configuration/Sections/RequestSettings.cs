@@ -67,6 +67,7 @@ internal static class RequestSettings
             "Written to the store: records which of data.csv.regression and data.csv.test-share the run file explicitly sets "
             + "to the default value, so that the value is still sent to the sites.")
             .CountsNever().In(Stored)
+        .With(ColumnTableSettings.Section, o => o, (_, v) => v)
         .Then(Complete);
 
     /// <summary>Reads and validates <c>derive</c> alone, for a command that has no run.</summary>

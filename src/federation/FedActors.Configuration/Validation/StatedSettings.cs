@@ -9,6 +9,7 @@ internal sealed record StatedSettings(FederationOptions Options, StudyPlan? Anal
     public static StatedSettings Read(ConfigSection root, FederationOptions usual, bool isOpen)
     {
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
+        options = ColumnRoles.FillRun(options);
         StudyPlan? analyses = StudyReader.Read(root, options);
         options = options with { Run = TimeoutSettings.Read(root, options.Run) };
         return new(OwnMethods.Resolve(root, options, isOpen), analyses);

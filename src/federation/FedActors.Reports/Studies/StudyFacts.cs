@@ -17,6 +17,10 @@ internal sealed record StudyFacts(string Run, StudyHost Host)
     /// <summary>The requested data set and row filter.</summary>
     public DataRequest? Data { get; init; }
 
+    /// <summary>The table of columns that the sites of a cluster have agreed on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ColumnTable? Columns { get; init; }
+
     /// <summary>The permissions that the analyses and their validation required from each site.</summary>
     public SitePermissions Permissions { get; init; }
 

@@ -53,12 +53,16 @@ internal sealed record DataRequest
     [JsonIgnore]
     public bool SharesHoldOut { get; init; }
 
+    /// <summary>The run's table of columns; null if it has none. It travels like <see cref="SharesHoldOut"/>.</summary>
+    [JsonIgnore]
+    public ColumnTable? Table { get; init; }
+
     /// <summary>
     /// Whether the request sets no options other than shuffling. Nodes running earlier releases can serve such a request,
     /// because they always shuffle; they would ignore any other option.
     /// </summary>
     [JsonIgnore]
-    public bool IsEmpty => Equals(None with { Shuffled = Shuffled });
+    public bool IsEmpty => Equals(None with { Shuffled = Shuffled, Table = Table });
 
     /// <summary>Whether the request needs the site's permission for expressions.</summary>
     [JsonIgnore]
@@ -125,7 +129,7 @@ internal sealed record DataRequest
     public bool Equals(DataRequest? other) => other is not null
         && (Set, Label, Regression, TestShare, Where, Shuffled) == (other.Set, other.Label, other.Regression, other.TestShare, other.Where, other.Shuffled)
         && TimeColumn == other.TimeColumn && Columns.SequenceEqual(other.Columns) && Ignored.SequenceEqual(other.Ignored)
-        && (Derive?.ToArray() ?? []).SequenceEqual(other.Derive?.ToArray() ?? []);
+        && Table == other.Table && (Derive?.ToArray() ?? []).SequenceEqual(other.Derive?.ToArray() ?? []);
 
     public override int GetHashCode() => (Set, Label, Regression, TestShare, Where).GetHashCode();
 

@@ -42,11 +42,12 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
             .Where(name => !IsExcluded(name) && (label is null || !DataRequest.Names([label], name)) && IsUnused(name))];
         bool isRegression = request.Regression ?? (isOwnLabel && _own.IsRegression);
         string[] skipped = [.. used.Where(name => table.Profile.Find(name) is { PassedOver: not null } or { IsConstant: true })];
-        return unused.Length + skipped.Length == 0 && isRegression == _own.IsRegression
+        ColumnEntry[] inherited = [.. ListInherited(label, unused)];
+        return unused.Length + skipped.Length + inherited.Length == 0 && isRegression == _own.IsRegression
             && isOwnLabel && (_own.Label is not null || label is null) ? _own : _own with
         {
             Label = label, IsRegression = isRegression, Ignored = [.. _own.Ignored, .. unused], Unused = [.. _own.Unused, .. unused],
-            Named = [.. _own.Named, .. used],
+            Named = [.. _own.Named, .. used], Columns = _own.Columns.With(inherited),
         };
     }
 
@@ -95,6 +96,44 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
             string problem = $"the run predicts classes, but {named} has too many distinct values to be a class label. Set "
                 + "data.regression = true if it is a number.";
             throw new DataRequestException(table.Profile.Source, problem, problem) { Problem = DataProblem.TooManyClasses };
+        }
+    }
+
+    /// <summary>
+    /// Returns the rows of the run's table that change how this site reads. They declare nothing, and a column that the site
+    /// skips by its own reading stays skipped.
+    /// </summary>
+    private IEnumerable<ColumnEntry> ListInherited(string? label, string[] unused)
+    {
+        foreach (ColumnProfile column in request.Table is null ? [] : table.Profile.Columns)
+        {
+            if (request.Table!.Find(column.Name) is not { } asked || IsExcluded(column.Name))
+            {
+                continue;
+            }
+
+            if (asked.Stated == ColumnUse.Person)
+            {
+                string problem = $"data.table makes \"{asked.Name}\" the person, which only a site can declare. Set "
+                    + "data.csv.group at the site, or give the column that role in columns.conf in the site's kit.";
+                throw new DataRequestException(table.Profile.Source, problem, problem);
+            }
+
+            ColumnEntry own = _own.Columns.FindOrCreate(column.Name), merged = own;
+            if (asked.Kind == ColumnType.Text || (asked.Kind != own.Kind && !column.Has(asked.Kind)))
+            {
+                merged = merged with { Kind = asked.Kind };
+            }
+
+            if (asked is { Role: ColumnUse.Unused, Guess: ColumnUse.Unused } && own.Stated is null)
+            {
+                merged = merged with { Role = ColumnUse.Unused, Guess = ColumnUse.Unused };
+            }
+
+            if (merged != own && column.PassedOver is null && !DataRequest.Names([label ?? "", .. unused], column.Name))
+            {
+                yield return merged;
+            }
         }
     }
 

@@ -90,9 +90,11 @@ internal sealed class SourceRows : IDisposable
         }
     }
 
-    /// <summary>Returns a cache key. The site's own lists are compared by reference, and a study's lists by content.</summary>
-    public static object KeyOf(TableOptions options) =>
-        (options with { Analysed = [], Factors = [] }, CachedFile.KeyOf(options.Analysed), CachedFile.KeyOf(options.Factors));
+    /// <summary>Returns a cache key. The lists that are made for each run are compared by content, others by reference.</summary>
+    public static object KeyOf(TableOptions options) => (
+        options with { Analysed = [], Factors = [], Ignored = [], Categorical = [], Numeric = [] },
+        CachedFile.KeyOf(new[] { options.Analysed, options.Factors, options.Ignored, options.Categorical, options.Numeric }
+            .Select(CachedFile.KeyOf)));
 
     /// <summary>Opens the source for immediate training. If no request narrows the table, the file is parsed only once.</summary>
     public static SourceRows ForTraining(DataOptions source, string? directory, bool isReadNext)

@@ -14,6 +14,7 @@ internal sealed class ValueReader
     public ValueReader(Table table, IReadOnlyList<(ColumnProfile Column, IReadOnlyList<string>? Levels)> columns)
     {
         (_table, _cells) = (table, new Cells(table.Options.MissingWords));
+        RequireClear([.. columns.Where(each => each is { Levels: null, Column.Doubt: not null }).Select(each => each.Column)]);
         _encoders = [.. columns.Select(each => EncoderOf(each.Column, each.Levels))];
     }
 
@@ -131,6 +132,18 @@ internal sealed class ValueReader
         _table.Profile.Source, $"column \"{column}\": {problem}",
         $"the column \"{column}\" {forOperator}. See the site's log for details.");
 
+    private void RequireClear(ColumnProfile[] doubtful)
+    {
+        if (doubtful is not [])
+        {
+            throw new DataRequestException(
+                _table.Profile.Source, string.Join(' ', doubtful.Select(column => $"column \"{column.Name}\": {column.Doubt}")),
+                $"the column {string.Join(" and the column ", doubtful.Select(column => $"\"{column.Name}\""))} "
+                + $"{(doubtful.Length == 1 ? "has" : "each have")} a value that cannot be read unless the site specifies its "
+                + "format. See the site's log for details.");
+        }
+    }
+
     private ColumnEncoder EncoderOf(ColumnProfile column, IReadOnlyList<string>? levels)
     {
         int place = _table.PlaceOf(column.Name)!.Value;
@@ -138,10 +151,6 @@ internal sealed class ValueReader
         if (levels is not null)
         {
             column = column with { Kind = Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category };
-        }
-        else if (column.Doubt is { } doubt)
-        {
-            throw Refusal(column.Name, doubt, "has a value that cannot be read unless the site specifies its format");
         }
         else if (column.LongList is { } counted)
         {

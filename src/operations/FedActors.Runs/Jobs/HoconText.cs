@@ -15,7 +15,8 @@ internal static class HoconText
     public static string PathFrom(string directory, string file) =>
         Quoted(Path.GetRelativePath(directory, file).Replace(Path.DirectorySeparatorChar, '/'));
 
-    /// <summary>Returns one configuration line for each <c>path=value</c> setting.</summary>
+    /// <summary>Returns one configuration line for each <c>path=value</c> or <c>path+=value</c>.</summary>
     public static string Lines(IEnumerable<string> settings) =>
-        string.Concat(settings.Select(setting => setting.Split('=', 2)).Select(parts => $"{parts[0]} = {parts[1]}\n"));
+        string.Concat(settings.Select(setting => setting.Split('=', 2))
+            .Select(parts => parts[0] is [.. var list, '+'] ? $"{list} += {parts[1]}\n" : $"{parts[0]} = {parts[1]}\n"));
 }

@@ -11,6 +11,7 @@ internal sealed class StudyFile : IDisposable
     private readonly SiteKits _kits;
     private readonly int _regions;
     private StudyMember[] _sites;
+    private ColumnTable? _columns;
 
     /// <param name="place">Where the run executes, which decides the settings that have no effect.</param>
     /// <exception cref="MalformedInputException">A table cannot be read, or too few sites accept the run.</exception>
@@ -25,12 +26,24 @@ internal sealed class StudyFile : IDisposable
         Needs = StudyNeeds.Of(options.Plan, options.Methods);
         _regions = simulator is null ? 0 : Math.Max(0, root.Int("cluster.regions", 0));
         _kits = new SiteKits(changes.Ledgers, messages);
-        LocalTables? tables = Locate(options, () =>
-            options.ReadsSiteData ? null : LocalTables.Read(options, Needs, CountSites(options), changes.DataDirectory));
+        _columns = options.Data.Request.Table;
+        LocalTables? tables = ReadTables(options, changes.DataDirectory);
         int count = tables?.Sites.Count ?? options.Rehearsed.Count;
         Options = options with { Data = options.Data with { Centres = count }, Run = options.Run with { Population = count } };
         int needed = Math.Max(options.Run.Sites.Count, Math.Max(options.Run.FirstMembers, options.Run.UploadsMin));
-        _sites = tables is null ? Review(needed) : StudyMember.FromTables(Options, Describe(needed), tables);
+        StudyMember[] Open() => tables is null ? Review(needed) : StudyMember.FromTables(Options, Describe(needed), tables);
+        _sites = Open();
+
+        // A region does not pass kinds on to its sites.
+        if (_regions == 0 && KindAgreement.Settle(Options, _columns, Accepting.Select(site => site.Table)) is { } settled)
+        {
+            KindAgreement.Describe(_columns, settled).ToList().ForEach(messages.Inform);
+            _columns = settled;
+            _kits.Release();
+            tables = ReadTables(options, changes.DataDirectory);
+            _sites = Open();
+        }
+
         messages.WarnAll(DeclinedSites.Describe(_sites.Select(site => site.Part)));
 
         // Only the simulator has faults, which name sites by number.
@@ -137,6 +150,14 @@ internal sealed class StudyFile : IDisposable
 
     public void Dispose() => _kits.Dispose();
 
+    /// <returns>Null if the sites read their own tables.</returns>
+    private LocalTables? ReadTables(StudyOptions options, string? directory)
+    {
+        options = options with { Data = options.Data with { Request = options.Data.Request with { Table = _columns } } };
+        return options.ReadsSiteData ? null
+            : Locate(options, () => LocalTables.Read(options, Needs, CountSites(options), directory));
+    }
+
     private StudyOptions ChooseMasks()
     {
         int count = Options.Data.Centres;
@@ -144,7 +165,8 @@ internal sealed class StudyFile : IDisposable
     }
 
     private RunDescription Describe(int sites) => RunDescription.OfStudy(
-        ChooseMasks() with { MasksByDefault = false }, IsMasked ? Math.Max(sites, SecAggSetting.CohortMin) : sites);
+        ChooseMasks() with { MasksByDefault = false }, IsMasked ? Math.Max(sites, SecAggSetting.CohortMin) : sites)
+        .ReadBy(_columns);
 
     /// <summary>Lets the real sites decide on a run among this many. A folder lacks the kits of regions.</summary>
     private StudyMember[] Review(int promised)

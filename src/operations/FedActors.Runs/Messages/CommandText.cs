@@ -14,6 +14,10 @@ internal static class CommandText
     public static string Of(params IEnumerable<string> arguments) =>
         string.Join(' ', [Program, .. arguments.Select(ShortenBundledPath).Select(Quote)]);
 
+    /// <summary>Formats settings as options that can be appended to a command.</summary>
+    public static string FormatSettings(IEnumerable<string> settings) =>
+        string.Join(' ', settings.Select(setting => $"--set {Quote(setting)}"));
+
     /// <summary>Returns the options that give these overrides.</summary>
     public static IEnumerable<string> Changes(ScenarioOverrides changes)
     {

@@ -8,12 +8,13 @@ internal sealed class TrainingRehearsal
 {
     private readonly FederationOptions _run;
     private readonly SiteKits _kits;
-    private readonly SiteRun[] _parts;
-    private readonly List<string> _warnings;
+    private readonly List<string> _warnings, _notes = [];
+    private RunDescription _description;
+    private SiteRun[] _parts;
 
     private TrainingRehearsal(FederationOptions run, RunDescription description, SiteKits kits, List<string> warnings)
     {
-        (_run, _kits, _warnings) = (run, kits, warnings);
+        (_run, _description, _kits, _warnings) = (run, description, kits, warnings);
         _parts = [.. run.Rehearsed.Select(site => Review(site, description))];
     }
 
@@ -78,7 +79,7 @@ internal sealed class TrainingRehearsal
                     AgreedFindings = agreement?.Checks.ListFindings(schema),
                     Notes =
                     [
-                        .. joined.Notes, .. remarks.Select(remark => $"note: {remark}"),
+                        .. joined.Notes, .. _notes.Concat(remarks).Select(remark => $"note: {remark}"),
                         .. _warnings.Distinct().Select(warning => $"warning: {warning}"),
                     ],
                 }, agreement?.Checks);
@@ -102,7 +103,7 @@ internal sealed class TrainingRehearsal
             return null;
         }
 
-        List<(string, SiteTable)> described = [];
+        List<(string Site, SiteTable Table)> described = [];
         foreach (SiteRun part in Accepting)
         {
             if (Ask(part, agreed: null, () => Describe(part)) is { } table)
@@ -117,7 +118,18 @@ internal sealed class TrainingRehearsal
             return null;
         }
 
-        return ColumnAgreement.Reach(_run, described);
+        if (KindAgreement.Settle(_run, _description.Data.Table, described.Select(site => site.Table)) is not { } settled
+            || settled == _description.Data.Table)
+        {
+            return ColumnAgreement.Reach(_run, described);
+        }
+
+        _notes.AddRange(KindAgreement.Describe(_description.Data.Table, settled));
+        _description = _description.ReadBy(settled);
+        _kits.Release();
+        _parts = [.. _run.Rehearsed.Select(site => Review(site, _description))];
+        DeclinedSites.RequireEnough(_run, _parts);
+        return Agree();
     }
 
     private static SiteTable? Describe(SiteRun part)

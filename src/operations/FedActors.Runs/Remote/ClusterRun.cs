@@ -3,6 +3,9 @@ namespace FedActors.Runs.Remote;
 /// <summary>A run on a cluster. It continues whether or not this process follows it.</summary>
 internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
 {
+    // The name differs from that of a table in use, so that saving results never replaces one.
+    private const string AgreedColumnsFile = $"agreed-{KitColumns.FileName}";
+
     private static readonly TimeSpan ScoresPause = TimeSpan.FromMilliseconds(100);
 
     // Connected sites describe tables of a usual size within this time.
@@ -16,6 +19,17 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
 
     public RunStatus FetchStatus(CancellationToken cancellation = default) =>
         cluster.Ask(client => client.StatusOfAsync(name, cancellation));
+
+    /// <summary>Saves the table of columns that the sites have agreed on, if the seed nodes have one.</summary>
+    /// <param name="study">Null for a network, whose table comes with its schema.</param>
+    public void SaveColumns(string directory, StoredStudy? study)
+    {
+        if ((study is null ? FetchColumns() : study.Facts.Columns) is { } table)
+        {
+            Directory.CreateDirectory(directory);
+            DurableFile.Write(Path.Combine(directory, AgreedColumnsFile), ColumnTableText.FormatFile(table));
+        }
+    }
 
     public override ClusterResult Wait(Action<RoundRow>? onRound = null, CancellationToken cancellation = default)
     {
@@ -224,6 +238,19 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     /// <summary>Whether the status says what holds the run up.</summary>
     private static bool IsStalled(RunStatus run) =>
         run.Detail is not null && (run.Lifecycle != LifecycleKind.Running || run.IsFailing || run.Phase == RunPhase.Collecting);
+
+    private ColumnTable? FetchColumns()
+    {
+        try
+        {
+            return cluster.Ask(client => client.SchemaAsync(name, AgreementJson.Default.RunColumns)).Table;
+        }
+        catch (Exception error) when (error is ProblemException { Problem.Retryable: false } or JsonException)
+        {
+            // Seed nodes of other releases may have no such route, or answer in another form.
+            return null;
+        }
+    }
 }
 
 /// <summary>A run that this process has submitted.</summary>

@@ -131,7 +131,8 @@ internal sealed class RunData : IDisposable
         bool choosesRows = request is not { Where: null, Derive: null, TimeColumn: null, Columns: [] };
         bool choosesColumns = data.IsTable && (request.Label is not null || request.Ignored.Count > 0);
         if ((choosesRows || choosesColumns)
-            && request with { Set = null, Shuffled = null } != data.RequestForSites with { Set = null, Shuffled = null })
+            && request with { Set = null, Shuffled = null, Table = null }
+                != data.RequestForSites with { Set = null, Shuffled = null, Table = null })
         {
             const string Problem =
                 "the run selects rows or columns, but the site's data is not its own table";

@@ -32,7 +32,17 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
     private SiteRun Review(string run, RunDescription? description, bool hasPlace)
     {
         string? name = description?.Data.Set;
-        if (site.Options.WithDataSet(name) is not { } options)
+        NodeOptions? options;
+        try
+        {
+            options = site.Options.WithDataSet(name);
+        }
+        catch (HoconException error)
+        {
+            return new(run, description, site.Options) { Refusal = RunRefusal.OfData(error, site.Options.Rules) };
+        }
+
+        if (options is null)
         {
             string lacks = name is null ? "no default data set, and the run does not specify one in "
                 + "data.set" : $"no data set named {name}";

@@ -8,6 +8,7 @@ namespace FedActors.Sites.Terms;
         typeof(Kebab<Acceptance>), typeof(Kebab<DeclineCause>), typeof(Kebab<RunOutcome>), typeof(Kebab<ModelStage>)])]
 [JsonSerializable(typeof(InputShape))]
 [JsonSerializable(typeof(SiteTable))]
+[JsonSerializable(typeof(ColumnTable))]
 [JsonSerializable(typeof(SiteDecision))]
 [JsonSerializable(typeof(JudgedModel))]
 [JsonSerializable(typeof(WordOffer))]

@@ -13,6 +13,9 @@ internal sealed record ModelRecord(string Run, ModelStage Stage, DateTimeOffset 
     /// <inheritdoc cref="DataRequest.SharesHoldOut"/>
     public bool SharesHoldOut { get; init; }
 
+    /// <inheritdoc cref="DataRequest.Table"/>
+    public ColumnTable? Columns { get; init; }
+
     /// <inheritdoc cref="RunDescription.Study"/>
     public StudyPlan? Study { get; init; }
 

@@ -13,6 +13,9 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SharesHoldOut { get => field || Description?.Data?.SharesHoldOut == true; init; }
 
+    /// <inheritdoc cref="DataRequest.Table"/>
+    public ColumnTable? Columns { get => field ?? Description?.Data?.Table; init; }
+
     /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
     public Schema? Schema { get; init; }
 

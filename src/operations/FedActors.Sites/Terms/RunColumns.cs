@@ -19,4 +19,7 @@ internal sealed record RunColumns(Schema? Schema, ModelTerms? Model)
 
     /// <summary>The words that the schema has gained during training, which the models of earlier rounds lack.</summary>
     public IReadOnlyList<AddedWord>? Added { get; init; }
+
+    /// <summary>The table of columns that the sites have agreed on; null if they have described none.</summary>
+    public ColumnTable? Table { get; init; }
 }

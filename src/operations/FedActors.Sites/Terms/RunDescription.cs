@@ -73,6 +73,12 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 
     public Sha256Digest Digest() => Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.RunDescription));
 
+    /// <summary>Covers the table of columns too. A site reviews the run again if this digest changes.</summary>
+    public Sha256Digest DigestWithTable() =>
+        Data.Table is null ? Digest() : Sha256Digest.Of(Encoding.UTF8.GetBytes($"{Digest()}{WriteTable()}"));
+
+    public RunDescription ReadBy(ColumnTable? table) => this with { Data = Data with { Table = table } };
+
     /// <summary>
     /// Whether the name identifies this run or one of its sub-runs for column statistics, folds or test scores.
     /// </summary>
@@ -88,7 +94,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 
     /// <summary>Identifies what the run asks of the sites' data. Equal questions give equal columns and classes.</summary>
     public Sha256Digest DataDigest() => Sha256Digest.Of(Encoding.UTF8.GetBytes(
-        JsonSerializer.Serialize(Data, AgreementJson.Default.DataRequest) + (Schema is null ? "" : SchemaJson.Write(Schema))));
+        JsonSerializer.Serialize(Data, AgreementJson.Default.DataRequest) + (Schema is null ? "" : SchemaJson.Write(Schema))
+        + WriteTable()));
 
     public ProtectionOffer Offer() => Method.IsEvaluation ? ProtectionOffer.NoUpdates
         : new(Protection.Cohort, Method.Rounds, Protection.ClipNorm, Protection.Privacy,
@@ -133,6 +140,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
         return terms.RunId == Run || ValidationRuns.Of(terms.RunId)?.Fold is not null
             ? Method.Violation(task) ?? Protection.Violation(task, terms) : null;
     }
+
+    private string WriteTable() =>
+        Data.Table is null ? "" : JsonSerializer.Serialize(Data.Table, AgreementJson.Default.ColumnTable);
 }
 
 /// <summary>The model that a run trains and the amount of work per site.</summary>

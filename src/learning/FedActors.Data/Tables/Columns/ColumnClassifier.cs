@@ -19,14 +19,16 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
     {
         OpenDecimal = DecimalOf(column) ?? column.Reading.OpenDecimal,
         OpenDates = OrderOf(column) ?? column.Reading.OpenDates,
-        Unit = column.Reading.Unit ?? (column.Words is { } words && !column.IsCategory ? UnitText.Of(words.Values, column.Reading.OpenDecimal) : null),
+        Unit = column.Reading.Unit ?? FindUnit(column),
         AreCodes = column.Reading.AreCodes
             || (((column.Codes.AreCodes && !column.Role.IsAnalysed) || ArePairs(column)) && MayMeasureNothing(column)),
-        AreDates = column.Reading.AreDates || (column.Codes.AreDates && MayMeasureNothing(column)),
+        AreDates = column.Reading.AreDates || (column.Codes.AreDates && MayMeasureNothing(column))
+            || (column.Role.Kind == ColumnType.Date && column.Numbers.Count > 0),
 
         // factor() does not turn the missing values of a column of ones into "no".
         AreTicks = column.Reading.AreTicks || (column.Words is { } ticks && options.MissingWords?.Contains("") != true
             && !(column.Role.IsFactor && !column.IsCategory && column.Numbers.Count > 0)
+            && column.Role.Kind is not (ColumnType.Number or ColumnType.Date)
             && Ticks.AreAll([.. ticks.Values],
                 column.Role.IsLabel && Wording.YesOrNo(options.SpelledValue("", column.Name)) != false)),
         IsLiteral = column.Reading.IsLiteral
@@ -62,11 +64,31 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
             : null;
     }
 
-    /// <summary>
-    /// Whether the column's kind is left to detection, because the settings declare it neither categorical nor numeric.
-    /// </summary>
-    private static bool MayMeasureNothing(ColumnScan column) =>
-        column.Role is { IsCategory: false, IsNumber: false, Stored: StoredType.Other or StoredType.Text };
+    /// <summary>Returns the format that the cells leave open, if any.</summary>
+    public DoubtCause FindOpenFormat(ColumnScan column, ColumnKind kind) => kind switch
+    {
+        ColumnKind.Date when OrderOf(column) is null => DoubtCause.DateOrder,
+        ColumnKind.Number when DecimalOf(column) is null => DoubtCause.DecimalMark,
+        _ => DoubtCause.None,
+    };
+
+    private static string? FindUnit(ColumnScan column)
+    {
+        if (column.Words is not { } words || column.IsCategory)
+        {
+            return null;
+        }
+
+        return UnitText.Of(words.Values, column.Reading.OpenDecimal)
+            ?? (column.Role.Kind == ColumnType.Number ? MixedColumn.FindOnlyUnit(column) : null);
+    }
+
+    /// <summary>Whether numbers may be codes or dates, because nothing says that they are categories or measurements.</summary>
+    private static bool MayMeasureNothing(ColumnScan column) => column.Role is
+    {
+        IsCategory: false, IsNumber: false, Kind: not (ColumnType.Number or ColumnType.Date),
+        Stored: StoredType.Other or StoredType.Text,
+    };
 
     /// <summary>
     /// If every value looks like (3,4), the values are probably coordinates or ranges, not negative numbers in accounting

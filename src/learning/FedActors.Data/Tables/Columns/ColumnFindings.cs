@@ -11,10 +11,14 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     public ColumnProfile Profile()
     {
-        (ColumnKind kind, string? doubt) = column.Words is null ? (ColumnKind.Number, null) : MixedColumn.KindOf(column);
+        (ColumnKind kind, string? doubt) = MixedColumn.KindOf(column);
+        DoubtCause cause = doubt is null ? judge.FindOpenFormat(column, kind) : DoubtCause.OtherCells;
         doubt ??= judge.Doubt(column, kind);
-        return (kind is ColumnKind.Category ? OfWords(doubt) : OfNumbers(kind, doubt)) with
+        ColumnProfile profile = kind is ColumnKind.Category ? OfWords(doubt) : OfNumbers(kind, doubt);
+        return profile with
         {
+            PassedOver = profile.PassedOver ?? column.Role.Objection, Choice = MixedColumn.ListOtherKinds(column, kind),
+            DoubtCause = cause, StrayWords = cause == DoubtCause.OtherCells ? MixedColumn.ListStrayWords(column) : [],
             NumberDoubt = judge.Doubt(column, ColumnKind.Number), DateDoubt = judge.Doubt(column, ColumnKind.Date),
             NumbersMean = MeanOf(column.Numbers), DatesMean = MeanOf(column.Dates),
         };

@@ -98,6 +98,15 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>The mean of the cells that are dates, in days since 1970; null if there are none.</summary>
     internal double? DatesMean { get; init; }
 
+    /// <summary>Which question <see cref="Doubt"/> asks.</summary>
+    public DoubtCause DoubtCause { get; init; }
+
+    /// <summary>The words among numbers or dates, if they are so few that they may stand for missing values.</summary>
+    public IReadOnlyList<string> StrayWords { get; init; } = [];
+
+    /// <summary>Null if the column's kind is stated or stored, or if no other fits.</summary>
+    public KindChoice? Choice { get; init; }
+
     /// <summary>Whether every level can be parsed as a number, so that the column may be a measurement.</summary>
     public bool HasNumbersOnly
     {
@@ -110,4 +119,25 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
 
     /// <summary>Whether the column has at most one distinct value at this site, and so carries no information.</summary>
     public bool IsConstant => Present == 0 || (Kind is ColumnKind.Number or ColumnKind.Date ? Squares == 0 : Categories.Count == 1);
+
+    /// <summary>Whether reading the column as this kind would change nothing. Null stands for any kind.</summary>
+    public bool Has(ColumnType? kind) => kind switch
+    {
+        null => true,
+        ColumnType.Number => Kind == ColumnKind.Number,
+        ColumnType.Date => Kind == ColumnKind.Date,
+        ColumnType.YesNo when Kind == ColumnKind.Number => Quantiles is [] or [.., <= 1],
+        _ => Kind is ColumnKind.Category or ColumnKind.YesNo,
+    };
+}
+
+internal enum DoubtCause
+{
+    /// <summary>There is no doubt, or only a correction of the file can resolve it.</summary>
+    None,
+
+    /// <summary>Some cells are not of the column's kind.</summary>
+    OtherCells,
+    DateOrder,
+    DecimalMark,
 }

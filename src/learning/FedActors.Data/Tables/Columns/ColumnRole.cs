@@ -21,6 +21,12 @@ internal sealed record ColumnRole
     /// <summary>Whether the user asked for the column, so that it is never skipped as an identifier.</summary>
     public bool IsNamed { get; private init; }
 
+    /// <summary>The kind in the table of columns; null if it has none, or if a setting or the run states one.</summary>
+    public ColumnType? Kind { get; private init; }
+
+    /// <inheritdoc cref="ColumnEntry.Objection"/>
+    public string? Objection { get; private init; }
+
     /// <summary>The declared levels; empty if there are none.</summary>
     public IReadOnlyList<string> Levels { get; private init; } = [];
 
@@ -37,12 +43,16 @@ internal sealed record ColumnRole
             StoredType stored = options.StoredTypes?.ElementAtOrDefault(place) ?? StoredType.Other;
             bool isNumber = numbers.Contains(key) || (key == label && options.IsRegression);
             bool isDeclared = categories.Contains(key) || (stored == StoredType.Levels && !isNumber);
+            ColumnEntry? entry = options.Columns.Find(names[place]);
+            bool hasKind = isDeclared || isNumber || key == label || factors.Contains(key);
+            bool isNamed = isDeclared || key == label || named.Contains(key) || analysed.Contains(key) || factors.Contains(key)
+                || entry is { Stated: ColumnUse.Feature, Kind: not ColumnType.Text };
             return new ColumnRole
             {
                 Stored = stored, IsLabel = key == label, IsNumber = isNumber, IsAnalysed = analysed.Contains(key),
                 IsCategory = isDeclared || (key == label && !options.IsRegression),
                 IsFactor = isDeclared || factors.Contains(key),
-                IsNamed = isDeclared || key == label || named.Contains(key) || analysed.Contains(key) || factors.Contains(key),
+                IsNamed = isNamed, Kind = hasKind ? null : entry?.Kind, Objection = isNamed || isNumber ? null : entry?.Objection,
                 Levels = levels[key].FirstOrDefault() ?? [],
             };
         })];

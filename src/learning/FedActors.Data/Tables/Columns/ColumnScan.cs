@@ -11,7 +11,9 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
 
     private readonly List<double> _sample = [], _sampledWords = [];
     private readonly HashSet<string> _markers = new(StringComparer.Ordinal);
-    private Dictionary<string, SpellingCount>? _words = role.IsCategory || role.IsFactor ? new(StringComparer.Ordinal) : null;
+    private Dictionary<string, SpellingCount>? _words =
+        role.IsCategory || role.IsFactor || role.Kind is ColumnType.Category or ColumnType.Text or ColumnType.Date
+            ? new(StringComparer.Ordinal) : null;
     private Dictionary<string, SpellingCount>.AlternateLookup<ReadOnlySpan<char>> _spelled;
     private NumberSigns _numberSigns, _plainSigns;
     private DateSigns _dateSigns;

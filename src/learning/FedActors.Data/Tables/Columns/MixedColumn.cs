@@ -2,7 +2,7 @@ namespace FedActors.Data.Tables.Columns;
 
 /// <summary>
 /// Decides whether a column of numbers or dates that also has other cells is a measurement or a category. If the cells prove
-/// neither, the column gets a doubt, which stops any run that uses it.
+/// neither, or contradict a stored kind, the column gets a doubt, which stops any run that uses it.
 /// </summary>
 internal static class MixedColumn
 {
@@ -22,7 +22,8 @@ internal static class MixedColumn
             return column.Numbers.Count > 0 && (hasSigns || column.Markers.Any(Cells.IsWord) || HasEqualNumbers(column));
         }
 
-        if (column.Role.IsNumber || !(hasSigns || column.Markers.Any(word => MayBeLevel(word, column))))
+        if (column.Role is { IsNumber: true } or { Kind: ColumnType.Number }
+            || !(hasSigns || column.Markers.Any(word => MayBeLevel(word, column))))
         {
             return false;
         }
@@ -31,25 +32,39 @@ internal static class MixedColumn
         return values.Length is > 0 and <= ScaleMax && values.All(float.IsInteger) && column.Numbers.Count >= 2 * values.Length;
     }
 
-    /// <param name="column">A column whose distinct strings were counted.</param>
     public static (ColumnKind Kind, string? Doubt) KindOf(ColumnScan column)
     {
+        ColumnType? stored = column.Role.Kind;
+        if (column.Words is null)
+        {
+            bool isNoAnswer = stored == ColumnType.YesNo && column.AboveOne.Line > 0;
+            return (ColumnKind.Number, isNoAnswer ? Contradict(column.AboveOne, "yes or no") : null);
+        }
+
         (long Cells, long Spellings) Count(WordKind kind) => column.Words!.Values.Where(word => word.Kind == kind).Aggregate(
             (column.Uncounted[(int)kind], column.Uncounted[(int)kind]), (sum, word) => (sum.Item1 + word.Count, sum.Item2 + 1));
         var (numbers, dates, words) = (Count(WordKind.Number), Count(WordKind.Date), Count(WordKind.Word));
         if (column.IsCategory || column.Reading.AreCodes || column.Reading.AreTicks
+            || stored is ColumnType.Category or ColumnType.Text or ColumnType.YesNo
             || (column.Role.IsFactor && (column.Reading.IsLiteral || words.Cells > 0)))
         {
             return (ColumnKind.Category, null);
         }
 
-        var (kind, wordKind, main, lesser) = numbers.Cells >= dates.Cells
+        bool isNumber = stored is null ? numbers.Cells >= dates.Cells : stored == ColumnType.Number;
+        var (kind, wordKind, main, lesser) = isNumber
             ? (ColumnKind.Number, WordKind.Number, numbers, dates) : (ColumnKind.Date, WordKind.Date, dates, numbers);
         SpellingCount[] odd = [.. column.Words!.Values
             .Where(word => word.Kind is not (WordKind.Dash or WordKind.Missing) && word.Kind != wordKind)];
         if (odd.Length == 0)
         {
-            return (main.Cells > 0 ? kind : ColumnKind.Category, null);
+            return (main.Cells > 0 || stored is not null ? kind : ColumnKind.Category, null);
+        }
+
+        if (stored is not null)
+        {
+            FoundCell first = odd.MinBy(word => word.First.Line)!.First;
+            return (kind, Contradict(first, kind == ColumnKind.Number ? "a number" : "a date"));
         }
 
         long others = words.Cells + lesser.Cells;
@@ -58,8 +73,10 @@ internal static class MixedColumn
             && main.Cells >= 2 * main.Spellings && others * CellsPerWordMax >= main.Cells;
         bool isText = others > main.Cells && (main.Spellings <= CodesMax || odd.Length > StrayWordsMax)
             && !(column.Role.IsAnalysed && main.Spellings + Quantities(column).Count() > CodesMax);
+
+        // One cell can be a typing error.
         bool areCodes = kind == ColumnKind.Number && ((areWhole && Identifiers.NamesCodes(column.Name))
-            || (odd.Length > StrayWordsMax && 2 * odd.Count(word => IsCode(word.First.Text)) > odd.Length));
+            || (others > 1 && 2 * odd.Count(word => IsCode(word.First.Text)) > odd.Length));
         return ((areFewCodes && main.Cells > 0) || isText || areCodes) && !(column.Role.IsNumber && main.Cells > 0)
             ? (ColumnKind.Category, null) : (kind, Question(column, kind, odd, isMost: main.Cells >= others));
     }
@@ -67,6 +84,47 @@ internal static class MixedColumn
     /// <summary>Returns the words that are a number with a unit or a flag, such as "12.5 H".</summary>
     public static IEnumerable<SpellingCount> Quantities(ColumnScan column) => column.Words!.Values.Where(word =>
         word.Kind == WordKind.Word && UnitText.UnitOf(word.First.Text, column.Reading.OpenDecimal).Length > 0);
+
+    /// <summary>Returns the unit that every value has, however few they are, or null.</summary>
+    public static string? FindOnlyUnit(ColumnScan column) =>
+        column.Words!.Values.Where(word => word.Kind is not (WordKind.Dash or WordKind.Missing))
+            .Select(word => UnitText.UnitOf(word.First.Text, column.Reading.OpenDecimal)).Distinct().Take(2).ToArray()
+            is [{ Length: > 0 } unit] ? unit : null;
+
+    public static KindChoice? ListOtherKinds(ColumnScan column, ColumnKind kind)
+    {
+        if (column.Role is not { Kind: null, IsCategory: false, IsNumber: false, IsFactor: false } || kind == ColumnKind.Date)
+        {
+            return null;
+        }
+
+        if (kind == ColumnKind.Category)
+        {
+            return FindOnlyUnit(column) is null ? null : new([ColumnType.Number]);
+        }
+
+        int values = column.Sample.Where(value => !float.IsNaN(value)).Distinct().Take(CodesMax + 1).Count();
+        return new([ColumnType.Category])
+        {
+            IsShortScale = !column.Role.IsAnalysed && values <= CodesMax && column.Numbers.Count >= 2 * values,
+        };
+    }
+
+    /// <inheritdoc cref="ColumnProfile.StrayWords"/>
+    public static string[] ListStrayWords(ColumnScan column)
+    {
+        string[] words =
+            [.. column.Words?.Values.Where(word => word.Kind == WordKind.Word).Select(word => word.First.Text) ?? []];
+        return words.Length <= WordsShown ? words : [];
+    }
+
+    /// <summary>Whether a word is a code such as the diagnosis V57. O and I are often typed for digits.</summary>
+    public static bool IsCode(string word) => word is [var first, .., var last] && char.IsUpper(first) && char.IsAsciiDigit(last)
+        && !(first is 'O' or 'I' && word.Length == 2);
+
+    private static string Contradict(FoundCell cell, string kind) =>
+        $"{cell} is not {kind}, which the table of columns requires. "
+        + "Correct it, list it in data.csv.missing if it stands for a missing value, or change the column's kind in that table.";
 
     private static string Question(ColumnScan column, ColumnKind kind, SpellingCount[] odd, bool isMost)
     {
@@ -82,9 +140,6 @@ internal static class MixedColumn
     // "none" cannot be the lowest level of a scale that has a 0.
     private static bool MayBeLevel(string word, ColumnScan column) =>
         Wording.Key(word) == "x" || (Cells.MeansNone(word) && column.Numbers.Least > 0);
-
-    /// <summary>Whether a word is a code such as the diagnosis V57.</summary>
-    private static bool IsCode(string word) => char.IsUpper(word[0]) && char.IsAsciiDigit(word[^1]);
 
     /// <summary>Whether two levels, such as 1.1 and 1.10, are the same number.</summary>
     private static bool HasEqualNumbers(ColumnScan column) => column.Role.Stored != StoredType.Number && column.Words!.Values

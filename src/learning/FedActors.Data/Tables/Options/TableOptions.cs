@@ -23,6 +23,9 @@ internal sealed record TableOptions
     /// </summary>
     public IEnumerable<string> Owners() => new[] { Key, Group }.OfType<string>();
 
+    /// <summary>The stored kinds, and the features that the owner of the rows has stated.</summary>
+    public ColumnTable Columns { get; init; } = ColumnTable.None;
+
     /// <summary>Columns to treat as categories, whatever their values look like.</summary>
     public IReadOnlyList<string> Categorical { get; init; } = [];
 

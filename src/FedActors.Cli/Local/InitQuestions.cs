@@ -1,0 +1,90 @@
+namespace FedActors.Cli.Local;
+
+/// <summary>Collects what <c>init</c> cannot know about the sites' columns, so that one refusal asks all of it.</summary>
+internal sealed class InitQuestions
+{
+    private readonly List<Question> _open = [];
+
+    public IEnumerable<string> Columns => _open.Select(question => question.Column);
+
+    /// <summary>Asks about the columns that have a cell with two readings.</summary>
+    /// <param name="doubtful">Each file with its profile of the column.</param>
+    public void AskAboutCells(IEnumerable<(string File, ColumnProfile Column)> doubtful)
+    {
+        foreach (var same in doubtful.GroupBy(each => (Wording.Key(each.Column.Name), each.Column.DoubtCause)))
+        {
+            (string file, ColumnProfile column) = same.First();
+            string[] others = [.. same.Skip(1).Select(each => each.File)];
+            string also = others is [] ? "" : $" The same holds for {SchemaMerge.Names(others)}.";
+            string[] words = [.. same.SelectMany(each => each.Column.StrayWords).Distinct()];
+            string text = $"{file}: column \"{column.Name}\": {column.Doubt}{also}";
+            _open.Add(new(column.Name, text, [.. ListAnswers(column, words)]));
+        }
+    }
+
+    /// <summary>Asks about a column that the sites write differently, unless one of its cells is in question.</summary>
+    /// <param name="hasUnit">Whether a site's words are numbers with a unit.</param>
+    public void AskAboutSites(ColumnConflict conflict, bool hasUnit)
+    {
+        string name = conflict.Column;
+        if (!DataRequest.Names(Columns, name))
+        {
+            Answer[] asNumber = hasUnit ? [new("if it holds numbers", [$"data.table.{HoconText.Quoted(name)}.kind=number"])] : [];
+            _open.Add(new(name, conflict.Message, [.. asNumber, AsCategory(name), LeaveOut(name)]));
+        }
+    }
+
+    /// <param name="other">What the other checks have found; null for nothing.</param>
+    /// <exception cref="MalformedInputException">There is a question.</exception>
+    public void RequireNone(string? other = null)
+    {
+        if (_open is [])
+        {
+            return;
+        }
+
+        Question[] all = other is null ? [.. _open] : [.. _open, new("", other, [])];
+        IEnumerable<string> lines = all.SelectMany((question, number) => question.Answers
+            .Select(answer => $"     {answer.Condition}: {CommandText.FormatSettings(answer.Settings)}")
+            .Prepend($"  {number + 1}. {SafeText.Line(question.Text)}"));
+        throw new MalformedInputException("the sites' tables", $"init has {Figures.Count(all.Length, "question")}. Add "
+            + $"{(all.Length == 1 ? "an answer" : "one answer to each")} to the command, or correct the files.\n"
+            + string.Join('\n', lines));
+    }
+
+    private static IEnumerable<Answer> ListAnswers(ColumnProfile column, string[] words)
+    {
+        string name = column.Name;
+        IEnumerable<Answer> answers = column.DoubtCause switch
+        {
+            DoubtCause.DateOrder =>
+            [
+                new("if the day is first", ["data.csv.dates=day-first"]),
+                new("if the month is first", ["data.csv.dates=month-first"]),
+            ],
+            DoubtCause.DecimalMark =>
+            [
+                new("if decimals follow a point", ["data.csv.decimal=\".\""]),
+                new("if decimals follow a comma", ["data.csv.decimal=\",\""]),
+            ],
+            DoubtCause.OtherCells when words is not [] =>
+            [
+                new("if those values are missing", [.. words.Select(word => $"data.csv.missing+={HoconText.Quoted(word)}")]),
+                AsCategory(name),
+            ],
+            DoubtCause.OtherCells => [AsCategory(name)],
+            _ => [],
+        };
+        return answers.Append(LeaveOut(name));
+    }
+
+    private static Answer AsCategory(string column) =>
+        new("if it holds categories", [$"data.csv.categorical+={HoconText.Quoted(column)}"]);
+
+    private static Answer LeaveOut(string column) => new("to leave it out", [$"data.ignored+={HoconText.Quoted(column)}"]);
+
+    private sealed record Question(string Column, string Text, Answer[] Answers);
+
+    /// <param name="Settings">Values of <c>--set</c>. They append to lists, so that several answers can be combined.</param>
+    private sealed record Answer(string Condition, string[] Settings);
+}

@@ -1,0 +1,59 @@
+namespace FedActors.Runs.Jobs;
+
+/// <summary>Formats a table of columns as a file of settings, and for the screen.</summary>
+internal static class ColumnTableText
+{
+    // A longer table shows only the columns that are no plain features.
+    private const int ShownMax = 40;
+
+    private const string Heading = """
+        # The table of columns. To correct a column, change its kind or its role.
+        #   kind: number, date, category, yes-no or text
+        #   role: feature, label, person, row-key, time, series or unused
+        # "guess" and "given" record the role that was guessed or that another setting gave. A role that differs is your own.
+        # A site applies its rule for identifiers to every feature that its owner has not stated.
+
+        """;
+
+    public static string FormatFile(ColumnTable table)
+    {
+        static string Field<T>(string name, T? value)
+            where T : struct, Enum => value is { } given ? $"{name} = {SettingType.Kebab(given)}," : "";
+        IEnumerable<string[]> rows = table.Entries.Select(entry => new[]
+        {
+            HoconText.Quoted(entry.Name), "{", Field("kind", entry.Kind), Field("role", entry.Role),
+            Field("guess", entry.Guess) + Field("given", entry.Given),
+            (entry.Reason is null ? "" : $"reason = {HoconText.Quoted(entry.Reason)}{(entry.Levels is null ? "" : ",")} ")
+                + (entry.Levels is null ? "}" : $"levels = [{string.Join(", ", entry.Levels.Select(HoconText.Quoted))}] }}"),
+        });
+        string lines = string.Concat(Align(rows, " ").Select(line => $"  {line}\n"));
+        return $"{Heading}data.{ColumnTableSettings.Name} {{\n{lines}}}\n";
+    }
+
+    public static IEnumerable<string> FormatLines(ColumnTable table)
+    {
+        ColumnEntry[] shown = [.. table.Entries
+            .Where(entry => table.Entries.Count <= ShownMax || entry.Role != ColumnUse.Feature).Take(ShownMax)];
+        IEnumerable<string[]> rows = shown.Select(entry => new[]
+        {
+            entry.Name, entry.Kind is { } kind ? SettingType.Kebab(kind) : "", SettingType.Kebab(entry.Role ?? ColumnUse.Feature),
+            entry.Reason ?? "",
+        });
+        int others = table.Entries.Count - shown.Length;
+        string[] rest = others == 0 ? [] : [$"and {Figures.Count(others, "more column")}"];
+        return Align(rows.Prepend(["column", "kind", "role", "reason"]), "  ").Concat(rest)
+            .Select(line => $"  {SafeText.Visible(line)}");
+    }
+
+    private static IEnumerable<string> Align(IEnumerable<string[]> cells, string gap)
+    {
+        string[][] rows = [.. cells];
+        int[] widths = [.. rows[0].Select((_, place) => rows.Max(row => Measure(row[place])))];
+        return rows.Select(row =>
+            string.Join(gap, row.Select((cell, place) => cell + new string(' ', widths[place] - Measure(cell)))).TrimEnd());
+    }
+
+    /// <summary>The characters of East Asian scripts are twice as wide as letters.</summary>
+    private static int Measure(string text) =>
+        text.Length + text.Count(letter => letter is (>= '\u2E80' and <= '\uD7A3') or (>= '\uFF01' and <= '\uFF60'));
+}

@@ -1,0 +1,157 @@
+using System.Text.RegularExpressions;
+using FedActors.Analyses.SavedModels.Inference;
+using Shared;
+
+namespace FedActors.Cli.Tests;
+
+/// <summary>Tests the table of columns, from <c>init</c> to the model.</summary>
+public sealed class InitColumnsTests : IDisposable
+{
+    private const string Trees = "--label died --model trees --set model.trees.count=3";
+    private const string Linear = "--label died --set run.rounds=3";
+
+    private static readonly string[] Sites = ["north", "south", "east"];
+
+    private readonly WorkDirectory _directory = new();
+
+    public InitColumnsTests() => Array.ForEach(Sites, site => Write(site));
+
+    public void Dispose() => _directory.Dispose();
+
+    [Theory]
+    [InlineData(Trees)]
+    [InlineData(Linear)]
+    public void Init_drafts_one_kind_for_all_sites_and_edits_take_effect(string model)
+    {
+        string printed = Init($"{model} --set data.ignored=[days]");
+
+        Assert.Matches(@"diagnosis +category +feature +some sites have numbers", printed);
+        Assert.Matches("(?s)stay +category +unused .*lease +number +feature.*died +yes-no +label", printed);
+        Assert.Equal("age diagnosis:414,428,V57 lease", Rehearse("first"));
+
+        Edit("age", "role = feature", "role = unused");
+        Edit("days", "role = unused", "role = feature");
+        Edit("days", "kind = number", "kind = category");
+
+        Assert.Equal("days:1,2,3 diagnosis:414,428,V57 lease", Rehearse("second"));
+    }
+
+    [Fact]
+    public void A_private_run_leaves_out_a_column_that_an_edit_has_made_unused()
+    {
+        Init("--label died --model logistic --epsilon 8 --confirm-public --set data.ignored=[lease]");
+        Edit("age", "role = feature", "role = unused");
+        Edit("days", "kind = number", "kind = category");
+
+        Assert.Contains("data.table.days has no effect", Run("simulate study --out first"));
+        Assert.Equal("days diagnosis:(missing),414,428,V57", DescribeModel("first"));
+    }
+
+    [Theory]
+    [InlineData(Trees)]
+    [InlineData(Linear)]
+    public void Sites_without_a_table_agree_on_the_kinds_and_the_run_returns_them(string model)
+    {
+        Init(model);
+        string expected = Rehearse("drafted");
+        Array.ForEach(Directory.GetFiles(_directory["study"], "columns.conf", SearchOption.AllDirectories), File.Delete);
+
+        Assert.Equal(expected, Rehearse("agreed"));
+        Run("up study --exit-when-run-ends");
+        Assert.Equal(expected, DescribeModel("study/results/study"));
+
+        // With the returned table, the codes stay categories although V57 has gone.
+        File.Copy(_directory["study/results/study/agreed-columns.conf"], _directory["study/columns.conf"]);
+        Write("south", diagnoses: ["428", "414"]);
+        Assert.Equal(expected.Replace(",V57", ""), Rehearse("next"));
+    }
+
+    [Theory]
+    [InlineData(Trees)]
+    [InlineData(Linear)]
+    public void A_file_that_contradicts_the_table_is_named_and_only_its_site_gets_the_example(string model)
+    {
+        Init(model);
+        Write("east", change: cells => cells[2] = $"{cells[2]} or more days".Replace("1 or more days", "brief"));
+
+        string[] parts = Try("simulate study").Errors.Split("Its log would say");
+
+        Assert.Matches("east declines the run: .*column \"days\"", parts[0]);
+        Assert.DoesNotMatch("brief|or more", parts[0]);
+        Assert.Matches("east.csv: column \"days\": line 2: \".*\" is not a number, which the table", parts[1]);
+    }
+
+    [Fact]
+    public void All_questions_come_at_once_and_their_answers_can_be_pasted()
+    {
+        Write("north", change: cells => cells[1] = cells[0].EndsWith("07", StringComparison.Ordinal) ? "adult" : cells[1]);
+        Write("east", change: cells => cells[2] = cells[2] == "1" ? "short" : "long");
+        foreach (string site in Sites)
+        {
+            File.WriteAllLines(_directory[$"{site}.csv"], File.ReadAllLines(_directory[$"{site}.csv"])
+                .Select((line, row) => row == 0 ? $"{line},seen" : $"{line},0{1 + (row % 9)}/0{1 + (row % 7)}/2024"));
+        }
+
+        CliOutcome asked = Try(FormatInit(Trees));
+
+        Assert.Equal(3, asked.Code);
+        Assert.Matches("(?s)3 questions.*north.csv: column \"age\".*column \"seen\".*column \"days\" has numbers", asked.Errors);
+        Assert.False(Directory.Exists(_directory["study"]));
+        IEnumerable<string> firstAnswers =
+            Regex.Matches(asked.Errors, @"  \d\. .*\n.*?: (--set .*)").Select(answer => answer.Groups[1].Value.Replace("'", ""));
+        Init($"{Trees} {string.Join(' ', firstAnswers)}");
+        Assert.Equal("age days:1,2,3,long,short diagnosis:414,428,V57 lease seen", Rehearse("answered"));
+    }
+
+    private void Write(string site, string[]? diagnoses = null, Action<string[]>? change = null)
+    {
+        var random = new Random(site[0]);
+        diagnoses ??= site == "south" ? ["428", "414", "V57"] : ["428", "414"];
+        string[] leases = site == "east" ? ["70年"] : ["40年", "50年", "70年"];
+        string Draw(int row)
+        {
+            int age = random.Next(20, 90);
+            string[] cells =
+            [
+                $"{site}-{row:000}", $"{age}", $"{random.Next(1, 4)}", diagnoses[random.Next(diagnoses.Length)],
+                leases[random.Next(leases.Length)], random.Next(100) < age ? "yes" : "no",
+            ];
+            change?.Invoke(cells);
+            return string.Join(',', cells);
+        }
+
+        File.WriteAllLines(
+            _directory[$"{site}.csv"], Enumerable.Range(0, 300).Select(Draw).Prepend("stay,age,days,diagnosis,lease,died"));
+    }
+
+    private void Edit(string column, string from, string to) => File.WriteAllLines(
+        _directory["study/columns.conf"], File.ReadAllLines(_directory["study/columns.conf"])
+            .Select(line => line.StartsWith($"  \"{column}\"", StringComparison.Ordinal) ? line.Replace(from, to) : line));
+
+    private string Rehearse(string directory)
+    {
+        Run($"simulate study --out {directory}");
+        return DescribeModel(directory);
+    }
+
+    /// <summary>Returns the model's columns in alphabetical order, with the levels of its categories.</summary>
+    private string DescribeModel(string directory) => string.Join(' ',
+        from column in SavedModel.Open(_directory[$"{directory}/{SavedModel.FileName}"]).Card.Schema!.Columns
+        orderby column.Name
+        let levels = string.Join(',', column.Categories.Order(StringComparer.Ordinal))
+        select column.HasCategories ? $"{column.Name}:{levels}" : column.Name);
+
+    private static string FormatInit(string options) =>
+        $"init --to study --port {FreePorts.Take()} north=north.csv south=south.csv east=east.csv {options}";
+
+    private string Init(string options) => Run(FormatInit(options));
+
+    private CliOutcome Try(string command) => CliProcess.Run(_directory.Path, command.Split(' '));
+
+    private string Run(string command)
+    {
+        CliOutcome outcome = Try(command);
+        Assert.True(outcome.Code == 0, outcome.Output + outcome.Errors);
+        return outcome.Output + outcome.Errors;
+    }
+}
