@@ -1,3 +1,4 @@
+using System.Globalization;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Columns;
