@@ -9,12 +9,12 @@ internal static class KitColumns
     /// <exception cref="HoconException">The file is invalid, or contradicts the node's settings.</exception>
     public static DataOptions Apply(string file, DataOptions data)
     {
-        if (!data.IsTable || !File.Exists(file))
+        if (!data.IsTable || ConfigurationLoader.LoadIfPresent(file) is not { } root)
         {
             return data;
         }
 
-        ConfigSection root = ConfigurationLoader.Load(file, []), section = root.Section("data");
+        ConfigSection section = root.Section("data");
         ColumnTable? table = ColumnTableSettings.Read(section);
         root.RejectUnknown();
 

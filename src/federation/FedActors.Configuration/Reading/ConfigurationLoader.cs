@@ -32,6 +32,9 @@ internal static class ConfigurationLoader
         ? Parse("", "the job", settings)
         : new(HoconDocument.ParseFile(path, Local with { Overrides = settings })) { IsLocal = true };
 
+    /// <summary>Like <see cref="Load"/>, but returns null if there is no such file.</summary>
+    public static ConfigSection? LoadIfPresent(string path) => File.Exists(path) ? Load(path, []) : null;
+
     /// <summary>Like <see cref="Load"/>, for text that a command has composed. Paths are relative to the current folder.</summary>
     public static ConfigSection Parse(string text, string source, IReadOnlyList<string> settings) =>
         new(HoconDocument.ParseText(text, source, Local with { Overrides = settings })) { IsLocal = true };

@@ -22,9 +22,7 @@ internal static class ColumnTableText
         IEnumerable<string[]> rows = table.Entries.Select(entry => new[]
         {
             HoconText.Quoted(entry.Name), "{", Field("kind", entry.Kind), Field("role", entry.Role),
-            Field("guess", entry.Guess) + Field("given", entry.Given),
-            (entry.Reason is null ? "" : $"reason = {HoconText.Quoted(entry.Reason)}{(entry.Levels is null ? "" : ",")} ")
-                + (entry.Levels is null ? "}" : $"levels = [{string.Join(", ", entry.Levels.Select(HoconText.Quoted))}] }}"),
+            Field("guess", entry.Guess) + Field("given", entry.Given), $"{string.Join(", ", ListDetails(entry))} }}",
         });
         string lines = string.Concat(Align(rows, " ").Select(line => $"  {line}\n"));
         return $"{Heading}data.{ColumnTableSettings.Name} {{\n{lines}}}\n";
@@ -43,6 +41,19 @@ internal static class ColumnTableText
         string[] rest = others == 0 ? [] : [$"and {Figures.Count(others, "more column")}"];
         return Align(rows.Prepend(["column", "kind", "role", "reason"]), "  ").Concat(rest)
             .Select(line => $"  {SafeText.Visible(line)}");
+    }
+
+    private static IEnumerable<string> ListDetails(ColumnEntry entry)
+    {
+        if (entry.Reason is { } reason)
+        {
+            yield return $"reason = {HoconText.Quoted(reason)}";
+        }
+
+        if (entry.Levels is { } levels)
+        {
+            yield return $"levels = [{string.Join(", ", levels.Select(HoconText.Quoted))}]";
+        }
     }
 
     private static IEnumerable<string> Align(IEnumerable<string[]> cells, string gap)
