@@ -71,7 +71,7 @@ public sealed class HostReaderTests
         Assert.Equal(seed.Sites, written.Sites);
         NodeOptions node = NodeReader.Read(Texts.Section(Seeds)), explained = NodeReader.Read(Texts.Section(ReferenceConfiguration.Node.Text + "\n" + Seeds));
         Assert.Equal(node.PythonEnvironments, explained.PythonEnvironments);
-        node = node with { PythonEnvironments = explained.PythonEnvironments };
+        node = node with { PythonEnvironments = explained.PythonEnvironments, ApplyColumns = explained.ApplyColumns };
         Assert.Equal(node with { Federation = explained.Federation, Seeds = explained.Seeds, DataSets = explained.DataSets, Ineffective = explained.Ineffective }, explained);
         Assert.Empty(written.Ineffective.Concat(explained.Ineffective));
     }

@@ -61,12 +61,13 @@ public abstract class SqlSourceContract : IDisposable
     {
         const string Query = "select age, age % 50 as visitor, died from wards order by age";
         Insert(0, 200, isFirst: true);
-        int[] before = Wards.AgesOf(Load(Query, $"test-share = 0.2\n{data}").Test);
+        string settings = $"test-share = 0.2, sql.numeric = [age]\n{data}";
+        int[] before = Wards.AgesOf(Load(Query, settings).Test);
 
         Insert(200, 50);
 
         Assert.InRange(before.Length, 16, 64);
-        Assert.Equal(before, Wards.AgesOf(Load($"{Query} desc", $"test-share = 0.2\n{data}").Test).Where(age => age < 300).Order());
+        Assert.Equal(before, Wards.AgesOf(Load($"{Query} desc", settings).Test).Where(age => age < 300).Order());
         Assert.Equal(data.Length > 0, before.GroupBy(age => age % 50).All(visits => visits.Count() == 4));
     }
 

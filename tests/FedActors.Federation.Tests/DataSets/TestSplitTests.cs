@@ -35,7 +35,7 @@ public sealed class TestSplitTests
     public void A_row_keeps_its_side_when_others_are_appended_or_filtered_out(string data, int before, int? after)
     {
         using Wards few = new(Wards.Rows(200)), more = new(Wards.Rows(220));
-        string settings = $"label = died, test-share = 0.2\n{data}\n";
+        string settings = $"label = died, test-share = 0.2, csv.numeric = [age]\n{data}\n";
         int[] first = Wards.AgesOf(few.Load(settings).Test), second = Wards.AgesOf(more.Load(settings).Test);
 
         Assert.Equal((before, after ?? second.Length), (first.Length, second.Length));
