@@ -159,8 +159,12 @@ internal sealed record CentresSummary
             Round = null, Accuracy = null, Loss = null, TestRows = null, Metrics = null, NamedMetrics = null,
         };
         bool IsStale(CentreRow row) => row.Round is { } round && round != ExportedRound;
-        return MeasuredOn is { } on && Rows.Any(row => row.Round == ExportedRound)
-            ? With([.. Rows.Select(row => IsStale(row) ? Clear(row) : row)], on) : this;
+        if (MeasuredOn is not { } on || !Rows.Any(row => row.Round == ExportedRound))
+        {
+            return this;
+        }
+
+        return With([.. Rows.Select(row => IsStale(row) ? Clear(row) : row)], on);
     }
 
     /// <summary>Null once the run has ended, and if no site is missing.</summary>

@@ -95,7 +95,8 @@ internal sealed class TrackedSite(SiteEstimate estimate, FleetEstimate fleet)
 
         double allowed = task.TrainUntil is { } until ? (until - task.AskedAt).TotalSeconds : double.PositiveInfinity;
         estimate.FullSteps = task is { IsTimed: true, IsSized: false } && seconds < allowed ? done : estimate.FullSteps;
-        int full = estimate.FullSteps > 0 ? estimate.FullSteps : task.IsSized || task.TrainUntil is not null ? task.Steps : 0;
+        int planned = task.IsSized || task.TrainUntil is not null ? task.Steps : 0;
+        int full = estimate.FullSteps > 0 ? estimate.FullSteps : planned;
         Work = done <= 0 || done >= full ? task.Share : (double)done / full;
         (estimate.UsefulSeconds, estimate.OverdueSeconds) = (estimate.UsefulSeconds + seconds, 0);
         if (task.IsTimed)
