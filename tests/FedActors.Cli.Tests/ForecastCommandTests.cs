@@ -114,12 +114,13 @@ public sealed class ForecastCommandTests(ForecastCommandTests.Shops shops) : ICl
     [InlineData("t --set data.derive.t=\"year*month\"", "a person. Name the columns")]
     public void Init_refuses_an_unusable_time_with_its_answer(string time, string answer)
     {
-        File.WriteAllLines(shops.Folder["visits.csv"], Enumerable.Range(0, 4 * 36)
+        string[] lines = [.. Enumerable.Range(0, 4 * 36)
             .Select(row => (Row: row, Year: 2020 + (row / 48), Month: 1 + (row / 4 % 12)))
             .Select(at => $"{at.Year},{at.Month},{at.Year}.{at.Month},{"ab"[at.Row % 2]},{"xy"[at.Row / 2 % 2]},{at.Row % 101}")
-            .Prepend("year,month,period,region,age group,visits"));
+            .Prepend("year,month,period,region,age group,visits")];
+        Array.ForEach(["a.csv", "b.csv", "c.csv"], file => File.WriteAllLines(shops.Folder[file], lines));
 
-        CliOutcome outcome = shops.Run("init --to visits a=visits.csv b=south.csv c=east.csv --label visits --horizon 3mo "
+        CliOutcome outcome = shops.Run("init --to visits a=a.csv b=b.csv c=c.csv --label visits --horizon 3mo "
             + $"--set data.time-column={time}");
 
         Assert.Equal(2, outcome.Code);

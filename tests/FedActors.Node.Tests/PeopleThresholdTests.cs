@@ -112,8 +112,8 @@ public sealed class PeopleThresholdTests
     public void A_leaf_needs_more_rows_than_four_people_have()
     {
         using MaskedSites sites = Sites(5, _ => 6);
-        Assert.Contains(Result(sites, "data.columns = [age], model { kind = trees, trees.count = 1 }").Warnings!,
-            warning => warning.Contains("at least 25 rows", StringComparison.Ordinal));
+        AnalysisResult trees = Result(sites, "data.columns = [age], model { kind = trees, trees.count = 1 }");
+        Assert.Contains("Each leaf has at least 25 rows", trees.Method);
     }
 
     [Fact]

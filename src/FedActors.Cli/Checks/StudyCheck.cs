@@ -52,6 +52,7 @@ internal static class StudyCheck
         string[] problems = part.Refusal is { } refusal ? [$"the node would decline the run: {refusal.ForSite}."] : [];
         bool waits = node.WithDataSet(description.Data.Set)?.Rules.Approval == ApprovalMode.Manual;
         warnings.AddRange(part.Data?.Study?.Table.SeriesColumn is { } series ? [TimeSeries.Warning(series)] : []);
+        warnings.AddRange(part.Data?.Warnings.Describe() ?? []);
         IReadOnlyList<string> notes = part.Data?.StudyNotes ?? [];
         JsonAnswer.Print(
             parsed,

@@ -179,7 +179,7 @@ internal static class InitCommand
         LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema, InitTable[] tables, bool suggestsAuto)
     {
         yield return $"Created a federation of {Figures.Count(plan.Sites.Count, "site")} in {federation.Root}.";
-        int width = plan.Sites.Max(site => site.Name.Length);
+        int width = plan.Sites.Max(site => TextWidth.Measure(site.Name));
         foreach ((int number, InitSite site) in plan.Sites.Index())
         {
             string data = rows[number] is { } count ? $"{site.File}, {Figures.Count(count, plan.HasImages ? "image" : "row")}"
@@ -187,7 +187,7 @@ internal static class InitCommand
                 ? $"no table yet: save it as {Path.Combine(federation.KitOf(site.Name), InitPlan.DefaultTable)}"
                 : plan.Run.Model.IsOfSiteCode && !plan.Run.Data.IsOfFiles ? $"part {number + 1} of the script's data"
                 : $"part {number + 1} of the {(plan.Run.Data.IsOfFiles ? "run's" : "generated")} data";
-            yield return $"  {site.Name.PadRight(width)}  {data}";
+            yield return $"  {TextWidth.AlignLeft(site.Name, width)}  {data}";
         }
 
         if (schema is { Picture: { } shape })

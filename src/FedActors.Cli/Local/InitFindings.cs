@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Local;
 
 /// <summary>What <c>init</c> has noticed in one file. Each kind of finding is reported once for all files.</summary>
-internal sealed record InitFindings(string File, string? EncodingNote, string? SeriesColumn, string? OverlapWarning)
+internal sealed record InitFindings(string File, string? EncodingNote, string? SeriesColumn, bool GroupsOverlap)
 {
     public const string GrantText = "To grant that at every site, add --set 'node.policy.permissions=[free-text]'.";
 
@@ -9,7 +9,7 @@ internal sealed record InitFindings(string File, string? EncodingNote, string? S
     public IReadOnlyList<string> UnreadTexts { get; init; } = [];
 
     public static InitFindings Collect(DataOptions data, SiteRows rows) =>
-        new(data.Csv.File, rows.Table.Profile.EncodingNote, rows.SeriesColumn, rows.OverlapWarning);
+        new(data.Csv.File, rows.Table.Profile.EncodingNote, rows.SeriesColumn, rows.Warnings.GroupsOverlap);
 
     public static void Report(IReadOnlyList<InitFindings> files)
     {
@@ -28,7 +28,7 @@ internal sealed record InitFindings(string File, string? EncodingNote, string? S
         IGrouping<string, InitFindings>? series = files.Where(file => file.SeriesColumn is not null)
             .GroupBy(file => Wording.Key(file.SeriesColumn!)).MaxBy(same => same.Count());
         ErrorLine.Warn(Gather(file => series?.Contains(file) == true ? TimeSeries.Warning(series.First().SeriesColumn!) : null));
-        ErrorLine.Warn(Gather(file => file.OverlapWarning));
+        ErrorLine.Warn(Gather(file => file.GroupsOverlap ? RowWarnings.Overlap : null));
         string[] texts = [.. files.SelectMany(file => file.UnreadTexts).DistinctBy(Wording.Key)];
         ErrorLine.Warn(
             texts is [] ? [] : [$"{Wording.NameColumns(texts)} is skipped: {PlannedColumns.NoPermission}. {GrantText}"]);

@@ -16,7 +16,10 @@ internal sealed class InitQuestions
             (string file, ColumnProfile column) = same.First();
             string[] others = [.. same.Skip(1).Select(each => each.File)];
             string also = others is [] ? "" : $" The same holds for {SchemaMerge.Names(others)}.";
-            string[] words = [.. same.SelectMany(each => each.Column.StrayWords).Distinct()];
+
+            // An answer that covered only some files would lead to the same question again.
+            bool areListed = same.All(each => each.Column.StrayWords is not []);
+            string[] words = areListed ? [.. same.SelectMany(each => each.Column.StrayWords).Distinct()] : [];
             string text = $"{file}: column \"{column.Name}\": {column.Doubt}{also}";
             _open.Add(new(column.Name, text, [.. ListAnswers(column, words)]));
         }

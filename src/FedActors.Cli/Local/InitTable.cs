@@ -13,10 +13,11 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
         .Prepend(new SiteColumn(Description.Label, ColumnKind.Category) { Words = Description.Classes })
         .Where(column => column.Name is not ("" or DataRequest.NoLabel));
 
-    public WithheldPredictor[] Predictors { get; private init; } = [];
+    public IReadOnlyList<WithheldPredictor> Predictors { get; private init; } = [];
 
-    public static InitTable Inspect(Table table, long rows, SiteTable description, DataRequest request, AnalysisNeeds? needs)
+    public static InitTable Inspect(SiteRows read, long rows, SiteTable description, DataRequest request, AnalysisNeeds? needs)
     {
+        Table table = read.Table;
         string[] named = [.. request.Columns, .. needs?.Columns ?? [], .. needs?.OptionalColumns ?? []];
         ColumnRole[] roles = ColumnRole.Of([.. description.Columns.Select(column => column.Name)], table.Options);
         ColumnProfile[] guessed = [.. description.Columns
@@ -24,6 +25,6 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
             .Select(column => table.Profile.Find(column.Name)!)];
         ColumnProfile[] skipped = [.. description.Columns.Where(column => column.PassedOver is not null)
             .Select(column => table.Profile.Find(column.Name)!)];
-        return new(rows, description, guessed, skipped) { Predictors = WithheldPredictor.Find(table) };
+        return new(rows, description, guessed, skipped) { Predictors = read.Warnings.Predictors };
     }
 }

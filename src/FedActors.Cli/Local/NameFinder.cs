@@ -132,7 +132,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         _formats[site.Name] = [.. DescribeFormat(rows.Table)];
         table.Skipped.ToList().ForEach(column => _skipped.TryAdd(column.Name, column.Reason));
         SiteTable description = StudyDescription.Of(table, node.Rules.CellMin);
-        return InitTable.Inspect(rows.Table, table.AllRows, description, run.Data.RequestForSites, needs);
+        return InitTable.Inspect(rows, table.AllRows, description, run.Data.RequestForSites, needs);
     }
 
     private PublicNames FindInImages()

@@ -17,10 +17,11 @@ internal static class TableScreen
         ColumnProfile[] shown = [.. profile.Columns.Take(ColumnsMax)];
         ColumnProfile? label = options.Label is { } name ? profile.Find(name) : null;
         string[][] rows = [["column", "read as", "missing", "values"], .. shown.Select(column => RowOf(column, column == label))];
-        int[] widths = [.. Enumerable.Range(0, 3).Select(cell => rows.Max(row => row[cell].Length))];
+        int[] widths = [.. Enumerable.Range(0, 3).Select(cell => rows.Max(row => TextWidth.Measure(row[cell])))];
         foreach (string[] row in rows)
         {
-            yield return $"  {row[0].PadRight(widths[0])}  {row[1].PadRight(widths[1])}  {row[2].PadLeft(widths[2])}  {row[3]}".TrimEnd();
+            string heading = TextWidth.AlignLeft(row[0], widths[0]);
+            yield return $"  {heading}  {row[1].PadRight(widths[1])}  {row[2].PadLeft(widths[2])}  {row[3]}".TrimEnd();
         }
 
         if (profile.Columns.Count > ColumnsMax)

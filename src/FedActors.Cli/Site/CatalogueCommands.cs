@@ -89,8 +89,8 @@ internal static class CatalogueCommands
 
     private static IEnumerable<string> Lines(PublishedDataSet set)
     {
-        int width = Math.Min(30, set.Columns.Select(column => column.Name.Length).DefaultIfEmpty().Max());
-        return set.Columns.Select(column => $"    {SafeText.Line(column.Name).PadRight(width)}  " + SafeText.Line(
+        int width = Math.Min(30, set.Columns.Select(column => TextWidth.Measure(column.Name)).DefaultIfEmpty().Max());
+        return set.Columns.Select(column => $"    {TextWidth.AlignLeft(SafeText.Line(column.Name), width)}  " + SafeText.Line(
                 (column.Type ?? "type withheld") + (column.Unit is { } unit ? $" in {unit}" : "")
                 + (column.Levels is [_, ..] levels ? $": {string.Join(", ", levels)}" : "")))
             .Prepend($"  data set {SafeText.Line(set.Name)}: "

@@ -327,6 +327,7 @@ internal sealed class RunFollower(
         // Generated data, partitioned data and the data of a host program's trainer are the same in every run.
         bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer)
             || node.Options.Federation.Model.IsOfSiteCode || part.Code is not null;
+        part.LogWarnings(_log);
         NodeOptions own = dependsOnRun ? LocalSchema.ForTraining(brief, part, _log) : node.Options;
         var run = new HostedRun(brief.Run)
         {

@@ -46,6 +46,7 @@ internal static class StudyStep
             node.Log.Event(LogLevel.Information, "data", note);
         }
 
+        part.LogWarnings(node.Log);
         node.Log.Event(LogLevel.Information, "computing",
             $"run {part.Run}: {Figures.Count(part.Data.Study!.Table.Rows, "local row")}; results are summed "
             + $"{(isMasked ? "with" : "without")} secure aggregation across "

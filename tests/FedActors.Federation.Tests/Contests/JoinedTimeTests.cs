@@ -67,6 +67,16 @@ public sealed class JoinedTimeTests
     }
 
     [Fact]
+    public void A_week_53_under_the_year_of_its_January_is_asked_about()
+    {
+        string[] weeks = ["2020 52", "2021 53", "2021 1"];
+
+        Assert.Equal(["%Y %V"], FormatSuggestions.List(weeks));
+        Assert.Equal(new DateTime(2020, 12, 28), TimeFormat.Parse("%Y %V").Read(weeks[1]));
+        Assert.Null(new TimeFormat([TimePart.Year, TimePart.IsoWeek], default).Read($"2021{TimeFormat.Separator}53"));
+    }
+
+    [Fact]
     public void One_year_of_small_numbers_is_asked_about_unless_the_horizon_decides()
     {
         string[] times = [.. Enumerable.Range(1, 12).Select(part => $"2022,{part}")];

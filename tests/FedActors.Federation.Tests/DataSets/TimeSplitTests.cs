@@ -81,7 +81,7 @@ public sealed class TimeSplitTests
         using var table = new Wards(Enumerable.Range(0, 200)
             .Select(row => $"{(areParallel ? row % 20 : row)},{row % 7},{row % 2},m{row / 20}").Prepend("when,age,died,name"));
 
-        Assert.Equal(areParallel, table.Load("label = died, time-column = when, csv.group = name").Notes
+        Assert.Equal(areParallel, table.Load("label = died, time-column = when, csv.group = name").Lines
             .Any(note => note.Contains("warning: most test rows are earlier")));
     }
 

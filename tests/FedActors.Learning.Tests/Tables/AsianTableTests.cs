@@ -30,6 +30,24 @@ public sealed class AsianTableTests : IDisposable
     }
 
     [Fact]
+    public void The_check_letter_of_an_identity_number_is_no_unit()
+    {
+        ColumnProfile column =
+            Profile([.. Enumerable.Range(0, 200).Select(row => $"110101198001{37 * row:00000}{"0123456789X"[row % 11]}")]);
+
+        Assert.Equal((ColumnKind.Category, null, null), (column.Kind, column.Unit, column.Doubt));
+        Assert.NotNull(column.PassedOver);
+    }
+
+    [Fact]
+    public void Zero_is_missing_among_compact_dates()
+    {
+        ColumnProfile column = Profile("20170915", "0", "19970303", "20240229");
+
+        Assert.Equal((ColumnKind.Date, null, 3, 1), (column.Kind, column.Doubt, column.Present, column.Missing));
+    }
+
+    [Fact]
     public void None_stays_the_lowest_level_of_a_short_scale() =>
         Assert.Equal(["1", "2", "无"], Profile("无", "1", "2", "1", "2", "无").Categories.Select(level => level.Value));
 

@@ -7,7 +7,7 @@ using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Tables;
 
-/// <summary>Plants identifiers and categories at three sites of random sizes. The heading is always "x".</summary>
+/// <summary>Plants identifiers and categories at three sites of random sizes, mostly under the heading "x".</summary>
 public sealed class PeopleEvidenceTests : IDisposable
 {
     private const int Seeds = 6;
@@ -103,6 +103,35 @@ public sealed class PeopleEvidenceTests : IDisposable
 
         Assert.False(PersonCodes.AreClearedTogether([DrawSite(), DrawSite(), DrawSite()]));
     });
+
+    [Theory]
+    [InlineData("doctor_id", "full name", true)]
+    [InlineData("doctor_id", "town", false)]
+    [InlineData("fee", "full name", false)]
+    public void A_key_that_stands_for_a_name_is_withheld_with_it(string heading, string shape, bool isWithheld) => Repeat(() =>
+    {
+        string[] rows = [.. ListValues(shape, 18).Select((name, number) => $"{3 + (2 * number)};{name}")];
+
+        ColumnProfile key = Open($"{heading};x", Draw(rows, skew: 0.5, rows: 400)).Profile.Columns[0];
+
+        Assert.Equal(isWithheld, key.PassedOver is not null);
+    });
+
+    [Theory]
+    [InlineData("subject", 5, true)]
+    [InlineData("patient", 2, false)]
+    [InlineData("client", 5, false)]
+    public void A_few_numbered_people_are_no_feature(string heading, int count, bool isWithheld)
+    {
+        Table table = Open($"{heading};y", Enumerable.Range(0, 300).Select(row => $"{row % count};a"));
+
+        Assert.Equal(isWithheld, table.Profile.Columns[0].PassedOver is not null);
+    }
+
+    [Fact]
+    public void A_heading_that_ends_in_a_name_withholds_uncommon_names() => Assert.NotNull(
+        Open("mother_last_name;y", Draw(ListValues("town", 15), skew: 1, rows: 400).Select(name => $"{name};a"))
+            .Profile.Columns[0].PassedOver);
 
     [Theory]
     [InlineData(60, 12, "in order")]

@@ -17,12 +17,16 @@ internal static class KindAgreement
         }
 
         ColumnTable stated = run.Data.Request.Table ?? ColumnTable.None, table = known ?? stated;
+        IReadOnlyList<string> analysed =
+            run is StudyOptions study && StudyNeeds.Of(study.Plan, study.Methods) is { UsesFeatures: false } needs
+                ? needs.Columns
+                : [];
         ColumnEntry[] settled =
         [
             .. from column in Group(sites.Where(site => !site.IsSmall))
                let name = column[0].Name
                where stated.Find(name)?.Kind is null && column.All(own => own.PassedOver is null)
-               let choice = Choose([.. column.Where(own => !own.IsEmpty)])
+               let choice = Choose([.. column.Where(own => !own.IsEmpty)], DataRequest.Names(analysed, name))
                where choice is not null
                select table.FindOrCreate(name) with { Kind = choice.Value.Kind, Reason = choice.Value.Reason },
         ];
@@ -104,7 +108,8 @@ internal static class KindAgreement
     private static IEnumerable<SiteColumn[]> Group(IEnumerable<SiteTable> sites) =>
         sites.SelectMany(site => site.Columns).GroupBy(column => Wording.Key(column.Name)).Select(same => same.ToArray());
 
-    private static (ColumnType Kind, string Reason)? Choose(SiteColumn[] filled)
+    /// <param name="isAnalysed">Whether a formula names the column. It can say factor(), so no scale is assumed.</param>
+    private static (ColumnType Kind, string Reason)? Choose(SiteColumn[] filled, bool isAnalysed)
     {
         SiteColumn[] numbers = [.. filled.Where(own => own.Words is null)];
         SiteColumn[] texts = [.. filled.Where(own => own.Words is not null)];
@@ -125,7 +130,7 @@ internal static class KindAgreement
         // Other words could be names for the numbers, such as m and f for 1 and 2, or could stand for missing values.
         string[] others = [.. words.Where(word => !IsNumber(word) && !HasUnit(word))];
         bool areCodes = units is [] && (others is [] || 2 * others.Count(MixedColumn.IsCode) > others.Length);
-        bool isScale = others.Length < words.Length && numbers.All(own => own.Choice is { IsShortScale: true });
+        bool isScale = !isAnalysed && others.Length < words.Length && numbers.All(own => own.Choice is { IsShortScale: true });
         return (areCodes || isScale) && numbers.All(own => own.MayBe(ColumnType.Category))
             ? (ColumnType.Category, "some sites have numbers and others have codes, so all are read as levels")
             : null;

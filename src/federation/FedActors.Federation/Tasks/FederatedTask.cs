@@ -174,9 +174,11 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     /// <inheritdoc cref="SiteRows.SeriesColumn"/>
     public string? SeriesColumn { get; init; }
 
-    /// <summary>The notes, and the warning of a time series, which the examples of several sites have only once.</summary>
+    public RowWarnings Warnings { get; init; } = RowWarnings.None;
+
+    /// <summary>The notes and the warnings. The examples of several sites have each warning only once.</summary>
     public IReadOnlyList<string> Lines =>
-        SeriesColumn is null ? Notes : [.. Notes, $"warning: {TimeSeries.Warning(SeriesColumn)}"];
+        [.. Notes, .. Warnings.ToNotes().Concat(SeriesColumn is { } time ? [$"warning: {TimeSeries.Warning(time)}"] : [])];
 
     /// <summary>What was found while the sites agreed on their columns; null if they have not described them.</summary>
     public IReadOnlyList<Finding>? AgreedFindings { get; init; }

@@ -68,6 +68,7 @@ internal static class TableLoader
             Names = rows.Keys is { } keys && trained.Select(held => held.Select(row => keys[row]).Distinct().ToArray()).ToArray() is var own
                 && own.All(site => site.Length == 1) && own.DistinctBy(site => site[0]).Count() == own.Length ? [.. own.Select(site => site[0])] : null,
             SeriesColumn = selected.SeriesColumn,
+            Warnings = selected.Warnings,
             CopiedTables = options.Data.Split == SplitKind.Shared && selected.TestsOnCopies
                 ? [Path.GetFileName(table.Profile.Source)]
                 : [],

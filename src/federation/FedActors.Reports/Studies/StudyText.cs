@@ -47,10 +47,10 @@ internal static class StudyText
     /// <summary>Aligns cells in columns: the first column left, the others right.</summary>
     public static IEnumerable<string> Table(IReadOnlyList<IReadOnlyList<string>> rows)
     {
-        int[] widths =
-            [.. Enumerable.Range(0, rows.Max(row => row.Count)).Select(i => rows.Max(row => i < row.Count ? row[i].Length : 0))];
-        return rows.Select(row =>
-            $"  {string.Join("  ", row.Select((cell, i) => i == 0 ? cell.PadRight(widths[i]) : cell.PadLeft(widths[i])))}".TrimEnd());
+        int[] widths = [.. Enumerable.Range(0, rows.Max(row => row.Count))
+            .Select(i => rows.Max(row => TextWidth.Measure(row.ElementAtOrDefault(i) ?? "")))];
+        string Align(string cell, int i) => i == 0 ? TextWidth.AlignLeft(cell, widths[i]) : TextWidth.AlignRight(cell, widths[i]);
+        return rows.Select(row => $"  {string.Join("  ", row.Select(Align))}".TrimEnd());
     }
 
     private static IEnumerable<string> Lines(ResultTable table, string heading) =>

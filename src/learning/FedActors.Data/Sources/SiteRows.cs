@@ -44,11 +44,7 @@ internal sealed class SiteRows : IDisposable
     /// <summary>The column that suggests a time series although test rows are random; otherwise null.</summary>
     public string? SeriesColumn => _series?.Value;
 
-    /// <summary>The warning that groups defeat the time split, or null. It is also one of the <see cref="Notes"/>.</summary>
-    public string? OverlapWarning { get; private set; }
-
-    /// <summary>The skipped columns that predict the label. The <see cref="Notes"/> warn of them.</summary>
-    public WithheldPredictor[] Predictors { get; private set; } = [];
+    public RowWarnings Warnings { get; private set; } = RowWarnings.None;
 
     /// <summary>The sides that a node has settled against its earlier runs; null if they are as drawn.</summary>
     public Side[]? SettledSides { get; set; }
@@ -140,7 +136,7 @@ internal sealed class SiteRows : IDisposable
             : lines.Length == Table.Lines.Length ? Table : Table.Select(Table.Options, lines, isReadNext: false);
         return new SiteRows(_source, ownsSource: false, table, Data, Notes)
         {
-            _series = _series, _times = _times,
+            _series = _series, _times = _times, Warnings = Warnings,
         };
     }
 
@@ -322,16 +318,9 @@ internal sealed class SiteRows : IDisposable
                 Offered = offered, Derived = derived, _times = times,
                 _series = needsLabel && time is null && csv.TestShare > 0 ? new(() => TimeSeries.Find(whole, MayRead)) : null,
             };
-            if (time is not null && rows.People.Repeat
-                && new TimeSplit(rows.TimesOf(table.Lines)!, rows.People).Overlaps(csv.TestShare))
-            {
-                rows.OverlapWarning = "most test rows are earlier than the last training row, because groups are held out whole. "
-                    + "The scores describe new groups, not later times. If the groups are not people, remove data.csv.group";
-                notes.Add($"warning: {rows.OverlapWarning}");
-            }
-
-            rows.Predictors = needsLabel ? WithheldPredictor.Find(table) : [];
-            notes.AddRange(WithheldPredictor.Warn(rows.Predictors).Select(warning => $"warning: {warning}"));
+            bool groupsOverlap = time is not null && rows.People.Repeat
+                && new TimeSplit(rows.TimesOf(table.Lines)!, rows.People).Overlaps(csv.TestShare);
+            rows.Warnings = new(needsLabel ? WithheldPredictor.Find(table) : [], groupsOverlap);
             return rows;
         }
         catch

@@ -109,8 +109,13 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
             return isNone ? Missing : 0;
         }
 
-        bool isMissing = isRead && (column.Kind == ColumnKind.Date ? cells.IsMissing(cell) : cells.IsMissing(number, _openDecimal));
-        return isRead && !isMissing ? 0 : isMissing || cells.IsMissingNumber(cell) ? Missing : Unknown;
+        bool isDate = column.Kind == ColumnKind.Date;
+        if (isRead)
+        {
+            return (isDate ? cells.IsMissing(cell) : cells.IsMissing(number, _openDecimal)) ? Missing : 0;
+        }
+
+        return (isDate ? cells.IsMissingDate(cell) : cells.IsMissingNumber(cell)) ? Missing : Unknown;
     }
 
     /// <summary>

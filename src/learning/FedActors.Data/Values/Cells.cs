@@ -62,6 +62,9 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     public bool IsMissingNumber(ReadOnlySpan<char> cell) => IsMissing(cell) || _numberWords.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell)
         || (_areUsual && (IsStrokes(cell) || (cell.Length >= DateLengthMin && !cell.ContainsAnyExcept(Zeros)) || IsSpecial(cell)));
 
+    /// <summary>Whether the cell is missing among dates. Programs that store 20240201 as a number write 0 for no date.</summary>
+    public bool IsMissingDate(ReadOnlySpan<char> cell) => IsMissingNumber(cell) || (_areUsual && cell is "0");
+
     /// <summary>
     /// Returns an RE2 regular expression that matches the cells for which <see cref="IsMissingNumber"/> is true.
     /// </summary>

@@ -197,7 +197,10 @@ internal sealed partial class TimeFormat
         int Get(TimePart part) => (int)values.GetValueOrDefault(part, 1);
         if (_weeks is not null)
         {
-            return _weeks.ToDate(Get(Year), Get(Parts.First(part => part is >= IsoWeek and <= MondayWeek)));
+            // "%Y %V" gives the first days of January their own year, although they can end the last week of the year before.
+            int week = Get(Parts.First(part => part is >= IsoWeek and <= MondayWeek));
+            bool mayBeJanuary = week == 53 && _pattern is not null && Parts.Contains(IsoWeek);
+            return _weeks.ToDate(Get(Year), week) ?? (mayBeJanuary ? _weeks.ToDate(Get(Year) - 1, week) : null);
         }
 
         var month = new DateTime(Get(Year), Get(Month) + (3 * (Get(Quarter) - 1)), 1);

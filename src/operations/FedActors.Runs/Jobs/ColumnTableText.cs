@@ -59,12 +59,7 @@ internal static class ColumnTableText
     private static IEnumerable<string> Align(IEnumerable<string[]> cells, string gap)
     {
         string[][] rows = [.. cells];
-        int[] widths = [.. rows[0].Select((_, place) => rows.Max(row => Measure(row[place])))];
-        return rows.Select(row =>
-            string.Join(gap, row.Select((cell, place) => cell + new string(' ', widths[place] - Measure(cell)))).TrimEnd());
+        int[] widths = [.. rows[0].Select((_, place) => rows.Max(row => TextWidth.Measure(row[place])))];
+        return rows.Select(row => string.Join(gap, row.Zip(widths, TextWidth.AlignLeft)).TrimEnd());
     }
-
-    /// <summary>The characters of East Asian scripts are twice as wide as letters.</summary>
-    private static int Measure(string text) =>
-        text.Length + text.Count(letter => letter is (>= '\u2E80' and <= '\uD7A3') or (>= '\uFF01' and <= '\uFF60'));
 }

@@ -50,6 +50,7 @@ internal sealed class StudyFile : IDisposable
         _sites = place == SettingPlace.Simulate ? _sites : [.. Accepting];
         bool hasGroups = Accepting.All(site => site.Read?.Groups is not null || site.Table.Privacy is { HasGroups: true });
         IEnumerable<string> notes = tables?.Notes ?? _sites.SelectMany(site => site.Notes);
+        notes = notes.Concat((tables?.Warnings ?? RowWarnings.Join(_sites.Select(site => site.Warnings))).ToNotes());
         notes.Concat(RunSplit.DescribeAssumption(options, hasGroups)).ToList().ForEach(messages.Inform);
         if (count == 1 && options.Data.Csv is { Files: [], Table.Key: null } && !root.HasValue("data.centres"))
         {

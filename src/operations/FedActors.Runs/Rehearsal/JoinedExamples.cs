@@ -29,6 +29,7 @@ internal static class JoinedExamples
             OwnRows = [.. sites.SelectMany((site, number) => site.OwnRows.Select(rows => rows with { Site = names[number] }))],
             CopiedTables = [.. names.Where((_, site) => sites[site].CopiedTables.Count > 0)],
             SeriesColumn = sites.Select(site => site.SeriesColumn).FirstOrDefault(column => column is not null),
+            Warnings = RowWarnings.Join(sites.Select(site => site.Warnings)),
             TestKeys = [.. test.SelectMany((rows, site) => Enumerable.Repeat(names[site], rows.Count))],
             Groups = hasGroups ? [.. sites.Select(site => site.Groups?[0] ?? Number(site.Train[0]))] : null,
             HeldOutGroups = hasGroups ? (pooledGroups, testGroups) : null,

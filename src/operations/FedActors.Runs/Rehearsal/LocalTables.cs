@@ -19,6 +19,8 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
     /// <summary>Each site's rows in its table.</summary>
     public IReadOnlyList<OwnRows> Rows { get; private init; } = [];
 
+    public RowWarnings Warnings { get; private init; } = RowWarnings.None;
+
     /// <summary>Reads each site's file, or partitions one table among the sites.</summary>
     /// <param name="count">
     /// The number of sites to partition one table into; null for one site per distinct value of the key column.
@@ -35,6 +37,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             return exact with
             {
                 Rows = [.. exact.Sites.Select((each, site) => OwnRows.FromStudy(each.Site, FindSource(site), each.Table))],
+                Warnings = RowWarnings.Join(sources.Select(source => source.Warnings)),
             };
         }
 

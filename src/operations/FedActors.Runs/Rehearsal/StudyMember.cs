@@ -19,6 +19,8 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
     /// <summary>How the site's data were read, for the user.</summary>
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
+    public RowWarnings Warnings { get; private init; } = RowWarnings.None;
+
     /// <summary>Returns the site's rows for its own model; null if it has no table.</summary>
     public Func<OwnRows>? ListRows { get; private init; }
 
@@ -59,7 +61,8 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
         StudyTable table = StudyTable.Read(rows, run.Plan, needs, permissions: site.Rules.Permissions);
         return new(site.Name, open.JoinStudy(description, table), table.Rows)
         {
-            Notes = [.. LocalTables.Describe(rows)], ListRows = () => OwnRows.FromStudy(site.Name, rows, table),
+            Notes = [.. LocalTables.Describe(rows)], Warnings = rows.Warnings,
+            ListRows = () => OwnRows.FromStudy(site.Name, rows, table),
         };
     }
 
@@ -93,7 +96,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
         SiteRows Open() => StudyReview.OpenRows(run.Plan, needs, site.Own.Data, description.Data, cache: null).Retain();
         return member with
         {
-            Rows = table.Rows, ListRows = () => OwnRows.FromStudy(site.Name, Open(), table),
+            Rows = table.Rows, ListRows = () => OwnRows.FromStudy(site.Name, Open(), table), Warnings = data.Warnings,
             Notes = [$"{site.Name}: {Figures.Count(table.AllRows, "row")}", .. data.StudyNotes.Select(note => $"  {note}")],
         };
     }

@@ -37,6 +37,8 @@ internal sealed class RunData : IDisposable
     /// <summary>How the table of a study was read. These notes must not leave the site.</summary>
     public IReadOnlyList<string> StudyNotes { get; init; } = [];
 
+    public RowWarnings Warnings { get => field ?? Rows?.Warnings ?? RowWarnings.None; init; }
+
     /// <summary>Whether the node reads the data itself and can therefore describe them.</summary>
     public bool IsDescribed => this is not { Rows: null, Pictures: null, Study: null, Private: null };
 

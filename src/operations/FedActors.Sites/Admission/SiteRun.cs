@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace FedActors.Sites.Admission;
 
 /// <summary>One run at this site: the data that it uses and whether the site has accepted it.</summary>
@@ -149,6 +151,15 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
 
             Claim?.Record();
             _isClaimRecorded = true;
+        }
+    }
+
+    /// <summary>Tells the steward what the site's rows call for.</summary>
+    public void LogWarnings(ILogger log)
+    {
+        foreach (string warning in Data?.Warnings.Describe() ?? [])
+        {
+            log.Event(LogLevel.Warning, "data", warning);
         }
     }
 

@@ -99,12 +99,11 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
             Rows = table.Incomplete == 0 && !plan.CountsPeople ? selected : RowHistory.Digest(table.Fingerprints),
         };
         IEnumerable<string> skipped = table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {column.Reason}");
-        IEnumerable<string> withheld = WithheldPredictor.Warn(rows.Predictors).Select(warning => $"warning: {warning}");
         RowKeys? keys = table.Sides is null ? null : site.Ledgers.HoldOuts(options).Identify(rows);
         return new RunData
         {
-            Study = new SiteStudy(table, entry) { Keys = keys }, Owners = rows.Owners,
-            StudyNotes = [.. rows.Table.Profile.Notes, .. skipped, .. rows.TimeColumn is null ? withheld : rows.Notes],
+            Study = new SiteStudy(table, entry) { Keys = keys }, Owners = rows.Owners, Warnings = rows.Warnings,
+            StudyNotes = [.. rows.Table.Profile.Notes, .. skipped, .. rows.TimeColumn is null ? [] : rows.Notes],
             Opened = description.Data is { Where: null, Derive: null } && Needs.Expressions.Count == 0 ? null : rows,
         };
     }

@@ -16,6 +16,7 @@ internal struct CodeFinder
     private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789");
 
     private int _length, _dates;
+    private bool _hasZero;
 
     /// <summary>Whether all cells so far could be codes.</summary>
     public readonly bool IsOpen => _length >= 0;
@@ -23,7 +24,7 @@ internal struct CodeFinder
     /// <summary>The first cell that begins with 0.</summary>
     public FoundCell First { get; private set; }
 
-    public readonly bool AreCodes => IsOpen && First.Line > 0 && !AreDates;
+    public readonly bool AreCodes => IsOpen && First.Line > 0 && !AreDates && !_hasZero;
 
     public readonly bool AreDates => IsOpen && _dates >= DatesMin;
 
@@ -31,6 +32,13 @@ internal struct CodeFinder
     {
         if (!IsOpen)
         {
+            return;
+        }
+
+        // It stands for no date, but is no code of the common length.
+        if (cell is "0")
+        {
+            _hasZero = true;
             return;
         }
 

@@ -9,6 +9,8 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     private const string Personal = "it identifies a person or other subject";
 
+    private IEnumerable<ColumnScan> Others => table.OfType<ColumnScan>().Where(other => other != column);
+
     public ColumnProfile Profile()
     {
         (ColumnKind kind, string? doubt) = MixedColumn.KindOf(column);
@@ -44,6 +46,9 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         PersonNumbers? numbers = isOpen && column.Reading.Unit is null ? PersonNumbers.Read(column.Name, rows, sorted) : null;
         string? reason = isOpen ? WhyNoMeasurement(sorted, spread, numbers) : null;
         Suspicion? suspicion = reason is null ? numbers?.Suspect(() => HaveAges(column.ExactSample)) : null;
+        suspicion ??= reason is null && numbers is not null && Identifiers.NamesKey(column.Name)
+            ? PersonTraits.FindTwin(column.ExactSample, Others)
+            : null;
         bool mayBePeople = suspicion is not null || (kind == ColumnKind.Number && Identifiers.NamesWhose(column.Name));
         return new ColumnProfile(column.Name, kind)
         {
@@ -64,8 +69,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     private bool IsWanted(ColumnKind kind) => column.Role.IsNamed || (kind == ColumnKind.Number && column.Role.IsNumber);
 
-    private bool HaveAges(IReadOnlyList<double> keys) =>
-        PersonTraits.Exist(keys, table.OfType<ColumnScan>().Where(other => other != column));
+    private bool HaveAges(IReadOnlyList<double> keys) => PersonTraits.Exist(keys, Others);
 
     private string? WhyNoMeasurement(double[] sample, RunningMoments spread, PersonNumbers? numbers)
     {
@@ -75,7 +79,9 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         }
 
         int different = sample.All(double.IsInteger) ? sample.Distinct().Count() : 0;
-        if (different > CodesMax && Identifiers.NamesWhose(column.Name))
+
+        // A few people can have many rows each. Only two values may be a flag, such as patient or control.
+        if (different > (Identifiers.NamesPerson(column.Name) ? 2 : CodesMax) && Identifiers.NamesWhose(column.Name))
         {
             return Personal;
         }
@@ -147,6 +153,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         IReadOnlyList<CategoryCount> levels = profile.Levels;
         ValueShape shape = PersonCodes.FindShape(levels);
         Suspicion? suspicion = PersonCodes.Suspect(shape, levels, () => HaveAges(column.SampledWords));
+        suspicion = (shape == ValueShape.Code ? PersonTraits.FindTwin(column.SampledWords, Others) : null) ?? suspicion;
         bool isPersonal = Identifiers.TellWhose(column.Name, levels), isText = IsFreeText(levels);
         string? diversity = shape == ValueShape.Band ? null : DescribeDiversity(levels.Count + uncounted, profile.Present);
         string advice = Identifiers.AreFrequentCodes(levels) ? " (to use it, list it in data.csv.categorical)" : "";

@@ -347,7 +347,7 @@ internal sealed class ColumnScan(string name, ColumnRole role, Cells cells, Tabl
             return Found(found, WordKind.Date, value);
         }
 
-        bool isMarker = cells.IsMissingNumber(cell);
+        bool isMarker = Reading.AreDates ? cells.IsMissingDate(cell) : cells.IsMissingNumber(cell);
         _ = isMarker && _markers.Add(found.Text);
         return Found(found, isMarker ? WordKind.Dash : WordKind.Word, 0);
     }

@@ -56,6 +56,10 @@ internal static partial class Identifiers
         return Personal().IsMatch(letters) || (Whose().IsMatch(letters) && letters is not ("mitarbeiter" or "kunder") && !letters.EndsWith("en", StringComparison.Ordinal));
     }
 
+    /// <summary>Whether the name can only mean a person, as patient does. A client or a customer can be a company.</summary>
+    public static bool NamesPerson(string column) =>
+        NamesWhose(column) && Whose().Match(LettersOf(column)).Groups["person"].Success;
+
     /// <summary>
     /// Whether a column's levels identify individuals. Such levels must not be disclosed, even if there are only a few.
     /// </summary>
@@ -132,7 +136,7 @@ internal static partial class Identifiers
         + "|(member|mitglied|mitglieds|insured|versicherten|personal|dossier|case|fall|encounter|visit|stay|hadm)(id|identifier|nr|no|num|number|nummer|code|key|uuid))$")]
     private static partial Regex Whose();
 
-    [GeneratedRegex("^((patienten|patient|kunden|customer|client|person|employee|student|user)(name|lastname|firstname|fullname)|surname|familyname|lastname|firstname|fullname|vorname|nachname|familienname|prénom|prenom|apellidos?|cognome|nazwisko|iban|ssn|mrn"
+    [GeneratedRegex("^((patienten|patient|kunden|customer|client|person|employee|student|user)(name|fullname)|.*(surname|lastname|firstname|vorname|nachname|familienname)|familyname|fullname|prénom|prenom|apellidos?|cognome|nazwisko|iban|ssn|mrn"
         + "|(?<contact>e?mail(address|adresse)?|phone|telephone|telefon|mobile))$")]
     private static partial Regex Personal();
 }

@@ -106,7 +106,7 @@ internal static class MixedColumn
         int values = column.Sample.Where(value => !float.IsNaN(value)).Distinct().Take(CodesMax + 1).Count();
         return new([ColumnType.Category])
         {
-            IsShortScale = !column.Role.IsAnalysed && values <= CodesMax && column.Numbers.Count >= 2 * values,
+            IsShortScale = values <= CodesMax && column.Numbers.Count >= 2 * values,
         };
     }
 
@@ -119,8 +119,9 @@ internal static class MixedColumn
     }
 
     /// <summary>Whether a word is a code such as the diagnosis V57. O and I are often typed for digits.</summary>
-    public static bool IsCode(string word) => word is [var first, .., var last] && char.IsUpper(first) && char.IsAsciiDigit(last)
-        && !(first is 'O' or 'I' && word.Length == 2);
+    public static bool IsCode(string word) => ValueShapes.HasCheckLetter(word)
+        || (word is [var first, .., var last] && char.IsUpper(first) && char.IsAsciiDigit(last)
+            && !(first is 'O' or 'I' && word.Length == 2));
 
     private static string Contradict(FoundCell cell, string kind) =>
         $"{cell} is not {kind}, which the table of columns requires. "

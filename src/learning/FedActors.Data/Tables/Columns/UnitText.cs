@@ -85,6 +85,11 @@ internal static class UnitText
     /// <summary>Returns the unit next to the number, or the empty string if there is none.</summary>
     public static string UnitOf(ReadOnlySpan<char> text, char openDecimal)
     {
+        if (ValueShapes.HasCheckLetter(text))
+        {
+            return "";
+        }
+
         int end = text.IndexOfAnyExcept(OfNumbers), start = text.IndexOfAny("0123456789+-\u2212(");
         bool isBefore = end == 0 && start > 0 && Currencies.Contains(text[..start].TrimEnd());
         ReadOnlySpan<char> unit = isBefore ? text[..start].TrimEnd() : end > 0 ? text[end..] : "", number = isBefore ? text[start..] : text[..Math.Max(end, 0)].Trim();

@@ -41,7 +41,7 @@ internal static partial class ValueShapes
     // The number of different codes for which a format has room, as a binary logarithm.
     private const double OpaqueBits = 15.5, HashBits = 26;
 
-    private const int PrefixesMax = 5, SerialDigitsMin = 3, PhoneDigitsMin = 7;
+    private const int PrefixesMax = 5, SerialDigitsMin = 3, PhoneDigitsMin = 7, LongDigitsMin = 8;
 
     /// <param name="values">The distinct values, the most frequent first.</param>
     public static ValueShape Find(string[] values)
@@ -82,6 +82,10 @@ internal static partial class ValueShapes
         return AreMost(Title().IsMatch) ? ValueShape.Title : ValueShape.Word;
     }
 
+    /// <summary>Whether a value is a long number that ends in a letter, as the numbers of some identity cards do.</summary>
+    public static bool HasCheckLetter(ReadOnlySpan<char> value) => value.Length > LongDigitsMin
+        && char.IsAsciiLetter(value[^1]) && !value[..^1].ContainsAnyExceptInRange('0', '9');
+
     private static bool IsMost(int count, string[] values) => count > 0 && 3 * count >= 2 * values.Length;
 
     /// <summary>Finds the shapes that identify someone even if a site has only a few such values.</summary>
@@ -89,8 +93,8 @@ internal static partial class ValueShapes
     {
         bool AreMost(Func<string, bool> holds) => IsMost(values.Count(holds), values);
         bool AreMany(Func<string, bool> holds) => values.Count(holds) > Math.Max(CodesMax, values.Length / 4) || AreMost(holds);
-        bool IsSerial(string value) =>
-            Serial().IsMatch(value) || (values.Length > CodesMax && IsPhoneNumber(value) && !Quantity().IsMatch(value));
+        bool IsSerial(string value) => Serial().IsMatch(value) || HasCheckLetter(value)
+            || (values.Length > CodesMax && IsPhoneNumber(value) && !Quantity().IsMatch(value));
         if (values.Count(Mail().IsMatch) > CodesMax
             || AreMost(value => Mail().IsMatch(value) || (value.Any(char.IsDigit) && Street().IsMatch(value))))
         {
