@@ -81,9 +81,9 @@ internal static class Catalogue
             DrawnTablesBench.Run),
         new("site-models", "each site's model on public tables with natural sites, beside the site alone and pooled training",
             SiteModelBench.Run),
-        new("published-open", "24 tables and series as they were published, from init to predict: the half that chose the rules",
+        new("published-open", "48 tables and series as they were published, from init to predict: those that chose the rules",
             PublishedFilesBench.RunOpenHalf) { StartsOtherClone = true },
-        new("published-aside", "the same for the 24 files that were set aside", PublishedFilesBench.RunHalfSetAside)
+        new("published-aside", "the same for the 21 files that were set aside", PublishedFilesBench.RunHalfSetAside)
         {
             StartsOtherClone = true,
         },
