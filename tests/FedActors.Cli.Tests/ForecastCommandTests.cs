@@ -127,6 +127,19 @@ public sealed class ForecastCommandTests(ForecastCommandTests.Shops shops) : ICl
         Assert.Contains(answer, outcome.Errors);
     }
 
+    [Fact]
+    public void Init_names_the_files_whose_rows_are_spaced_differently()
+    {
+        File.WriteAllLines(shops.Folder["weekly.csv"], Enumerable.Range(0, 200)
+            .Select(week => $"{new DateOnly(2021, 1, 4).AddDays(7 * week):O},{100 + (week % 52)}").Prepend("month,sales"));
+
+        CliOutcome outcome = shops.Run("init --to spaced a=weekly.csv b=south.csv c=east.csv --label sales --horizon 3mo "
+            + "--set data.time-column=month");
+
+        Assert.Equal(2, outcome.Code);
+        Assert.Matches("7 days in .*weekly.csv; .* in .*south.csv and .*east.csv", outcome.Errors);
+    }
+
     public sealed class Shops : IDisposable
     {
         public Shops()

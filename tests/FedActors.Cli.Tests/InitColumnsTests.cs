@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using FedActors.Analyses.SavedModels.Inference;
 using Shared;
@@ -101,6 +102,41 @@ public sealed class InitColumnsTests : IDisposable
             Regex.Matches(asked.Errors, @"  \d\. .*\n.*?: (--set .*)").Select(answer => answer.Groups[1].Value.Replace("'", ""));
         Init($"{Trees} {string.Join(' ', firstAnswers)}");
         Assert.Equal("age days:1,2,3,long,short diagnosis:414,428,V57 lease seen", Rehearse("answered"));
+    }
+
+    [Theory]
+    [InlineData("0.#万元", "0元")]
+    [InlineData("0.#万", "0")]
+    public void Sites_read_their_numerals_in_one_unit(string large, string plain)
+    {
+        CultureInfo culture = CultureInfo.InvariantCulture;
+        void WriteLeases(string site, string format, double unit) =>
+            Write(site, change: cells => cells[4] = (int.Parse(cells[1], culture) * 1000 / unit).ToString(format, culture));
+        WriteLeases("north", plain, unit: 1);
+        WriteLeases("south", plain, unit: 1);
+        WriteLeases("east", large, unit: 10_000);
+        Init($"{Linear} --set data.ignored=[age]");
+        Rehearse("drafted");
+        Array.ForEach(Directory.GetFiles(_directory["study"], "columns.conf", SearchOption.AllDirectories), File.Delete);
+
+        Run("up study --exit-when-run-ends");
+
+        Assert.All(["drafted", "study/results/study"], directory => Assert.InRange(
+            SavedModel.Open(_directory[$"{directory}/{SavedModel.FileName}"]).Card.Schema!.Columns
+                .Single(column => column.Name == "lease").Mean, 50_000, 60_000));
+    }
+
+    [Fact]
+    public void An_analysis_leaves_a_long_list_to_later_models()
+    {
+        foreach (string site in Sites)
+        {
+            IEnumerable<int> codes = Enumerable.Range(1, 1100).SelectMany(code => Enumerable.Repeat(code, 2 + (600 / code)));
+            File.WriteAllLines(_directory[$"{site}.csv"],
+                codes.Select((code, row) => $"{(char)('A' + (code % 26))}{code / 260}.{code / 26 % 10},{row % 70}").Prepend("dx,age"));
+        }
+
+        Assert.Matches("dx +category +feature", Init("--analysis describe"));
     }
 
     private void Write(string site, string[]? diagnoses = null, Action<string[]>? change = null)

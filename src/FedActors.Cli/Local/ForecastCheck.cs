@@ -24,12 +24,21 @@ internal sealed class ForecastCheck
         (_labels, _series) = (Find(table.Options.Label!).Values, table.Series ?? new double[table.AllRows]);
     }
 
+    /// <summary>Returns the spacing of the site's times, or null if the run is no forecast.</summary>
     /// <exception cref="UsageException">The times repeat, or do not suit the horizon.</exception>
-    public static void Require(StudyOptions run, SiteRows rows, StudyTable table)
+    public static SiteSpacing? Require(StudyOptions run, SiteRows rows, StudyTable table) =>
+        run.Plan.Forecasts ? new ForecastCheck(run, rows, table).Require() : null;
+
+    /// <exception cref="UsageException">Some sites have other steps than the rest.</exception>
+    public static void RequireOneSpacing(IReadOnlyList<SiteSpacing> sites)
     {
-        if (run.Plan.Forecasts)
+        double[] sums = [.. Enumerable.Range(0, SeriesSurvey.Length).Select(at => sites.Sum(site => site.Sums[at]))];
+        if (!SeriesSurvey.Read(sums).HasOneSpacing)
         {
-            new ForecastCheck(run, rows, table).Require();
+            IEnumerable<string> steps = sites.Where(site => site.Step > 0).GroupBy(site => site.DescribeStep(), site => site.File)
+                .Select(same => $"{same.Key} in {SchemaMerge.Names(same)}");
+            throw new UsageException($"the sites' rows are differently spaced: {string.Join("; ", steps)}. Add the rows up to "
+                + "one spacing, or leave the other sites out.");
         }
     }
 
@@ -37,7 +46,7 @@ internal sealed class ForecastCheck
     public static string WriteOptions(IEnumerable<string> settings) =>
         string.Join(" or ", settings.Select(setting => $"--set '{setting.Replace("'", @"'\''", StringComparison.Ordinal)}'"));
 
-    private void Require()
+    private SiteSpacing Require()
     {
         double[] times = _time.LocalTimes ?? _time.Values;
         if (AreRepeated(times, _series))
@@ -48,7 +57,8 @@ internal sealed class ForecastCheck
 
         try
         {
-            ClockPlanner.RequireHorizon(_options.Horizon!, _time, _series);
+            double[] sums = ClockPlanner.RequireHorizon(_options.Horizon!, _time, _series);
+            return new(_rows.Table.Profile.Source, sums, IsDate: _time.Calendar is not null);
         }
         catch (AnalysisException error)
         {

@@ -83,7 +83,9 @@ internal sealed class InitColumns
     {
         ILookup<string, SiteColumn> used =
             described.SelectMany(table => table.Description.Columns).ToLookup(column => Wording.Key(column.Name));
-        SiteColumn Prefer(SiteColumn own) => used[Wording.Key(own.Name)].ToArray() is [_, ..] all
+
+        // An analysis skips a long list, which a later model can use.
+        SiteColumn Prefer(SiteColumn own) => !own.IsLongList && used[Wording.Key(own.Name)].ToArray() is [_, ..] all
             ? own with { PassedOver = all.Select(each => each.PassedOver).FirstOrDefault(reason => reason is not null) }
             : own;
         ColumnTable table = KindAgreement.Draft(Kinds, _files.Select(file => Describe(file, file.Whole))
@@ -144,6 +146,8 @@ internal sealed class InitColumns
             { Guess: not ColumnUse.Feature } => entry,
             _ when described is [_, ..] && described.All(column => column.IsText) =>
                 entry with { Kind = ColumnType.Text, Reason = "it holds sentences" },
+            _ when _files.Any(file => DataRequest.Names(file.Options.Recurring, entry.Name)) =>
+                entry with { Reason = "its values recur in the other files; check that they identify nobody" },
             _ when _files.Any(file => file.Whole.Find(entry.Name)?.Doubt is not null) =>
                 entry with { Reason = "some of its values are unclear" },
             _ when _run.PersonPrivacy is not null && !HasPublicLevels(entry.Name) && !IsPublicNumber(entry.Name) =>
@@ -213,10 +217,13 @@ internal sealed class InitColumns
             && found.All(column => column?.PassedOver is null);
     }
 
-    /// <summary>Reads the files again in which a column has another kind than the table says.</summary>
-    private SiteFile[] Follow(ColumnTable table) => Array.ConvertAll(_files, file =>
-        file.Whole.Columns.All(column => column.PassedOver is not null || IsNamedBy(Request.Label, column.Name)
-            || column.Has(table.Find(column.Name)?.Kind)) ? file : Read(file.Site, file.Node, table));
+    /// <summary>Reads the files again in which a column has another kind or unit than the table says.</summary>
+    private SiteFile[] Follow(ColumnTable table)
+    {
+        bool Differs(ColumnProfile column) => column.PassedOver is null && table.Find(column.Name) is { } entry
+            && (column.DiffersFrom(entry.Unit) || !(IsNamedBy(Request.Label, column.Name) || column.Has(entry.Kind)));
+        return Array.ConvertAll(_files, file => file.Whole.Columns.Any(Differs) ? Read(file.Site, file.Node, table) : file);
+    }
 
     private SiteFile Read(InitSite site, NodeOptions node, ColumnTable? table)
     {

@@ -152,6 +152,7 @@ internal static class InitCommand
 
         InitTable?[] bySite = plan.HasImages ? [] : [.. plan.Sites.Select(site => InitTables.Check(plan, site))];
         InitTable[] tables = [.. bySite.OfType<InitTable>()];
+        ForecastCheck.RequireOneSpacing([.. tables.Select(table => table.Spacing).OfType<SiteSpacing>()]);
         InitFindings.Report([.. tables.Select(table => table.Findings).OfType<InitFindings>()]);
         InitDisclosure.SkipCodes(plan, tables);
         InitClasses.Agree(plan, tables, hasDistinctClasses);

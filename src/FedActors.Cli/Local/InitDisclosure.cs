@@ -63,6 +63,8 @@ internal static class InitDisclosure
 
         string[] names =
             [.. PublicNames.OfColumns([.. ListColumns(plan, tables)]).Lines.Select(line => $"  {SafeText.Line(line)}")];
+        string[] markers = [.. tables.SelectMany(table => table.Description.MissingWords ?? []).Except([""])];
+        names = markers is [] ? names : [.. names, $"  markers of missing values: {SafeText.Line(Cells.List(markers))}"];
         string person = DescribePerson(plan, tables);
         return names is [] ? [person] : ["The run makes these names public:", .. names, person];
     }

@@ -49,13 +49,15 @@ internal static class InitPrivacy
     public static long?[] Check(InitPlan plan, PrivateStudy study)
     {
         (var rows, long people) = (new long?[plan.Sites.Count], 0);
+        List<string> doubts = [];
         foreach ((int number, InitSite site) in plan.Sites.Index().Where(each => each.Item.File is not null))
         {
             PrivateTable table = study.ReadSite(plan.NodeOf(site).Federation.Data);
-            ErrorLine.Warn(table.HasDoubts ? [$"{site.File}: {table.Note}"] : []);
+            doubts.AddRange(table.HasDoubts ? [$"{site.File}: {table.Note}."] : []);
             (rows[number], people) = (table.People.Sum(person => person.Length), people + table.People.Count);
         }
 
+        ErrorLine.Warn(doubts is [] ? [] : [string.Join(' ', doubts)]);
         if (plan.HasRun && rows.All(count => count is not null) && !study.Plan.CountsPeople)
         {
             RequireBudget(plan, study);

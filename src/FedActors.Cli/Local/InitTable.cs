@@ -8,6 +8,9 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
 {
     public InitFindings? Findings { get; init; }
 
+    /// <summary>Null unless the run is a forecast.</summary>
+    public SiteSpacing? Spacing { get; init; }
+
     /// <summary>The label and the columns that the site does not skip. A study has its label among the columns.</summary>
     public IEnumerable<SiteColumn> Disclosed => Description.Columns.Where(column => column.PassedOver is null)
         .Prepend(new SiteColumn(Description.Label, ColumnKind.Category) { Words = Description.Classes })

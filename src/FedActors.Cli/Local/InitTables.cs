@@ -103,10 +103,10 @@ internal static class InitTables
             throw RefuseTable(rows.Table, table.Skipped, needs.PlansFeatures);
         }
 
-        ForecastCheck.Require(run, rows, table);
+        SiteSpacing? spacing = ForecastCheck.Require(run, rows, table);
         string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
         return InitTable.Inspect(rows, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs)
-            with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts } };
+            with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts }, Spacing = spacing };
     }
 
     /// <summary>A column that is constant at one site can still differ between sites.</summary>

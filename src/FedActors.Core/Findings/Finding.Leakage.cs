@@ -19,8 +19,8 @@ internal partial record Finding
 
         // A group of columns dominates if each has this share and together they have nearly all, and if the next column falls
         // short of each by this factor.
-        private const double MemberShareMin = 0.02, GroupShare = 0.95, GroupLead = 4;
-        private const int OthersMin = 3;
+        private const double MemberShareMin = 0.02, GroupShare = 0.9, GroupLead = 4;
+        private const int OthersMin = 2;
 
         /// <summary>
         /// Also compares the log loss and the errors with a constant's. An AUC stays moderate if a leak misses a few cases of a

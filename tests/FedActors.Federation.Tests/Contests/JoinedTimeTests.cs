@@ -23,6 +23,8 @@ public sealed class JoinedTimeTests
     [InlineData("12h", "{0:H:mm},{0:d-MMM-yy}", null)]
     [InlineData("12h", "{4:yyyyMMdd},{5}", null)]
     [InlineData("12h", "{0:yyyy},{0:%M},{0:%d},{0:%H}", null)]
+    [InlineData("12mo", "{0:yy/MM/dd}", "%y/%m/%d")]
+    [InlineData("12mo", "{0:yyyy}年{0:%M}月", "%Y.%m")]
     [InlineData("12h", "{0:dd-MM-yyyy H.mm}", "%d-%m-%Y %H.%M")]
     [InlineData("12h", "{0:ddd M/d/yy},{0:h tt}", "%a %m/%d/%y %I %p")]
     public void Parts_get_the_forecast_of_their_dates_and_are_continued(string horizon, string spelling, string? format)
@@ -54,6 +56,8 @@ public sealed class JoinedTimeTests
     [InlineData("12mo", "{0:yyyy},{0:%M}", "2023,13", null, "line 74: \"2023 13\" in \"a\", \"b\" is no valid time")]
     [InlineData("12mo", "{0:yyyy}.{0:%M}", "2023/1", "%Y.%m", "line 74: \"2023/1\" in \"a\" does not fit")]
     [InlineData("12mo", "01/{0:MM/yyyy},0", "01/01/2023,0", null, "data.csv.dates")]
+    [InlineData("12mo", "{0:yy/MM/dd}", "22/01/01", null, "may begin with the year or with the day")]
+    [InlineData("12mo", "{0:yyyy}年度,{0:%M}月", "2022年度,1月", null, "may have a financial year")]
     [InlineData("12h", "{0:dd-MM-yyyy H.mm}", "31-12-2023 0.00", null, "Set data.time-format=\"%d-%m-%Y %H.%M\".")]
     [InlineData("12h", "{0:dd-MM-yyyy H.mm}", "31-12-2023 0.00", null, "line 2: \"13-01-2016 0.00\" is no known spelling")]
     public void A_bad_time_is_quoted_only_at_its_site(string horizon, string spelling, string last, string? format, string says)
@@ -64,6 +68,19 @@ public sealed class JoinedTimeTests
 
         Assert.Contains(says, refusal.Message);
         Assert.DoesNotContain("20", refusal.ForOperator);
+    }
+
+    [Fact]
+    public void A_clock_that_is_stored_as_a_number_has_no_digits_for_the_first_hour()
+    {
+        DateTime[] hours = [.. Enumerable.Range(0, 24 * 8).Select(hour => new DateTime(2024, 3, 1).AddHours(hour))];
+        string[] times = Array.ConvertAll(hours, time => $"{time:yyyyMMdd},{100 * time.Hour}");
+        var format = TimeFormat.Parse("%Y%m%d %H%M");
+
+        Prediction[] answers = Forecast("12h", times[..^(6 + Future)], "%Y%m%d %H%M");
+
+        Assert.Equal(hours[..^6].Cast<DateTime?>(), answers.Select(row => format.Read(string.Join(' ', row.Kept))));
+        Assert.Equal(new DateTime(2024, 3, 1, 0, 5, 0), format.Read("20240301 5"));
     }
 
     [Fact]

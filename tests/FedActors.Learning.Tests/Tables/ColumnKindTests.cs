@@ -15,7 +15,7 @@ namespace FedActors.Learning.Tests.Tables;
 public sealed class ColumnKindTests : IDisposable
 {
     private const string Serials =
-        "it may identify people, because its values are serial numbers (if not, list it in data.csv.categorical)";
+        "it may identify people, because its values are serial numbers (if not, list it in the site's data.csv.categorical)";
 
     private readonly TemporaryDirectory _directory = new();
 

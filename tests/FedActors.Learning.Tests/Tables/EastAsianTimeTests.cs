@@ -16,6 +16,7 @@ public sealed class EastAsianTimeTests
     [InlineData("2021年5月3日(月) 13時45分10秒", "2021-05-03 13:45:10")]
     [InlineData("令和元年5月3日", "2019-05-03")]
     [InlineData("民國110年5月", "2021-05-01")]
+    [InlineData("110年5月3日", "2021-05-03")]
     [InlineData("2021년 5월 3일 월요일", "2021-05-03")]
     [InlineData("2021. 5. 3. 오후 1:30", "2021-05-03 13:30")]
     [InlineData("13时45分", "13:45")]

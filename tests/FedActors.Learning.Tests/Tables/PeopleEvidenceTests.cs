@@ -37,6 +37,10 @@ public sealed class PeopleEvidenceTests : IDisposable
     [InlineData("Chinese name", 100, 0.8)]
     [InlineData("address", 2000, 1.1)]
     [InlineData("address", 25, 0)]
+    [InlineData("Danish address", 100, 0)]
+    [InlineData("Chinese address", 60, 0)]
+    [InlineData("Chinese serial", 60, 0)]
+    [InlineData("long name", 100, 0)]
     [InlineData("number", 300, 0)]
     [InlineData("number", 2000, 0.8)]
     [InlineData("number of any width", 60, 0)]
@@ -73,9 +77,22 @@ public sealed class PeopleEvidenceTests : IDisposable
     public void Bands_are_categories_at_a_site_of_any_size(string shape) => Repeat(() =>
         Assert.Null(Read(_random.GetItems(ListValues(shape, 40), _random.Next(10, 300))).PassedOver));
 
+    [Theory]
+    [InlineData("diagnosis", 3000, 5000)]
+    [InlineData("old diagnosis", 250, 1500)]
+    [InlineData("procedure", 600, 5000)]
+    public void A_site_alone_uses_a_long_list_with_frequent_codes(string shape, int count, int rows) => Repeat(() =>
+        Assert.Null(Read(Draw(ListValues(shape, count), skew: 1.1, rows)).PassedOver));
+
     [Fact]
-    public void A_site_alone_uses_a_long_list_with_frequent_codes() => Repeat(() =>
-        Assert.Null(Read(Draw(ListValues("diagnosis", 3000), skew: 1.1, rows: 5000)).PassedOver));
+    public void A_drafted_kind_does_not_make_numbers_of_padded_codes()
+    {
+        string[] cells = Draw([.. Enumerable.Range(1, 150).Select(number => $"{61 * number:0000000}")], skew: 0, rows: 600);
+        var drafted = new ColumnEntry("x") { Kind = ColumnType.Number, Role = ColumnUse.Feature, Guess = ColumnUse.Feature };
+
+        Assert.NotNull(Read(cells, new() { Columns = new([drafted]) }).PassedOver);
+        Assert.Null(Read(cells, new() { Columns = new([drafted with { Guess = ColumnUse.Unused }]) }).PassedOver);
+    }
 
     [Fact]
     public void Codes_that_the_sites_do_not_share_are_not_cleared() => Repeat(() => Assert.False(PersonCodes.AreClearedTogether(
@@ -226,6 +243,11 @@ public sealed class PeopleEvidenceTests : IDisposable
         "surname" => number <= Surnames.Length ? Surnames[number - 1] : WriteWord(),
         "Chinese name" => _random.GetString("王李张刘陈杨", 1) + _random.GetString("伟芳娜敏静丽强磊军洋", _random.Next(1, 3)),
         "address" => $"{_random.Next(1, 200)} {WriteWord()} Road",
+        "Danish address" => $"{WriteWord()}vej {_random.Next(1, 200)}",
+        "Chinese address" => $"幸福小区{_random.Next(1, 20)}栋{_random.Next(101, 999)}室",
+        "Chinese serial" => $"患者{number}号",
+        "long name" => $"{WriteWord()} {WriteWord()} {WriteWord()}",
+        "procedure" => $"{_random.Next(10_000, 99_999)}",
         "number" => $"{_random.Next(100_000, 190_000_000)}",
         "number of any width" => $"{Math.Pow(10, 5 + (4 * _random.NextDouble())):0}",
         "dense number" => $"{730_250 + number}",

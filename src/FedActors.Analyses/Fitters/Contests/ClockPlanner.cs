@@ -41,8 +41,9 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
     }
 
     /// <summary>Checks a horizon against one site's time column, before there is a run.</summary>
+    /// <returns>The site's sums for a <see cref="SeriesSurvey"/>.</returns>
     /// <exception cref="AnalysisException">The horizon is too long, or its unit does not suit the times.</exception>
-    public static void RequireHorizon(string horizon, ValueColumn own, double[]? series)
+    public static double[] RequireHorizon(string horizon, ValueColumn own, double[]? series)
     {
         var time = new StudyColumn(own.Name) { IsDate = own.Calendar is not null, Calendar = own.Calendar };
         Dictionary<string, double[]> columns = new()
@@ -58,6 +59,8 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
             (SeriesClock clock, double step) = ChooseClock(time, survey);
             _ = CountHorizon(horizon, time, clock, step);
         }
+
+        return sums;
     }
 
     /// <summary>Returns the lengths in steps of the day, the week and the year, as far as they are whole.</summary>
@@ -91,7 +94,7 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
                 + "the rows are events, add them up for each hour or day.";
         }
 
-        return survey.StepSpread <= survey.Step / 5 ? null : $"the sites' rows are differently spaced in \"{time}\", as hourly "
+        return survey.HasOneSpacing ? null : $"the sites' rows are differently spaced in \"{time}\", as hourly "
             + "and daily rows are. Bring the tables to one spacing, or leave the other sites out.";
     }
 

@@ -13,7 +13,8 @@ internal sealed record SeriesSurvey(double Step, double StepSpread, double Perio
 {
     public const int Length = 8;
 
-    
+    /// <summary>Whether the sites' steps are alike enough for one forecast.</summary>
+    public bool HasOneSpacing => StepSpread <= Step / 5;
 
     /// <inheritdoc cref="SiteSurvey.RepeatsTimes"/>
     public bool RepeatsTimes { get; init; }
@@ -34,8 +35,6 @@ internal sealed record SeriesSurvey(double Step, double StepSpread, double Perio
         return Math.Round(period * 16 / Math.ScaleB(1, Math.ILogB(period + 1e-9))) * Math.ScaleB(
             1, Math.ILogB(period + 1e-9)) / 16;
     }
-
-    
 
     public static void Write(ISiteData data, StudyColumn time, string label, Span<double> sums)
     {

@@ -22,6 +22,9 @@ internal sealed partial class JoinedTimeWriter
         _format = joined.Format;
         (DateTime Time, string Text, string[] Parts)[] past = [.. joined.Times.OrderByDescending(each => each.Value)
             .Select(each => (each.Value, each.Key, Array.ConvertAll(_format.Split(each.Key)!, place => each.Key[place])))];
+
+        // A clock without its hour, such as 5 for 00:05, does not show how the parts are written at other times.
+        past = past.All(each => each.Parts.Contains("")) ? past : Array.FindAll(past, each => !each.Parts.Contains(""));
         _latest = past[0].Text;
         _endsAt24 = past.Any(each => _format.Parts.Zip(each.Parts)
             .Any(part => part is (TimePart.Hour or TimePart.Clock, ['2', '4', ..])));

@@ -105,13 +105,16 @@ internal sealed class FeatureMerge(
             (each.Site, each.Table.Columns.FirstOrDefault(column => Wording.Key(column.Name) == key)))];
         string[] without = [.. found.Where(each => each.Column is null).Select(each => each.Site)];
         (string Site, SiteColumn? Column)[] against = [.. found.Where(each => each.Column?.PassedOver is not null)];
-        string? reason = without.Length > 0
-            ? $"{SchemaMerge.Have(without)} no such column. To use the column, map the site's name for it with "
-                + "data.csv.spellings, or add an empty column to the site's table"
-            : against.Length == 0 ? null
-            : against.Length == sites.Length ? against[0].Column!.PassedOver
-            : $"at {SchemaMerge.Names(against.Select(each => each.Site))} {against[0].Column!.PassedOver}";
-        reason ??= DescribeMixedText(found);
+        string? reason = found switch
+        {
+            // A site does not describe a column that it has declared as its person, or ignores.
+            _ when against.Length + without.Length == sites.Length && against is [var first, ..] => first.Column!.PassedOver,
+            _ when without is not [] => $"{SchemaMerge.Have(without)} no such column. To use the column, map the site's name for "
+                + "it with data.csv.spellings, or add an empty column to the site's table",
+            _ when against is [var first, ..] =>
+                $"at {SchemaMerge.Names(against.Select(each => each.Site))} {first.Column!.PassedOver}",
+            _ => DescribeMixedText(found),
+        };
         if (reason is not null)
         {
             bool isOfUse = found.Any(each => each.Column is { PassedOver: null, IsEmpty: false });

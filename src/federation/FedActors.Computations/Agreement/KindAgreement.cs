@@ -21,14 +21,26 @@ internal static class KindAgreement
             run is StudyOptions study && StudyNeeds.Of(study.Plan, study.Methods) is { UsesFeatures: false } needs
                 ? needs.Columns
                 : [];
+        ColumnEntry? SettleRow(string name, SiteColumn[] filled)
+        {
+            ColumnEntry own = stated.FindOrCreate(name), row = table.FindOrCreate(name);
+            if (own.Kind is null && Choose(filled, DataRequest.Names(analysed, name)) is var (kind, reason))
+            {
+                return row with { Kind = kind, Reason = reason };
+            }
+
+            return own.Unit is null && NumeralAgreement.Choose(filled) is { } unit
+                ? row with { Kind = ColumnType.Number, Unit = unit, Reason = $"its numbers are converted to {unit}" }
+                : null;
+        }
+
         ColumnEntry[] settled =
         [
             .. from column in Group(sites.Where(site => !site.IsSmall))
-               let name = column[0].Name
-               where stated.Find(name)?.Kind is null && column.All(own => own.PassedOver is null)
-               let choice = Choose([.. column.Where(own => !own.IsEmpty)], DataRequest.Names(analysed, name))
-               where choice is not null
-               select table.FindOrCreate(name) with { Kind = choice.Value.Kind, Reason = choice.Value.Reason },
+               where column.All(own => own.PassedOver is null)
+               let row = SettleRow(column[0].Name, [.. column.Where(own => !own.IsEmpty)])
+               where row is not null
+               select row,
         ];
         return settled is [] ? null : table.With(settled);
     }
@@ -36,8 +48,22 @@ internal static class KindAgreement
     /// <summary>Says which kinds <see cref="Settle"/> has changed.</summary>
     public static IEnumerable<string> Describe(ColumnTable? known, ColumnTable settled) =>
         from entry in settled.Entries
-        where entry.Kind is not null && entry.Kind != known?.Find(entry.Name)?.Kind
+        let before = known?.Find(entry.Name)
+        where entry.Kind is not null && (entry.Kind, entry.Unit) != (before?.Kind, before?.Unit)
         select $"column \"{entry.Name}\" is read as a {SettingType.Kebab(entry.Kind!.Value)} at all sites: {entry.Reason}";
+
+    /// <summary>Returns the warning that sites skip columns which the run's table states as features, if any do.</summary>
+    public static string[] WarnOfUndeclared(FederationOptions run, IEnumerable<SiteTable> sites)
+    {
+        string[] stated = run.Data.Request.Table?.ListStated(ColumnUse.Feature) ?? [];
+        string[] skipped = [.. Group(sites).Where(column => column.Any(own => own.PassedOver is not null))
+            .Select(column => column[0].Name).Where(name => DataRequest.Names(stated, name))];
+        return skipped is [] ? [] :
+        [
+            $"{Wording.NameColumns(skipped)} is skipped although the run's table makes it a feature, because only a site can "
+                + "declare its own columns. Ask every steward to state that role in columns.conf in the site's kit",
+        ];
+    }
 
     /// <summary>Returns the table for the next run. It states the roles that this run's settings have given.</summary>
     public static ColumnTable Conclude(FederationOptions run, ColumnTable? settled, IReadOnlyList<SiteTable> sites)
@@ -100,7 +126,7 @@ internal static class KindAgreement
                select table.FindOrCreate(column.Name) with { Kind = ColumnType.Category },
             .. from column in study.Columns
                where column.Unit is not (null or SchemaColumn.Percent)
-               select table.FindOrCreate(column.Name) with { Kind = ColumnType.Number },
+               select table.FindOrCreate(column.Name) with { Kind = ColumnType.Number, Unit = column.Unit },
         ];
         return rows is [] || study.Privacy is not null ? known : table.With(rows);
     }
@@ -138,7 +164,8 @@ internal static class KindAgreement
 
     private static ColumnEntry DraftRow(ColumnEntry entry, SiteColumn[] column, int sites)
     {
-        entry = entry with { Kind = entry.Kind ?? FindCommonKind(column) };
+        // The sites that skip a column may have another kind in it.
+        entry = entry with { Kind = entry.Kind ?? (column.All(own => own.PassedOver is null) ? FindCommonKind(column) : null) };
         if (entry.Stated is not null || entry.Role == ColumnUse.Unused)
         {
             return entry;

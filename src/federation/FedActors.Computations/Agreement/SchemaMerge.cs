@@ -342,7 +342,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     private string? ReasonAgainst(Group group)
     {
         (string Site, SiteTable Table)[] without = [.. sites.Where(each => !group.Found.Exists(found => found.Site == each.Site))];
-        if (without.Length > 0)
+        if (without.Length > 0 && group.Found.Exists(found => found.Column.PassedOver is null))
         {
             return $"{Have(without.Select(each => each.Site))} no such column";
         }

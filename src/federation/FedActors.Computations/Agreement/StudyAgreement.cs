@@ -13,6 +13,11 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
         Study study = run.PrivateStudy() is { } declared
             ? SitePrivacy.Merge(declared, isMasked, sites, MayChange)
             : StudyMerge.Run(run.Plan, needs, sites) with { Core = ChooseCore(sites) };
+        if (KindAgreement.WarnOfUndeclared(run, sites.Select(site => site.Table)) is [var undeclared])
+        {
+            study = study with { Notes = [.. study.Notes ?? [], undeclared] };
+        }
+
         string[] features = [.. study.Columns.Select(column => column.Name).Where(name => name != study.Label)];
         Finding[] findings =
         [

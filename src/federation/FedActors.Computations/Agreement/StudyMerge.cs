@@ -235,13 +235,15 @@ internal sealed class StudyMerge
 
     private void NoteMissingWords()
     {
-        foreach (string word in _sites.SelectMany(each => each.Table.MissingWords ?? []).Where(word => word.Length > 0).Distinct())
+        bool IsLacking(string word, SiteTable table) => table.MissingWords?.Contains(word) != true;
+        string[] words = [.. _sites.SelectMany(each => each.Table.MissingWords ?? []).Distinct()
+            .Where(word => word.Length > 0 && _sites.Any(each => IsLacking(word, each.Table)))];
+        string others = SchemaMerge.Names(
+            _sites.Where(each => words.Any(word => IsLacking(word, each.Table))).Select(each => each.Site));
+        if (words is not [])
         {
-            if (_sites.Where(each => each.Table.MissingWords?.Contains(word) != true).Select(each => each.Site).ToArray() is [_, ..] others)
-            {
-                _notes.Add($"\"{word}\" is treated as a missing value at some sites, but not at {SchemaMerge.Names(others)}. If "
-                    + "it also marks a missing value there, add it to the local data.csv.missing");
-            }
+            _notes.Add($"{(words.Length > 1 ? "each of " : "")}{Cells.List(words)} is treated as a missing value at some sites, "
+                + $"but not at {others}. If it also marks a missing value there, add it to the local data.csv.missing");
         }
     }
 }

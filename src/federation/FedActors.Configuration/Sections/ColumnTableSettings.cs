@@ -13,6 +13,7 @@ internal static class ColumnTableSettings
 
     private static readonly SettingSection<ColumnEntry> Row = new SettingSection<ColumnEntry>()
         .Set("kind", OneOf<ColumnType>().OrNull(ColumnType.Number), o => o.Kind, "").OmittedIfUsual()
+        .Set("unit", TextOrNull, o => o.Unit, "").OmittedIfUsual()
         .Set("role", Role, o => o.Role, "").OmittedIfUsual()
         .Set("guess", Role, o => o.Guess, "").OmittedIfUsual()
         .Set("given", Role, o => o.Given, "").OmittedIfUsual()
@@ -23,8 +24,8 @@ internal static class ColumnTableSettings
         "The table of columns, such as { ward { kind = category }, name { role = unused } }. A kind is number, date, category, "
         + "yes-no or text, and is not guessed again. A role is feature, label, person, row-key, time, series or unused. It "
         + "counts as stated unless it equals the row's \"guess\" or \"given\". A network that is trained in rounds has an "
-        + "input for each of a row's \"levels\". A node also reads columns.conf in its kit, for every run. "
-        + "See docs/models/tables.md.",
+        + "input for each of a row's \"levels\". Numbers with East Asian numerals are converted to a row's \"unit\". "
+        + "A node also reads columns.conf in its kit, for every run. See docs/models/tables.md.",
         "section with a section for each column, or null", "null", []);
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()

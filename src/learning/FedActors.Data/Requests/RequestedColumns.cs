@@ -125,6 +125,11 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
                 merged = merged with { Kind = asked.Kind };
             }
 
+            if (column.DiffersFrom(asked.Unit))
+            {
+                merged = merged with { Unit = asked.Unit };
+            }
+
             if (asked is { Role: ColumnUse.Unused, Guess: ColumnUse.Unused } && own.Stated is null)
             {
                 merged = merged with { Role = ColumnUse.Unused, Guess = ColumnUse.Unused };

@@ -80,6 +80,9 @@ internal sealed class JoinedTime
             cell => FullWidth.Plain(zone is null ? cell : DateText.RemoveOffset(zone.AddOffset(cell))));
     }
 
+    private static bool HasFinancialYear(string text) =>
+        text.Contains("年度", StringComparison.Ordinal) || text.Contains("FY", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>A report may name the year only in its first row, which would leave most rows without a time.</summary>
     private void RequireParts(int times)
     {
@@ -99,7 +102,10 @@ internal sealed class JoinedTime
         }
     }
 
-    /// <summary>A site whose column is typed, as in Parquet, a spreadsheet or C#, has ISO dates whatever the format.</summary>
+    /// <summary>
+    /// A site whose column is typed, as in Parquet, a spreadsheet or C#, has ISO dates whatever the format. Other dates that begin
+    /// with their year are as clear.
+    /// </summary>
     private TimeFormat ParseFormat(string codes, string[] texts)
     {
         if (TimeFormat.Validate(codes) is { } flaw)
@@ -108,9 +114,10 @@ internal sealed class JoinedTime
         }
 
         var format = TimeFormat.Parse(codes);
-        bool areIso = Columns.Count == 1
-            && texts.All(text => text is [_, _, _, _, '-', _, _, '-', _, _, ..] && format.Split(text) is null);
-        return areIso ? new TimeFormat([TimePart.Date], order: default) : format;
+        var dates = new TimeFormat([TimePart.Date], order: default);
+        bool IsPlainDate(string text) => text.Length > 4 && text[..4].All(char.IsAsciiDigit) && !char.IsAsciiDigit(text[4])
+            && format.Split(text) is null && dates.Read(text) is not null;
+        return Columns.Count == 1 && texts.All(IsPlainDate) ? dates : format;
     }
 
     private TimeFormat FindFormat(string[] texts, TimeKind? stated)
@@ -125,6 +132,8 @@ internal sealed class JoinedTime
         TimeFormat[] found = new TimePartFinder(texts, order, stated).Find();
         return found switch
         {
+            [{ Unit: not TimeKind.Quarter }] when Array.Find(texts, HasFinancialYear) is { } text => throw Refuse(text,
+                "may have a financial year, which does not begin in January. Only a calendar year can be read", formats: []),
             [var only] => only,
             [] => throw RefuseText(texts[0], "is not a date with its hour, nor a year with its smaller parts", texts),
             _ => throw Refuse(

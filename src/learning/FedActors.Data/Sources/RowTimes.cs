@@ -30,6 +30,7 @@ internal sealed record RowTimes(string Name, Table Whole, CalendarColumn? Calend
         }
 
         ColumnProfile times = offered.Profile.Find(name)!;
+        ShortYears.RequireYearLast(whole, times);
         CalendarColumn? calendar = horizon is { } unit ? CalendarColumn.Read(whole, times, unit) : null;
         advice.RequireOrder(times, isRead: calendar?.Days is not null);
         return new(name, whole, calendar);

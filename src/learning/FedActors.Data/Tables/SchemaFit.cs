@@ -29,10 +29,16 @@ internal static class SchemaFit
         {
             string name = Wording.Key(column.Name);
             bool isWanted = categories.Contains(name) || options.Named.Contains(column.Name);
-            string? reason = ignored.Contains(name) ? "it is ignored"
-                : column.Present == 0 ? "it is empty"
-                : isWanted ? null
-                : column.PassedOver ?? (column.IsConstant ? "every value is the same" : null);
+            string? reason = column switch
+            {
+                _ when ignored.Contains(name) => "it is ignored",
+
+                // No cell is of the stored kind, which is refused below.
+                { Present: 0, Doubt: not null, PassedOver: null } => null,
+                { Present: 0 } => "it is empty",
+                _ when isWanted => null,
+                _ => column.PassedOver ?? (column.IsConstant ? "every value is the same" : null),
+            };
             if (reason is not null)
             {
                 passedOver.Add((column.Name, reason));

@@ -7,7 +7,9 @@ internal static partial class EastAsianTimes
 {
     private const string Numerals = "〇一二三四五六七八九", Digit = $"[0-9{Numerals}零十]", Small = $"{Digit}{{1,3}}";
 
-    private const string Year = $"((?<era>令和|平成|昭和|民國|民国) ?(?<year>{Small}|元)|(?<year>{Digit}{{4}}))";
+    // Taiwan often omits its era from a year of three digits.
+    private const string Year =
+        $"((?<era>令和|平成|昭和|民國|民国) ?(?<year>{Small}|元)|(?<year>{Digit}{{4}})|(?<year>1[0-9]{{2}})(?=年))";
 
     private const string Date = $"({Year} ?[年년] ?(?<month>{Small}) ?[月월]份?( ?(?<day>{Small}) ?[日号號일])?"
         + @"|(?<date>[0-9]{4}[-/.] ?[0-9]{1,2}[-/.] ?[0-9]{1,2})\.?)";
@@ -79,7 +81,7 @@ internal static partial class EastAsianTimes
 
     private static int ReadYear(Match match) => ReadNumber(match, "year") + match.Groups["era"].Value switch
     {
-        "" => 0,
+        "" when match.Groups["year"].Length == 4 => 0,
         "令和" => 2018,
         "平成" => 1988,
         "昭和" => 1925,

@@ -69,8 +69,17 @@ internal sealed partial class TimeFormat
     {
         List<TimePart> parts = [];
         (string pattern, string before) = ("", "");
-        foreach (string token in ListTokens(format))
+        string[] tokens = [.. ListTokens(format)];
+        foreach ((int at, string token) in tokens.Index())
         {
+            // A clock that is stored as a number has 30 for half past midnight.
+            if (before == "" && tokens[at..] is ["%H", "%M"])
+            {
+                pattern += $"([0-9]{{0,2}}?)({Digits})";
+                parts.AddRange([Hour, Minute]);
+                break;
+            }
+
             if (FindCode(token) is not var (part, own))
             {
                 pattern += string.IsNullOrWhiteSpace(token) ? $@"{EndOfCell}\s+" : Regex.Escape(token[^1..]);

@@ -18,7 +18,7 @@ internal static class TimePartText
         TimePart.DayOfYear => ReadNumber(text, 1, 366),
         TimePart.Day => ReadNumber(text, 1, 31),
         TimePart.Date => text is [_, ':', ..] or [_, _, ':', ..] ? null : ReadDays(text, order),
-        TimePart.Hour => ReadNumber(text, 0, 24),
+        TimePart.Hour => text is "" ? 0 : ReadNumber(text, 0, 24),
         TimePart.HalfDayHour => ReadNumber(text, 1, 12) % 12,
         TimePart.HalfDay => text is ['P' or 'p', ..] ? 1 : 0,
         TimePart.Minute or TimePart.Second => ReadNumber(text, 0, 59),

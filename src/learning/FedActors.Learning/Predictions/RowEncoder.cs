@@ -136,8 +136,12 @@ internal sealed class RowEncoder
         SchemaColumn column = _schema.Columns.FirstOrDefault(column => column.Name == name) ?? _label!.Column;
         string[] words = [.. _unknown.Where(word => word.Key.Column == name).OrderByDescending(word => word.Value).Take(NamedMax).Select(word => word.Key.Value)];
         bool isWarned = _columns.Any(encoder => encoder.Column.Name == name && Unheard(encoder) is not null);
-        return isWarned || column.Categories.Count == 0 ? "" : ". If these values are other spellings of the model's levels, "
-            + $"{ColumnAdvice.HowToMap(name, words, column.Categories)}";
+
+        // A long list always has rare values that training has not seen.
+        return isWarned || column.Categories.Count is 0 or > ValueShapes.WordsMax
+            ? ""
+            : ". If these values are other spellings of the model's levels, "
+                + ColumnAdvice.HowToMap(name, words, column.Categories);
     }
 
     /// <summary>

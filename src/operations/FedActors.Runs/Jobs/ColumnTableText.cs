@@ -45,6 +45,11 @@ internal static class ColumnTableText
 
     private static IEnumerable<string> ListDetails(ColumnEntry entry)
     {
+        if (entry.Unit is { } unit)
+        {
+            yield return $"unit = {HoconText.Quoted(unit)}";
+        }
+
         if (entry.Reason is { } reason)
         {
             yield return $"reason = {HoconText.Quoted(reason)}";

@@ -43,8 +43,7 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
     {
         if (kind == ColumnKind.Date)
         {
-            return OrderOf(column) is null
-                ? $"{column.OpenDate} may begin with the day or with the month. Set data.csv.dates = day-first or month-first." : null;
+            return DoubtOrder(column);
         }
 
         if (kind != ColumnKind.Number)
@@ -72,6 +71,21 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
         _ => DoubtCause.None,
     };
 
+    private string? DoubtOrder(ColumnScan column)
+    {
+        DateSigns opposite = options.Dates == DateOrder.DayFirst ? DateSigns.MonthFirst : DateSigns.DayFirst;
+        if (options.Dates is not null && column.DateSigns == (opposite | DateSigns.Open))
+        {
+            (string stated, string found) = options.Dates == DateOrder.DayFirst ? ("day", "month") : ("month", "day");
+            return $"{column.OpenDate} would begin with the {stated}, as data.csv.dates says, but the column's other dates can "
+                + $"only begin with the {found}. Change that setting at this site, or save the dates as in 2024-03-25.";
+        }
+
+        return OrderOf(column) is null
+            ? $"{column.OpenDate} may begin with the day or with the month. Set data.csv.dates = day-first or month-first."
+            : null;
+    }
+
     private static string? FindUnit(ColumnScan column)
     {
         if (column.Words is not { } words || column.IsCategory)
@@ -79,7 +93,7 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
             return null;
         }
 
-        return UnitText.Of(words.Values, column.Reading.OpenDecimal)
+        return column.Role.Unit ?? UnitText.Of(words.Values, column.Reading.OpenDecimal)
             ?? (column.Role.Kind == ColumnType.Number ? MixedColumn.FindOnlyUnit(column) : null);
     }
 

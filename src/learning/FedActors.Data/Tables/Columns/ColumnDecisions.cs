@@ -53,6 +53,7 @@ internal sealed class ColumnDecisions(ColumnScan column, ColumnProfile profile, 
         Add(column.NumberSigns.HasFlag(NumberSigns.ShortMinus), "a minus after a number is read as its sign", null, AsLevels);
         Add(profile.Unit is not null && column.Role.Stored != StoredType.Days, "units are removed from numbers", profile.Unit,
             AsLevels);
+        Add(column.Reading.Unit == UnitText.Flags, "a number with a flag, such as H or L, is read without it", null, AsLevels);
         Add(column.Dashes > 0 && column.Numbers.Least > 0, "a dash counts as missing", $"{column.Dashes}",
             "If it means 0, set data.csv.spellings = { \"-\" = 0 }");
         AddMissingWords(profile.Present > 0 ? column.Markers : []);

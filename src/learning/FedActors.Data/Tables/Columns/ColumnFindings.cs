@@ -13,7 +13,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     public ColumnProfile Profile()
     {
-        (ColumnKind kind, string? doubt) = MixedColumn.KindOf(column);
+        (ColumnKind kind, string? doubt) = MixedColumn.KindOf(column, options);
         DoubtCause cause = doubt is null ? judge.FindOpenFormat(column, kind) : DoubtCause.OtherCells;
         doubt ??= judge.Doubt(column, kind);
         ColumnProfile profile = kind is ColumnKind.Category ? OfWords(doubt) : OfNumbers(kind, doubt);
@@ -45,10 +45,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         bool isOpen = kind == ColumnKind.Number && !IsWanted(kind);
         PersonNumbers? numbers = isOpen && column.Reading.Unit is null ? PersonNumbers.Read(column.Name, rows, sorted) : null;
         string? reason = isOpen ? WhyNoMeasurement(sorted, spread, numbers) : null;
-        Suspicion? suspicion = reason is null ? numbers?.Suspect(() => HaveAges(column.ExactSample)) : null;
-        suspicion ??= reason is null && numbers is not null && Identifiers.NamesKey(column.Name)
-            ? PersonTraits.FindTwin(column.ExactSample, Others)
-            : null;
+        Suspicion? suspicion = isOpen && reason is null ? SuspectNumbers(numbers, sorted) : null;
         bool mayBePeople = suspicion is not null || (kind == ColumnKind.Number && Identifiers.NamesWhose(column.Name));
         return new ColumnProfile(column.Name, kind)
         {
@@ -62,7 +59,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             MayHoldCodes = suspicion is not null,
             Doubt = doubt,
             RepeatsPersons = mayBePeople && Repeat(sorted.Distinct().Count(), sorted.Length),
-            Unit = column.Reading.Unit,
+            Unit = column.Reading.Unit == UnitText.Flags ? null : column.Reading.Unit,
             IsPercent = kind == ColumnKind.Number && (column.NumberSigns & NumberSigns.Percent) != 0,
         };
     }
@@ -70,6 +67,27 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
     private bool IsWanted(ColumnKind kind) => column.Role.IsNamed || (kind == ColumnKind.Number && column.Role.IsNumber);
 
     private bool HaveAges(IReadOnlyList<double> keys) => PersonTraits.Exist(keys, Others);
+
+    private Suspicion? SuspectNumbers(PersonNumbers? numbers, double[] sample)
+    {
+        bool HaveSameAges() => HaveAges(column.ExactSample);
+
+        // A stored kind reads 0004821 as a number, but declares nothing.
+        if (column is { Codes.AreCodes: true, Role.Kind: ColumnType.Number })
+        {
+            string format = new('0', column.Codes.First.Text.Length);
+            CategoryCount[] codes = [.. sample.CountBy(value => value)
+                .Select(same => new CategoryCount(same.Key.ToString(format, CultureInfo.InvariantCulture), same.Value))];
+            Suspicion? asCodes = PersonCodes.Suspect(PersonCodes.FindShape(codes), codes, HaveSameAges);
+            if (asCodes is { Clearance: not Clearance.Recurrence })
+            {
+                return asCodes;
+            }
+        }
+
+        bool isKey = numbers is not null && Identifiers.NamesKey(column.Name);
+        return numbers?.Suspect(HaveSameAges) ?? (isKey ? PersonTraits.FindTwin(column.ExactSample, Others) : null);
+    }
 
     private string? WhyNoMeasurement(double[] sample, RunningMoments spread, PersonNumbers? numbers)
     {

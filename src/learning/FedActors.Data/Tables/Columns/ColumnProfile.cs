@@ -120,6 +120,10 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>Whether the column has at most one distinct value at this site, and so carries no information.</summary>
     public bool IsConstant => Present == 0 || (Kind is ColumnKind.Number or ColumnKind.Date ? Squares == 0 : Categories.Count == 1);
 
+    /// <summary>Whether the column has the unit's measure with another numeral, such as 万元 for 元.</summary>
+    public bool DiffersFrom(string? unit) =>
+        unit is not null && Unit is not null && Unit != unit && UnitText.RemoveNumeral(Unit) == UnitText.RemoveNumeral(unit);
+
     /// <summary>Whether reading the column as this kind would change nothing. Null stands for any kind.</summary>
     public bool Has(ColumnType? kind) => kind switch
     {

@@ -24,6 +24,9 @@ internal sealed record ColumnRole
     /// <summary>The kind in the table of columns; null if it has none, or if a setting or the run states one.</summary>
     public ColumnType? Kind { get; private init; }
 
+    /// <inheritdoc cref="ColumnEntry.Unit"/>
+    public string? Unit { get; private init; }
+
     /// <inheritdoc cref="ColumnEntry.Objection"/>
     public string? Objection { get; private init; }
 
@@ -53,7 +56,7 @@ internal sealed record ColumnRole
                 IsCategory = isDeclared || (key == label && !options.IsRegression),
                 IsFactor = isDeclared || factors.Contains(key),
                 IsNamed = isNamed, Kind = hasKind ? null : entry?.Kind, Objection = isNamed || isNumber ? null : entry?.Objection,
-                Levels = levels[key].FirstOrDefault() ?? [],
+                Levels = levels[key].FirstOrDefault() ?? [], Unit = entry?.Unit,
             };
         })];
     }

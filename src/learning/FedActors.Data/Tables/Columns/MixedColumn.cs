@@ -32,20 +32,26 @@ internal static class MixedColumn
         return values.Length is > 0 and <= ScaleMax && values.All(float.IsInteger) && column.Numbers.Count >= 2 * values.Length;
     }
 
-    public static (ColumnKind Kind, string? Doubt) KindOf(ColumnScan column)
+    public static (ColumnKind Kind, string? Doubt) KindOf(ColumnScan column, TableOptions options)
     {
         ColumnType? stored = column.Role.Kind;
         if (column.Words is null)
         {
-            bool isNoAnswer = stored == ColumnType.YesNo && column.AboveOne.Line > 0;
-            return (ColumnKind.Number, isNoAnswer ? Contradict(column.AboveOne, "yes or no") : null);
+            return (ColumnKind.Number, stored == ColumnType.YesNo ? FindOtherNumber(column) : null);
+        }
+
+        if (stored == ColumnType.YesNo)
+        {
+            SpellingCount? other = column.Words.Values.Where(word => word.Kind is not (WordKind.Dash or WordKind.Missing)
+                && Wording.YesOrNo(options.SpelledValue(word.First.Text, column.Name)) is null).MinBy(word => word.First.Line);
+            return (ColumnKind.Category, other is null ? null : Contradict($"{other.First}", "yes or no"));
         }
 
         (long Cells, long Spellings) Count(WordKind kind) => column.Words!.Values.Where(word => word.Kind == kind).Aggregate(
             (column.Uncounted[(int)kind], column.Uncounted[(int)kind]), (sum, word) => (sum.Item1 + word.Count, sum.Item2 + 1));
         var (numbers, dates, words) = (Count(WordKind.Number), Count(WordKind.Date), Count(WordKind.Word));
         if (column.IsCategory || column.Reading.AreCodes || column.Reading.AreTicks
-            || stored is ColumnType.Category or ColumnType.Text or ColumnType.YesNo
+            || stored is ColumnType.Category or ColumnType.Text
             || (column.Role.IsFactor && (column.Reading.IsLiteral || words.Cells > 0)))
         {
             return (ColumnKind.Category, null);
@@ -64,7 +70,7 @@ internal static class MixedColumn
         if (stored is not null)
         {
             FoundCell first = odd.MinBy(word => word.First.Line)!.First;
-            return (kind, Contradict(first, kind == ColumnKind.Number ? "a number" : "a date"));
+            return (kind, Contradict($"{first}", kind == ColumnKind.Number ? "a number" : "a date"));
         }
 
         long others = words.Cells + lesser.Cells;
@@ -95,7 +101,8 @@ internal static class MixedColumn
     {
         if (column.Role is not { Kind: null, IsCategory: false, IsNumber: false, IsFactor: false } || kind == ColumnKind.Date)
         {
-            return null;
+            // A choice without kinds tells the agreement that the site can read the column in another unit.
+            return column.Reading.Unit is { } unit && UnitText.Split(unit).Power > 0 ? new([]) : null;
         }
 
         if (kind == ColumnKind.Category)
@@ -123,7 +130,18 @@ internal static class MixedColumn
         || (word is [var first, .., var last] && char.IsUpper(first) && char.IsAsciiDigit(last)
             && !(first is 'O' or 'I' && word.Length == 2));
 
-    private static string Contradict(FoundCell cell, string kind) =>
+    private static string? FindOtherNumber(ColumnScan column)
+    {
+        if (column.AboveOne.Line > 0)
+        {
+            return Contradict($"{column.AboveOne}", "yes or no");
+        }
+
+        double other = column.ExactSample.FirstOrDefault(value => value is not (0 or 1 or double.NaN));
+        return other == 0 ? null : Contradict($"the value {other}", "yes or no");
+    }
+
+    private static string Contradict(string cell, string kind) =>
         $"{cell} is not {kind}, which the table of columns requires. "
         + "Correct it, list it in data.csv.missing if it stands for a missing value, or change the column's kind in that table.";
 

@@ -12,8 +12,8 @@ internal static class PersonCodes
     /// <summary>The same for words, which are seldom pseudonyms.</summary>
     public const double WordUnevenness = 2;
 
-    // The same for values that other sites have with similar frequencies.
-    private const double SharedUnevenness = 2.5;
+    // The same for codes whose rows share no age, and for values that other sites have with similar frequencies.
+    private const double SupportedUnevenness = 2.5;
 
     // Words that are less uneven than this may be people with similar numbers of rows.
     private const double EvenMax = 1.3;
@@ -45,8 +45,11 @@ internal static class PersonCodes
             _ when spread.IsConcentrated(CodeUnevenness) => null,
             _ when haveAges() => new("rows with the same value have the same age or date", Clearance.SameFrequencies),
             ValueShape.Word when spread.IsConcentrated(WordUnevenness) => null,
+            ValueShape.Code when spread.IsConcentrated(SupportedUnevenness) => null,
             _ when shape == ValueShape.Han && spread.IsConcentrated(EvenMax) => null,
-            _ => new("it has many values, and none stands out", Clearance.Recurrence),
+            ValueShape.Code when spread.Unevenness < EvenMax && PersonalNames.MayBePhrases(levels) =>
+                new("its values could be names or addresses", Clearance.SameFrequencies),
+            _ => new("its rows are spread evenly over many values", Clearance.Recurrence),
         };
     }
 
@@ -122,6 +125,6 @@ internal static class PersonCodes
         static double CountWithin(long[] sizes) => sizes.Sum(size => size * (size - 1.0));
         static double CountAcross(long[] sizes) => CountWithin([sizes.Sum()]) - CountWithin(sizes);
         double within = values.Sum(CountWithin) / CountWithin(rows), across = values.Sum(CountAcross) / CountAcross(rows);
-        return across * values.Length >= SharedUnevenness && 2 * across >= within;
+        return across * values.Length >= SupportedUnevenness && 2 * across >= within;
     }
 }

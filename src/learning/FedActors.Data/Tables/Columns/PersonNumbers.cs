@@ -7,7 +7,7 @@ namespace FedActors.Data.Tables.Columns;
 internal sealed class PersonNumbers
 {
     private const int RowsMin = 200, EventsMin = 10, TailValuesMin = 50, SitesMax = 20;
-    private const double FiveDigits = 1e4, SixDigits = 1e5, EightDigits = 1e7;
+    private const double FiveDigits = 1e4, SixDigits = 1e5, SevenDigits = 1e6, EightDigits = 1e7;
 
     private readonly string _name;
     private readonly double[] _rows, _values;
@@ -76,7 +76,11 @@ internal sealed class PersonNumbers
     /// <param name="haveAges">See <see cref="PersonTraits"/>. It is called only if it can matter.</param>
     public Suspicion? Suspect(Func<bool> haveAges)
     {
-        if (Quantile(0.75) >= FiveDigits && !AreRounded && !AreTimes && FindLongNumbers() is { } evidence)
+        // Postcodes and the codes of procedures are long too, but a few of them have most rows.
+        var spread = new LevelSpread(_counts);
+        bool areListed = _values[^1] < SevenDigits && !Identifiers.NamesKey(_name)
+            && spread.IsConcentrated(PersonCodes.CodeUnevenness);
+        if (Quantile(0.75) >= FiveDigits && !areListed && !AreRounded && !AreTimes && FindLongNumbers() is { } evidence)
         {
             return new(evidence);
         }
@@ -86,7 +90,6 @@ internal sealed class PersonNumbers
             return null;
         }
 
-        var spread = new LevelSpread(_counts);
         if (spread.IsConcentrated(PersonCodes.WordUnevenness))
         {
             return null;

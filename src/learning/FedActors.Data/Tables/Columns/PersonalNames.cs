@@ -51,6 +51,11 @@ internal static partial class PersonalNames
                 || (AreNearlyAll(value => FullName().IsMatch(value)) && !ShareWord(values)));
     }
 
+    /// <summary>Whether the values have several words each, as names and addresses do in any language.</summary>
+    public static bool MayBePhrases(IReadOnlyList<CategoryCount> levels) =>
+        3 * levels.Count(level => level.Value.Contains(' ')) >= 2 * levels.Count
+        && !ShareWord([.. levels.Select(level => level.Value)]);
+
     public static bool IsHan(char sign) => sign is >= '\u3400' and <= '\u9FFF';
 
     private static bool HasCommonName(string value) =>

@@ -19,5 +19,5 @@ internal sealed record Suspicion(string Evidence, Clearance Clearance = Clearanc
 {
     /// <summary>Returns the reason for <see cref="ColumnProfile.PassedOver"/>.</summary>
     public string Explain(ColumnKind kind) => $"it may identify people, because {Evidence} "
-        + $"(if not, list it in data.csv.{(kind == ColumnKind.Number ? "numeric" : "categorical")})";
+        + $"(if not, list it in the site's data.csv.{(kind == ColumnKind.Number ? "numeric" : "categorical")})";
 }

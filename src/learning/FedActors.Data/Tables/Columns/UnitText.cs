@@ -6,13 +6,18 @@ namespace FedActors.Data.Tables.Columns;
 /// </summary>
 internal static class UnitText
 {
-    private const int LengthMax = 16, DifferentMin = 3, OthersShare = 10;
+    /// <summary>Takes the place of a unit in a column in which a laboratory has marked high or low values.</summary>
+    public const string Flags = "flags";
+
+    private const int LengthMax = 16, DifferentMin = 3, OthersShare = 10, UnflaggedMin = 20;
 
     // The unit of a column with 8563 and 1.2万. It tells that column from one in 万 at another site.
     private const string Ones = "ones";
 
     private static readonly SearchValues<char> OfNumbers =
         SearchValues.Create("0123456789.,'+-<> \u00A0\u2009\u202F\u2019\u2212０１２３４５６７８９．，＋－");
+
+    private static readonly string[] FlagWords = ["HH", "LL", "H", "L", "↑↑", "↓↓", "↑", "↓", "*"];
 
     // The numerals of Chinese, Japanese and Korean, with their powers of ten. A compound comes before its parts.
     private static readonly (string Word, int Power)[] Numerals =
@@ -40,6 +45,12 @@ internal static class UnitText
         string[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)
             .Select(word => UnitOf(word.First.Text, openDecimal) is var found
                 && word.Kind == WordKind.Date && found.Any(char.IsAsciiDigit) ? "" : found)];
+        if (units.Any(FlagWords.Contains) && units.All(unit => unit is "" || FlagWords.Contains(unit))
+            && words.Count(word => word.Kind == WordKind.Number) >= UnflaggedMin)
+        {
+            return Flags;
+        }
+
         string[] alike = [.. units.Where(unit => unit.Length > 0).GroupBy(unit => Split(unit).Measure)
             .MaxBy(same => same.Count())?.OrderBy(unit => Split(unit).Power) ?? Enumerable.Empty<string>()];
         if (alike is not [var smallest, ..] || (units.Length - alike.Length) * OthersShare > alike.Length)
@@ -65,6 +76,11 @@ internal static class UnitText
         if (unit is null)
         {
             return cell;
+        }
+
+        if (unit == Flags)
+        {
+            return RemoveFlag(cell);
         }
 
         (int power, string measure) = Split(unit);
@@ -97,8 +113,11 @@ internal static class UnitText
         return unit.Length is > 0 and <= LengthMax && NumberText.TryRead(number, openDecimal, out _, ref signs) ? unit.ToString() : "";
     }
 
+    /// <summary>Returns the unit that has the same measure and no numeral.</summary>
+    public static string RemoveNumeral(string unit) => Split(unit).Measure is { Length: > 0 } measure ? measure : Ones;
+
     /// <summary>Splits a unit such as 万元 into the power of its numeral and the rest.</summary>
-    private static (int Power, string Measure) Split(string unit)
+    public static (int Power, string Measure) Split(string unit)
     {
         foreach ((string word, int power) in Ascii.IsValid(unit) ? [] : Numerals)
         {
@@ -109,6 +128,19 @@ internal static class UnitText
         }
 
         return (0, unit);
+    }
+
+    private static ReadOnlySpan<char> RemoveFlag(ReadOnlySpan<char> cell)
+    {
+        foreach (string flag in FlagWords)
+        {
+            if (cell.EndsWith(flag, StringComparison.Ordinal))
+            {
+                return cell[..^flag.Length].TrimEnd();
+            }
+        }
+
+        return cell;
     }
 
     private static (string Word, int Power) FindLastNumeral(ReadOnlySpan<char> text)

@@ -69,7 +69,7 @@ internal static partial class ValueShapes
 
         if (AreMost(value => value.Any(PersonalNames.IsHan) && !LongCode().IsMatch(value)))
         {
-            return AreMost(value => value.Any(char.IsDigit)) ? ValueShape.Term : ValueShape.Han;
+            return FindHanShape(values);
         }
 
         bool areCodes = AreMost(value => value.Any(char.IsDigit) && value.Count(' ') < 3)
@@ -87,6 +87,17 @@ internal static partial class ValueShapes
         && char.IsAsciiLetter(value[^1]) && !value[..^1].ContainsAnyExceptInRange('0', '9');
 
     private static bool IsMost(int count, string[] values) => count > 0 && 3 * count >= 2 * values.Length;
+
+    /// <summary>A floor plan has small figures or a year. Longer figures may number a flat or a person.</summary>
+    private static ValueShape FindHanShape(string[] values)
+    {
+        if (!IsMost(values.Count(value => value.Any(char.IsDigit)), values))
+        {
+            return ValueShape.Han;
+        }
+
+        return IsMost(values.Count(value => !LongFigure().IsMatch(value)), values) ? ValueShape.Term : ValueShape.Code;
+    }
 
     /// <summary>Finds the shapes that identify someone even if a site has only a few such values.</summary>
     private static ValueShape? FindIdentity(string[] values)
@@ -141,7 +152,8 @@ internal static partial class ValueShapes
         Match[] numbered = [.. values.Select(value => Numbered().Match(value)).Where(match => match.Success)];
         if (numbered.Length == values.Length && numbered.All(match => match.Groups["prefix"].Length == 0))
         {
-            double[] numbers = [.. values.Select(value => double.Parse(value, CultureInfo.InvariantCulture))];
+            double[] numbers =
+                [.. numbered.Select(match => double.Parse(match.Groups["number"].ValueSpan, CultureInfo.InvariantCulture))];
             return 2 * numbers.Length > numbers.Max() - numbers.Min() ? ValueShape.Opaque : null;
         }
 
@@ -194,7 +206,7 @@ internal static partial class ValueShapes
 
     [GeneratedRegex(@"(?i)\p{L} (street|st|road|rd|avenue|ave|lane|ln|drive|dr|way|court|ct|place|close|boulevard|blvd)\b"
         + @"|(straße|strasse|str\.|weg|gasse|platz|allee|straat|laan) ?[0-9]|\b(rue|calle|avenida|rua|via|ul)\.? \p{L}"
-        + "|[路街道巷弄][0-9]+号(?!线)")]
+        + "|[路街道巷弄村组][0-9]+号(?!线)|[0-9]+(栋|幢|单元|号楼)")]
     private static partial Regex Street();
 
     // P00123, 0012345 or 12345678.
@@ -204,10 +216,14 @@ internal static partial class ValueShapes
     [GeneratedRegex("[0-9A-Z]{5}")]
     private static partial Regex LongCode();
 
+    [GeneratedRegex("(?<![0-9.])(?!(19|20)[0-9]{2}(?![0-9]))[0-9]{3}")]
+    private static partial Regex LongFigure();
+
     [GeneratedRegex("[0-9a-fA-F]{8}")]
     private static partial Regex Hexadecimal();
 
-    [GeneratedRegex("^(?<prefix>(.*[^0-9.])?)(?<number>[0-9]+)$")]
+    // 17, P17 or 患者17号.
+    [GeneratedRegex("^(?<prefix>(.*[^0-9.])?)(?<number>[0-9]+)[号號番번]?$")]
     private static partial Regex Numbered();
 
     [GeneratedRegex(@"^\p{Lu}[^ ,]*(, ?| )([^ ]+ ){0,2}\p{Lu}[^ ]+$")]

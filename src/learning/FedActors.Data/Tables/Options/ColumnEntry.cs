@@ -6,6 +6,10 @@ internal sealed record ColumnEntry(string Name)
     /// <summary>Null if each site detects the kind.</summary>
     public ColumnType? Kind { get; init; }
 
+    /// <summary>The unit in which all sites read numbers such as 1.2万元; null if each detects it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Unit { get; init; }
+
     public ColumnUse? Role { get; init; }
 
     /// <summary>The role that was guessed when the table was drafted; null if none was.</summary>
@@ -38,7 +42,7 @@ internal sealed record ColumnEntry(string Name)
     };
 
     public bool Equals(ColumnEntry? other) => other is not null && (Levels ?? []).SequenceEqual(other.Levels ?? [])
-        && (Name, Kind, Reason) == (other.Name, other.Kind, other.Reason)
+        && (Name, Kind, Unit, Reason) == (other.Name, other.Kind, other.Unit, other.Reason)
         && (Role, Guess, Given) == (other.Role, other.Guess, other.Given);
 
     public override int GetHashCode() => (Name, Kind, Role).GetHashCode();
