@@ -127,6 +127,23 @@ public sealed class InitColumnsTests : IDisposable
     }
 
     [Fact]
+    public void A_label_in_another_numeral_is_scored_in_the_unit_of_the_model()
+    {
+        static string Price(string[] cells, double unit) =>
+            (int.Parse(cells[1], CultureInfo.InvariantCulture) * 1000 / unit).ToString(CultureInfo.InvariantCulture);
+        Write("north", change: cells => cells[4] = $"{Price(cells, 1)}元");
+        Write("south", change: cells => cells[4] = $"{Price(cells, 1)}元");
+        Write("east", change: cells => cells[4] = $"{Price(cells, 10_000)}万元");
+        Init("--label lease --regression --model trees --set model.trees.count=60");
+        Rehearse("priced");
+
+        string said = Run("predict --model priced --data east.csv --to prices.csv");
+
+        Assert.Contains("is in 万元, but the predictions are in 元", said);
+        Assert.Matches(@"R2 (0\.9|1)", said);
+    }
+
+    [Fact]
     public void An_analysis_leaves_a_long_list_to_later_models()
     {
         foreach (string site in Sites)

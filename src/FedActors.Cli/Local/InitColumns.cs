@@ -213,8 +213,12 @@ internal sealed class InitColumns
         bool takesAll = _needs is null or { UsesFeatures: true } or { UsesAllColumns: true } or { FollowsOtherAnalyses: true };
         ColumnProfile?[] found = [.. _files.Select(file => file.Selected.Find(name))];
         bool isAbsent = _needs is null && _files.Length == _sites && found.Contains(null);
-        return takesAll && !isAbsent && Request.Columns is [] && !DataRequest.Names(Request.Ignored, name)
-            && found.All(column => column?.PassedOver is null);
+
+        // A site of a study reads its columns before it learns which ones the others skip.
+        bool isSkipped = _needs is null
+            ? found.Any(column => column?.PassedOver is not null)
+            : found.All(column => column is not { PassedOver: null });
+        return takesAll && !isAbsent && !isSkipped && Request.Columns is [] && !DataRequest.Names(Request.Ignored, name);
     }
 
     /// <summary>Reads the files again in which a column has another kind or unit than the table says.</summary>

@@ -30,6 +30,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         Label = new SchemaLabel(Model.Label.Name)
         {
             Classes = Model.Label.Levels ?? [], IsYesNo = Model.Label.Levels is { } classes && Wording.AreYesNo(classes),
+            Unit = Model.Label.Unit,
         },
         MissingWords = MissingWords,
         Derived = Derived,

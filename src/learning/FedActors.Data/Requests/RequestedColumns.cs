@@ -120,7 +120,8 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
             }
 
             ColumnEntry own = _own.Columns.FindOrCreate(column.Name), merged = own;
-            if (asked.Kind == ColumnType.Text || (asked.Kind != own.Kind && !column.Has(asked.Kind)))
+            bool isLabel = DataRequest.Names([label ?? ""], column.Name);
+            if (!isLabel && (asked.Kind == ColumnType.Text || (asked.Kind != own.Kind && !column.Has(asked.Kind))))
             {
                 merged = merged with { Kind = asked.Kind };
             }
@@ -130,12 +131,12 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
                 merged = merged with { Unit = asked.Unit };
             }
 
-            if (asked is { Role: ColumnUse.Unused, Guess: ColumnUse.Unused } && own.Stated is null)
+            if (!isLabel && asked is { Role: ColumnUse.Unused, Guess: ColumnUse.Unused } && own.Stated is null)
             {
                 merged = merged with { Role = ColumnUse.Unused, Guess = ColumnUse.Unused };
             }
 
-            if (merged != own && column.PassedOver is null && !DataRequest.Names([label ?? "", .. unused], column.Name))
+            if (merged != own && column.PassedOver is null && !DataRequest.Names(unused, column.Name))
             {
                 yield return merged;
             }

@@ -22,6 +22,9 @@ internal sealed record SchemaLabel(string Name)
     /// </summary>
     public IReadOnlyList<string> RareClasses { get; init; } = [];
 
+    /// <summary>The unit of a study's numbers, which its model stores beside the schema; otherwise null.</summary>
+    public string? Unit { get; init; }
+
     /// <summary>Whether the label is a class instead of a number.</summary>
     public bool IsClass => Classes.Count > 0;
 

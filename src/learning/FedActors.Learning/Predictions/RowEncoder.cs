@@ -20,6 +20,7 @@ internal sealed class RowEncoder
     private readonly SortedDictionary<string, long> _filled = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Column, string Value), long> _unknown = [];
     private readonly RowGaps _gaps;
+    private readonly string[] _conversion = [];
     private ILookup<string, TrainedRange>? _ranges;
     private long _emptyRows;
 
@@ -32,6 +33,12 @@ internal sealed class RowEncoder
         _gaps = new RowGaps(_columns, model.Features, table.Options.MissingValues == MissingValues.Fill);
         if (model.Features.Label is { } label && _encoder.Label is { Place: var place } found)
         {
+            if (found.Profile?.DiffersFrom(_schema.Label.Unit) == true)
+            {
+                label = label with { Unit = _schema.Label.Unit };
+                _conversion = [$"\"{label.Name}\" is in {found.Profile.Unit}, but the predictions are in {label.Unit}"];
+            }
+
             _label = new ColumnEncoder(place, label, table.Readings[place], _missing, table.Options) { Profile = found.Profile };
         }
 
@@ -44,7 +51,8 @@ internal sealed class RowEncoder
     public bool HasLabel => _label is not null;
 
     /// <summary>Warnings about columns that are unlike those of training. They are shown before any prediction.</summary>
-    public IReadOnlyList<string> Warnings => [.. _columns.Select(each => Unheard(each) ?? FindShift(each)).OfType<string>()];
+    public IReadOnlyList<string> Warnings =>
+        [.. _conversion, .. _columns.Select(each => Unheard(each) ?? FindShift(each)).OfType<string>()];
 
     /// <summary>Notes about filled and unknown values.</summary>
     public IReadOnlyList<string> Notes

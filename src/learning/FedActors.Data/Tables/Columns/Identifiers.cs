@@ -29,7 +29,8 @@ internal static partial class Identifiers
         && (NamesCodes(column) || WordsOf(column).Any(IsIdentifierWord) || NamesKey(column));
 
     /// <summary>Whether the column's name ends like that of a key, as case_no and orderID do.</summary>
-    public static bool NamesKey(string column) => WordsOf(column)[^1] is "id" or "no" or "nr" or "key"
+    public static bool NamesKey(string column) => WordsOf(column)[^1] is "id" or "pid" or "no" or "nr" or "nbr" or "key"
+        || column is [.., '号' or '號']
         || column is [.., 'I', 'd'] || (column is [.., var before, 'I', 'D'] && !char.IsUpper(before));
 
     /// <summary>Whether the column's name says that its numbers are amounts, times or postcodes.</summary>

@@ -82,6 +82,7 @@ internal static class MixedColumn
 
         // One cell can be a typing error.
         bool areCodes = kind == ColumnKind.Number && ((areWhole && Identifiers.NamesCodes(column.Name))
+            || odd.All(word => ValueShapes.HasCheckLetter(word.First.Text))
             || (others > 1 && 2 * odd.Count(word => IsCode(word.First.Text)) > odd.Length));
         return ((areFewCodes && main.Cells > 0) || isText || areCodes) && !(column.Role.IsNumber && main.Cells > 0)
             ? (ColumnKind.Category, null) : (kind, Question(column, kind, odd, isMost: main.Cells >= others));

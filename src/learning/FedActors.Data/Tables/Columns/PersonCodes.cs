@@ -12,8 +12,8 @@ internal static class PersonCodes
     /// <summary>The same for words, which are seldom pseudonyms.</summary>
     public const double WordUnevenness = 2;
 
-    // The same for codes whose rows share no age, and for values that other sites have with similar frequencies.
-    private const double SupportedUnevenness = 2.5;
+    /// <summary>The same for codes whose rows share no age, and for values that other sites have as often.</summary>
+    public const double SupportedUnevenness = 2.5;
 
     // Words that are less uneven than this may be people with similar numbers of rows.
     private const double EvenMax = 1.3;

@@ -78,9 +78,9 @@ internal sealed class PersonNumbers
     {
         // Postcodes and the codes of procedures are long too, but a few of them have most rows.
         var spread = new LevelSpread(_counts);
-        bool areListed = _values[^1] < SevenDigits && !Identifiers.NamesKey(_name)
-            && spread.IsConcentrated(PersonCodes.CodeUnevenness);
-        if (Quantile(0.75) >= FiveDigits && !areListed && !AreRounded && !AreTimes && FindLongNumbers() is { } evidence)
+        bool AreListed() => _values[^1] < SevenDigits && !Identifiers.NamesKey(_name)
+            && spread.IsConcentrated(PersonCodes.SupportedUnevenness) && !haveAges();
+        if (Quantile(0.75) >= FiveDigits && !AreRounded && !AreTimes && FindLongNumbers() is { } evidence && !AreListed())
         {
             return new(evidence);
         }

@@ -49,7 +49,8 @@ internal sealed class RowSelection
         // label or vice versa.
         string name = Whole.Layout.Names[place];
         bool changesRole = IsLabel(name, options) != IsLabel(name, Whole.Options) || (IsLabel(name, options) && options.IsRegression != Whole.Options.IsRegression);
-        bool changesKind = options.Columns.Find(name)?.Kind != Whole.Options.Columns.Find(name)?.Kind;
+        (ColumnEntry? now, ColumnEntry? before) = (options.Columns.Find(name), Whole.Options.Columns.Find(name));
+        bool changesKind = (now?.Kind, now?.Unit) != (before?.Kind, before?.Unit);
         ColumnReading reading = changesRole || changesKind ? new() : Whole.Readings[place];
         var column = new ColumnScan(name, role, cells, options);
         column.Restart(reading);
