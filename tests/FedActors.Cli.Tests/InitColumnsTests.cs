@@ -144,6 +144,22 @@ public sealed class InitColumnsTests : IDisposable
     }
 
     [Fact]
+    public void A_marker_such_as_minus_999_gets_one_warning()
+    {
+        Array.ForEach(Sites, site => Write(site, change: cells => cells[1] = cells[2] == "1" ? "-999" : cells[1]));
+
+        Assert.Single(Regex.Matches(Init(Trees), @"warning: .*suspicious values.*age \(-999\)"));
+    }
+
+    [Fact]
+    public void People_whose_rows_leave_no_room_for_a_leaf_are_refused_before_the_run()
+    {
+        Write("east", change: cells => cells[0] = cells[0].StartsWith("east-00", StringComparison.Ordinal) ? cells[0] : "east-x");
+
+        Assert.Contains("one person has up to 290 rows", Try(FormatInit($"{Trees} --set data.csv.group=stay")).Errors);
+    }
+
+    [Fact]
     public void An_analysis_leaves_a_long_list_to_later_models()
     {
         foreach (string site in Sites)

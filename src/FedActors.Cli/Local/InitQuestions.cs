@@ -5,23 +5,28 @@ internal sealed class InitQuestions
 {
     private readonly List<Question> _open = [];
 
-    public IEnumerable<string> Columns => _open.Select(question => question.Column);
+    public IEnumerable<string> Columns => _open.SelectMany(question => question.Columns);
 
     /// <summary>Asks about the columns that have a cell with two readings.</summary>
     /// <param name="doubtful">Each file with its profile of the column.</param>
     public void AskAboutCells(IEnumerable<(string File, ColumnProfile Column)> doubtful)
     {
-        foreach (var same in doubtful.GroupBy(each => (Wording.Key(each.Column.Name), each.Column.DoubtCause)))
+        // One setting answers for a format in all columns.
+        static string? FindKey(ColumnProfile column) =>
+            column.DoubtCause is DoubtCause.DateOrder or DoubtCause.DecimalMark ? null : Wording.Key(column.Name);
+        foreach (var same in doubtful.GroupBy(each => (FindKey(each.Column), each.Column.DoubtCause)))
         {
             (string file, ColumnProfile column) = same.First();
-            string[] others = [.. same.Skip(1).Select(each => each.File)];
-            string also = others is [] ? "" : $" The same holds for {SchemaMerge.Names(others)}.";
+            string[] names = [.. same.Select(each => each.Column.Name).DistinctBy(Wording.Key)];
+            string[] others =
+                [.. names.Skip(1).Select(name => $"column \"{name}\""), .. same.Select(each => each.File).Except([file])];
+            string also = others is [] ? "" : $" The same holds for {string.Join(", ", others)}.";
 
             // An answer that covered only some files would lead to the same question again.
             bool areListed = same.All(each => each.Column.StrayWords is not []);
             string[] words = areListed ? [.. same.SelectMany(each => each.Column.StrayWords).Distinct()] : [];
             string text = $"{file}: column \"{column.Name}\": {column.Doubt}{also}";
-            _open.Add(new(column.Name, text, [.. ListAnswers(column, words)]));
+            _open.Add(new(names, text, [.. ListAnswers(column, words), LeaveOut(names)]));
         }
     }
 
@@ -33,7 +38,7 @@ internal sealed class InitQuestions
         if (!DataRequest.Names(Columns, name))
         {
             Answer[] asNumber = hasUnit ? [new("if it holds numbers", [$"data.table.{HoconText.Quoted(name)}.kind=number"])] : [];
-            _open.Add(new(name, conflict.Message, [.. asNumber, AsCategory(name), LeaveOut(name)]));
+            _open.Add(new([name], conflict.Message, [.. asNumber, AsCategory(name), LeaveOut([name])]));
         }
     }
 
@@ -46,7 +51,7 @@ internal sealed class InitQuestions
             return;
         }
 
-        Question[] all = other is null ? [.. _open] : [.. _open, new("", other, [])];
+        Question[] all = other is null ? [.. _open] : [.. _open, new([], other, [])];
         IEnumerable<string> lines = all.SelectMany((question, number) => question.Answers
             .Select(answer => $"     {answer.Condition}: {CommandText.FormatSettings(answer.Settings)}")
             .Prepend($"  {number + 1}. {SafeText.Line(question.Text)}"));
@@ -58,7 +63,7 @@ internal sealed class InitQuestions
     private static IEnumerable<Answer> ListAnswers(ColumnProfile column, string[] words)
     {
         string name = column.Name;
-        IEnumerable<Answer> answers = column.DoubtCause switch
+        return column.DoubtCause switch
         {
             DoubtCause.DateOrder =>
             [
@@ -78,15 +83,15 @@ internal sealed class InitQuestions
             DoubtCause.OtherCells => [AsCategory(name)],
             _ => [],
         };
-        return answers.Append(LeaveOut(name));
     }
 
     private static Answer AsCategory(string column) =>
         new("if it holds categories", [$"data.csv.categorical+={HoconText.Quoted(column)}"]);
 
-    private static Answer LeaveOut(string column) => new("to leave it out", [$"data.ignored+={HoconText.Quoted(column)}"]);
+    private static Answer LeaveOut(string[] columns) => new(columns.Length == 1 ? "to leave it out" : "to leave them out",
+        [.. columns.Select(column => $"data.ignored+={HoconText.Quoted(column)}")]);
 
-    private sealed record Question(string Column, string Text, Answer[] Answers);
+    private sealed record Question(string[] Columns, string Text, Answer[] Answers);
 
     /// <param name="Settings">Values of <c>--set</c>. They append to lists, so that several answers can be combined.</param>
     private sealed record Answer(string Condition, string[] Settings);

@@ -58,8 +58,10 @@ internal static class InitSchema
             if (plan.Run is StudyOptions run)
             {
                 var agreement = new StudyAgreement(run, run.IsMaskedWith(plan.Sites.Count));
-                _ = run.QueriesFor(agreement.Reach(StudyNeeds.Of(run.Plan, run.Methods),
-                    [.. ListDescriptions(plan, tables).OrderBy(each => each.Site, StringComparer.Ordinal)]));
+                Study study = agreement.Reach(StudyNeeds.Of(run.Plan, run.Methods),
+                    [.. ListDescriptions(plan, tables).OrderBy(each => each.Site, StringComparer.Ordinal)]);
+                _ = run.QueriesFor(study);
+                RequireOneLeaf(run, study, tables);
             }
             else if (plan.Run.SitesAgreeOnColumns)
             {
@@ -69,6 +71,18 @@ internal static class InitSchema
         catch (Exception error) when (error is AgreementException or AnalysisFailedException)
         {
             throw new MalformedInputException($"run {plan.Run.Name}", $"{error.Message} With init, use --set 'SETTING=VALUE'.");
+        }
+    }
+
+    /// <summary>A leaf needs more rows than a few people have, which can be most of a small table.</summary>
+    private static void RequireOneLeaf(StudyOptions run, Study study, InitTable[] tables)
+    {
+        double rows = Math.Floor(tables.Sum(table => table.Rows) * (1 - run.Data.TestShare));
+        if (run.Plan.TrainsModel && study.CountsPeople && rows < study.RowsMin)
+        {
+            throw new MalformedInputException($"run {run.Name}", $"one person has up to {study.RowsPerPerson} rows, so a tree's "
+                + $"leaf needs {study.RowsMin} rows to cover {study.CellMin} people. The sites have only about {rows} training "
+                + "rows. Add people, keep fewer rows of each, or choose --model logistic or linear.");
         }
     }
 

@@ -54,6 +54,16 @@ public sealed class ContradictionTests : IDisposable
         Assert.NotNull(Open(new(), [.. plain, low, "900 mL"]).Profile.Columns[0].Doubt);
     }
 
+    [Theory]
+    [InlineData("$", 26_367.0)]
+    [InlineData("", null)]
+    public void A_comma_after_a_dollar_sign_groups_thousands(string currency, double? mean)
+    {
+        ColumnProfile column = Open(new(), $"\"{currency}51,884\"", $"{currency}850").Profile.Columns[0];
+
+        Assert.Equal(mean, column.Doubt is null ? column.Mean : null);
+    }
+
     private static TableOptions Store(ColumnType kind) => new() { Columns = new([new ColumnEntry("x") { Kind = kind }]) };
 
     private Table Open(TableOptions options, params string[] cells) => Table.Open(

@@ -136,6 +136,7 @@ public sealed class PeopleEvidenceTests : IDisposable
 
     [Theory]
     [InlineData("subject", 5, true)]
+    [InlineData("ID", 12, true)]
     [InlineData("patient", 2, false)]
     [InlineData("client", 5, false)]
     public void A_few_numbered_people_are_no_feature(string heading, int count, bool isWithheld)
@@ -171,6 +172,7 @@ public sealed class PeopleEvidenceTests : IDisposable
     [InlineData("turnover")]
     [InlineData("price")]
     [InlineData("income of a person")]
+    [InlineData("turnover of a firm")]
     public void Whole_measurements_stay_features(string kind) => Repeat(() =>
     {
         double DrawAround(double median) =>
@@ -178,12 +180,12 @@ public sealed class PeopleEvidenceTests : IDisposable
         double DrawValue() => kind switch
         {
             "score" => _random.Next(0, 101),
-            "turnover" => DrawAround(3e7),
+            "turnover" or "turnover of a firm" => DrawAround(3e7),
             "price" => 1000 * DrawAround(400),
             _ => DrawAround(50_000),
         };
         IEnumerable<string> rows = Enumerable.Range(0, _random.Next(500, 2000))
-            .SelectMany(_ => Enumerable.Repeat($"{DrawValue():0};{_random.Next(20, 90)}", kind == "income of a person" ? 3 : 1));
+            .SelectMany(_ => Enumerable.Repeat($"{DrawValue():0};{_random.Next(20, 90)}", kind.Contains(" of ") ? 3 : 1));
 
         Assert.Null(Open("x;age", rows).Profile.Columns[0].PassedOver);
     });

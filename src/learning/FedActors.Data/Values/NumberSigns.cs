@@ -31,4 +31,7 @@ internal enum NumberSigns
 
     /// <summary>A minus after one or two digits, as in 2-, which may also be a grade.</summary>
     ShortMinus = 256,
+
+    /// <summary>A currency before the number whose countries group thousands with a comma, as in $1,234.</summary>
+    LeadingCurrency = 512,
 }

@@ -105,7 +105,9 @@ internal static class NumberText
         }
 
         bool isNegative = text is ['-' or '\u2212', var mark, ..] && Currencies.Contains(mark);
-        text = WithoutCurrency(isNegative ? text[1..] : text);
+        text = isNegative ? text[1..] : text;
+        found |= text is ['$' or '£' or '¥' or '￥' or '₹', ..] ? NumberSigns.LeadingCurrency : 0;
+        text = WithoutCurrency(text);
         if (text is ['(', _, .., ')'])
         {
             found |= NumberSigns.Brackets;

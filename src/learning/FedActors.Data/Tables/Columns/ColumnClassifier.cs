@@ -127,11 +127,15 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
             return column.Reading.OpenDecimal;
         }
 
-        NumberSigns telling = own != 0 ? own : all;
-        return telling == NumberSigns.PointIsDecimal ? '.'
-            : telling == NumberSigns.CommaIsDecimal ? ','
-            : open == NumberSigns.PointIsOpen && own == 0 && delimiter != ';' ? '.'
-            : null;
+        return (own != 0 ? own : all) switch
+        {
+            NumberSigns.PointIsDecimal => '.',
+            NumberSigns.CommaIsDecimal => ',',
+            _ when own != 0 => null,
+            _ when open == NumberSigns.PointIsOpen && delimiter != ';' => '.',
+            _ when open == NumberSigns.CommaIsOpen && column.NumberSigns.HasFlag(NumberSigns.LeadingCurrency) => '.',
+            _ => null,
+        };
     }
 
     private DateOrder? OrderOf(ColumnScan column)

@@ -104,6 +104,11 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             return Personal;
         }
 
+        if (different > 2 && 2 * different <= sample.Length && Wording.Key(column.Name) == "id")
+        {
+            return Personal;
+        }
+
         bool namesIdentifier = spread.Least >= 1000 ? Identifiers.Names(column.Name) : Identifiers.NamesKey(column.Name);
         if (namesIdentifier && different >= CodesMax && different * 10L >= sample.Length * 9L)
         {

@@ -19,8 +19,15 @@ internal static class OddNumbers
         string[] places = [.. found.Select(odd => $"{odd.Name} ({odd.Text})")];
         return found.Length == 0 ? null : new("suspicious values occur repeatedly and lie far from the rest of their column",
             $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}",
-            $"If they represent missing values, set data.csv.missing = [{Cells.List(numbers)}]") { AffectsPrediction = true };
+            $"If they represent missing values, set data.csv.missing = [{Cells.List(numbers)}]")
+        {
+            AffectsPrediction = true,
+            IsDoubtful = found.Any(odd => odd.Number <= -9 || AreNines(odd.Number)),
+        };
     }
+
+    private static bool AreNines(double size) =>
+        size is >= 99 and < 1e9 && size + 1 == Math.Pow(10, Math.Round(Math.Log10(size + 1)));
 
     /// <summary>Formats a number for a message. A date is formatted as it appears in the file, such as 9999-12-31.</summary>
     private static string TextOf(float number, ColumnScan column) =>
@@ -70,7 +77,7 @@ internal static class OddNumbers
     private static bool IsOdd((float Number, int Times) outermost, float neighbour, float other)
     {
         double gap = Math.Abs((double)outermost.Number - neighbour), range = Math.Abs((double)neighbour - other), size = Math.Abs((double)outermost.Number);
-        bool isNegativeAlone = outermost.Number <= -9 && neighbour >= 0, areNines = size >= 99 && size < 1e9 && size + 1 == Math.Pow(10, Math.Round(Math.Log10(size + 1)));
+        bool isNegativeAlone = outermost.Number <= -9 && neighbour >= 0, areNines = AreNines(size);
         return outermost.Times >= TimesMin && float.IsInteger(outermost.Number) && (gap > range || ((isNegativeAlone || areNines) && gap * 10 > range));
     }
 }

@@ -91,7 +91,8 @@ internal static class PersonCodes
 
         double[] unevenness = [.. sites.Where(levels => 2 * levels.Count > ValueShapes.CodesMax)
             .Select(levels => LevelSpread.Measure(levels).Unevenness)];
-        return unevenness.Length > 1 && Resolve(FindShape(sites.SelectMany(levels => levels)), unevenness.Average()) switch
+        ValueShape shape = FindShape(sites.SelectMany(levels => levels));
+        return unevenness.Length > 1 && shape != ValueShape.Han && Resolve(shape, unevenness.Average()) switch
         {
             ValueShape.Band or ValueShape.Term => false,
             ValueShape.Word => unevenness.Average() < EvenMax,

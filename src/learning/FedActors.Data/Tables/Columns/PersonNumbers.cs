@@ -122,7 +122,8 @@ internal sealed class PersonNumbers
 
         // A few copied rows repeat a measurement too, which is why five digits need more repeats.
         bool repeat = _repeated >= Math.Min(EventsMin, _values.Length / 2) && (areSix || 2 * _rows.Length >= 3 * _values.Length);
-        if (repeat && _repeated >= 3 * _adjacent && (lackTail || areEight || (areSix && haveOneWidth)))
+        bool areTooFewForTail = areEight && _values.Length < TailValuesMin;
+        if (repeat && _repeated >= 3 * _adjacent && (lackTail || areTooFewForTail || (areSix && haveOneWidth)))
         {
             return "its long numbers repeat far more often than by chance";
         }
