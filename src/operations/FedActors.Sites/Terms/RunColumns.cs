@@ -3,7 +3,7 @@ namespace FedActors.Sites.Terms;
 /// <summary>A run's table schema and model.</summary>
 /// <param name="Schema">The schema; null if columns are matched by position.</param>
 /// <param name="Model">The run's model section; null if the run was created by another release.</param>
-internal sealed record RunColumns(Schema? Schema, ModelTerms? Model)
+internal sealed record RunColumns(Schema? Schema = null, ModelTerms? Model = null)
 {
     /// <summary>The digest of the run's code; null if it names none.</summary>
     public string? Code { get; init; }

@@ -6,7 +6,7 @@ namespace FedActors.Data.Tables.Columns;
 /// </summary>
 internal sealed class PersonNumbers
 {
-    private const int RowsMin = 200, EventsMin = 10, TailValuesMin = 50, SitesMax = 20;
+    private const int RowsMin = 200, EventsMin = 10, TailValuesMin = 50, SureTailValuesMin = 150, SitesMax = 20;
     private const double FiveDigits = 1e4, SixDigits = 1e5, SevenDigits = 1e6, EightDigits = 1e7;
 
     private readonly string _name;
@@ -122,7 +122,7 @@ internal sealed class PersonNumbers
 
         // A few copied rows repeat a measurement too, which is why five digits need more repeats.
         bool repeat = _repeated >= Math.Min(EventsMin, _values.Length / 2) && (areSix || 2 * _rows.Length >= 3 * _values.Length);
-        bool areTooFewForTail = areEight && _values.Length < TailValuesMin;
+        bool areTooFewForTail = areEight && _values.Length < SureTailValuesMin;
         if (repeat && _repeated >= 3 * _adjacent && (lackTail || areTooFewForTail || (areSix && haveOneWidth)))
         {
             return "its long numbers repeat far more often than by chance";
