@@ -81,7 +81,7 @@ internal static class Catalogue
             DrawnTablesBench.Run),
         new("site-models", "each site's model on public tables with natural sites, beside the site alone and pooled training",
             SiteModelBench.Run),
-        new("published-open", "48 tables and series as they were published, from init to predict: those that chose the rules",
+        new("published-open", "69 tables and series as they were published, from init to predict: those that chose the rules",
             PublishedFilesBench.RunOpenHalf) { StartsOtherClone = true },
         new("published-aside", "the same for the 21 files that were set aside", PublishedFilesBench.RunHalfSetAside)
         {
