@@ -16,7 +16,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
     /// <summary>The metadata key of a feature plan. A file that has one holds the winner of a contest.</summary>
     public const string PlanNote = "fedactors.plan";
 
-    private const string Version = "1", PartialNote = "fedactors.partial";
+    private const string Version = "1", PartialNote = "fedactors.partial", UnitNote = "fedactors.label-unit";
 
     /// <summary>How far the model's run got, or null if it finished.</summary>
     public PartialTrees? Partial { get; init; }
@@ -84,7 +84,10 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
             var card = ModelCard.Read(notes, source);
             Schema schema = card.Schema is { Picture: null } table ? table
                 : throw new InvalidDataException("the column schema is missing");
-            var label = new StudyColumn(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null);
+            var label = new StudyColumn(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null)
+            {
+                Unit = notes.GetValueOrDefault(UnitNote),
+            };
             TreeModel trees =
                 TreeTensors.Read(SafetensorsReader.ReadModel(file, source), label, [.. schema.Columns.Select(ColumnOf)]);
             return new TreeModelFile(trees with { IsNonNegative = card.IsNonNegative }, schema.MissingWords)
@@ -105,6 +108,11 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         if (Partial is not null)
         {
             notes[PartialNote] = $"{Partial.Trees}/{Partial.TreesMax}";
+        }
+
+        if (Model.Label.Unit is { } unit)
+        {
+            notes[UnitNote] = unit;
         }
 
         return SafetensorsWriter.ToArray(TreeTensors.Of(Model), notes);
