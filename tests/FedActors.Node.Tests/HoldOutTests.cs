@@ -27,7 +27,7 @@ public sealed class HoldOutTests : IDisposable
         for (int export = 0; export < 5; export++)
         {
             rows = [.. rows.Skip(random.Next(10)).Concat(DrawRows(random, 100)).Order()];
-            foreach ((ulong row, Side side) in rows.Zip(Open().Recall(rows, new RowKeys([]), DrawSides(rows), Share)))
+            foreach ((ulong row, Side side) in rows.Zip(Open().Recall(rows, DrawSides(rows), Share)))
             {
                 Assert.True(known.TryAdd(row, side) || known[row] == side, $"A row has changed sides in export {export}.");
             }
@@ -56,26 +56,6 @@ public sealed class HoldOutTests : IDisposable
 
             rows = [.. rows, .. DrawRows(random, random.Next(CellMin, 10))];
         }
-    }
-
-    [Fact]
-    public void A_node_recognises_sorted_rows_that_have_gained_a_column()
-    {
-        string path = Path.Combine(_state, "rows.csv");
-        Side[] Settle(string header, IEnumerable<string> lines)
-        {
-            File.WriteAllLines(path, lines.Prepend(header));
-            var source = new DataOptions { Source = DataSource.Csv, Csv = new() { File = path } };
-            using var rows = SiteRows.Open(source, new DataRequest { Label = "died" });
-            return Open().Recall(rows.Fingerprints, Open().Identify(rows), rows.DrawSides(), Share);
-        }
-
-        string[] first = [.. Enumerable.Range(0, 100).Select(row => $"{row * 37 % 101},{row % 2}")];
-        Side[] before = Settle("age,died", first);
-
-        Side[] after = Settle("age,died,ward", Enumerable.Reverse(first).Select(line => $"{line},surgery"));
-
-        Assert.Equal(before, Enumerable.Reverse(after));
     }
 
     [Fact]

@@ -100,7 +100,9 @@ public sealed class SiteModelTests
         Stay[] rows = Draw(1, 400);
         byte[] global = Save(Train(Stays, rows).Model);
         SiteModel first = Build(global, rows);
-        var earlier = new EarlierSiteModel("march", first.Recommended, first.RowRecord);
+        bool IsNew(long line) => line > 1 + rows.Length;
+        var past = new RowPast(line => IsNew(line) || first.TestLines.Contains(line), IsNew);
+        var earlier = new EarlierSiteModel("march", first.Recommended, first.ColumnRecord, _ => past);
         EarlierComparison Compare(Stay[] added) => Build(global, [.. rows, .. added], earlier).Result.Assessment!.Earlier!;
 
         Assert.All([3, 10, 30, 100, 400], count => Assert.Empty(Compare(Draw(count, count)).DriftedColumns));
@@ -111,8 +113,8 @@ public sealed class SiteModelTests
         int unseen = TestSplit.ByPosition(400, 0.1, 1).Zip(TestSplit.ByPosition(400, 0.5, 1)).Count(row => row is (true, true));
         byte[] redrawn = Save(Train(Stays.With("data.test-share", 0.5), rows).Model);
         Assert.Equal(unseen, Build(redrawn, rows, earlier, 0.5).Result.Assessment!.Earlier!.Rows);
-        Assert.Matches(
-            "there are 0 rows that neither", Build(redrawn, rows, earlier with { RowRecord = null }, 0.5).Result.Method);
+        EarlierSiteModel forgotten = earlier with { Recall = _ => past with { IsUnseen = _ => false } };
+        Assert.Matches("there are 0 rows that neither", Build(redrawn, rows, forgotten, 0.5).Result.Method);
 
         AnalysisResult Follow(string formula) =>
             Build(Save(Train(Job.Glm(formula, GlmFamily.Gaussian), rows).Model), rows, earlier).Result;

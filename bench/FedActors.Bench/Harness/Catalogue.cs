@@ -19,6 +19,7 @@ using FedActors.Bench.Service;
 using FedActors.Bench.Simulation;
 using FedActors.Bench.Tables;
 using FedActors.Bench.Trees;
+using FedActors.Bench.Years;
 using FedActors.Hocon.Reading;
 
 namespace FedActors.Bench.Harness;
@@ -182,6 +183,8 @@ internal static class Catalogue
         new("tables", "reading a million rows of 30 columns, and 60,000 columns", TableBench.Long, TableBench.Wide),
         new("tables-sql", "a million rows of 30 columns from PostgreSQL, compared with COPY to a file and with "
             + "CSV", SqlBench.Postgres),
+        new("years", "the record of rows and the guard against differencing, over fifty drawn years",
+            YearsBench.Audit, YearsBench.Recognise, YearsBench.Age),
         new("tables-limits", "refusing a 2 GB decompression bomb and a line of 200 MB",
             TableLimitsBench.ZeroBytes, TableLimitsBench.ZeroRows, TableLimitsBench.FirstLine, TableLimitsBench.LaterLine, TableLimitsBench.ManyFields),
         new("analyses", "logistic, spline and Cox models on a million rows, compared with statsmodels and R",

@@ -27,8 +27,9 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
                 }
 
                 var before = new ModelRows(model, Derivation.ForModel(own.Source.Offered, model.Schema), own, cancellation);
-                var record = RowRecord.Read(earlier.RowRecord);
-                return AddDrift(Compare(NoteColumns(begun, model), before, record), before, record);
+                RowPast past = earlier.Recall(SharesSplit(model) ? TestRowsOf.SharedSplit : TestRowsOf.OtherSplit);
+                var record = ColumnRecord.Read(earlier.ColumnRecord);
+                return AddDrift(Compare(NoteColumns(begun, model), before, past), before, record, past);
             }
             catch (MalformedInputException error)
             {
@@ -66,7 +67,7 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
             : Warn(result, $"The columns differ from run {Recall(result).Run}: {string.Join(", ", changes)}.");
     }
 
-    private AnalysisResult Compare(AnalysisResult result, ModelRows before, RowRecord? record)
+    private AnalysisResult Compare(AnalysisResult result, ModelRows before, RowPast past)
     {
         if (SiteModelBuilder.FindObstacle(rows.Model) is not null || SiteModelBuilder.FindObstacle(before.Model) is not null)
         {
@@ -74,7 +75,7 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
                 result, "such a model has no score for a single row. Apply both files to later rows with `fedactors predict`");
         }
 
-        int[] fresh = Array.FindAll(FindUnseen(before, record), row => double.IsFinite(before.Outcomes[row]));
+        int[] fresh = Array.FindAll(split.Test, row => past.IsUnseen(own.Lines[row]) && double.IsFinite(before.Outcomes[row]));
         if (before.Target != rows.Target || fresh.Any(row => before.Outcomes[row] != rows.Outcomes[row]))
         {
             return Decline(result, $"the classes or the definition of \"{_label.Name}\" have changed");
@@ -107,28 +108,12 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
         });
     }
 
-    /// <summary>Returns the test rows of the people whom the earlier model has not seen.</summary>
-    private int[] FindUnseen(ModelRows before, RowRecord? record)
-    {
-        // The latest rows and the test rows of a private run can change although the split is the same.
-        bool isLasting = split.Times is null && rows.Model.Card.Privacy is null;
-        if (isLasting && before.Model.Card.Split is { } earlier && rows.Model.Card.Split?.Matches(earlier) == true)
-        {
-            return split.Test;
-        }
+    private bool SharesSplit(TableModel earlier) =>
+        own.Source.Data.Split == SplitKind.Shared && split.Times is null && rows.Model.Card.Privacy is null
+        && earlier.Card is { Privacy: null, Split: { } before } && before != SplitRecord.Unknown
+        && rows.Model.Card.Split?.Matches(before) == true;
 
-        if (record is null)
-        {
-            return [];
-        }
-
-        HashSet<ulong> trained = [.. record.Trained];
-        HashSet<int> seen =
-            [.. before.Fingerprints.Index().Where(row => trained.Contains(row.Item)).Select(row => split.People[row.Index])];
-        return Array.FindAll(split.Test, row => !seen.Contains(split.People[row]));
-    }
-
-    private AnalysisResult AddDrift(AnalysisResult result, ModelRows before, RowRecord? record)
+    private AnalysisResult AddDrift(AnalysisResult result, ModelRows before, ColumnRecord? record, RowPast past)
     {
         string run = Recall(result).Run;
         if (record is null)
@@ -136,7 +121,8 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
             return Warn(result, $"Drift cannot be measured, because the site has no record of the rows of run {run}.");
         }
 
-        (int added, (string Column, string Change)[] changes) = record.FindDrift(before, split.People);
+        (int added, (string Column, string Change)[] changes) =
+            record.FindDrift(before, split.People, [.. own.Lines.Select(past.IsNew)]);
         changes = Array.FindAll(changes, each => !DataRequest.Names([own.Source.TimeColumn ?? ""], each.Column));
         if (changes is [])
         {

@@ -41,9 +41,6 @@ internal sealed class ModelRows
         return block.Truths.Zip(block.Problems, (truth, problem) => problem is null ? truth : double.NaN);
     })];
 
-    /// <summary>Identifies each row by its label and the model's columns, so that other columns may come and go.</summary>
-    public ulong[] Fingerprints => field ??= RowFingerprints.Number([.. Enumerable.Range(0, _all.Count).Select(HashRow)]);
-
     public PredictionTarget Target => TrainedFolds.TargetOf(Model.Schema.Label.Classes.Count);
 
     /// <summary>The schema's columns and the label, with their values.</summary>
@@ -72,14 +69,6 @@ internal sealed class ModelRows
     {
         double[] values = target.Kind == PredictionKind.Probability ? [.. scores.Where((_, at) => at % 2 == 1)] : scores;
         return HeldOut.Of(target, [new Predicted(values, outcomes)]);
-    }
-
-    /// <summary>Sites store these hashes, so the function must not change.</summary>
-    private ulong HashRow(int row)
-    {
-        ReadOnlySpan<double> values = [.. _all.GetValues(row), _all.Truths[row]];
-        ulong ofTexts = RowFingerprints.Hash(string.Join('\n', _all.Written[row]));
-        return RowFingerprints.Hash(MemoryMarshal.Cast<double, char>(values), ofTexts);
     }
 
     private IEnumerable<InputBlock> Divide(IEnumerable<int> rows) => rows.Chunk(BlockRows).Select(Select);

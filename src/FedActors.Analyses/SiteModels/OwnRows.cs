@@ -12,6 +12,12 @@ internal sealed record OwnRows(string Site, SiteRows Source, long[] Lines, Side[
     /// <summary>Whether the latest labelled rows are the test rows, whatever <see cref="Sides"/> says.</summary>
     public bool HoldsOutLatest { get; private init; }
 
+    /// <summary>
+    /// Takes a line number, and returns false if the global model may have learnt from that row whatever its side, because the
+    /// table has changed since the run.
+    /// </summary>
+    public Func<long, bool> MayTest { get; init; } = _ => true;
+
     /// <summary>Returns the rows of trees, a contest or an analysis.</summary>
     /// <param name="table">The site's part of the source, with the sides that the node has settled.</param>
     public static OwnRows FromStudy(string site, SiteRows source, StudyTable table) =>

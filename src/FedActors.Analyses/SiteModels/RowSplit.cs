@@ -15,6 +15,7 @@ internal sealed record RowSplit(int[] Training, int[] Test, People People, doubl
                 .Divide(Enumerable.Range(0, own.Lines.Length).Where(IsUsable), own.Source.Data.TestShare);
         }
 
+        test = Array.FindAll(test, row => own.MayTest(own.Lines[row]));
         return new([.. training.Where(IsUsable).Order()], [.. test.Where(IsUsable).Order()], people, times);
     }
 

@@ -14,8 +14,11 @@ internal sealed record SiteModel(byte[] Global, AnalysisResult Result)
     /// <summary>The file of the model from the site's rows alone; null without <see cref="Combined"/>.</summary>
     public byte[]? Own { get; init; }
 
-    /// <summary>JSON that a later run needs to recognise these rows; null if they could not be read.</summary>
-    public byte[]? RowRecord { get; init; }
+    /// <summary>JSON that a later run needs to measure drift; null if the rows could not be read.</summary>
+    public byte[]? ColumnRecord { get; init; }
+
+    /// <summary>The line numbers of the rows that the run has held out.</summary>
+    public long[] TestLines { get; init; } = [];
 
     public byte[] Recommended => Result.Assessment!.Recommended switch
     {
@@ -27,5 +30,6 @@ internal sealed record SiteModel(byte[] Global, AnalysisResult Result)
 
 /// <summary>The model that a site has from an earlier run.</summary>
 /// <param name="File">That run's <see cref="SiteModel.Recommended"/>.</param>
-/// <param name="RowRecord">That run's <see cref="SiteModel.RowRecord"/>, if the site has it.</param>
-internal sealed record EarlierSiteModel(string Run, byte[] File, byte[]? RowRecord);
+/// <param name="ColumnRecord">That run's <see cref="SiteModel.ColumnRecord"/>, if the site has it.</param>
+/// <param name="Recall">Returns what the present rows are to that run.</param>
+internal sealed record EarlierSiteModel(string Run, byte[] File, byte[]? ColumnRecord, Func<TestRowsOf, RowPast> Recall);

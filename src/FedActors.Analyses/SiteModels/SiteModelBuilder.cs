@@ -48,7 +48,7 @@ internal sealed class SiteModelBuilder
             return made with
             {
                 Result = new EarlierReview(own, rows, split, recommended).AddTo(made.Result, Earlier, cancellation),
-                RowRecord = RowRecord.Write(rows, split.Training),
+                ColumnRecord = ColumnRecord.Write(rows), TestLines = Array.ConvertAll(split.Test, row => own.Lines[row]),
             };
         }
         catch (Exception error) when (error is MalformedInputException or IOException)

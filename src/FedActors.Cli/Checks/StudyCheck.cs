@@ -45,7 +45,7 @@ internal static class StudyCheck
         };
         RunDescription description = Describe(run, warnings);
         using var unused = new SiteLog(Stream.Null);
-        var site = new SiteContext(unattended, "", unused, new SiteLedgers(log), HasTrainer: false);
+        var site = new SiteContext(unattended, "", unused, new SiteLedgers(log) { IsTrial = true }, HasTrainer: false);
         using SiteRun part = new RunReview(site, lane: "", log).Examine(run.Name, description);
         (string Heading, string Text)[] summary = part.Request is null ? []
             : [.. RequestSummary.Of(part.Request).Where(line => line.Heading is not ("Asked by" or "Caution"))];

@@ -3,6 +3,8 @@ namespace FedActors.Core.Findings;
 // Findings on whether the test rows are new to the model. They are raised when the sites have described their tables.
 [JsonDerivedType(typeof(CopiedRows), "copied-rows")]
 [JsonDerivedType(typeof(EarlierSplit), "earlier-split")]
+[JsonDerivedType(typeof(LostRecord), "lost-record")]
+[JsonDerivedType(typeof(UnrecognisedRows), "unrecognised-rows")]
 [JsonDerivedType(typeof(SeenRows), "seen-rows")]
 internal partial record Finding
 {
@@ -24,6 +26,27 @@ internal partial record Finding
         public override string Describe() =>
             $"the test rows are chosen as in an earlier release, which runs at {string.Join(", ", Sites)}. With groups or many "
             + "identical rows, that can harm the model, its scores and later scores. Upgrade all nodes, and train again.";
+    }
+
+    /// <summary>Nodes have no record of a run that their sites have answered.</summary>
+    public sealed record LostRecord(IReadOnlyList<string> Sites) : Finding
+    {
+        public static Finding[] Find(IReadOnlyList<string> sites) => sites is [] ? [] : [new LostRecord(sites)];
+
+        public override string Describe() =>
+            $"the record of earlier runs is lost or out of date at {string.Join(", ", Sites)}. Earlier models may have been "
+            + "trained on the test rows there, and comparing this result with earlier ones could reveal a few rows. Ask the "
+            + "steward to restore the node's state, and do not publish this result beside the last one.";
+    }
+
+    /// <summary>Nodes cannot tell which of their rows they have seen before.</summary>
+    public sealed record UnrecognisedRows(IReadOnlyList<string> Sites) : Finding
+    {
+        public static Finding[] Find(IReadOnlyList<string> sites) => sites is [] ? [] : [new UnrecognisedRows(sites)];
+
+        public override string Describe() =>
+            $"the rows of earlier runs cannot be recognised in the present table of {string.Join(", ", Sites)}, so earlier "
+            + "models may have been trained on the test rows there. Ask the steward to check the export, or to declare a row key.";
     }
 
     /// <summary>The model in <c>model.from</c> had other test rows than this run.</summary>

@@ -19,7 +19,8 @@ internal sealed class RunAdmission(
     public bool HasReviewed => _requested is not null;
 
     /// <summary>Returns the site's decision on a run. For a new run, this method reads the site's data and can be slow.</summary>
-    public SiteRun Consider(string run, RunDescription? description)
+    /// <param name="lastRun">See <see cref="RunBrief.LastRun"/>.</param>
+    public SiteRun Consider(string run, RunDescription? description, string? lastRun = null)
     {
         if (_present is { } known && known.Run != run)
         {
@@ -33,7 +34,7 @@ internal sealed class RunAdmission(
             if (_present is not { Setback.IsLasting: true } || _present.DescriptionDigest != description?.Digest())
             {
                 ForgetData();
-                _present = new RunReview(site, lane, log, code).Examine(run, description, review.HasPlace);
+                _present = new RunReview(site, lane, log, code) { LastRun = lastRun }.Examine(run, description, review.HasPlace);
             }
 
             Report();

@@ -83,7 +83,7 @@ internal static class FoldStep
     {
         string directory = Directory.CreateDirectory(Path.Combine(options.State, "folds")).FullName;
         string file = Path.Combine(directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(validation))}");
-        byte[] rows = SHA256.HashData(MemoryMarshal.AsBytes(part.Data!.Rows!.Fingerprints.AsSpan()));
+        byte[] rows = SHA256.HashData(MemoryMarshal.AsBytes(part.Data!.Rows!.Contents.AsSpan()));
         if (!File.Exists(file))
         {
             DurableFile.Replace(file, stream => stream.Write(rows));

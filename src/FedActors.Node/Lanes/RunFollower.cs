@@ -96,7 +96,7 @@ internal sealed class RunFollower(
     private SiteRun Consider(RunBrief brief)
     {
         RunDescription? description = BriefedRun.DescriptionOf(brief);
-        Task<SiteRun> reading = Task.Run(() => node.Admission.Consider(BriefedRun.NameOf(brief), description));
+        Task<SiteRun> reading = Task.Run(() => node.Admission.Consider(BriefedRun.NameOf(brief), description, brief.LastRun));
         for (TimeSpan wait = ReadQuietly;
             description is not null && Task.WaitAny([reading, _stop.Requested], wait) < 0;
             wait = AskAgain)

@@ -7,7 +7,7 @@ namespace FedActors.Node.Models;
 
 /// <summary>
 /// Builds the site's model in a folder that has the global one. It reads the table again, because the node may have restarted
-/// since the run. Rows keep their sides, so no test row has trained the global model even if the table has grown.
+/// since the run. The record of rows says which test rows are still certain not to have trained the global model.
 /// </summary>
 internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
 {
@@ -22,13 +22,17 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
     public ModelFolder Run(CancellationToken cancellation)
     {
         ModelCard card = SavedModel.Open(folder.GlobalFile).Card;
-        using SiteRows source = OpenRows(card);
-        OwnRows rows = FindSides(source, card);
+        using SiteRows read = OpenRows(card);
+        RecognisedRows known = site.Ledgers.Record(_options).Recognise(read.Source, needsKey: false);
+        OwnRows rows = FindSides(read.WithIds(known.Ids), card);
+        bool isShared = read.Data.Split == SplitKind.Shared && !rows.HoldsOutLatest && _record.Study?.Privacy is null;
+        rows = rows with { MayTest = known.Recall(_record.Run, isShared ? TestRowsOf.SharedSplit : TestRowsOf.SameRun).IsUnseen };
         byte[] global = TreeCovers.Fill(DurableFile.ReadAllBytes(folder.GlobalFile), rows, cancellation);
         var builder =
-            new SiteModelBuilder { Study = _record.Study, WeighsClasses = _record.WeighsClasses, Earlier = ListEarlier() };
+            new SiteModelBuilder { Study = _record.Study, WeighsClasses = _record.WeighsClasses, Earlier = ListEarlier(known) };
         SiteModel built = builder.Build(global, rows, cancellation);
         cancellation.ThrowIfCancellationRequested();
+        known.HoldOut(_record.Run, built.TestLines);
         return folder.Complete(built with { Result = built.Result with { Name = NameResult() } });
     }
 
@@ -70,20 +74,16 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
         return OwnRows.FromStudy(name, source, table);
     }
 
-    private Side[] RecallSides(SiteRows source)
-    {
-        HoldOutHistory history = site.Ledgers.HoldOuts(_options);
-        return Federation.Data.Csv.Table.Group is null
-            ? history.Peek(source.Fingerprints, history.Identify(source), source.DrawSides(), source.Data.TestShare)
-            : source.DrawSides();
-    }
+    private Side[] RecallSides(SiteRows source) => Federation.Data.Csv.Table.Group is null
+        ? site.Ledgers.HoldOuts(_options).Peek(source.Fingerprints, source.DrawSides(), source.Data.TestShare)
+        : source.DrawSides();
 
-    private IEnumerable<EarlierSiteModel> ListEarlier() =>
+    private IEnumerable<EarlierSiteModel> ListEarlier(RecognisedRows known) =>
         from other in new ModelFolders(site.Options.State).List().Reverse()
         where other.Record is { Stage: ModelStage.Complete, IsCombinable: true } && other.Record.Joined < _record.Joined
         where other.Record.Analysis == _record.Analysis && File.Exists(other.ModelFile)
         where site.Options.WithDataSet(other.Record.Data?.Set)?.State == _options.State
-        select other.ReadAsEarlier();
+        select other.ReadAsEarlier(test => known.Recall(other.Record.Run, test));
 
     /// <summary>The results of a run have distinct names, and a forecast stores a comparison of its own.</summary>
     private string NameResult()

@@ -28,8 +28,9 @@ internal sealed class RunScope
             Changed = OnDecision,
             Cleared = () => tell(new LifecycleInput.Redescribed(Name)),
         };
-        lane.Tables.Described = (site, table) =>
-            term.Seed.Sites.Learn(site, Options.Data.Request.Set ?? SiteRequest.DefaultDataSet, table);
+        string dataSet = Options.Data.Request.Set ?? SiteRequest.DefaultDataSet;
+        lane.Tables.Described = (site, table) => term.Seed.Sites.Learn(site, dataSet, Name, table);
+        lane.Tables.FindLastRun = site => term.Seed.Sites.FindLastRun(site, dataSet);
         lane.Tables.Begin(Progress.Decisions, StoredTables.LoadSettled(Store, Name));
         lane.ExpectRun();
         Present(Options);

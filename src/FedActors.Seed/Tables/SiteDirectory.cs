@@ -71,11 +71,15 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
 
     public bool HasConnected(string site) => _gate.Read(() => FactsOf(site).HasConnected);
 
-    /// <summary>Remembers the names that a site has disclosed to a run.</summary>
-    public void Learn(string site, string dataSet, SiteTable table)
+    /// <summary>Remembers the names that a site has disclosed to a run, and that its node has a record of the run.</summary>
+    public void Learn(string site, string dataSet, string run, SiteTable table)
     {
         lock (_gate)
         {
+            Dictionary<string, string> runs = new(FactsOf(site).LastRuns ?? []) { [dataSet] = run };
+            bool isLater = table.Memory is not null && FindLastRun(site, dataSet) != run && runs.Count <= DataSetsMax;
+            Change(site, isLater ? FactsOf(site) with { LastRuns = runs } : null);
+
             Dictionary<string, string[]> sets = new(FactsOf(site).Columns ?? []);
             string[] before = sets.GetValueOrDefault(dataSet, []);
             sets[dataSet] = [.. before.Union(table.Columns.Select(column => column.Name).Append(table.Label))
@@ -84,6 +88,10 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
                 sets[dataSet].Length > before.Length && sets.Count <= DataSetsMax ? FactsOf(site) with { Columns = sets } : null);
         }
     }
+
+    /// <inheritdoc cref="RunBrief.LastRun"/>
+    public string? FindLastRun(string site, string dataSet) =>
+        _gate.Read(() => FactsOf(site).LastRuns?.GetValueOrDefault(dataSet));
 
     /// <summary>Returns the known columns of each known data set, over all sites.</summary>
     public ILookup<string, string> Columns() => _gate.Read(() => _sites.Values.SelectMany(site => site.Columns ?? [])
@@ -118,4 +126,9 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
 
 /// <param name="Serial">The serial number of the certificate with which the site last connected.</param>
 /// <param name="Columns">The disclosed column names of each data set.</param>
-internal sealed record SiteFacts(bool HasConnected = false, string? Serial = null, Dictionary<string, string[]>? Columns = null);
+internal sealed record SiteFacts(bool HasConnected = false, string? Serial = null, Dictionary<string, string[]>? Columns = null)
+{
+    /// <summary>The <see cref="RunBrief.LastRun"/> of each data set.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string>? LastRuns { get; init; }
+}

@@ -37,6 +37,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>Called with each table description that a site sends.</summary>
     public Action<string, SiteTable>? Described { get; set; }
 
+    /// <summary>Returns a site's <see cref="RunBrief.LastRun"/>.</summary>
+    public Func<string, string?>? FindLastRun { get; set; }
+
     /// <summary>Null until the run's rounds begin.</summary>
     public INewcomers? Newcomers { get; set; }
 
@@ -418,6 +421,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
         // A region passes on its parent's announcement, but not its sites' words.
         brief = Newcomers?.Brief(site, brief) ?? brief with { TakesWords = false };
+        brief = brief with { LastRun = brief.Description is null ? null : FindLastRun?.Invoke(site) };
         return (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
     }
 

@@ -3,6 +3,7 @@ global using FedActors.Sites.Admission;
 global using FedActors.Sites.Code;
 global using FedActors.Sites.Disclosures;
 global using FedActors.Sites.Ledgers;
+global using FedActors.Sites.Recognition;
 global using FedActors.Sites.Records;
 global using FedActors.Sites.State;
 global using FedActors.Sites.Terms;

@@ -90,6 +90,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteHoldOut? HoldOut { get; init; }
 
+    /// <summary>Null from earlier releases, and from a site that keeps no record of its rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowMemory? Memory { get; init; }
+
     /// <summary>Whether the site lacks the permission to add classes or categories to a masked study that has begun.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WithholdsNewWords { get; init; }

@@ -13,6 +13,7 @@ internal sealed class SiteRows : IDisposable
 
     private Lazy<string?>? _series;
     private RowTimes? _times;
+    private ulong[]? _ids;
 
     private SiteRows(SourceRows source, bool ownsSource, Table table, DataOptions data, IReadOnlyList<string> notes)
     {
@@ -35,8 +36,17 @@ internal sealed class SiteRows : IDisposable
     /// <summary>Notes for the site's own log. They describe the site's rows and must not leave the site.</summary>
     public IReadOnlyList<string> Notes { get; }
 
-    /// <summary>A hash of each selected row's content, in the order of the source; see <see cref="RowFingerprints"/>.</summary>
-    public ulong[] Fingerprints => field ??= _source.FingerprintsOf(Table.Lines);
+    /// <summary>All rows that were read, whatever the site offers and the run selects.</summary>
+    public SourceRows Source => _source;
+
+    /// <summary>Identifies each selected row: by its content, unless a node has used <see cref="WithIds"/>.</summary>
+    public ulong[] Fingerprints => field ??= _source.Select(AllFingerprints, Table.Lines);
+
+    /// <summary>A hash of each selected row's present content; see <see cref="RowFingerprints"/>.</summary>
+    public ulong[] Contents => _source.Select(_source.Fingerprints, Table.Lines);
+
+    /// <summary>Whether the site or the run derives columns, which can take the names of the source's.</summary>
+    public bool ComputesColumns { get; private init; }
 
     /// <inheritdoc cref="DataOptions.TimeColumn"/>
     public string? TimeColumn => _times?.Name;
@@ -60,10 +70,12 @@ internal sealed class SiteRows : IDisposable
 
     /// <summary>The fingerprint and the person of each row of the source; null without groups.</summary>
     public IEnumerable<(ulong Row, ulong Person)>? Owners =>
-        _source.Persons is { } persons ? _source.Fingerprints.Zip(persons) : null;
+        _source.Persons is { } persons ? AllFingerprints.Zip(persons) : null;
 
     /// <summary>The most rows that one person has in the source. No filter changes it, so it reveals no selection.</summary>
     public int RowsPerPerson => _source.People.RowsMax;
+
+    private ulong[] AllFingerprints => _ids ?? _source.Fingerprints;
 
     /// <summary>
     /// Reads the current contents of the source. The source's configured <see cref="DataOptions.Request"/> is applied first,
@@ -136,9 +148,17 @@ internal sealed class SiteRows : IDisposable
             : lines.Length == Table.Lines.Length ? Table : Table.Select(Table.Options, lines, isReadNext: false);
         return new SiteRows(_source, ownsSource: false, table, Data, Notes)
         {
-            _series = _series, _times = _times, Warnings = Warnings,
+            _series = _series, _times = _times, _ids = _ids, Warnings = Warnings,
         };
     }
+
+    /// <summary>Returns these rows with other <see cref="Fingerprints"/>. Disposing either instance releases both.</summary>
+    /// <param name="ids">One for each row of the source.</param>
+    public SiteRows WithIds(ulong[] ids) => new(_source, _ownsSource, Table, Data, Notes)
+    {
+        _series = _series, _times = _times, _ids = ids, Warnings = Warnings, Offered = Offered, Derived = Derived,
+        ComputesColumns = ComputesColumns,
+    };
 
     /// <summary>
     /// Returns whether each line is a test row. The split depends only on the source, not on the filter or the label.
@@ -152,9 +172,6 @@ internal sealed class SiteRows : IDisposable
         Side[] all = HoldOut.Draw(_source, Data.TestShare, siteColumn);
         return all.Length == Table.Lines.Length ? all : Array.ConvertAll(Table.Lines, line => all[_source.RowOf(line)]);
     }
-
-    /// <inheritdoc cref="RowKeys.Find"/>
-    public RowKeys Identify(string[] first) => RowKeys.Find(_source, first);
 
     /// <summary>Returns each line's value in <see cref="TimeColumn"/>, or null if there is no such column.</summary>
     public double[]? TimesOf(IEnumerable<long> lines) => _times?.Select(lines);
@@ -195,7 +212,7 @@ internal sealed class SiteRows : IDisposable
     public ulong[] FingerprintsOfPeople()
     {
         People people = PeopleOf(Offered.Lines);
-        ulong[] first = [.. _source.FingerprintsOf(Offered.Lines).Index().DistinctBy(row => people[row.Index])
+        ulong[] first = [.. _source.Select(AllFingerprints, Offered.Lines).Index().DistinctBy(row => people[row.Index])
             .Select(row => row.Item)];
         return Array.ConvertAll(Table.Lines, line => first[people[Array.BinarySearch(Offered.Lines, line)]]);
     }
@@ -316,6 +333,7 @@ internal sealed class SiteRows : IDisposable
                 data with { Csv = csv, Split = ChooseSplit(request, data) }, notes)
             {
                 Offered = offered, Derived = derived, _times = times,
+                ComputesColumns = (request.Derive ?? data.Request.Derive) is not null,
                 _series = needsLabel && time is null && csv.TestShare > 0 ? new(() => TimeSeries.Find(whole, MayRead)) : null,
             };
             bool groupsOverlap = time is not null && rows.People.Repeat

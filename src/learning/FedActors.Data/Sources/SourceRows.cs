@@ -8,6 +8,7 @@ internal sealed class SourceRows : IDisposable
     // The same rows under other options, whose fingerprints and people these share.
     private readonly SourceRows? _scanned;
     private Task<ulong[]>? _early;
+    private ulong[]? _contents;
     private bool? _hasCopies;
 
     private SourceRows(DataOptions source, string? directory, TableOptions options, bool isCopied, bool isReadNext)
@@ -43,6 +44,9 @@ internal sealed class SourceRows : IDisposable
 
     public Table Table { get; }
 
+    /// <summary>The instance that all runs on a cached file share; otherwise this one.</summary>
+    public SourceRows Scanned => _scanned ?? this;
+
     /// <summary>See <see cref="SiteRows.Retain"/>.</summary>
     public bool IsRetained { get; set; }
 
@@ -62,7 +66,8 @@ internal sealed class SourceRows : IDisposable
     /// <summary>Whether copies of a row can land on both sides of the hold-out. Those of a known person stay together.</summary>
     public bool HasCopies => _hasCopies ??= _scanned?.HasCopies ?? (Persons is null && RepeatedRows.AreCopies(Contents));
 
-    private ulong[] Contents => field ??= _early?.GetAwaiter().GetResult() is { } early && early.Length == Table.Lines.Length
+    private ulong[] Contents =>
+        _contents ??= _early?.GetAwaiter().GetResult() is { } early && early.Length == Table.Lines.Length
         ? early : RowFingerprints.HashContents(Table);
 
     /// <summary>
@@ -104,11 +109,32 @@ internal sealed class SourceRows : IDisposable
         return new(source, directory, options, isCopied: false, isReadNext);
     }
 
-    /// <param name="lines">A subset of the table's line numbers, in ascending order.</param>
-    public ulong[] FingerprintsOf(long[] lines) =>
-        lines.Length == Table.Lines.Length ? Fingerprints : [.. lines.Select(line => Fingerprints[RowOf(line)])];
+    /// <summary>Shows each row to a reader with its number. Fingerprints that are still needed take no further pass.</summary>
+    public void Visit(Action<CellRows, int> read)
+    {
+        IEnumerable<CellRows> rows = Table.EachRow().Take(Table.Lines.Length);
+        if (_contents is null && _early is null)
+        {
+            _contents = RowFingerprints.HashContents(Table, rows.Select((cells, row) =>
+            {
+                read(cells, row);
+                return cells;
+            }));
+            return;
+        }
 
-    /// <inheritdoc cref="FingerprintsOf"/>
+        foreach ((int row, CellRows cells) in rows.Index())
+        {
+            read(cells, row);
+        }
+    }
+
+    /// <summary>Selects from one value for each row.</summary>
+    /// <param name="lines">A subset of the table's line numbers, in ascending order.</param>
+    public ulong[] Select(ulong[] values, long[] lines) =>
+        lines.Length == Table.Lines.Length ? values : Array.ConvertAll(lines, line => values[RowOf(line)]);
+
+    /// <param name="lines">A subset of the table's line numbers, in ascending order.</param>
     public People PeopleOf(long[] lines) => lines.Length == Table.Lines.Length ? People
         : People.Repeat ? People.Subset(Array.ConvertAll(lines, RowOf)) : People.OnePerRow(lines.Length);
 

@@ -12,6 +12,12 @@ internal static class AccountText
 
     public static IEnumerable<string> ListAssumptions(SiteAccount account)
     {
+        if (account.DataSets.Select(set => set.LostRun).OfType<string>().ToArray() is [_, ..] lost)
+        {
+            yield return "The node's state was lost or restored from an older backup, so this account is incomplete. It lacks "
+                + $"{Cells.List(lost)}, and maybe other runs.";
+        }
+
         if (account.Charges.DistinctBy(charge => charge.DataSet).Count() > 1)
         {
             yield return "The total is for a person who is in every data set, so it can exceed each one's limit.";

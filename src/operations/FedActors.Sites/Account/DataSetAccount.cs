@@ -18,6 +18,9 @@ internal sealed record DataSetAccount(
     /// <inheritdoc cref="StudyHistory.ListRevealingRuns"/>
     public IReadOnlyList<string> RevealingRuns { get; private init; } = [];
 
+    /// <inheritdoc cref="LearntRows.LostRun"/>
+    public string? LostRun { get; private init; }
+
     public SitePolicy Policy => Rules.Policy ?? new();
 
     public bool HasDisclosed => Disclosures.Count > 0 || ListCharges(Person).Any();
@@ -33,6 +36,7 @@ internal sealed record DataSetAccount(
         {
             IsOffered = own is not null, SiteLevel = FileSiteMemory.ReadSpent(folder.State),
             Disclosures = [.. disclosures.Where(each => each.DataSet == folder.Name)],
+            LostRun = LearntRows.Read(folder.State, LearntRows.UnknownRuns)?.LostRun,
             RevealingRuns = [.. StudyHistory.ListRevealingRuns(folder.State)],
         };
     }

@@ -7,7 +7,7 @@ namespace FedActors.Sites.Admission;
 /// column names. No threshold or history of rows applies, because a refusal would reveal something without noise.
 /// </summary>
 /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
-internal sealed class PrivateReview(SiteContext site, string lane, RunDescription run, StudyPlan plan)
+internal sealed class PrivateReview(SiteContext site, string lane, RunDescription run, StudyPlan plan, ILogger log)
 {
     /// <summary>Null if the run has no project, or if the standing offer admits it.</summary>
     public ProjectReview? Project { get; private set; }
@@ -106,9 +106,24 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
                 {
                     Site = options.SiteName, ComparedAs = ReliesOnMasks(options) ? null : options.SiteName, Consent = consent,
                 },
-                StudyNotes = [table.Note],
+                StudyNotes = [table.Note], Known = RecordRows(options),
             },
         };
+    }
+
+    /// <summary>The record serves only the site's own comparisons of models, so a faulty key is no reason to decline.</summary>
+    private RunRows? RecordRows(NodeOptions options)
+    {
+        if (!options.Federation.Data.IsTable)
+        {
+            return null;
+        }
+
+        using SiteRows rows = SiteRows.OpenForStudy(PrivateTable.Source(options.Federation.Data), DataRequest.None, []);
+        RecognisedRows recognised = site.Ledgers.Record(options).Recognise(rows.Source, needsKey: false);
+        var known = new RunRows(recognised, recognised.FollowColumns([], computesColumns: false));
+        known.Enter(run.Run, rows.Table.Lines, sides: null, log);
+        return known;
     }
 
     private string? StateGuarantee(PrivateStudy study, SitePrivacy? terms)

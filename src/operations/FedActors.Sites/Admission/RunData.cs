@@ -14,6 +14,9 @@ internal sealed class RunData : IDisposable
     /// <summary>The selected rows; null if the data do not come from a table at the site.</summary>
     public SiteRows? Rows { get; private set; }
 
+    /// <summary>Null unless a node has read a table.</summary>
+    public RunRows? Known { get; set; }
+
     /// <summary>The people of a run with <c>person-privacy</c>, which has no other data; otherwise null.</summary>
     public PrivatePart? Private { get; init; }
 
@@ -87,6 +90,16 @@ internal sealed class RunData : IDisposable
             Pictures = LabelledImages.Look(directory, wanted),
             PicturesByClass = LabelledImages.CountByClass(directory, wanted),
         };
+    }
+
+    /// <summary>Gives the rows of a training run their lasting ids.</summary>
+    /// <inheritdoc cref="RowRecord.Recognise"/>
+    public void Recognise(RowRecord record)
+    {
+        Rows = RunRows.Recognise(record, Rows!, out RecognisedRows recognised);
+        TableOptions options = Rows.Table.Options;
+        IEnumerable<string> read = SiteTable.Offered(Rows.Table.Profile, options).Select(column => column.Name);
+        Known = new(recognised, recognised.FollowColumns(read.Append(options.Label!), Rows.ComputesColumns));
     }
 
     /// <summary>Restricts the data to the rows that have the given fingerprints (row hashes).</summary>

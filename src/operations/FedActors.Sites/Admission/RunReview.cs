@@ -1,6 +1,8 @@
 using FedActors.Analyses.StatisticalMethods.Preparation;
 using FedActors.Core.Projects;
 
+using FedActors.Analyses.SiteModels;
+
 namespace FedActors.Sites.Admission;
 
 /// <summary>
@@ -20,6 +22,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
     private ProjectReview? _project;
     private BroughtCode? _code;
     private RowHistory.RowClaim? _claim;
+
+    /// <inheritdoc cref="RunBrief.LastRun"/>
+    public string? LastRun { get; init; }
 
     public SiteRun Examine(string run, RunDescription? description, bool hasPlace = true)
     {
@@ -52,9 +57,14 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             };
         }
 
+        if (LastRun is not null)
+        {
+            site.Ledgers.Record(options).Expect(LastRun);
+        }
+
         if (description?.Study is { Privacy: not null } declared)
         {
-            var review = new PrivateReview(site, lane, description, declared);
+            var review = new PrivateReview(site, lane, description, declared, log);
             (SiteRun part, _project) = (review.Examine(options, hasPlace), review.Project);
             return part;
         }
@@ -122,6 +132,11 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         try
         {
             data = Read(options, description, out ofRows);
+            if (data.Rows is not null)
+            {
+                data.Recognise(site.Ledgers.Record(options));
+            }
+
             return Decide(run, description, options, data, ofRows);
         }
         catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException
@@ -228,7 +243,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             && (data.People.All >= rules.CellMin || filter is null || _study?.MayCountOverAllSites == true))
         {
             string[] conditions = [.. data.Expressions?.CloseTo(data.Lines) ?? []];
-            _claim = site.Ledgers.Rows(options).ClaimAll(data.Fingerprints, filter, out string[] digests);
+            _claim = site.Ledgers.Rows(options).ClaimAll(data.Fingerprints, filter, data.Known?.Changes, out string[] digests);
             string[] close = [.. _project.QuestionsOn(digests), .. conditions];
             request = request! with { CloseTo = close is [] ? null : close };
         }
@@ -252,10 +267,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
 
         RunRefusal? refusal = ofRows ?? (guardsRows ? GuardDifferences(options, filter, data) : null) ?? GuardExpressions(data)
             ?? _project?.Accept(request!, guardsRows ? data.Fingerprints : null);
-        if (refusal is null && data.Rows is { Data.Split: SplitKind.Shared, TimeColumn: null } rows)
+        if (refusal is null)
         {
-            rows.SettledSides = new HoldOutReview(site.Ledgers, options, _project is { IsExact: true }, log)
-                .Settle(rows.Fingerprints, site.Ledgers.HoldOuts(options).Identify(rows), rows.DrawSides(), rows.Data.TestShare);
+            RecordRows(run, options, data);
         }
 
         return new(run, description, options)
@@ -265,6 +279,26 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             Consent = refusal is null ? _study?.FindConsent(data, isManual) : null,
             IdleConsent = refusal is null ? _study?.FindIdleConsent(data, isManual) : null,
         };
+    }
+
+    /// <summary>A study's rows and sides are settled later, by its <see cref="StudyGuard"/>.</summary>
+    private void RecordRows(string run, NodeOptions options, RunData data)
+    {
+        if (data.Rows is not { } rows)
+        {
+            data.Known?.Enter(run, lines: [], sides: [], log);
+            return;
+        }
+
+        if (rows is { Data.Split: SplitKind.Shared, TimeColumn: null })
+        {
+            var review = new HoldOutReview(site.Ledgers, options, _project is { IsExact: true }, log);
+            Side[] sides = review.Recall(rows.Fingerprints, rows.DrawSides(), rows.Data.TestShare);
+            rows.SettledSides = review.Guard(rows.Fingerprints, sides, data.Known!.Changes);
+        }
+
+        OwnRows own = OwnRows.FromRounds(options.SiteName ?? "", rows, options.Federation.Seed);
+        data.Known!.Enter(run, own.Lines, own.HoldsOutLatest ? null : own.Sides, log);
     }
 
     private ExpressionReview? ExpressionsOf(RunDescription description, NodeOptions options, RunData data)
@@ -313,8 +347,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         }
 
         _claim?.Dispose();
-        _claim = data.Study is { } study ? site.Ledgers.Studies(options).Claim(study.Entry, selected, filter)
-            : site.Ledgers.Rows(options).Claim(selected, filter);
+        RowChanges changes = data.Known!.Changes;
+        _claim = data.Study is { } study ? site.Ledgers.Studies(options).Claim(study.Entry, selected, filter, changes)
+            : site.Ledgers.Rows(options).Claim(selected, filter, changes: changes);
         if (_claim?.Rows is not { } usable)
         {
             string why = people < cellMin ? $"which is below the minimum of {cellMin}{(data.Owners is null ? "" : " people")}"
@@ -328,7 +363,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         if (usable.Length < selected.Length)
         {
             string cause = data.Study is null ? $"fewer than {cellMin} {unit} have changed since an earlier run"
-                : $"the set of rows without missing values differs from that of an earlier run by fewer than {cellMin} {unit}";
+                : $"the rows without missing values differ from those of an earlier run in fewer than {cellMin} {unit}";
             log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} excluded from this "
                 + $"run: {cause} (node.policy.cell-min), so comparing the two runs would reveal the rows that differ"
                 + (data.Study is null ? ". They will be used when more rows have changed" : ""));

@@ -12,6 +12,9 @@ internal sealed class SiteLedgers(ILogger log)
     /// <summary>Raised on the writer's thread, before it refuses the task that it could not record.</summary>
     public event Action<Exception>? WriteFailed;
 
+    /// <summary>Whether a run is only reviewed, possibly beside a running node, so that its rows must not be recorded.</summary>
+    public bool IsTrial { get; init; }
+
     public void ReportWriteFailure(Exception error) => WriteFailed?.Invoke(error);
 
     /// <summary>
@@ -45,6 +48,8 @@ internal sealed class SiteLedgers(ILogger log)
             }
         }
     }
+
+    public RowRecord Record(NodeOptions options) => Open(options, () => new RowRecord(options.State, IsTrial));
 
     public RowHistory Rows(NodeOptions options) => Open(options, () => RowHistory.In(options.State, options.Rules.CellMin));
 

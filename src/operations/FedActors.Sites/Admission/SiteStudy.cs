@@ -6,9 +6,6 @@ internal sealed record SiteStudy(StudyTable Table, AnsweredStudy Entry)
     /// <summary>The canonical text of the run's filter; null for all rows.</summary>
     public string? Filter { get; init; }
 
-    /// <summary>Null if the table has no sides.</summary>
-    public RowKeys? Keys { get; init; }
-
     /// <summary>Restricts the study to the complete rows with these fingerprints.</summary>
     public SiteStudy Only(ulong[] fingerprints) => fingerprints.Length == Table.Rows ? this
         : this with

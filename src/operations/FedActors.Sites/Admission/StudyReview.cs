@@ -76,7 +76,8 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         RunData? read = null;
         try
         {
-            return read = Read(rows, selectsNone);
+            SiteRows known = RunRows.Recognise(site.Ledgers.Record(options), rows, out RecognisedRows recognised);
+            return read = Read(known, recognised, selectsNone);
         }
         finally
         {
@@ -84,7 +85,7 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         }
     }
 
-    private RunData Read(SiteRows rows, bool selectsNone)
+    private RunData Read(SiteRows rows, RecognisedRows recognised, bool selectsNone)
     {
         StudyTable table = StudyTable.Read(rows, plan, Needs, permissions: options.Rules.Permissions);
         table = selectsNone ? table.Subset([]) : table;
@@ -97,12 +98,14 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         var entry = new AnsweredStudy(description.Run, selected, columns, isMasked, !isMasked || UsesSite)
         {
             Rows = table.Incomplete == 0 && !plan.CountsPeople ? selected : RowHistory.Digest(table.Fingerprints),
+            Revision = recognised.Revision,
         };
         IEnumerable<string> skipped = table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {column.Reason}");
-        RowKeys? keys = table.Sides is null ? null : site.Ledgers.HoldOuts(options).Identify(rows);
+        IEnumerable<string> read = plan.CountsPeople ? [] : columns.Where(name => !StudyNeeds.IsSite(name));
         return new RunData
         {
-            Study = new SiteStudy(table, entry) { Keys = keys }, Owners = rows.Owners, Warnings = rows.Warnings,
+            Study = new SiteStudy(table, entry), Owners = rows.Owners, Warnings = rows.Warnings,
+            Known = new(recognised, recognised.FollowColumns(read, rows.ComputesColumns)),
             StudyNotes = [.. rows.Table.Profile.Notes, .. skipped, .. rows.TimeColumn is null ? [] : rows.Notes],
             Opened = description.Data is { Where: null, Derive: null } && Needs.Expressions.Count == 0 ? null : rows,
         };
@@ -160,7 +163,7 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         }
 
         bool isCloseFilter = study is { Filter: not null, Entry.IsExact: false }
-            && !site.Ledgers.Rows(options).IsSafeAlone(data.Fingerprints, study.Filter);
+            && !site.Ledgers.Rows(options).IsSafeAlone(data.Fingerprints, study.Filter, data.Known?.Changes);
 
         // Few people and nobody must give the same description.
         return data.People.All < options.Rules.CellMin || isCloseFilter

@@ -13,6 +13,7 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
     private readonly SiteStudy _study = part.Data!.Study!;
     private readonly StudyHistory _history = ledgers.Studies(part.Options);
     private readonly RowHistory _rows = ledgers.Rows(part.Options);
+    private readonly RunRows _known = part.Data!.Known!;
     private (bool IsCount, long? Analysed, AdmittedRows Rows)? _admitted;
     private SiteStudy? _reduced;
     private AdmittedRows? _screened;
@@ -62,7 +63,7 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
         ulong[] own = used.Table.Fingerprints;
         bool isPooled = _study.Entry is { CountsOverAllSites: true, IsBySite: false };
         var rows = new AdmittedRows(isCount ? used.Table : SettleSides(study, used.Table), needsTotal,
-            HidesOwnFigures: isPooled && own.Length > 0 && !_rows.IsSafeAlone(own, used.Filter));
+            HidesOwnFigures: isPooled && own.Length > 0 && !_rows.IsSafeAlone(own, used.Filter, _known.Changes));
         _admitted = (isCount, query.Analysed, rows);
         return rows;
 
@@ -134,18 +135,23 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
         return used;
     }
 
+    /// <summary>Settles the sides of the rows, and records those that the run may learn from.</summary>
     private StudyTable SettleSides(Study study, StudyTable table)
     {
         bool usesSides = study.Uses(Capability.SharedHoldOut) || part.Description!.Study!.ScoresModel;
-        if (!usesSides || table.Sides is not { } drawn || _study.Keys is not { } keys)
+        if (!usesSides || table.Sides is not { } drawn)
         {
+            _known.Rows.Learn(part.Run, table.Lines, table.Times is null ? new Side[table.Rows] : null);
             return table;
         }
 
         try
         {
             var review = new HoldOutReview(ledgers, part.Options, _study.Entry.IsExact, log);
-            return table.WithSides(review.Settle(table.AllFingerprints, keys, drawn, table.TestShare));
+            Side[] sides = review.Recall(table.AllFingerprints, drawn, table.TestShare);
+            sides = review.Guard(table.AllFingerprints, sides, _known.Changes);
+            _known.Rows.Learn(part.Run, table.Lines, Array.ConvertAll(table.CompleteRows, row => sides[row]));
+            return table.WithSides(sides);
         }
         catch (DataRequestException error)
         {
@@ -156,21 +162,36 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
     /// <summary>Returns the rows of the run's latest answer, which may have been given before the node restarted.</summary>
     private SiteStudy RecordedRows()
     {
-        string digest = _history.LastOf(_study.Entry.Run)?.Rows ?? "";
-        return digest == _study.Entry.Rows ? _study
-            : digest == _reduced?.Entry.Rows ? _reduced
-            : _rows.Sets().GetValueOrDefault(digest) is { } set && _study.Table.Fingerprints.Count(set.Contains) == set.Count
-            ? _reduced = _study.Only(set.Sorted.Value)
+        AnsweredStudy? last = _history.LastOf(_study.Entry.Run);
+        return FindRows(last?.Rows ?? "") is { } found && !_known.Changes.Affect(found.Table.Fingerprints, last!.Revision)
+            ? found
             : throw new QueryRefusedException(
                 "the site's rows have changed since the run began, or its node.state directory was lost, so new answers would "
                 + "be inconsistent with earlier ones. Start the study again under another name");
+    }
+
+    private SiteStudy? FindRows(string digest)
+    {
+        if (digest == _study.Entry.Rows)
+        {
+            return _study;
+        }
+
+        if (digest != _reduced?.Entry.Rows)
+        {
+            RowSet? set = _rows.Sets().GetValueOrDefault(digest);
+            bool isWhole = set is not null && _study.Table.Fingerprints.Count(set.Contains) == set.Count;
+            _reduced = isWhole ? _study.Only(set!.Sorted.Value) : null;
+        }
+
+        return _reduced;
     }
 
     private SiteStudy Settle(AnsweredStudy entry, SiteStudy counted)
     {
         string danger = $"comparing this run with earlier runs could reveal fewer than {part.Rules.CellMin} "
             + $"{(entry.RowsPerPerson > 1 ? "people" : "rows")} (node.policy.cell-min)";
-        SiteStudy kept = _history.Settle(entry, counted.Table.Fingerprints, counted.Filter) ? RecordedRows()
+        SiteStudy kept = _history.Settle(entry, counted.Table.Fingerprints, counted.Filter, _known.Changes) ? RecordedRows()
             : throw new QueryRefusedException($"{danger}. Change data.where or the columns");
         if (counted.Table.Rows - kept.Table.Rows is > 0 and var held)
         {
@@ -188,7 +209,7 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
             throw new QueryRefusedException("the query takes the site to have trained, but the site has no record of that");
         }
 
-        if (!_history.TrySum(entry, used.Table.Fingerprints, used.Filter))
+        if (!_history.TrySum(entry, used.Table.Fingerprints, used.Filter, _known.Changes))
         {
             throw new QueryRefusedException(
                 $"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier run "

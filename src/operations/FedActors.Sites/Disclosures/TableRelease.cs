@@ -11,13 +11,16 @@ internal static class TableRelease
     {
         if (part.Data?.Private is { } own)
         {
-            return own.Statement with { Lacks = ListLacking(part, own.Table.Offered) };
+            // Whether the rows are recognised depends on their values, and would leave without noise.
+            RowMemory? memory = part.Data.Known is { } known ? known.Memory with { IsUnrecognised = false } : null;
+            return own.Statement with { Lacks = ListLacking(part, own.Table.Offered), Memory = memory };
         }
 
         if (part.Data?.Study is { Table: var table })
         {
             return StudyDescription.Of(table, part.Rules.CellMin) with
             {
+                Memory = part.Data.Known?.Memory,
                 Consent = part.Consent,
                 IdleConsent = part.IdleConsent,
                 WithholdsNewWords = part.Consent is not null && !part.Rules.Permissions.HasFlag(SitePermissions.NewCategories),
@@ -88,7 +91,7 @@ internal static class TableRelease
         return table with
         {
             GivesSums = withSums && GivesSums(part), Lacks = ListLacking(part, rows.Table.Options.Unused),
-            RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson,
+            RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson, Memory = part.Data.Known?.Memory,
         };
     }
 

@@ -9,6 +9,10 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
     /// <summary>The digest of the rows that the study analyses.</summary>
     public string Rows { get; init; } = "";
 
+    /// <summary>The table's revision in the <see cref="RowRecord"/>; 0 in the records of earlier releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Revision { get; init; }
+
     public IReadOnlyList<string> Sites { get; init; } = [];
 
     /// <summary>The study's core if its sites may change. <see cref="Sites"/> then lists those in <see cref="Total"/>.</summary>
@@ -50,10 +54,13 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasTooClose { get; init; }
 
-    /// <summary>Whether the two records differ at most in the run's name.</summary>
+    /// <summary>Whether the two records differ at most in the run's name and the table's revision.</summary>
     public bool Repeats(AnsweredStudy other) => Rows == other.Rows && Columns.SequenceEqual(other.Columns)
         && Sites.SequenceEqual(other.Sites) && AreEqual(Core, other.Core) && AreEqual(Outside, other.Outside)
-        && this == other with { Run = Run, Columns = Columns, Sites = Sites, Core = Core, Outside = Outside };
+        && this == other with
+        {
+            Run = Run, Revision = Revision, Columns = Columns, Sites = Sites, Core = Core, Outside = Outside,
+        };
 
     public bool SharesColumn(AnsweredStudy other) => Columns.Intersect(other.Columns).Any();
 

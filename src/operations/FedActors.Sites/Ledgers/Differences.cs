@@ -84,7 +84,7 @@ internal sealed class Differences(IReadOnlyList<SummedRows> earlier, int cellMin
             .Where(row => Weight(row) != 0).Distinct().Take(2 * Owners.Known.RowsMin(cellMin))];
         ulong[] extra = Array.FindAll(left, row => Weight(row) == 1 && own.Contains(row));
 
-        // An edited row has two fingerprints. Under the local rule, RowHistory has already accounted for that.
+        // A row that was edited unrecognised has two ids. Under the local rule, RowHistory has already accounted for that.
         int here = countsOverAllSites && (added, subtracted) is ([_], [{ HasOtherSelection: true }])
             ? Math.Max(Owners.Count(extra, cellMin), Owners.Count(left.Except(extra), cellMin)) : Owners.Count(left, cellMin);
         if (here == 0 || !Threshold.IsFew(here + elsewhere, cellMin))

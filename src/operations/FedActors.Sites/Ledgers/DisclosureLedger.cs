@@ -10,6 +10,9 @@ internal sealed record Disclosure(string Run, string DataSet, ReleaseNoise Noise
         SiteLogQuery.MainRun(entry.Run ?? $"({entry.Kind})"), (entry.DataSet ?? DataSetRules.DefaultName).ToLowerInvariant(),
         noise, entry.Time);
 
+    [JsonIgnore]
+    public bool IsOfRun => !Run.StartsWith('(');
+
     public Disclosure OmitTime() => this with { Time = null };
 }
 

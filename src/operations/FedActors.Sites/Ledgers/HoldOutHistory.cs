@@ -1,44 +1,41 @@
-using System.Runtime.InteropServices;
-
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
 /// Settles a run's <see cref="HoldOut"/> against the earlier runs on a data set. A run discloses figures for each side, so two
-/// tables that differ by enough rows can still have sides that differ by one. Thread-safe.
+/// tables that differ by enough rows can still have sides that differ by one. Rows have the ids of the <see cref="RowRecord"/>.
+/// Thread-safe.
 /// </summary>
 internal sealed class HoldOutHistory(string state, RowHistory history)
 {
+    public const string Folder = "hold-out";
+
     private readonly Lock _gate = new();
-    private readonly string _directory = Path.Combine(state, "hold-out");
+    private readonly string _directory = Path.Combine(state, Folder);
 
-    private string ColumnsFile => Path.Combine(_directory, "columns");
-
-    /// <summary>
-    /// Identifies rows by the columns that the table had at first, so that a further column does not make them new.
-    /// </summary>
-    public RowKeys Identify(SiteRows rows)
+    /// <summary>Gives some rows their sides under other ids too.</summary>
+    public static void Rename(string state, Dictionary<ulong, ulong> ids)
     {
-        string[] first = _gate.Read(() => File.Exists(ColumnsFile) ? File.ReadAllLines(ColumnsFile) : []);
-        return rows.Identify(first);
+        string directory = Path.Combine(state, Folder);
+        foreach (string path in Directory.GetFiles(directory, "*.training").Concat(Directory.GetFiles(directory, "*.test")))
+        {
+            Extend(path, [.. Read(path).Where(ids.ContainsKey).Select(id => ids[id])]);
+        }
     }
 
     /// <summary>Gives each row the side that it had before, even if it has moved in its file, and records the new rows.</summary>
-    /// <param name="rows">The rows' fingerprints.</param>
     /// <exception cref="MalformedInputException">The record is damaged.</exception>
-    public Side[] Recall(ulong[] rows, RowKeys keys, Side[] drawn, double share)
+    public Side[] Recall(ulong[] rows, Side[] drawn, double share)
     {
         using Lock.Scope turn = _gate.EnterScope();
         Directory.CreateDirectory(_directory);
-        DurableFile.Replace(ColumnsFile, file => file.Write(Encoding.UTF8.GetBytes(string.Join('\n', keys.Columns))));
-        Side[] sides = Peek(rows, keys, drawn, share);
-        rows = keys.Translate(rows);
+        Side[] sides = Peek(rows, drawn, share);
         Extend(LocateTraining(share), Select(rows, sides, Side.Training));
         Extend(LocateTest(share), Select(rows, sides, Side.Test));
         return sides;
     }
 
     /// <summary>Like <see cref="Recall"/>, but records nothing.</summary>
-    public Side[] Peek(ulong[] rows, RowKeys keys, Side[] drawn, double share)
+    public Side[] Peek(ulong[] rows, Side[] drawn, double share)
     {
         (ulong[] training, ulong[] test) = _gate.Read(() => (Read(LocateTraining(share)), Read(LocateTest(share))));
         Side Find(ulong row, Side fresh)
@@ -51,25 +48,26 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
             return Array.BinarySearch(test, row) >= 0 ? Side.Test : fresh;
         }
 
-        return [.. keys.Translate(rows).Zip(drawn, Find)];
+        return [.. rows.Zip(drawn, Find)];
     }
 
     /// <summary>Withholds rows until neither side is within a few people of an earlier one, and records both sides.</summary>
     /// <exception cref="DataRequestException">Withholding rows cannot make the run safe.</exception>
-    public Side[] Guard(ulong[] rows, Side[] sides)
+    public Side[] Guard(ulong[] rows, Side[] sides, RowChanges? changes = null)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        return Withhold(rows, Withhold(rows, sides, Side.Test, "tested"), Side.Training, "trained");
+        return Withhold(rows, Withhold(rows, sides, Side.Test, "tested", changes), Side.Training, "trained", changes);
     }
 
-    private Side[] Withhold(ulong[] rows, Side[] sides, Side side, string folder)
+    private Side[] Withhold(ulong[] rows, Side[] sides, Side side, string folder, RowChanges? changes)
     {
         const string Problem = "comparing the run's training or test rows with those of two earlier runs could reveal a few "
             + "rows (node.policy.cell-min). Change data.where or data.test-share";
         RowHistory earlier = history.OpenAnother(Path.Combine(_directory, folder));
         ulong[] wanted = Select(rows, sides, side);
-        ulong[] usable = earlier.Usable(wanted, filter: null) ?? throw new DataRequestException("data.split", Problem, Problem);
-        earlier.Add(usable, filter: null);
+        ulong[] usable = earlier.Usable(wanted, filter: null, changes: changes)
+            ?? throw new DataRequestException("data.split", Problem, Problem);
+        earlier.Add(usable, filter: null, changes: changes);
         if (usable.Length == wanted.Length)
         {
             return sides;

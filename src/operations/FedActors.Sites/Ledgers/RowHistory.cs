@@ -3,9 +3,9 @@ using FedActors.Analyses.Pooling;
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// Records which rows of a data set each run has used, as files of row fingerprints. This prevents differencing attacks: two
+/// Records which rows of a data set each run has used, as files of row ids. This prevents differencing attacks: two
 /// answers over nearly the same rows would reveal the rows in which they differ. All runs on the data set share one thread-safe
-/// instance.
+/// instance. A method that is given a run's <see cref="RowChanges"/> also guards corrected values and doubtful rows.
 /// </summary>
 internal sealed class RowHistory(string directory, int cellMin)
 {
@@ -43,16 +43,16 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// Reserves the <see cref="Usable"/> rows for a run, or returns null if there are none. The rows count as used until the
     /// claim is disposed, so that two concurrently admitted runs cannot differ by only a few rows.
     /// </summary>
-    public RowClaim? Claim(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null)
+    public RowClaim? Claim(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null, RowChanges? changes = null)
     {
         lock (_gate)
         {
-            if (Usable(fingerprints, filter, ignores) is not { } rows)
+            if (Usable(fingerprints, filter, ignores, changes) is not { } rows)
             {
                 return null;
             }
 
-            _claims.Add(new RowClaim(this, rows, filter));
+            _claims.Add(new RowClaim(this, rows, filter) { Changes = changes });
             return _claims[^1];
         }
     }
@@ -67,7 +67,7 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// Given the <see cref="Digest"/> of an earlier answer's rows, returns true to skip that answer because the caller checks
     /// it separately.
     /// </param>
-    public ulong[]? Usable(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null)
+    public ulong[]? Usable(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null, RowChanges? changes = null)
     {
         ulong[] rows = Sorted(fingerprints);
         if (PeopleIn(rows) < cellMin)
@@ -79,27 +79,44 @@ internal sealed class RowHistory(string directory, int cellMin)
 
         Answer[] earlier = [.. Answers().Where(answer => ignores?.Invoke(answer.Rows) != true)];
         Answer[] sameFilter = [.. earlier.Where(answer => answer.Filter == DigestOf(filter))];
-        while (!IsAmong(rows, earlier) && Near(rows, sameFilter).Select(answer => answer.Read())
-                .FirstOrDefault(other => PeopleIn(other) >= cellMin && HasDrifted(rows, other)) is { } before)
+        for (int count = -1; count != rows.Length;)
         {
-            int removed = CountMissing(before, rows);
-            rows = removed == 0 ? before : [.. rows.Except(
-                Owners.OfMorePeople([.. rows.Intersect(before)], Missing(before, rows), cellMin - removed))];
+            count = rows.Length;
+            rows = HideChanges(HideDrift(rows, earlier, sameFilter), changes);
         }
 
         return IsAmong(rows, earlier) || (PeopleIn(rows) < cellMin ? filter is null : !Isolating(rows, earlier).Any())
             ? rows : null;
     }
 
+    /// <summary>
+    /// Withholds people until no earlier answer can be subtracted to leave a few corrected values, or a few doubtful rows.
+    /// </summary>
+    /// <param name="rows">The sorted rows, which are returned if they are safe.</param>
+    public ulong[] HideChanges(ulong[] rows, RowChanges? changes)
+    {
+        Answer[] earlier = changes is null ? [] : Answers();
+        while (PeopleIn(rows) >= cellMin && Revealing(rows, earlier, changes).Any())
+        {
+            rows = [.. rows.Except(Owners.OfMorePeople(rows, [], cellMin))];
+        }
+
+        return rows;
+    }
+
     /// <summary>Reserves all of a run's rows, however close they are to other runs' rows.</summary>
     /// <param name="close">The digests of the row sets beside which these reveal a few rows.</param>
-    public RowClaim ClaimAll(ulong[] fingerprints, string? filter, out string[] close)
+    public RowClaim ClaimAll(ulong[] fingerprints, string? filter, RowChanges? changes, out string[] close)
     {
         using Lock.Scope turn = _gate.EnterScope();
         (ulong[] rows, Answer[] earlier) = (Sorted(fingerprints), Answers());
         close = [.. Near(rows, earlier).Where(answer => HasDrifted(rows, answer.Read()))
-            .Concat(Isolating(rows, earlier).SelectMany(answers => answers)).Select(answer => answer.Rows).Distinct()];
-        _claims.Add(new RowClaim(this, rows, filter) { IsPooled = close.Length > 0 || PeopleIn(rows) < cellMin });
+            .Concat(Isolating(rows, earlier).Concat(Revealing(rows, earlier, changes)).SelectMany(answers => answers))
+            .Select(answer => answer.Rows).Distinct()];
+        _claims.Add(new RowClaim(this, rows, filter)
+        {
+            IsPooled = close.Length > 0 || PeopleIn(rows) < cellMin, Changes = changes,
+        });
         return _claims[^1];
     }
 
@@ -107,8 +124,8 @@ internal sealed class RowHistory(string directory, int cellMin)
     public static string Digest(ulong[] fingerprints) => DigestOf(Sorted(fingerprints));
 
     /// <summary>Whether this site's own figures for exactly these rows may be disclosed.</summary>
-    public bool IsSafeAlone(ulong[] rows, string? filter) =>
-        PeopleIn(rows) >= cellMin && Usable(rows, filter)?.Length == rows.Length;
+    public bool IsSafeAlone(ulong[] rows, string? filter, RowChanges? changes = null) =>
+        PeopleIn(rows) >= cellMin && Usable(rows, filter, changes: changes)?.Length == rows.Length;
 
     /// <summary>Returns the recorded and the reserved row sets by their digests.</summary>
     public Dictionary<string, RowSet> Sets() => Answers().DistinctBy(answer => answer.Rows)
@@ -119,15 +136,25 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     /// <summary>Durably records that a run uses these rows.</summary>
     /// <param name="isPooled">Whether the rows are safe only within a total over all sites.</param>
-    public void Add(ulong[] fingerprints, string? filter, bool isPooled = false)
+    public void Add(ulong[] fingerprints, string? filter, bool isPooled = false, RowChanges? changes = null)
     {
         ulong[] rows = Sorted(fingerprints);
         string path = Path.Combine(
             directory, $"{rows.Length}-{DigestOf(rows)}-{DigestOf(filter)}{(isPooled ? PooledExtension : Extension)}");
         using Lock.Scope turn = _gate.EnterScope();
-        if ((isPooled || PeopleIn(rows) >= cellMin) && !File.Exists(path))
+        if (!isPooled && PeopleIn(rows) < cellMin)
         {
-            Directory.CreateDirectory(directory);
+            return;
+        }
+
+        Directory.CreateDirectory(directory);
+        if (changes is not null)
+        {
+            AddRevision(DigestOf(rows), changes.Revision);
+        }
+
+        if (!File.Exists(path))
+        {
             DurableFile.Replace(path, file => file.Write(MemoryMarshal.AsBytes(rows.AsSpan())));
         }
     }
@@ -180,6 +207,22 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// <summary>Returns a sorted copy. It is kept for later checks, so neither array may change.</summary>
     public static ulong[] Sorted(ulong[] fingerprints) => SortedCopies.GetValue(fingerprints, rows => [.. rows.Order()]);
 
+    private string RevisionsPath(string rows) => Path.Combine(directory, $"{rows}.revisions");
+
+    /// <summary>Returns the table's revisions in which some rows were answered. Earlier releases count as revision 0.</summary>
+    private int[] ReadRevisions(string rows) => File.Exists(RevisionsPath(rows))
+        ? MemoryMarshal.Cast<byte, int>(File.ReadAllBytes(RevisionsPath(rows)).AsSpan()).ToArray()
+        : [.. Directory.EnumerateFiles(directory, $"*-{rows}-*").Take(1).Select(_ => 0)];
+
+    private void AddRevision(string rows, int revision)
+    {
+        if (ReadRevisions(rows) is var known && !known.Contains(revision))
+        {
+            int[] all = [.. known, revision];
+            DurableFile.Replace(RevisionsPath(rows), file => file.Write(MemoryMarshal.AsBytes(all.AsSpan())));
+        }
+    }
+
     private string FiguresPath(string rows) => Path.Combine(directory, $"{rows}.figures.json");
 
     private Dictionary<string, ColumnFigures> ReadFigures(string rows)
@@ -196,6 +239,20 @@ internal sealed class RowHistory(string directory, int cellMin)
         }
     }
 
+    /// <summary>Withholds a few new rows, or further rows if a few were removed, beside the runs with the same filter.</summary>
+    private ulong[] HideDrift(ulong[] rows, Answer[] earlier, Answer[] sameFilter)
+    {
+        while (!IsAmong(rows, earlier) && Near(rows, sameFilter).Select(answer => answer.Read())
+                .FirstOrDefault(other => PeopleIn(other) >= cellMin && HasDrifted(rows, other)) is { } before)
+        {
+            int removed = CountMissing(before, rows);
+            rows = removed == 0 ? before : [.. rows.Except(
+                Owners.OfMorePeople([.. rows.Intersect(before)], Missing(before, rows), cellMin - removed))];
+        }
+
+        return rows;
+    }
+
     private bool HasDrifted(ulong[] rows, ulong[] before) =>
         Threshold.IsFew(Math.Max(CountMissing(before, rows), CountMissing(rows, before)), cellMin);
 
@@ -208,20 +265,66 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// </summary>
     private IEnumerable<Answer[]> Isolating(ulong[] rows, Answer[] earlier)
     {
-        // Compare the sizes first, which rules out almost all pairs without reading their files. Each differing row changes the
-        // size difference by at most 2.
-        bool IsClose(long size) => Math.Abs(size) < 2L * RowsMin;
-        bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) =>
-            Threshold.IsFew(CountLeft(whole, part, otherPart), cellMin);
-
         // Subtracting a row set from itself leaves only the third answer, which has been checked before.
         string own = DigestOf(rows);
-        Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows).Where(answer => answer.Rows != own)];
-        return Near(rows, distinct).Where(answer => LeavesFew(rows, answer.Read(), [])).Select(Answer[] (answer) => [answer])
-            .Concat(distinct.SelectMany(one => distinct.Where(other => other != one
-                && ((IsClose((long)rows.Length - one.Count - other.Count) && LeavesFew(rows, one.Read(), other.Read()))
-                    || (IsClose((long)one.Count - rows.Length - other.Count) && LeavesFew(one.Read(), rows, other.Read())))),
-                Answer[] (one, other) => [one, other]));
+        return Combine(rows, [.. earlier.DistinctBy(answer => answer.Rows).Where(answer => answer.Rows != own)])
+            .Where(each => Threshold.IsFew(CountLeft(each.Whole, each.Part, each.OtherPart), cellMin))
+            .Select(each => each.Answers);
+    }
+
+    /// <summary>
+    /// Returns the earlier answers whose rows cancel these, although a few values have been corrected since. Where rows are
+    /// doubtful, only the number of rows is certain to differ.
+    /// </summary>
+    private IEnumerable<Answer[]> Revealing(ulong[] rows, Answer[] earlier, RowChanges? changes)
+    {
+        if (changes is null)
+        {
+            return [];
+        }
+
+        bool IsFewAmong(IEnumerable<ulong> corrected, ulong[] whole) =>
+            Threshold.IsFew(PeopleIn(corrected.Where(row => Array.BinarySearch(whole, row) >= 0)), cellMin);
+        bool MayBeClose(ulong[] before, HashSet<ulong> doubtful) => doubtful.Count > 0 && Array.Exists(rows, doubtful.Contains)
+            && PeopleIn(Missing(rows, before).Where(row => !doubtful.Contains(row))) < cellMin;
+        bool Reveals(Subtraction sum)
+        {
+            IEnumerable<int> others =
+                sum.Answers.SelectMany(answer => answer.Revisions()).Where(revision => revision != changes.Revision);
+            return (sum.Answers is [_] && others.Any(revision => MayBeClose(sum.Part, changes.ListDoubtful(revision))))
+                || (CountLeft(sum.Whole, sum.Part, sum.OtherPart) == 0
+                    && others.SelectMany(changes.ListCorrected).Any(corrected => IsFewAmong(corrected, sum.Whole)));
+        }
+
+        return Combine(rows, earlier).Where(Reveals).Select(sum => sum.Answers);
+    }
+
+    /// <summary>Lists the ways in which the sizes of one or two earlier answers nearly cancel that of these rows.</summary>
+    private IEnumerable<Subtraction> Combine(ulong[] rows, Answer[] earlier)
+    {
+        // Comparing the sizes rules out almost all pairs without reading their files. Each differing row changes the size
+        // difference by at most 2.
+        long sizeMax = 2L * RowsMin;
+        foreach (Answer one in Near(rows, earlier))
+        {
+            yield return new([one], rows, one.Read(), []);
+        }
+
+        foreach (Answer one in earlier)
+        {
+            foreach (Answer other in earlier.Where(other => other.Rows != one.Rows))
+            {
+                if (Math.Abs((long)rows.Length - one.Count - other.Count) < sizeMax)
+                {
+                    yield return new([one, other], rows, one.Read(), other.Read());
+                }
+
+                if (Math.Abs((long)one.Count - rows.Length - other.Count) < sizeMax)
+                {
+                    yield return new([one, other], one.Read(), rows, other.Read());
+                }
+            }
+        }
     }
 
     /// <summary>
@@ -255,7 +358,10 @@ internal sealed class RowHistory(string directory, int cellMin)
         {
             IEnumerable<Answer> claimed = _claims.Where(claim => PeopleIn(claim.Rows) >= cellMin)
                 .Select(claim => new Answer(
-                    () => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter), claim.IsPooled));
+                    () => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter), claim.IsPooled)
+                {
+                    Revisions = () => [claim.Changes?.Revision ?? 0],
+                });
             return [.. Recorded(Extension), .. Recorded(PooledExtension).Select(each => each with { IsPooled = true }),
                 .. claimed];
         }
@@ -266,10 +372,19 @@ internal sealed class RowHistory(string directory, int cellMin)
         Path.GetFileNameWithoutExtension(path).Split('-') is [var size, var rows, var filter]
         && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && new FileInfo(path).Length == (long)count * sizeof(ulong)
             ? new Answer(() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(path).AsSpan()).ToArray(), count, rows, filter)
+            {
+                Revisions = () => ReadRevisions(rows),
+            }
             : throw new MalformedInputException(path, "this file, which records the rows that a run has used, is damaged. "
                 + "Restore it from a backup, or delete it to discard the record."))];
 
-    private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter, bool IsPooled = false);
+    private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter, bool IsPooled = false)
+    {
+        public required Func<int[]> Revisions { get; init; }
+    }
+
+    /// <summary>A whole minus two parts, one of which is the present run's rows. The others are those of the answers.</summary>
+    private sealed record Subtraction(Answer[] Answers, ulong[] Whole, ulong[] Part, ulong[] OtherPart);
 
     /// <summary>The sorted rows that are reserved for an active run.</summary>
     internal sealed class RowClaim(RowHistory history, ulong[] rows, string? filter) : IDisposable
@@ -281,8 +396,10 @@ internal sealed class RowHistory(string directory, int cellMin)
         /// <summary>Whether other runs may not repeat these rows unchecked.</summary>
         public bool IsPooled { get; init; }
 
+        public RowChanges? Changes { get; init; }
+
         /// <summary>Durably records that the run uses these rows.</summary>
-        public void Record() => history.Add(rows, filter, IsPooled);
+        public void Record() => history.Add(rows, filter, IsPooled, Changes);
 
         public void Dispose() => history._gate.Read(() => history._claims.Remove(this));
     }
@@ -297,5 +414,6 @@ internal sealed record ColumnFigures(long Present, double Mean, double Squares, 
 [JsonSerializable(typeof(Dictionary<string, ColumnFigures>))]
 [JsonSerializable(typeof(AnsweredStudy))]
 [JsonSerializable(typeof(SignedRun))]
+[JsonSerializable(typeof(LearntRows))]
 [JsonSerializable(typeof(AnsweredCondition))]
 internal sealed partial class RowHistoryJson : JsonSerializerContext;

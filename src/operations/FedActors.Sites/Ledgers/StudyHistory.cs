@@ -51,7 +51,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         earlier.WasTooClose && earlier.Selected == study.Selected && earlier.Columns.SequenceEqual(study.Columns)));
 
     /// <summary>Reserves the complete rows that a study may use, or returns null if its filter must be refused.</summary>
-    public RowHistory.RowClaim? Claim(AnsweredStudy study, ulong[] complete, string? filter)
+    public RowHistory.RowClaim? Claim(AnsweredStudy study, ulong[] complete, string? filter, RowChanges? changes = null)
     {
         using Lock.Scope turn = _gate.EnterScope();
         AnsweredStudy whole = study with { Rows = RowHistory.Digest(complete) };
@@ -59,8 +59,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         bool Ignores(string answered) => IsIgnored(whole, answered, trustsTotals);
 
         // If rows are withheld, the remaining rows must still differ enough from the rows of every earlier sum.
-        return rows.Usable(complete, filter, Ignores) is not { } usable ? null
-            : rows.Claim(usable, filter, usable.Length == complete.Length ? Ignores : WasOnlyCounted);
+        return rows.Usable(complete, filter, Ignores, changes) is not { } usable ? null
+            : rows.Claim(usable, filter, usable.Length == complete.Length ? Ignores : WasOnlyCounted, changes);
     }
 
     /// <summary>
@@ -156,19 +156,19 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     /// Chooses and durably records the rows that are safe, given the study's provisional <see cref="AnsweredStudy.Total"/>.
     /// </summary>
     /// <returns>False if holding back rows cannot make the study safe.</returns>
-    public bool Settle(AnsweredStudy study, ulong[] fingerprints, string? filter)
+    public bool Settle(AnsweredStudy study, ulong[] fingerprints, string? filter, RowChanges? changes = null)
     {
         using Lock.Scope turn = _gate.EnterScope();
         var counted = RowSet.Of(fingerprints);
         _settled.Remove(study.Run);
-        if ((IsExempt(study) ? counted : DifferencesOf(study).HoldBack(Summed(study, counted))) is not { } kept)
+        if (HoldBack(study, counted, changes) is not { } kept)
         {
             return false;
         }
 
         _settled[study.Run] = study with { Rows = kept.Digest, Total = study.Total - counted.Count + kept.Count };
         Append(study with { Rows = kept.Digest, Total = null, Counted = study.Total });
-        Store(kept.Sorted.Value, filter);
+        Store(kept.Sorted.Value, filter, changes);
         return true;
     }
 
@@ -179,14 +179,14 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     /// False if the sums would reveal a few rows, which can happen if the seed node has not let the site <see cref="Settle"/>
     /// them. In that case, some rows are withheld the next time the study reserves rows.
     /// </returns>
-    public bool TrySum(AnsweredStudy study, ulong[] fingerprints, string? filter)
+    public bool TrySum(AnsweredStudy study, ulong[] fingerprints, string? filter, RowChanges? changes = null)
     {
         using Lock.Scope turn = _gate.EnterScope();
         bool isSettled = _settled.Remove(study.Run, out AnsweredStudy? settled) && settled.Repeats(study);
-        bool isSafe = isSettled || IsExempt(study) || !DifferencesOf(study).RevealFew(Summed(study, RowSet.Of(fingerprints)));
+        bool isSafe = isSettled || HoldBack(study, RowSet.Of(fingerprints), changes)?.Count == fingerprints.Length;
         if (isSafe && !isSettled && study.CountsOverAllSites)
         {
-            Store(fingerprints, filter);
+            Store(fingerprints, filter, changes);
         }
 
         Append(isSafe ? study : study with { Total = null, WasTooClose = true });
@@ -197,11 +197,24 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         .Where(each => each is { Total: not null, Core: null } or { Outside: not null } && each.SharesColumn(study))
         .Where(each => each.Rows == study.Rows || (each.Core is not null && each.Selected == study.Selected)).ToArray());
 
-    private void Store(ulong[] fingerprints, string? filter)
+    /// <summary>Returns the rows that are safe by their totals and by their values, or null if there are none.</summary>
+    private RowSet? HoldBack(AnsweredStudy study, RowSet counted, RowChanges? changes)
+    {
+        RowSet? kept = IsExempt(study) ? counted : DifferencesOf(study).HoldBack(Summed(study, counted));
+        while (kept is not null && !study.IsExact && rows.HideChanges(kept.Sorted.Value, changes) is var safe
+            && safe.Length < kept.Count)
+        {
+            kept = DifferencesOf(study).HoldBack(Summed(study, counted) with { Own = RowSet.Of(safe) });
+        }
+
+        return kept;
+    }
+
+    private void Store(ulong[] fingerprints, string? filter, RowChanges? changes)
     {
         if (cellMin > 1)
         {
-            rows.Add(fingerprints, filter, isPooled: !rows.IsSafeAlone(fingerprints, filter));
+            rows.Add(fingerprints, filter, isPooled: !rows.IsSafeAlone(fingerprints, filter, changes), changes);
         }
     }
 

@@ -56,8 +56,10 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
     public SiteResult? FindResult() =>
         Record.Stage == ModelStage.Complete && File.Exists(ResultFile) ? SiteResults.Read(ResultFile) : null;
 
-    public EarlierSiteModel ReadAsEarlier() =>
-        new(Record.Run, DurableFile.ReadAllBytes(ModelFile), File.Exists(RowsFile) ? DurableFile.ReadAllBytes(RowsFile) : null);
+    /// <param name="recall">See <see cref="EarlierSiteModel.Recall"/>.</param>
+    public EarlierSiteModel ReadAsEarlier(Func<TestRowsOf, RowPast> recall) => new(
+        Record.Run, DurableFile.ReadAllBytes(ModelFile), File.Exists(RowsFile) ? DurableFile.ReadAllBytes(RowsFile) : null,
+        recall);
 
     public ModelFolder Save(ModelRecord record)
     {
@@ -76,7 +78,7 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
         Write(GlobalFile, built.Global);
         Write(Locate(SiteModelKind.Own), built.Own);
         Write(Locate(SiteModelKind.Combined), built.Combined);
-        Write(RowsFile, built.RowRecord);
+        Write(RowsFile, built.ColumnRecord);
         Write(ResultFile, JsonSerializer.SerializeToUtf8Bytes(result, SiteResults.Json.SiteResult));
         Write(ModelFile, built.Recommended);
         return Save(Record with { Stage = ModelStage.Complete, Problem = null });

@@ -16,6 +16,11 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <inheritdoc cref="DataRequest.Table"/>
     public ColumnTable? Columns { get => field ?? Description?.Data?.Table; init; }
 
+    /// <summary>
+    /// The latest run for which this site has described the data set, by which its node notices a lost state; null if none.
+    /// </summary>
+    public string? LastRun { get; init; }
+
     /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
     public Schema? Schema { get; init; }
 

@@ -1,0 +1,21 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>What a node that keeps a record of its rows says about that record.</summary>
+/// <param name="IsLost">Whether the record has just been found to lack a run that the site has answered.</param>
+/// <param name="IsUnrecognised">Whether the node cannot tell which of the table's rows it has seen before.</param>
+internal sealed record RowMemory(bool IsLost, bool IsUnrecognised)
+{
+    /// <summary>Returns the findings on the sites that have described their tables.</summary>
+    public static Finding[] Check(IEnumerable<(string Site, SiteTable Table)> sites)
+    {
+        string[] Name(Func<RowMemory, bool> applies) =>
+            [.. sites.Where(each => each.Table.Memory is { } memory && applies(memory)).Select(each => each.Site)
+                .Order(StringComparer.Ordinal)];
+
+        return
+        [
+            .. Finding.LostRecord.Find(Name(memory => memory.IsLost)),
+            .. Finding.UnrecognisedRows.Find(Name(memory => memory.IsUnrecognised)),
+        ];
+    }
+}

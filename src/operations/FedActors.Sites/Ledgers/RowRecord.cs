@@ -1,0 +1,129 @@
+namespace FedActors.Sites.Ledgers;
+
+/// <summary>
+/// A data set's record of rows: which row is which from one export to the next, and which rows each run has learnt from. The
+/// hold-out, the guard against differencing and the comparisons of models all take their ids from it. Thread-safe.
+/// </summary>
+/// <param name="isTrial">Whether to store no export, because nothing will be answered.</param>
+internal sealed class RowRecord(string state, bool isTrial = false)
+{
+    private readonly Lock _gate = new();
+    private readonly string _path = Path.Combine(state, LearntRows.Folder, "known");
+
+    // A file that the node keeps in memory is recognised once.
+    private readonly ConditionalWeakTable<SourceRows, RecognisedRows> _recognised = [];
+
+    private KnownRows _latest = KnownRows.Begin(secret: 0);
+    private string? _lost;
+
+    public KnownRows Latest => _gate.Read(() => _latest);
+
+    /// <summary>Notes the run that this site answered last, as the seed node remembers it. The record should know that run.</summary>
+    public void Expect(string run)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        _lost = File.Exists(_path) && LearntRows.Exist(state, run) ? _lost : run;
+    }
+
+    /// <summary>Identifies the present rows of a table, and records them.</summary>
+    /// <param name="needsKey">False to match by the other columns if the site's key is faulty.</param>
+    /// <exception cref="DataRequestException">The site's key has empty or repeated values.</exception>
+    /// <exception cref="MalformedInputException">The record is damaged.</exception>
+    public RecognisedRows Recognise(SourceRows source, bool needsKey = true)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        if (_recognised.TryGetValue(source.Scanned, out RecognisedRows? kept) && kept.Revision == _latest.Revision)
+        {
+            return kept;
+        }
+
+        KnownRows known = KnownRowsFile.Read(_path) ?? KnownRows.Begin(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
+        var export = TableExport.Read(source.Scanned, known.Secret);
+        if (needsKey && export.KeyProblem is { } problem)
+        {
+            throw new DataRequestException(
+                source.Table.Profile.Source,
+                $"{problem} Correct the file, or give the role row-key to columns that identify a row.",
+                "its row key is missing, or has empty or repeated values; the site's log names the column and the line.");
+        }
+
+        RowPairs pairs = RowMatcher.Match(known, export);
+        EarlierRows? earlier = known.Revision == 0 ? EarlierRows.Find(state) : null;
+        earlier?.MarkDoubts(source, pairs.IsDoubtful);
+        KnownRows next = known.Add(export, pairs, out int[] places);
+        if (!isTrial && !ReferenceEquals(next, known))
+        {
+            Store(next, earlier, source);
+        }
+
+        _latest = next.WithoutCodes();
+        var rows = new RecognisedRows(this, _latest, source, places) { IsKeyUnstable = pairs.IsKeyUnstable };
+        if (export.KeyProblem is null)
+        {
+            _recognised.AddOrUpdate(source.Scanned, rows);
+        }
+
+        return rows;
+    }
+
+    /// <summary>Durably adds to the rows that a run may learn from.</summary>
+    /// <returns>The run that the record has been found to lack before this one, or null.</returns>
+    public string? Add(string run, LearntRows rows)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        if (isTrial)
+        {
+            return null;
+        }
+
+        if (_lost is { } lost)
+        {
+            // Runs that the record does not know may have learnt from any row so far.
+            LearntRows all = LearntRows.Create(_latest, Enumerable.Range(0, _latest.Ids.Length)) with { LostRun = lost };
+            all.Write(state, LearntRows.UnknownRuns);
+            all.Write(state, lost);
+            (rows, _lost) = (rows with { LostRun = lost }, null);
+        }
+
+        LearntRows? before = LearntRows.Read(state, run);
+        LearntRows both = before?.Join(rows) ?? rows;
+        if (!ReferenceEquals(both, before))
+        {
+            both.Write(state, run);
+        }
+
+        return both.LostRun;
+    }
+
+    /// <summary>Durably removes a run's test rows, if it recorded all its rows because it did not yet know them.</summary>
+    public void Remove(string run, int revision, IEnumerable<int> places)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        if (LearntRows.Read(state, run) is { IncludesTestRows: true } learnt && learnt.Revision == revision)
+        {
+            learnt.Without(places).Write(state, run);
+        }
+    }
+
+    /// <summary>Returns null if the site has certainly not taken part in the run.</summary>
+    public LearntRows? Find(string run) =>
+        _gate.Read(() => LearntRows.Read(state, run) ?? LearntRows.Read(state, LearntRows.UnknownRuns));
+
+    private void Store(KnownRows next, EarlierRows? earlier, SourceRows source)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
+        if (next.Revision == 1)
+        {
+            // Any list of a run's rows refers to a record that is gone.
+            bool hadRuns = LearntRows.DeleteAll(state);
+            earlier?.AdoptSides(source);
+            if (earlier is not null || hadRuns)
+            {
+                LearntRows all = LearntRows.Create(next, Enumerable.Range(0, next.Ids.Length));
+                (all with { Revision = 0 }).Write(state, LearntRows.UnknownRuns);
+            }
+        }
+
+        KnownRowsFile.Write(_path, next);
+    }
+}

@@ -1,0 +1,221 @@
+namespace FedActors.Sites.Recognition;
+
+/// <summary>
+/// Finds the known rows in an export, by the site's key or by the columns that have stayed the same. A sample of rows is compared
+/// with all others to learn which columns those are, and exact joins then pair the rest. See decision 87.
+/// </summary>
+internal sealed class RowMatcher
+{
+    // The comparisons of cells that one search for similar rows may cost, and the limits of its sample.
+    private const long ComparisonsMax = 1 << 30, SampleMin = 16, SampleMax = 256;
+
+    // A change must occur in this many sampled rows to count as a change of the table, and not of a row.
+    private const int EvidenceMin = 10;
+
+    // How many rows may agree with a row by chance: in the columns that all rows have kept, and in those that one row has.
+    private const double ChanceInTable = 0.5, ChanceInRow = 0.01;
+
+    private const double StableShare = 0.8, RecognisedShareMin = 0.1;
+    private const int SearchesMax = 8, JoinsPerSearch = 16;
+
+    private readonly KnownRows _known;
+    private readonly TableExport _export;
+    private SharedColumn[] _columns;
+    private RowPairs _pairs;
+
+    private RowMatcher(KnownRows known, TableExport export)
+    {
+        (_known, _export, _pairs) = (known, export, new(known, export));
+
+        // A column with one value, such as the day of the export, tells no rows apart.
+        _columns =
+        [
+            .. from column in export.Columns
+               join earlier in known.Columns on column.Name equals earlier.Name
+               where column.Codes.AsSpan().ContainsAnyExcept(column.Codes[0]) || export.Rows == 1
+               select new SharedColumn(column, earlier.Codes),
+        ];
+    }
+
+    private SharedColumn[] Key => Array.FindAll(_columns, column => column.Export.IsKey);
+
+    /// <summary>The most rows that can be paired, apart from those that return after an absence.</summary>
+    private int PairsMax => Math.Min(_export.Rows, _known.CountPresent());
+
+    public static RowPairs Match(KnownRows known, TableExport export) => new RowMatcher(known, export).Run();
+
+    private static double Weigh(IEnumerable<SharedColumn> columns) => columns.Sum(column => column.Information);
+
+    private static uint[] Gather(uint[] codes, int[] rows) => Array.ConvertAll(rows, row => codes[row]);
+
+    private static double LogChoose(int all, int some) =>
+        Enumerable.Range(1, some).Sum(at => Math.Log((all - some + at) / (double)at));
+
+    private RowPairs Run()
+    {
+        if (!_known.Columns.IntersectBy(_export.Columns.Select(column => column.Name), column => column.Name).Any())
+        {
+            Array.Fill(_pairs.IsDoubtful, _known.Ids.Length > 0);
+            return _pairs;
+        }
+
+        _pairs.Join(_columns, _columns);
+        if (2 * _pairs.Count < PairsMax)
+        {
+            FollowShifts();
+        }
+
+        JoinByKey();
+        for (int search = 0, paired = -1; search < SearchesMax && paired < _pairs.Count; search++)
+        {
+            paired = _pairs.Count;
+            JoinSimilar();
+        }
+
+        _pairs.Join(Array.FindAll(_columns, column => column.Export.IsOffered), _columns);
+        MarkDoubts();
+        return _pairs;
+    }
+
+    /// <summary>Tries again after adding to each known number the step by which its column has risen, as ages do.</summary>
+    private void FollowShifts()
+    {
+        var again = new RowPairs(_known, _export);
+        Neighbours[] near = FindNeighbours(again);
+        uint FindStep(SharedColumn column) => near
+            .Select(pair => (Before: column.Known[pair.Place], Now: column.Export.Codes[pair.Row]))
+            .Where(cell => CellCodes.IsNumber(cell.Before & cell.Now)).CountBy(cell => cell.Now - cell.Before)
+            .Where(step => step.Value >= Math.Min(EvidenceMin, near.Length)).DefaultIfEmpty().MaxBy(step => step.Value).Key;
+
+        SharedColumn[] shifted =
+            Array.ConvertAll(_columns, column => column with { Known = CellCodes.Shift(column.Known, FindStep(column)) });
+        again.Join(shifted, shifted);
+        if (again.Count > _pairs.Count)
+        {
+            (_columns, _pairs) = (shifted, again);
+        }
+    }
+
+    private void JoinByKey()
+    {
+        if (Key is not [_, ..] key)
+        {
+            return;
+        }
+
+        SharedColumn[] others = [.. _columns.Except(key)];
+        Neighbours[] sure = [.. FindNeighbours(_pairs).Where(pair => IsSure(pair, Array.FindAll(others, pair.AgreeIn)))];
+        int renumbered = sure.Count(pair => !Array.TrueForAll(key, pair.AgreeIn));
+        _pairs.IsKeyUnstable = renumbered >= EvidenceMin && 2 * renumbered > sure.Length;
+        if (!_pairs.IsKeyUnstable)
+        {
+            _pairs.Join(key, _columns);
+        }
+    }
+
+    /// <summary>Joins on the columns that nearly all similar rows have kept, and then on those that single ones have.</summary>
+    private void JoinSimilar()
+    {
+        Neighbours[] near = FindNeighbours(_pairs);
+        Neighbours[] likely = Array.FindAll(near, pair => pair.Chance(Array.FindAll(_columns, pair.AgreeIn)) <= ChanceInTable);
+        SharedColumn[] stable = Array.FindAll(
+            _columns, column => likely.Count(pair => pair.AgreeIn(column)) >= StableShare * likely.Length);
+        if (likely.Length >= EvidenceMin && likely[0].Chance(stable) <= ChanceInTable)
+        {
+            _pairs.Join(stable, _columns);
+        }
+
+        IEnumerable<SharedColumn[]> kept = near.Where(pair => _pairs.Places[pair.Row] == RowPairs.None)
+            .Select(pair => (Pair: pair, Kept: Array.FindAll(_columns, pair.AgreeIn))).Where(each => IsSure(each.Pair, each.Kept))
+            .GroupBy(each => string.Join('\n', each.Kept.Select(column => column.Export.Name)), each => each.Kept)
+            .OrderByDescending(same => same.Count()).Take(JoinsPerSearch).Select(same => same.First());
+        foreach (SharedColumn[] columns in kept.OrderByDescending(Weigh).ToArray())
+        {
+            _pairs.Join(columns, _columns);
+        }
+    }
+
+    /// <summary>Any set of as many columns would have counted as agreement, which multiplies the chance.</summary>
+    private bool IsSure(Neighbours pair, SharedColumn[] kept) =>
+        Math.Log(pair.Candidates / ChanceInRow) + LogChoose(_columns.Length, kept.Length) <= Weigh(kept);
+
+    /// <summary>Returns for a sample of the open rows on the smaller side the most similar open row on the other.</summary>
+    private Neighbours[] FindNeighbours(RowPairs pairs)
+    {
+        (int[] places, int[] rows) = (pairs.ListOpenPlaces(), pairs.ListOpenRows());
+        if (places is [] || rows is [] || _columns is [])
+        {
+            return [];
+        }
+
+        bool samplesKnown = places.Length < rows.Length;
+        (int[] few, int[] many) = samplesKnown ? (places, rows) : (rows, places);
+        uint[] Read(SharedColumn column, bool isKnown) => isKnown ? column.Known : column.Export.Codes;
+        uint[][] candidates = Array.ConvertAll(_columns, column => Gather(Read(column, !samplesKnown), many));
+        var scores = new uint[many.Length];
+        Neighbours FindNearest(int own)
+        {
+            Array.Clear(scores);
+            foreach ((SharedColumn column, uint[] codes) in _columns.Zip(candidates))
+            {
+                SharedColumn.Score(codes, Read(column, samplesKnown)[own], (uint)(1000 * column.Information), scores);
+            }
+
+            int best = many[Array.IndexOf(scores, scores.Max())];
+            return samplesKnown ? new(own, best, many.Length) : new(best, own, many.Length);
+        }
+
+        long count = Math.Clamp(ComparisonsMax / many.Length / _columns.Length, SampleMin, SampleMax);
+        return Array.ConvertAll(SharedColumn.Sample(few, count), FindNearest);
+    }
+
+    /// <summary>
+    /// A row with an unknown key is new. Without a key, so is a row that shares less than half of its cells with every row that has
+    /// just gone missing.
+    /// </summary>
+    private void MarkDoubts()
+    {
+        if (Key is not [] && !_pairs.IsKeyUnstable)
+        {
+            return;
+        }
+
+        if (_pairs.Count < RecognisedShareMin * PairsMax)
+        {
+            Array.Fill(_pairs.IsDoubtful, true);
+            return;
+        }
+
+        (int[] missing, int[] rows) = (Array.FindAll(_pairs.ListOpenPlaces(), _known.IsRecent), _pairs.ListOpenRows());
+        if ((double)missing.Length * rows.Length * _columns.Length > ComparisonsMax)
+        {
+            Array.ForEach(rows, row => _pairs.IsDoubtful[row] = true);
+            return;
+        }
+
+        uint[][] candidates = Array.ConvertAll(_columns, column => Gather(column.Export.Codes, rows));
+        var shared = new uint[rows.Length];
+        foreach (int place in missing)
+        {
+            Array.Clear(shared);
+            foreach ((SharedColumn column, uint[] codes) in _columns.Zip(candidates))
+            {
+                SharedColumn.Score(codes, column.Known[place], weight: 1, shared);
+            }
+
+            for (int at = 0; at < rows.Length; at++)
+            {
+                _pairs.IsDoubtful[rows[at]] |= 2 * shared[at] >= _columns.Length;
+            }
+        }
+    }
+
+    /// <summary>A known row and a row of the export. One is the most similar to the other among some candidates.</summary>
+    private sealed record Neighbours(int Place, int Row, int Candidates)
+    {
+        public bool AgreeIn(SharedColumn column) => column.Known[Place] == column.Export.Codes[Row];
+
+        /// <summary>Returns how many candidates are expected to agree with a row in these columns by chance.</summary>
+        public double Chance(SharedColumn[] columns) => Candidates * Math.Exp(-Weigh(columns));
+    }
+}

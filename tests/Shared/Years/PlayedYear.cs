@@ -1,0 +1,146 @@
+using FedActors.Analyses.Primitive;
+using FedActors.Analyses.Studies;
+using FedActors.Computations.Agreement;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Core.Queries;
+using FedActors.Data.Sources;
+using FedActors.Sites.Admission;
+using FedActors.Sites.Disclosures;
+using FedActors.Sites.Terms;
+
+namespace Shared.Years;
+
+/// <summary>
+/// Plays monthly runs of three sites against their records and guards. Each month trains one stump, and some also ask for the mean
+/// bill. Even random seeds give the sites a key.
+/// </summary>
+internal sealed class PlayedYear : IDisposable
+{
+    private const string Trees = "model { kind = trees, trees { count = 1, depth = 1 } }\n"
+        + "data { label = readmitted, split = shared, columns = [age, bmi, creatinine, ward, bill] }";
+
+    private const string Mean = "analysis { kind = glm, family = gaussian, formula = \"bill ~ 1\" }";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("fedactors-year-").FullName;
+    private readonly Random _random;
+    private readonly YearTotals _totals;
+    private readonly (PlayedSite Site, YearAudit Audit)[] _sites;
+    private readonly List<string> _models = [];
+
+    public PlayedYear(int seed, YearTotals totals)
+    {
+        (_random, _totals) = (new(seed), totals);
+        (PlayedSite, YearAudit) Open(string name, int patients, int admissions) => (
+            new(_folder, name, new(new(_random.Next()), patients, admissions, hasKey: seed % 2 == 0), hasKey: seed % 2 == 0),
+            new($"year {seed}, {name}", totals));
+        _sites = [Open("island", 150, 3), Open("north", 600, 40), Open("south", 300, 40)];
+    }
+
+    /// <summary>The chance that a site loses its state in a month.</summary>
+    public double LossRate { get; init; } = 0.02;
+
+    public void PlayMonth(int month)
+    {
+        foreach ((PlayedSite site, _) in _sites)
+        {
+            site.Export(month);
+            Disturb(site, month);
+        }
+
+        Run($"model-{month}", Trees, (site, audit, part) => CheckModel(month, site, audit, part));
+        _models.Add($"model-{month}");
+        if (_random.Next(2) == 0)
+        {
+            Run($"mean-{month}", Mean, (site, audit, part) => audit.AddAnswer(part.Run, ["bill"], site.ListPatients()));
+        }
+    }
+
+    public void Dispose()
+    {
+        Array.ForEach(_sites, each => each.Site.Dispose());
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private void Disturb(PlayedSite site, int month)
+    {
+        if (month > 1 && _random.NextDouble() < LossRate)
+        {
+            site.Restore();
+            _totals.Losses++;
+        }
+        else if (month == 4)
+        {
+            site.BackUp();
+        }
+        else if (_random.Next(4) == 0)
+        {
+            site.Restart();
+        }
+    }
+
+    private void CheckModel(int month, PlayedSite site, YearAudit audit, SiteRun part)
+    {
+        (Patient[] training, Patient[] test) = (site.ListPatients(Side.Training), site.ListPatients(Side.Test));
+        audit.AddAnswer($"training rows of {part.Run}", DrawnTable.Read, training);
+        audit.AddAnswer($"test rows of {part.Run}", DrawnTable.Read, test);
+        audit.AddModel(part.Run, training);
+        audit.CountUse(month, site.Table.Exported, [.. training, .. test]);
+        foreach (string earlier in _models.TakeLast(2))
+        {
+            RowPast past = part.Data!.Known!.Rows.Recall(earlier, TestRowsOf.SharedSplit);
+            audit.CheckUnseen(earlier, test, site.ListPatients(Side.Test, past.IsUnseen));
+        }
+    }
+
+    private void Run(string name, string method, Action<PlayedSite, YearAudit, SiteRun> check)
+    {
+        StudyOptions run = ((StudyOptions)FederationReader.ReadText(
+            $"name = {name}, run.sites = [island, north, south]\n{method}", "run.conf")).ForStudyOf(_sites.Length);
+        SiteRun[] parts = Array.ConvertAll(_sites, each => each.Site.Review(RunDescription.Of(run)));
+        try
+        {
+            Answer(run, parts);
+            foreach (((PlayedSite site, YearAudit audit), SiteRun part) in _sites.Zip(parts))
+            {
+                RowMemory memory = TableRelease.Describe(part)!.Memory!;
+                _totals.Unrecognised += memory.IsUnrecognised ? 1 : 0;
+                if (memory.IsLost)
+                {
+                    _totals.ReportedLosses++;
+                    audit.Forget();
+                }
+
+                check(site, audit, part);
+            }
+        }
+        catch (QueryRefusedException refusal)
+        {
+            _totals.Refusals.Add($"{name}: {refusal.Message}");
+            _models.Clear();
+        }
+        finally
+        {
+            Array.ForEach(parts, part => part.Dispose());
+        }
+    }
+
+    private void Answer(StudyOptions run, SiteRun[] parts)
+    {
+        if (Array.Find(parts, part => !part.IsAccepted) is { } declined)
+        {
+            throw new QueryRefusedException(declined.Refusal!.ForSite);
+        }
+
+        Study study = StudyMerge.Run(run.Plan, StudyNeeds.Of(run.Plan, run.Methods),
+            [.. _sites.Zip(parts, (each, part) => (each.Site.Name, TableRelease.Describe(part)!))]) with { IsMasked = true };
+        StudyAnswerer[] answerers = [.. _sites.Zip(parts, (each, part) => each.Site.Join(part, run, study))];
+        StudySource source = run.SourceFor(study);
+        for (byte[] state = source.Start(); source.Ask(state) is { } query;)
+        {
+            long[][] answers = Array.ConvertAll(answerers, site => site.Answer(query.Body, CancellationToken.None));
+            Array.ForEach(parts, part => part.PrepareUpdate());
+            state = source.Update(state, answers.Aggregate((sum, answer) => [.. sum.Zip(answer, (a, b) => a + b)]));
+        }
+    }
+}
