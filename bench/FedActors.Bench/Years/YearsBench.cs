@@ -72,24 +72,23 @@ internal static class YearsBench
         report.Ours("rows that keep their ids", 100.0 * kept / rows, "%", atLeast: 100);
     }
 
-    /// <summary>Compares the second and the hundredth month. Medians of ten months keep a month's events out of it.</summary>
+    /// <summary>
+    /// The same tables go on with empty records, so that their growth is not taken for the cost of the history. Each figure is the
+    /// median of seven months.
+    /// </summary>
     public static void Age(BenchReport report)
     {
-        double[] Play(int seed, int months)
-        {
-            using var year = new PlayedYear(seed, new()) { LossRate = 0 };
-            return [.. Enumerable.Range(1, months).Select(month =>
-            {
-                long start = Stopwatch.GetTimestamp();
-                year.PlayMonth(month);
-                return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
-            })];
-        }
+        int months = report.IsQuick ? 20 : 100;
+        using var year = new PlayedYear(seed: 3, new()) { LossRate = 0, AsksForMeans = false };
+        double Play(int first, int count) =>
+            Enumerable.Range(first, count).Select(month => year.PlayMonth(month).TotalMilliseconds).Order().ElementAt(count / 2);
 
-        Play(seed: 1, months: 30);
-        double[] times = Play(seed: 3, months: 104);
-        report.Ours("three sites' reviews, guards and sums in the second month", times[1..11].Order().ElementAt(5), "ms");
-        report.Ours("the same in the hundredth month, when the tables are eight times as long",
-            times[^10..].Order().ElementAt(5), "ms");
+        Play(1, months - 4);
+        double late = Play(months - 3, 7);
+        year.StartAfresh();
+        Play(months + 4, 1);
+        double early = Play(months + 5, 7);
+        report.Limit("a second run of one stump at three sites, in one process", early, "ms");
+        report.Ours($"run {months} over that", late / early, "times", atMost: 1.2);
     }
 }

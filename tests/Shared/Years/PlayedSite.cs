@@ -56,6 +56,12 @@ internal sealed class PlayedSite : IDisposable
         Restart();
     }
 
+    public void Reset()
+    {
+        Directory.Delete(State, recursive: true);
+        (_node, _lastRun) = (Start(), null);
+    }
+
     public SiteRun Review(RunDescription run)
     {
         SiteRun part = new RunReview(_node, "", NullLogger.Instance) { LastRun = _lastRun }.Examine(run.Run, run);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
@@ -40,7 +41,20 @@ internal sealed class PlayedYear : IDisposable
     /// <summary>The chance that a site loses its state in a month.</summary>
     public double LossRate { get; init; } = 0.02;
 
-    public void PlayMonth(int month)
+    public bool AsksForMeans { get; init; } = true;
+
+    /// <summary>Discards the nodes' states and the audits.</summary>
+    public void StartAfresh()
+    {
+        foreach ((PlayedSite site, YearAudit audit) in _sites)
+        {
+            site.Reset();
+            audit.Forget();
+        }
+    }
+
+    /// <summary>Returns how long the sites took to review and answer the month's model.</summary>
+    public TimeSpan PlayMonth(int month)
     {
         foreach ((PlayedSite site, _) in _sites)
         {
@@ -48,12 +62,14 @@ internal sealed class PlayedYear : IDisposable
             Disturb(site, month);
         }
 
-        Run($"model-{month}", Trees, (site, audit, part) => CheckModel(month, site, audit, part));
+        TimeSpan time = Run($"model-{month}", Trees, (site, audit, part) => CheckModel(month, site, audit, part));
         _models.Add($"model-{month}");
-        if (_random.Next(2) == 0)
+        if (_random.Next(2) == 0 && AsksForMeans)
         {
             Run($"mean-{month}", Mean, (site, audit, part) => audit.AddAnswer(part.Run, ["bill"], site.ListPatients()));
         }
+
+        return time;
     }
 
     public void Dispose()
@@ -93,14 +109,16 @@ internal sealed class PlayedYear : IDisposable
         }
     }
 
-    private void Run(string name, string method, Action<PlayedSite, YearAudit, SiteRun> check)
+    private TimeSpan Run(string name, string method, Action<PlayedSite, YearAudit, SiteRun> check)
     {
+        long start = Stopwatch.GetTimestamp();
         StudyOptions run = ((StudyOptions)FederationReader.ReadText(
             $"name = {name}, run.sites = [island, north, south]\n{method}", "run.conf")).ForStudyOf(_sites.Length);
         SiteRun[] parts = Array.ConvertAll(_sites, each => each.Site.Review(RunDescription.Of(run)));
         try
         {
             Answer(run, parts);
+            TimeSpan time = Stopwatch.GetElapsedTime(start);
             foreach (((PlayedSite site, YearAudit audit), SiteRun part) in _sites.Zip(parts))
             {
                 RowMemory memory = TableRelease.Describe(part)!.Memory!;
@@ -113,11 +131,14 @@ internal sealed class PlayedYear : IDisposable
 
                 check(site, audit, part);
             }
+
+            return time;
         }
         catch (QueryRefusedException refusal)
         {
             _totals.Refusals.Add($"{name}: {refusal.Message}");
             _models.Clear();
+            return Stopwatch.GetElapsedTime(start);
         }
         finally
         {

@@ -283,8 +283,6 @@ internal sealed class RowHistory(string directory, int cellMin)
             return [];
         }
 
-        bool IsFewAmong(IEnumerable<ulong> corrected, ulong[] whole) =>
-            Threshold.IsFew(PeopleIn(corrected.Where(row => Array.BinarySearch(whole, row) >= 0)), cellMin);
         bool MayBeClose(ulong[] before, HashSet<ulong> doubtful) => doubtful.Count > 0 && Array.Exists(rows, doubtful.Contains)
             && PeopleIn(Missing(rows, before).Where(row => !doubtful.Contains(row))) < cellMin;
         bool Reveals(Subtraction sum)
@@ -293,7 +291,8 @@ internal sealed class RowHistory(string directory, int cellMin)
                 sum.Answers.SelectMany(answer => answer.Revisions()).Where(revision => revision != changes.Revision);
             return (sum.Answers is [_] && others.Any(revision => MayBeClose(sum.Part, changes.ListDoubtful(revision))))
                 || (CountLeft(sum.Whole, sum.Part, sum.OtherPart) == 0
-                    && others.SelectMany(changes.ListCorrected).Any(corrected => IsFewAmong(corrected, sum.Whole)));
+                    && others.SelectMany(revision => changes.ListCorrected(sum.Whole, revision))
+                        .Any(corrected => Threshold.IsFew(PeopleIn(corrected), cellMin)));
         }
 
         return Combine(rows, earlier).Where(Reveals).Select(sum => sum.Answers);

@@ -52,11 +52,11 @@ internal sealed record KnownColumn(string Name, uint[] Codes, CellChange[] Chang
         return placed;
     }
 
-    /// <summary>Returns the rows whose cells differ between two revisions, apart from a common step.</summary>
-    public IEnumerable<int> ListChanged(int since, int until) => Changes
+    /// <summary>Returns the rows whose cells differ between two revisions, with their steps beyond the common ones.</summary>
+    public IEnumerable<KeyValuePair<int, uint>> ListChanged(int since, int until) => Changes
         .Where(change => change.Revision > since && change.Revision <= until)
         .AggregateBy(change => change.Place, 0u, (sum, change) => sum + change.Step)
-        .Where(row => row.Value != 0).Select(row => row.Key);
+        .Where(row => row.Value != 0);
 
     /// <summary>Returns the step by which most numbers have moved, or 0. It uses the majority vote of Boyer and Moore.</summary>
     private uint FindCommonStep(uint[] cells, int[] places)

@@ -9,8 +9,8 @@ namespace FedActors.Sites.Recognition;
 /// <param name="DoubtedAt">The latest revision in which the row could have been an earlier one; 0 if it never could.</param>
 internal sealed record KnownRows(ulong Secret, int Revision, ulong[] Ids, int[] SeenAt, int[] DoubtedAt, KnownColumn[] Columns)
 {
-    /// <summary>Whether most rows of the latest revision are doubtful.</summary>
-    public bool IsUnrecognised => 2 * DoubtedAt.AsSpan().Count(Revision) > CountPresent();
+    /// <summary>Whether every row of the latest revision is doubtful, which they all are as soon as most are.</summary>
+    public bool IsUnrecognised => DoubtedAt.AsSpan().Count(Revision) == CountPresent();
 
     public static KnownRows Begin(ulong secret) => new(secret, Revision: 0, Ids: [], SeenAt: [], DoubtedAt: [], Columns: []);
 
@@ -39,11 +39,12 @@ internal sealed record KnownRows(ulong Secret, int Revision, ulong[] Ids, int[] 
 
         var next = new KnownRows(Secret, revision, Extend(Ids, rows), Extend(SeenAt, rows), Extend(DoubtedAt, rows), columns);
         HashSet<ulong> taken = rows == Ids.Length ? [] : [.. Ids];
+        bool isUnrecognised = 2 * pairs.IsDoubtful.AsSpan().Count(true) > export.Rows;
         for (int row = 0; row < places.Length; row++)
         {
             int place = places[row];
             next.SeenAt[place] = revision;
-            next.DoubtedAt[place] = pairs.IsDoubtful[row] ? revision : next.DoubtedAt[place];
+            next.DoubtedAt[place] = isUnrecognised || pairs.IsDoubtful[row] ? revision : next.DoubtedAt[place];
             next.Ids[place] = place < Ids.Length ? Ids[place] : Reserve(export.Fingerprints[row], taken);
         }
 

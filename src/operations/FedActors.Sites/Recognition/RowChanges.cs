@@ -14,18 +14,28 @@ internal sealed class RowChanges(Func<KnownRows> latest, int revision, IReadOnly
         return other == revision ? [] : [.. known.Ids.Where((_, place) => known.DoubtedAt[place] > since)];
     }
 
-    /// <summary>Returns for each column the ids of the rows whose cells differ, apart from a step that all have in common.</summary>
-    public IEnumerable<IEnumerable<ulong>> ListCorrected(int other)
+    /// <summary>
+    /// Returns for each column those of the sorted rows that remain in the difference of its sums. If most rows have risen by the
+    /// same step, as ages have after a year, it also returns the others.
+    /// </summary>
+    public IEnumerable<IEnumerable<ulong>> ListCorrected(ulong[] rows, int other)
     {
         KnownRows known = latest();
-        return
-            from column in known.Columns
-            where other != revision && columns.Contains(column.Name)
-            select column.ListChanged(Math.Min(other, revision), Math.Max(other, revision)).Select(place => known.Ids[place]);
+        foreach (KnownColumn column in known.Columns.Where(column => other != revision && columns.Contains(column.Name)))
+        {
+            ILookup<uint, ulong> bySteps = column.ListChanged(Math.Min(other, revision), Math.Max(other, revision))
+                .Where(row => Array.BinarySearch(rows, known.Ids[row.Key]) >= 0)
+                .ToLookup(row => row.Value, row => known.Ids[row.Key]);
+            yield return bySteps.SelectMany(same => same);
+            if (bySteps.FirstOrDefault(same => 2 * same.Count() > rows.Length) is { } most)
+            {
+                yield return rows.Except(most);
+            }
+        }
     }
 
     /// <summary>Whether any value of these rows differs.</summary>
     public bool Affect(ulong[] rows, int other) => other != revision
         && (latest().Columns.Any(column => columns.Contains(column.Name) && column.ShiftedAt > Math.Min(other, revision))
-            || ListCorrected(other).SelectMany(corrected => corrected).Intersect(rows).Any());
+            || ListCorrected([.. rows.Order()], other).Any(corrected => corrected.Any()));
 }

@@ -7,7 +7,7 @@ namespace FedActors.Sites.Recognition;
 internal sealed class RowMatcher
 {
     // The comparisons of cells that one search for similar rows may cost, and the limits of its sample.
-    private const long ComparisonsMax = 1 << 30, SampleMin = 16, SampleMax = 256;
+    private const long ComparisonsMax = 1 << 28, SampleMin = 32, SampleMax = 256;
 
     // A change must occur in this many sampled rows to count as a change of the table, and not of a row.
     private const int EvidenceMin = 10;
@@ -16,16 +16,17 @@ internal sealed class RowMatcher
     private const double ChanceInTable = 0.5, ChanceInRow = 0.01;
 
     private const double StableShare = 0.8, RecognisedShareMin = 0.1;
-    private const int SearchesMax = 8, JoinsPerSearch = 16;
+    private const int SearchesMax = 8, JoinsPerSearch = 16, WeightUnit = 1000;
 
     private readonly KnownRows _known;
     private readonly TableExport _export;
+    private readonly ColumnEvidence _evidence;
     private SharedColumn[] _columns;
     private RowPairs _pairs;
 
     private RowMatcher(KnownRows known, TableExport export)
     {
-        (_known, _export, _pairs) = (known, export, new(known, export));
+        (_known, _export, _pairs, _evidence) = (known, export, new(known, export), new(export.Rows));
 
         // A column with one value, such as the day of the export, tells no rows apart.
         _columns =
@@ -44,9 +45,9 @@ internal sealed class RowMatcher
 
     public static RowPairs Match(KnownRows known, TableExport export) => new RowMatcher(known, export).Run();
 
-    private static double Weigh(IEnumerable<SharedColumn> columns) => columns.Sum(column => column.Information);
-
-    private static uint[] Gather(uint[] codes, int[] rows) => Array.ConvertAll(rows, row => codes[row]);
+    /// <param name="rows">In ascending order.</param>
+    private static uint[] Gather(uint[] codes, int[] rows) =>
+        rows.Length == codes.Length ? codes : Array.ConvertAll(rows, row => codes[row]);
 
     private static double LogChoose(int all, int some) =>
         Enumerable.Range(1, some).Sum(at => Math.Log((all - some + at) / (double)at));
@@ -90,7 +91,7 @@ internal sealed class RowMatcher
         SharedColumn[] shifted =
             Array.ConvertAll(_columns, column => column with { Known = CellCodes.Shift(column.Known, FindStep(column)) });
         again.Join(shifted, shifted);
-        if (again.Count > _pairs.Count)
+        if (again.Count >= _pairs.Count)
         {
             (_columns, _pairs) = (shifted, again);
         }
@@ -117,10 +118,10 @@ internal sealed class RowMatcher
     private void JoinSimilar()
     {
         Neighbours[] near = FindNeighbours(_pairs);
-        Neighbours[] likely = Array.FindAll(near, pair => pair.Chance(Array.FindAll(_columns, pair.AgreeIn)) <= ChanceInTable);
+        Neighbours[] likely = Array.FindAll(near, pair => Expect(pair, Array.FindAll(_columns, pair.AgreeIn)) <= ChanceInTable);
         SharedColumn[] stable = Array.FindAll(
             _columns, column => likely.Count(pair => pair.AgreeIn(column)) >= StableShare * likely.Length);
-        if (likely.Length >= EvidenceMin && likely[0].Chance(stable) <= ChanceInTable)
+        if (likely.Length >= EvidenceMin && Expect(likely[0], stable) <= ChanceInTable)
         {
             _pairs.Join(stable, _columns);
         }
@@ -135,6 +136,11 @@ internal sealed class RowMatcher
         }
     }
 
+    private double Weigh(SharedColumn[] columns) => _evidence.Weigh(columns.Select(column => column.Export));
+
+    /// <summary>Returns how many candidates are expected to agree with a row in these columns by chance.</summary>
+    private double Expect(Neighbours pair, SharedColumn[] columns) => pair.Candidates * Math.Exp(-Weigh(columns));
+
     /// <summary>Any set of as many columns would have counted as agreement, which multiplies the chance.</summary>
     private bool IsSure(Neighbours pair, SharedColumn[] kept) =>
         Math.Log(pair.Candidates / ChanceInRow) + LogChoose(_columns.Length, kept.Length) <= Weigh(kept);
@@ -148,30 +154,27 @@ internal sealed class RowMatcher
             return [];
         }
 
+        Array.Sort(places);
         bool samplesKnown = places.Length < rows.Length;
         (int[] few, int[] many) = samplesKnown ? (places, rows) : (rows, places);
         uint[] Read(SharedColumn column, bool isKnown) => isKnown ? column.Known : column.Export.Codes;
         uint[][] candidates = Array.ConvertAll(_columns, column => Gather(Read(column, !samplesKnown), many));
-        var scores = new uint[many.Length];
+        (uint[] weights, uint[] scores) = (ListWeights(), new uint[many.Length]);
         Neighbours FindNearest(int own)
         {
-            Array.Clear(scores);
-            foreach ((SharedColumn column, uint[] codes) in _columns.Zip(candidates))
-            {
-                SharedColumn.Score(codes, Read(column, samplesKnown)[own], (uint)(1000 * column.Information), scores);
-            }
-
+            uint[] cells = Array.ConvertAll(_columns, column => Read(column, samplesKnown)[own]);
+            SharedColumn.Score(candidates, cells, weights, scores);
             int best = many[Array.IndexOf(scores, scores.Max())];
             return samplesKnown ? new(own, best, many.Length) : new(best, own, many.Length);
         }
 
         long count = Math.Clamp(ComparisonsMax / many.Length / _columns.Length, SampleMin, SampleMax);
-        return Array.ConvertAll(SharedColumn.Sample(few, count), FindNearest);
+        return Array.ConvertAll(ColumnEvidence.Sample(few, count), FindNearest);
     }
 
     /// <summary>
-    /// A row with an unknown key is new. Without a key, so is a row that shares less than half of its cells with every row that has
-    /// just gone missing.
+    /// A row with an unknown key is new. Without a key, a row is doubtful if it shares with a row that has just gone missing
+    /// half of its cells, or cells that are unlikely to agree by chance.
     /// </summary>
     private void MarkDoubts()
     {
@@ -182,6 +185,9 @@ internal sealed class RowMatcher
 
         if (_pairs.Count < RecognisedShareMin * PairsMax)
         {
+            // Similar rows are then similar by chance, and must not replace the known ones.
+            _pairs = new(_known, _export);
+            _pairs.Join(_columns, _columns);
             Array.Fill(_pairs.IsDoubtful, true);
             return;
         }
@@ -194,28 +200,26 @@ internal sealed class RowMatcher
         }
 
         uint[][] candidates = Array.ConvertAll(_columns, column => Gather(column.Export.Codes, rows));
-        var shared = new uint[rows.Length];
+        uint[] ones = Array.ConvertAll(_columns, _ => 1u), weights = ListWeights();
+        (uint[] shared, uint[] evidence) = (new uint[rows.Length], new uint[rows.Length]);
+        double unlikely = WeightUnit * Math.Log((double)missing.Length * rows.Length / ChanceInRow);
         foreach (int place in missing)
         {
-            Array.Clear(shared);
-            foreach ((SharedColumn column, uint[] codes) in _columns.Zip(candidates))
-            {
-                SharedColumn.Score(codes, column.Known[place], weight: 1, shared);
-            }
-
+            uint[] own = Array.ConvertAll(_columns, column => column.Known[place]);
+            SharedColumn.Score(candidates, own, ones, shared);
+            SharedColumn.Score(candidates, own, weights, evidence);
             for (int at = 0; at < rows.Length; at++)
             {
-                _pairs.IsDoubtful[rows[at]] |= 2 * shared[at] >= _columns.Length;
+                _pairs.IsDoubtful[rows[at]] |= 2 * shared[at] >= _columns.Length || evidence[at] >= unlikely;
             }
         }
     }
+
+    private uint[] ListWeights() => Array.ConvertAll(_columns, column => (uint)(WeightUnit * _evidence.Weigh(column.Export)));
 
     /// <summary>A known row and a row of the export. One is the most similar to the other among some candidates.</summary>
     private sealed record Neighbours(int Place, int Row, int Candidates)
     {
         public bool AgreeIn(SharedColumn column) => column.Known[Place] == column.Export.Codes[Row];
-
-        /// <summary>Returns how many candidates are expected to agree with a row in these columns by chance.</summary>
-        public double Chance(SharedColumn[] columns) => Candidates * Math.Exp(-Weigh(columns));
     }
 }
