@@ -20,6 +20,7 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
             .. draft.Findings,
             .. UnknownColumns.Find(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]),
             .. sharesHoldOut ? new SplitAgreement(sites).CheckRounds() : [],
+            .. RowMemory.Check(sites),
         ];
         return new(draft, SiteChecks.Collect(sites) with { OnTables = findings }, SiteTable.SeriesWarning(tables));
     }

@@ -9,8 +9,7 @@ internal sealed record RowMemory(bool IsLost, bool IsUnrecognised)
     public static Finding[] Check(IEnumerable<(string Site, SiteTable Table)> sites)
     {
         string[] Name(Func<RowMemory, bool> applies) =>
-            [.. sites.Where(each => each.Table.Memory is { } memory && applies(memory)).Select(each => each.Site)
-                .Order(StringComparer.Ordinal)];
+            [.. sites.Where(each => Applies(each.Table, applies)).Select(each => each.Site).Order(StringComparer.Ordinal)];
 
         return
         [
@@ -18,4 +17,8 @@ internal sealed record RowMemory(bool IsLost, bool IsUnrecognised)
             .. Finding.UnrecognisedRows.Find(Name(memory => memory.IsUnrecognised)),
         ];
     }
+
+    /// <summary>A region stands for its sites.</summary>
+    private static bool Applies(SiteTable table, Func<RowMemory, bool> applies) =>
+        (table.Parts?.Values ?? [table]).Any(own => own.Memory is { } memory && applies(memory));
 }

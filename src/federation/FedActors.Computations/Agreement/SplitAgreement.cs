@@ -44,26 +44,25 @@ internal sealed class SplitAgreement(IReadOnlyList<(string Site, SiteTable Table
     {
         if (!plan.HoldsOut)
         {
-            return ReportInAnalysis(study);
+            return ReportCopiesInAnalysis(study);
         }
 
         var editions = new EditionAgreement(plan, sites);
         string[] earlier = [.. editions.ListSitesWithout(Capability.SharedHoldOut).Order(StringComparer.Ordinal)];
-        study = study.AddFindings(CheckRows()) with { HasGroups = sites.Any(each => each.Table.HoldOut is { HasGroups: true }) };
+        study = study.AddFindings(FindCopies()) with { HasGroups = sites.Any(each => each.Table.HoldOut is { HasGroups: true }) };
         return editions.NeedsSharedHoldOut ? study.AddFindings(Finding.EarlierSplit.Find(earlier)) : study;
     }
 
     /// <summary>In rounds, an earlier node keeps its own split, which differs only if its table has groups.</summary>
     public Finding[] CheckRounds() =>
-        [.. CheckRows(), .. Finding.EarlierSplit.Find(Name(table => table is { HoldOut: null, GroupSize: not null }))];
+        [.. FindCopies(), .. Finding.EarlierSplit.Find(Name(table => table is { HoldOut: null, GroupSize: not null }))];
 
     /// <summary>An analysis has no summary of a model to show its findings, so its reports take them from the notes.</summary>
-    private Study ReportInAnalysis(Study study) => CheckRows() is [_, ..] found
-        ? study.AddFindings(found) with { Notes = [.. study.Notes ?? [], .. found.Select(each => each.Describe().TrimEnd('.'))] }
+    private Study ReportCopiesInAnalysis(Study study) => FindCopies() is [var copies]
+        ? study.AddFindings([copies]) with { Notes = [.. study.Notes ?? [], copies.Describe().TrimEnd('.')] }
         : study;
 
-    private Finding[] CheckRows() =>
-        [.. Finding.CopiedRows.Find(Name(table => table.HoldOut is { HasCopies: true })), .. RowMemory.Check(sites)];
+    private Finding[] FindCopies() => Finding.CopiedRows.Find(Name(table => table.HoldOut is { HasCopies: true }));
 
     private string[] Name(Func<SiteTable, bool> applies) =>
         [.. sites.Where(each => applies(each.Table)).Select(each => each.Site).Order(StringComparer.Ordinal)];

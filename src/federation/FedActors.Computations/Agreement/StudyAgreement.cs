@@ -22,6 +22,7 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
         Finding[] findings =
         [
             .. UnknownColumns.Find(run, sites.Select(site => site.Table), features),
+            .. RowMemory.Check(sites),
             .. study.Core is null ? [] : Finding.SitesIdle.Find(StudyCore.ListIdle(sites)),
         ];
         return Announce(study, findings) with { IsMasked = isMasked, Seed = run.Seed };
