@@ -82,7 +82,7 @@ internal static class CommandLine
             Joining.InviteCommand.Build(), Joining.JoinCommand.Build(), Joining.AuthorityCommands.BuildRevoke(),
             InstallTrainerCommand.Build(), AbsentCommands.BuildSeed(), AbsentCommands.BuildNode()),
         new("Control a cluster's runs",
-            StartCommand.Build(), RunControlCommands.BuildPause(), RunControlCommands.BuildResume(),
+            StartCommand.Build(), RetrainCommand.Build(), RunControlCommands.BuildPause(), RunControlCommands.BuildResume(),
             RunControlCommands.BuildStop(),
             SteerCommand.Build(), ScenarioCommand.Build()),
         new("Watch a cluster",

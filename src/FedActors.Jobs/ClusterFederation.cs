@@ -43,6 +43,20 @@ public sealed class ClusterFederation : IFederation, IAsyncDisposable
             () => new ClusterRunner(_connection).Start(RunJobs.ForCluster(job, failure), cancellationToken)));
     });
 
+    /// <summary>
+    /// Repeats a run on today's rows, and compares its model with the last accepted one, as <c>fedactors retrain</c> does.
+    /// </summary>
+    /// <param name="run">A run that has trained a model, or any of its successors.</param>
+    /// <param name="cancellationToken">Ends the wait, but not the run. The next call continues with that run.</param>
+    /// <exception cref="InvalidJobException">The run has no model that another could succeed.</exception>
+    /// <exception cref="RunFailedException">The new run has no model, for example because a site lacks a column.</exception>
+    /// <exception cref="ClusterException">The cluster has no such run, or no seed node answers.</exception>
+    public Task<RetrainResult> RetrainAsync(string run, CancellationToken cancellationToken = default) => OwnThread.Run(() =>
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        return JobErrors.Translate(() => Retrain(run, cancellationToken));
+    });
+
     /// <summary>Follows a run that was started earlier, from its first round.</summary>
     /// <exception cref="ClusterException">The cluster has no such run.</exception>
     public Task<Run> AttachAsync(string name, CancellationToken cancellationToken = default) => OwnThread.Run(() =>
@@ -90,6 +104,24 @@ public sealed class ClusterFederation : IFederation, IAsyncDisposable
 
             throw;
         }
+    }
+
+    private RetrainResult Retrain(string run, CancellationToken cancellation)
+    {
+        RetrainedRun retrained = new Retraining(_connection, cancellation).Repeat(run);
+        RunResult result = Follow(retrained.Run).GetResultAsync(cancellation).GetAwaiter().GetResult();
+        RetrainVerdict verdict = retrained.Verdict.Kind switch
+        {
+            VerdictKind.Accepted => RetrainVerdict.Accepted,
+            VerdictKind.Rejected => RetrainVerdict.Rejected,
+            _ => RetrainVerdict.NotJudged,
+        };
+        return new RetrainResult(result, retrained.Predecessor, verdict, retrained.Verdict.Reason)
+        {
+            Loss = retrained.Verdict.Loss is { } loss
+                ? new(loss.Measure, loss.Rows, loss.New, loss.Earlier, new Score(loss.New - loss.Earlier, loss.Lower, loss.Upper))
+                : null,
+        };
     }
 
     private Run Follow(ClusterRun handle)

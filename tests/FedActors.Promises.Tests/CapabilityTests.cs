@@ -15,7 +15,7 @@ public sealed class CapabilityTests
 
     [Fact]
     public void Every_method_that_gives_a_model_belongs_to_a_checked_kind() => Assert.Equal(
-        ["count-people", "describe", "kaplan-meier", "score"],
+        ["compare-models", "count-people", "describe", "kaplan-meier", "score"],
         MethodCatalogue.BuiltIn.Methods.Select(method => method.Kind).Except(Kind.All.Select(kind => kind.Method)).Order());
 
     // AutomaticWorldTests runs the gaps of chaos.

@@ -25,6 +25,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
         new AutoMethod(),
         new PrivateModelMethod(),
         new ScoreMethod(new GlmMethod(), new CoxMethod(), new TreesMethod(), new AutoMethod(), new PrivateModelMethod()),
+        new ComparisonMethod(new ScoreMethod(new TreesMethod(), new AutoMethod(), new NetworkScoring())),
     ]);
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;
@@ -34,7 +35,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
     /// <c>model.kind</c>.
     /// </summary>
     public IReadOnlyList<string> Kinds =>
-        [.. methods.Select(method => method.Kind).Where(kind => !StudyPlan.IsModelKind(kind) && kind != StudyPlan.ScoreKind)];
+        [.. methods.Select(method => method.Kind).Where(kind => !StudyPlan.IsModelKind(kind) && !StudyPlan.IsScoringKind(kind))];
 
     public IAnalysisMethod? Find(string kind) => methods.FirstOrDefault(method => method.Kind == kind);
 

@@ -12,6 +12,12 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>A linear model or a network that is trained with <c>person-privacy</c>.</summary>
     public const string PrivateModelKind = "private-model";
 
+    /// <summary>The scores of a successor's model beside those of its predecessor's.</summary>
+    public const string ComparisonKind = "compare-models";
+
+    /// <summary>The setting that has <see cref="ScoredRuns"/>.</summary>
+    public const string RunsSetting = "scored-runs";
+
     /// <summary>The setting that makes <see cref="ScoresByLocalCalendar"/> true.</summary>
     public const string LocalCalendarSetting = "local-calendar";
 
@@ -29,9 +35,15 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool TrainsModel => Analyses is [var only] && IsModelKind(only.Kind);
 
-    /// <summary>Whether the run only scores the model in <c>model.from</c>.</summary>
+    /// <summary>Whether the run only scores the model, or the pair of models, in <c>model.from</c>.</summary>
     [JsonIgnore]
-    public bool ScoresModel => Analyses is [{ Kind: ScoreKind }];
+    public bool ScoresModel => Analyses is [var only] && IsScoringKind(only.Kind);
+
+    /// <summary>
+    /// The runs whose models are scored. It is empty if they are unknown, because files of trees and contests name no run.
+    /// </summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> ScoredRuns => ScoresModel ? Analyses[0].Settings.GetValueOrDefault(RunsSetting, []) : [];
 
     /// <summary>Whether the run has test rows.</summary>
     [JsonIgnore]
@@ -75,6 +87,9 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
 
     /// <summary>Whether a method is selected by <c>model.kind</c> instead of <c>analysis.kind</c>.</summary>
     public static bool IsModelKind(string? kind) => kind is TreesKind or AutoKind or PrivateModelKind;
+
+    /// <summary>Whether a method takes its settings from saved models.</summary>
+    public static bool IsScoringKind(string? kind) => kind is ScoreKind or ComparisonKind;
 
     /// <summary>Returns the names of the analyses that end in a model file. A run's only model needs no name.</summary>
     public string?[] ListModels()

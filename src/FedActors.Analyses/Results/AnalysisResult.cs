@@ -80,6 +80,10 @@ public sealed record AnalysisResult(string Title)
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal ModelSummary? Summary { get; init; }
 
+    /// <summary>What a comparison of two saved models has found; null for any other analysis.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal ModelComparison? Comparison { get; init; }
+
     /// <summary>Which model a site should use; null in any result that leaves a site.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal SiteAssessment? Assessment { get; init; }

@@ -10,7 +10,7 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
 {
     private readonly SchemaLabel _label = rows.Model.Schema.Label;
 
-    /// <summary>Takes the latest model that predicts the same label from these rows. Without one, it says why.</summary>
+    /// <summary>Takes the first model that predicts the same label. No other one stands in if it cannot read the rows.</summary>
     public AnalysisResult AddTo(AnalysisResult result, IEnumerable<EarlierSiteModel> all, CancellationToken cancellation)
     {
         AnalysisResult? declined = null;
@@ -32,7 +32,7 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
             }
             catch (MalformedInputException error)
             {
-                declined ??= Decline(begun, $"that one cannot read the present rows ({error.Message.TrimEnd('.')})");
+                return Decline(begun, $"that one cannot read the present rows ({error.Message.TrimEnd('.')})");
             }
         }
 

@@ -11,7 +11,7 @@ namespace FedActors.Analyses.SiteModels;
 /// </summary>
 internal sealed class SiteModelBuilder
 {
-    /// <summary>The site's models from earlier runs, the latest first.</summary>
+    /// <summary>The site's models from earlier runs: that of the predecessor first, and then the latest.</summary>
     public IEnumerable<EarlierSiteModel> Earlier { get; init; } = [];
 
     /// <summary>The run's study; null if it trained in rounds. Some of its settings need a warning.</summary>

@@ -33,6 +33,10 @@ internal static class JsonAnswer
         return json;
     }
 
+    /// <summary>Adds nothing unless the run is a successor.</summary>
+    public static JsonObject AddVerdict(this JsonObject json, string? predecessor, RunVerdict? verdict) => json
+        .And("predecessor", predecessor).And("verdict", JsonSerializer.SerializeToNode(verdict, AdminJson.Default.RunVerdict));
+
     public static JsonArray List<T>(IEnumerable<T> items, Func<T, JsonNode?> write) => [.. items.Select(write)];
 
     public static JsonObject Certificate(this JsonObject json, IssuedCertificate certificate) => json

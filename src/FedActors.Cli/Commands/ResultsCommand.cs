@@ -58,7 +58,8 @@ internal static class ResultsCommand
                 .. directory is null ? [] : StudyFiles.Write(directory, study.Result, facts),
                 .. page is null ? [] : (string[])[StudyReport.Write(page, study.Result, facts)],
             ];
-            Print(parsed, study, written);
+            bool mayHaveVerdict = facts.Predecessor is not null && connection.Site is null;
+            Print(parsed, study, written, successor: mayHaveVerdict ? new ClusterRun(connection, facts.Run).FetchStatus() : null);
         }, isForNodes: true);
     }
 
@@ -75,7 +76,7 @@ internal static class ResultsCommand
         }
 
         string[] saved = directory is null ? [] : [StudyFiles.WriteResult(directory, validation.Result), files.Model!];
-        Print(parsed, validation, [.. saved, .. pages], summary: network.Summary);
+        Print(parsed, validation, [.. saved, .. pages], summary: network.Summary, successor: network.Run);
     }
 
     private static (StoredStudy?, ScoredNetwork?) Fetch(ClusterConnection connection, string? run, bool waits)
@@ -100,8 +101,10 @@ internal static class ResultsCommand
 
     /// <param name="written">The files that were written.</param>
     /// <param name="summary">The test scores of a cross-validated network.</param>
+    /// <param name="successor">The run's status, if it may have a predecessor.</param>
     public static void Print(
-        ParseResult parsed, StoredStudy study, string[] written, RunOutcome? outcome = null, ModelSummary? summary = null)
+        ParseResult parsed, StoredStudy study, string[] written, RunOutcome? outcome = null, ModelSummary? summary = null,
+        RunStatus? successor = null)
     {
         outcome ??= study.Facts.Partial is null ? null : RunOutcome.Expired;
         JsonObject Json()
@@ -110,7 +113,7 @@ internal static class ResultsCommand
             json.Insert(0, "run", study.Facts.Run);
             return json.And("validation", study.Result.IsOfTraining ? json["analysis"]!["validation"]!.DeepClone() : null)
                 .And("summary", TrainedResult.ToJson(summary))
-                .And("outcome", RunFilter.WordFor(outcome))
+                .And("outcome", RunFilter.WordFor(outcome)).AddVerdict(successor?.Predecessor, successor?.Verdict)
                 .And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
                 .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
         }
@@ -121,7 +124,8 @@ internal static class ResultsCommand
         IEnumerable<string> lines =
         [
             .. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), .. StudyText.Lines(summary), "",
-            .. ParticipationReport.Lines(study.Facts.Course?.Participation), last, .. SuggestForecast(study.Result, written),
+            .. ParticipationReport.Lines(study.Facts.Course?.Participation), .. VerdictText.ListLines(successor), last,
+            .. SuggestForecast(study.Result, written),
         ];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
         PartialResultException.ThrowIfPartial(study.Facts.Run, study.Facts.Partial);

@@ -81,11 +81,12 @@ internal static class RunsCommand
 
     private static void Print(RunRow[] runs, string otherwise)
     {
-        bool hasProjects = runs.Any(run => run.Project is not null);
+        bool hasProjects = runs.Any(run => run.Project is not null), hasLines = runs.Any(run => run.Predecessor is not null);
         var table = new FittedTable(
         [
             ("run", 0), ("rounds", 0), ("desired", 4), ("state", 0), ("concurrent", 3), ("kind", 1), ("owner", 2), ("began", 2),
             ("configuration", 5), .. hasProjects ? [("project", 1)] : Array.Empty<(string, int)>(),
+            .. hasLines ? [("predecessor", 1), ("verdict", 0)] : Array.Empty<(string, int)>(),
         ]);
         foreach (RunRow run in runs)
         {
@@ -97,6 +98,7 @@ internal static class RunsCommand
                 run.IsConcurrent ? "yes" : "-", run.Kind ?? "-", run.Owner ?? "-", ClusterTables.Moment(run.CreatedAt),
                 run.Configuration[..Math.Min(12, run.Configuration.Length)],
                 .. hasProjects ? [run.Project ?? "-"] : Array.Empty<string>(),
+                .. hasLines ? [run.Predecessor ?? "-", RunFilter.WordFor(run.Verdict?.Kind) ?? "-"] : Array.Empty<string>(),
             ]);
         }
 

@@ -16,11 +16,12 @@ internal static class TrainedResult
         string[] written = model is null ? pages : [.. pages, model];
         JsonObject Json() => new JsonObject().And("run", run.RunId).And("outcome", RunFilter.WordFor(run.Outcome))
             .And("rounds", run.Committed).And("partial", run.Partial).And("summary", ToJson(summary))
-            .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
+            .AddVerdict(run.Predecessor, run.Verdict).And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
         string fetch = model is not null ? $"Model: {model}"
             : $"To fetch the model: {CommandText.Of("model", "export", "--run", run.RunId, "--to", "model.safetensors")}";
         string[] saved = pages.Length > 0 ? [$"Written: {string.Join(", ", pages)}"] : [];
-        JsonAnswer.Print(parsed, Json, StudyText.Lines(summary).Concat(["", fetch, .. saved]).Select(Screen.Printable));
+        IEnumerable<string> lines = [.. StudyText.Lines(summary), "", .. VerdictText.ListLines(run), fetch, .. saved];
+        JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
         PartialResultException.ThrowIfPartial(run.RunId, run.Partial);
     }
 }

@@ -25,6 +25,8 @@ internal static class ErrorLine
         UsageException or HoconException or ArgumentException => ExitCode.Usage,
         RunEndedException { Run.Outcome: RunOutcome.Declined } => ExitCode.Declined,
         RunEndedException { Run.Outcome: RunOutcome.Expired } or PartialResultException => ExitCode.Expired,
+        NotAcceptedException { Kind: VerdictKind.Rejected } => ExitCode.Rejected,
+        NotAcceptedException => ExitCode.NotJudged,
         RunEndedException or MalformedInputException or ProblemException => ExitCode.BadInput,
         OperationCanceledException => ExitCode.Interrupted,
         _ => ExitCode.Failed,
@@ -33,6 +35,7 @@ internal static class ErrorLine
     private static string MessageOf(Exception cause) => cause switch
     {
         UsageException or NoSeedException or DemoFailedException or RunEndedException or PartialResultException => cause.Message,
+        NotAcceptedException => cause.Message,
         ProblemException problem => $"the seed node refused the request ({problem.Problem.Reason}): {problem.Problem.Detail}",
         OperationCanceledException => "stopped before the command finished.",
         OutOfMemoryException => "not enough memory. Use fewer threads (--threads) or a smaller model.",
@@ -68,7 +71,19 @@ internal static class ExitCode
     /// <summary>The run has exceeded <c>run.wait-max</c> or spent its unmaskings. Its result, if any, is partial.</summary>
     public const int Expired = 5;
 
+    /// <summary>A retrained model is clearly worse, or its rows seem damaged.</summary>
+    public const int Rejected = 6;
+
+    /// <summary>A retrained model could not be judged.</summary>
+    public const int NotJudged = 7;
+
     public const int Interrupted = 130;
+}
+
+/// <summary>Thrown after a command has printed the verdict on a model that must not replace the last accepted one.</summary>
+internal sealed class NotAcceptedException(VerdictKind kind, string message) : Exception(message)
+{
+    public VerdictKind Kind => kind;
 }
 
 /// <summary>Thrown after a command has printed and saved a partial result, so that no script takes it for complete.</summary>

@@ -3,6 +3,7 @@ namespace FedActors.Core.Findings;
 // Findings on runs with person-privacy. They are raised from paid answers, or from the sites' terms.
 [JsonDerivedType(typeof(LabelClamped), "label-clamped")]
 [JsonDerivedType(typeof(EarlierRecipe), "earlier-recipe")]
+[JsonDerivedType(typeof(AnswersReused), "answers-reused")]
 internal partial record Finding
 {
     /// <summary>A numeric label has values far beyond its bounds, or the noise can hide such values.</summary>
@@ -21,6 +22,19 @@ internal partial record Finding
             + $"{Figures.Percent(Share)} of its values (at most {Figures.Percent(ShareMax)}).";
 
         private static string Format(double bound) => Math.Abs(bound) < 1000 ? $"{bound:G4}" : $"{bound:0}";
+    }
+
+    /// <summary>Sites have repeated their stored answers to the same question, whatever their rows are now.</summary>
+    public sealed record AnswersReused(DateOnly Day, bool TrainsModel) : Finding
+    {
+        public override string Describe()
+        {
+            string fix = TrainsModel
+                ? "`fedactors retrain RUN` pays for a model of today's rows."
+                : "Another random seed pays for a result on today's rows.";
+            return $"the run reused the sites' stored answers of {Day:yyyy-MM-dd}, so it cost nothing, but it ignores all rows "
+                + $"that have changed since. {fix}";
+        }
     }
 
     /// <param name="Sites">The sites with earlier nodes; empty if the run repeats the answers to an earlier release.</param>

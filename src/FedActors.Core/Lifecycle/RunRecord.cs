@@ -15,6 +15,10 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     /// <summary>For a sub-run that sums scores: the parent's last round at that time.</summary>
     public int? ParentRound { get; init; }
 
+    /// <summary>Null unless the run succeeds another, or compares a successor's model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RunLink? Link { get; init; }
+
     /// <summary>Whether the run may compute beside the queued runs instead of after them.</summary>
     public bool IsConcurrent { get; init; }
 

@@ -12,7 +12,12 @@ internal static class BriefedRun
     public static RunDescription? DescriptionOf(RunBrief brief) =>
         brief.Description is { } said && (brief.Stage is RunStage.Sum or RunStage.AddScores || said.Run == brief.Run
             || (brief.Stage is RunStage.TrainFold or RunStage.ScoreFolds && said.Covers(brief.Run)))
-            ? said with { Data = said.Data with { SharesHoldOut = brief.SharesHoldOut, Table = brief.Columns } } : null;
+            ? said with
+            {
+                Data = said.Data with { SharesHoldOut = brief.SharesHoldOut, Table = brief.Columns },
+                Predecessor = brief.Predecessor,
+            }
+            : null;
 
     public static string NameOf(RunBrief brief) => DescriptionOf(brief)?.Run ?? FromStepName(brief) ?? brief.Run;
 

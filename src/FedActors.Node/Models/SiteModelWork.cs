@@ -78,11 +78,14 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
             : source.DrawSides();
     }
 
+    /// <summary>Lists the predecessor first. An analysis never stands for a trained model.</summary>
     private IEnumerable<EarlierSiteModel> ListEarlier() =>
         from other in new ModelFolders(site.Options.State).List().Reverse()
         where other.Record is { Stage: ModelStage.Complete, IsCombinable: true } && other.Record.Joined < _record.Joined
+        where other.Record.IsOfAnalysis == _record.IsOfAnalysis
         where other.Record.Analysis == _record.Analysis && File.Exists(other.ModelFile)
         where site.Options.WithDataSet(other.Record.Data?.Set)?.State == _options.State
+        orderby other.Record.Run == _record.Predecessor descending
         select other.ReadAsEarlier();
 
     /// <summary>The results of a run have distinct names, and a forecast stores a comparison of its own.</summary>

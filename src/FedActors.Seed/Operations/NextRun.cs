@@ -15,6 +15,7 @@ internal static class NextRun
     {
         Name = name,
         SignedRequest = null,
+        Link = null,
         Run = present.Run with { StartedBy = null },
         Data = present.Data with { AgreedSchema = null },
         Model = present.Model with

@@ -48,6 +48,13 @@ internal sealed class RunStarter(
             return null;
         }
 
+        if (run.Link is { } link && !isRestart && !caller.MayExtend(link))
+        {
+            problem = new Problem(
+                403, Reasons.WrongRole, $"Only the owner of run {link.Line}, or an operator, may retrain it.", Retryable: false);
+            return null;
+        }
+
         lock (_gate)
         {
             SubmitOwn();

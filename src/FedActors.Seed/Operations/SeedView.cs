@@ -85,6 +85,8 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <summary>The seed node itself, which sees everything, unless this view comes from <see cref="For"/>.</summary>
     private Caller Caller => CallerOf(_caller ?? _kit.Identity);
 
+    private SuccessorLines Lines => new(Catalog, Studies, Centres);
+
     private RunControl Control =>
         new(State, Catalog, _starter, Sites, Above?.Address, Leader, _log) { Registry = Registry, Caller = Caller };
 
@@ -125,7 +127,11 @@ internal sealed class SeedView : ISeedView, IRunResults
     }
 
     public RunStatus? Status(string run, out Problem? problem) =>
-        (problem = Problems.NotLeading(State)) is null ? Caller.Filter(Catalog.StatusOf(run)) : null;
+        (problem = Problems.NotLeading(State)) is null && Caller.Filter(Catalog.StatusOf(run)) is { } status
+            ? Lines.AddVerdict(status, run) : null;
+
+    public RunLine? Line(string run, out Problem? problem) =>
+        (problem = Problems.NotLeading(State)) is null ? Lines.Describe(run, Sites.Roster(), out problem) : null;
 
     /// <summary>Returns the conditions that need an operator's attention.</summary>
     public IReadOnlyList<Alarm> Alarms() => [.. State.Alarms, .. OtherAlarms()];
@@ -146,10 +152,14 @@ internal sealed class SeedView : ISeedView, IRunResults
     public IReadOnlyList<RunRow>? Runs(RunFilter filter)
     {
         Caller caller = Caller;
-        return filter.Before is { } before && (Catalog.Find(before) is null || !caller.Sees(before)) ? null
-            : caller.SeesAll ? Catalog.Rows(filter)
-            : [.. caller.Newest(filter).Take(filter.Limit ?? int.MaxValue).Reverse()
-                .Select(run => caller.Filter(Catalog.RowOf(run))!)];
+        if (filter.Before is { } before && (Catalog.Find(before) is null || !caller.Sees(before)))
+        {
+            return null;
+        }
+
+        IEnumerable<RunRow> rows = caller.SeesAll ? Catalog.Rows(filter)
+            : caller.Newest(filter).Take(filter.Limit ?? int.MaxValue).Reverse().Select(run => caller.Filter(Catalog.RowOf(run))!);
+        return [.. rows.Select(row => Lines.AddVerdict(row, row.RunId))];
     }
 
     public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem)

@@ -92,6 +92,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
     }
 
     public string? Newest(Caller caller) => caller.Newest(new RunFilter())
+        .Where(entry => entry.Record?.Link?.Compared is null)
         .FirstOrDefault(entry => HasAnalyses(StoredColumns.OptionsOf(entry.Run)))?.Run.RunId
         ?? (caller.SeesAll && HasAnalyses(runs.OwnRun) ? runs.OwnRun?.Name : null);
 
@@ -158,6 +159,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
             Purpose = run?.Description is { Length: > 0 } purpose ? purpose : null,
             Federation = federation,
             RequestedBy = run?.Run.StartedBy,
+            Predecessor = run?.Predecessor,
             Plan = (run as StudyOptions)?.Plan,
             Data = run?.Data.RequestForSites,
             Columns = StoredTables.LoadAgreed(runs.Store, known.RunId),

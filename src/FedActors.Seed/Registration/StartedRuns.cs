@@ -62,6 +62,7 @@ internal static class StartedRuns
         new(run.Name, KindOf(run))
         {
             Owner = run.Run.StartedBy, Project = run.Project, Since = now, SitesAtSubmission = roster.Valid.Count(),
+            Link = run.Link,
         };
 
     public static RunKind KindOf(FederationOptions? run) => run?.Kind ?? RunKind.Training;

@@ -73,6 +73,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     {
         (TableRegistry tables, TimeProvider time) = (run.Lane.Tables, TimeProvider.System);
         var heard = new ChangeWatch(tables.Heard);
+        var successor = new SuccessorCheck(run);
         run.Term.WhileLeading(() =>
         {
             tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = run.Options.Run.Encryption is not null }, isAgain);
@@ -86,7 +87,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             (count, changed) = sites.Count == count ? (count, changed) : (sites.Count, time.GetTimestamp());
             bool hasSettled = time.GetElapsedTime(changed) >= ShiftQuorum.SettleTime;
             run.FirstShift = hasSettled && IsShift(run, sites, needed) ? sites : null;
-            sites = run.FirstShift is null ? sites : tables.Visitors;
+            sites = successor.Admit(run.FirstShift is null ? sites : tables.Visitors);
 
             // Every site of a standing federation is known, so nobody else is expected.
             bool isComplete = run.Record.SitesAtSubmission > 1

@@ -28,7 +28,8 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
 
             // A region only sums responses, so it needs no analysis method.
             AnalysisNeeds? needs = options.Run.IsRegion ? null : InstalledMethods.NeedsOf(options);
-            while ((cohort = TryAgree(run, needs)) is null)
+            var successor = new SuccessorCheck(run);
+            while ((cohort = TryAgree(run, needs, successor)) is null)
             {
                 await heard.WaitAsync(PollInterval, cancellation);
             }
@@ -58,7 +59,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     }
 
     /// <returns>The cohort, or null if the run must wait.</returns>
-    private FixedCohort? TryAgree(RunScope run, AnalysisNeeds? needs)
+    private FixedCohort? TryAgree(RunScope run, AnalysisNeeds? needs, SuccessorCheck successor)
     {
         IReadOnlyList<string> named = options.Run.Sites;
         int? needed = Needed(run);
@@ -72,11 +73,15 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             || (options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
         int promised = Math.Max(needed ?? 1, isMasked ? masksMin : 1);
 
-        ReportedTable[] ready = ListReady(run, isMasked, promised, sites);
-        if (promised != _promised)
+        // Until the run is described, the registry has the tables of the previous run.
+        ReportedTable[] ready = [];
+        if (promised == _promised)
+        {
+            ready = [.. successor.Admit(ListReady(run, isMasked, promised, sites))];
+        }
+        else
         {
             Describe(run, promised);
-            ready = [];
         }
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];

@@ -33,6 +33,12 @@ internal static class KindRequest
         {
             StoredTables.SaveAgreed(run.Store, run.Name, table);
         }
+
+        if (run.Options.TrainsModel)
+        {
+            StoredOutlines.Save(
+                run.Store, run.Name, sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!)));
+        }
     }
 
     private static IEnumerable<SiteTable> ListTables(IEnumerable<ReportedTable> sites) =>

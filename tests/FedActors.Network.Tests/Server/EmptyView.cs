@@ -144,6 +144,12 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return null;
     }
 
+    public RunLine? Line(string run, out Problem? problem)
+    {
+        problem = null;
+        return null;
+    }
+
     public bool Resume(string run, Steering change, string by, out Problem? problem) =>
         SetWish(run, RunWish.Run, by, out problem);
 

@@ -15,7 +15,7 @@ internal sealed class TrainingRows
     private TrainingRows(TreeProblem problem, ISiteData data)
     {
         TreeOptions options = problem.Options;
-        Side[]? sides = problem.Study.Uses(Capability.SharedHoldOut) ? data.Sides : null;
+        Side[]? sides = problem.Study.Uses(Capability.SharedHoldOut) && data.Times is null ? data.Sides : null;
         Training = [.. Enumerable.Range(0, data.Rows).Where(row => sides?[row] != Side.Withheld)];
         SamplingKeys = options.RowShare < 1 ? NumberRepeats(ContentsOf(problem, data)) : null;
         if (options.TestShare == 0)

@@ -103,9 +103,11 @@ internal sealed class ContestRows
     public HeldOut PredictTestRows(PlannedModel model)
     {
         int[] test = Divide(NoFold).HeldOut;
-        double[] values = new PlannedScorer(Basis.Plan, model).Predict(Planned.Subset(test));
-        return HeldOut.Of(TrainedFolds.TargetOf(_raw.Classes), [new Predicted(values, SelectOutcomes(test))]).From(Data, test);
+        return HeldOut.Of(TrainedFolds.TargetOf(_raw.Classes), [Predict(model, test)]).From(Data, test);
     }
+
+    public Predicted Predict(PlannedModel model, int[] rows) =>
+        new(new PlannedScorer(Basis.Plan, model).Predict(Planned.Subset(rows)), SelectOutcomes(rows));
 
     /// <summary>Returns a hash of each row's cells.</summary>
     public ulong[] HashContents() => Array.ConvertAll(FoldDraw.ContentsOf(_raw.Study, Data), RowFingerprints.Mix);

@@ -1,6 +1,4 @@
-using FedActors.Analyses.Fitters.Contests;
 using FedActors.Analyses.Fitters.Trees;
-using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.StatisticalMethods.Cox;
 
 namespace FedActors.Analyses.SavedModels.Rescoring;
@@ -12,6 +10,8 @@ internal sealed record ScoreQuery(byte[] Model, HeldOutQuery Scores);
 [JsonSerializable(typeof(HeldOutState))]
 [JsonSerializable(typeof(ScoreQuery))]
 [JsonSerializable(typeof(ScoredModel))]
+[JsonSerializable(typeof(ComparisonState))]
+[JsonSerializable(typeof(ComparisonQuery))]
 [JsonSerializable(typeof(NoisyScoreState))]
 [JsonSerializable(typeof(NoisyScoreQuery))]
 internal sealed partial class ScoreJson : JsonSerializerContext;
@@ -76,35 +76,9 @@ internal sealed class ScoreComputation : IComputation<HeldOutState, ScoreQuery>
             throw new DisclosureException("the query's model is not the one in the run's description");
         }
 
-        JsonElement model = ScoredModel.FromBytes(sent).Model;
-        if (_fitter is not IPredictiveMethod method)
-        {
-            return PredictWithWinner(AutoModel.Read(model), data);
-        }
-
-        int[] test = FindTestRows(data);
-        return HeldOut.Of(_target, [method.Predict(_settings, _study, model, data.Subset(test))]).From(data, test).Predictable();
-    }
-
-    /// <summary>A forecast reads all rows as history, and is tested on the latest ones that have enough of it.</summary>
-    private HeldOut PredictWithWinner(AutoModel winner, ISiteData data)
-    {
-        AutoOptions options = AutoOptions.Read(_settings) with
-        {
-            Horizon = winner.Plan.Series is { Horizon: > 0 and var steps } ? $"{steps}" : null,
-        };
-        return new ContestProblem(options, _study).ReadRows(winner.Plan, data).PredictTestRows(winner.Model);
-    }
-
-    private int[] FindTestRows(ISiteData data)
-    {
-        if (data.Times is not { } times)
-        {
-            return HoldOut.Divide(data.Sides!).Test;
-        }
-
-        var split = new TimeSplit(times, data.People);
-        return [.. split.Divide(Enumerable.Range(0, data.Rows), _settings.Number("test-share")).Latest.Order()];
+        var rows = ScoredRows.Read(_fitter, _settings, _study, ScoredModel.FromBytes(sent).Model, data);
+        HeldOut predicted = HeldOut.Of(_target, [rows.Predict(rows.Test)]).From(data, rows.Test);
+        return _fitter is IPredictiveMethod ? predicted.Predictable() : predicted;
     }
 
     /// <param name="predicted">Null at the seed node.</param>

@@ -32,7 +32,7 @@ internal sealed class ScoreMethod(params IAnalysisMethod[] fitters) : IAnalysisM
     public Computation Create(AnalysisSettings settings, Study study) =>
         Computation.Of(new ScoreComputation(FindFitter(settings), settings, study), ScoreJson.Default);
 
-    private IAnalysisMethod FindFitter(AnalysisSettings settings) =>
+    public IAnalysisMethod FindFitter(AnalysisSettings settings) =>
         Array.Find(fitters, fitter => fitter.Kind == settings.Text(FittedBy, ""))
         ?? throw new AnalysisException("to score a saved model, remove this section, and set model.from and run.rounds = 0.");
 }

@@ -26,6 +26,10 @@ internal sealed record ScoredModel(AnalysisSpec Fit, IReadOnlyList<StudyColumn> 
     /// <inheritdoc cref="Study.Derived"/>
     public IReadOnlyDictionary<string, string>? Derived { get; init; }
 
+    /// <summary>The new and the earlier model of a <see cref="ModelPair"/>; null for a single model.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ScoredModel>? Pair { get; init; }
+
     /// <summary>Returns null for a model that is trained in rounds.</summary>
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public static ScoredModel? Read(SavedModel saved)
@@ -112,7 +116,7 @@ internal sealed record ScoredModel(AnalysisSpec Fit, IReadOnlyList<StudyColumn> 
         };
     }
 
-    private static AnalysisSpec DescribeFit(string kind, StudyColumn label) => new(kind, kind,
+    public static AnalysisSpec DescribeFit(string kind, StudyColumn label) => new(kind, kind,
         new Dictionary<string, IReadOnlyList<string>>
         {
             ["label"] = [label.Name], ["regression"] = [label.Levels is null ? "true" : "false"],

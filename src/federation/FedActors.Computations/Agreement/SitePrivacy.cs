@@ -64,9 +64,12 @@ internal sealed record SitePrivacy(
     /// <summary>Returns the site's budget once it has answered a question for which it can pay.</summary>
     public BudgetBalance? FindBalance(string question) => Stored.ContainsKey(question) ? Before : After;
 
-    private static (string Site, SitePrivacy Terms)[] ListTerms(IReadOnlyList<(string Site, SiteTable Table)> sites) =>
-        [.. sites.Select(each =>
-            (each.Site, each.Table.Privacy ?? throw new MalformedInputException(each.Site, "the site has stated no budget.")))];
+    private static (string Site, SitePrivacy Terms)[] ListTerms(IReadOnlyList<(string Site, SiteTable Table)> sites)
+    {
+        string[] silent = [.. sites.Where(each => each.Table.Privacy is null).Select(each => each.Site)];
+        return silent is [] ? [.. sites.Select(each => (each.Site, each.Table.Privacy!))] : throw new MalformedInputException(
+            string.Join(", ", silent), "no privacy budget is stated. Each of these sites must set node.example-privacy.epsilon-max.");
+    }
 
     private bool ProtectsGroups(string question) => HasGroups && (RecordsUnits || !Stored.ContainsKey(question));
 }

@@ -24,6 +24,11 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
             .. UnknownColumns.Find(run, sites.Select(site => site.Table), features),
             .. study.Core is null ? [] : Finding.SitesIdle.Find(StudyCore.ListIdle(sites)),
         ];
+        if (study.Privacy?.StoredOn is { } day)
+        {
+            findings = [.. findings, new Finding.AnswersReused(day, run.TrainsModel)];
+        }
+
         return Announce(study, findings) with { IsMasked = isMasked, Seed = run.Seed };
     }
 

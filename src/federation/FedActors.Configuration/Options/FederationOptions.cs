@@ -24,6 +24,12 @@ internal abstract record FederationOptions
     /// <summary>The request that the run's owner has signed; null if the run has no project.</summary>
     internal string? SignedRequest { get; init; }
 
+    /// <inheritdoc cref="RunRecord.Link"/>
+    internal RunLink? Link { get; init; }
+
+    /// <summary>The run whose model this one must beat; null unless it is a successor.</summary>
+    internal string? Predecessor => Link is { IsOfSuccessor: true } ? Link.Predecessor : null;
+
     /// <summary>The sites of a simulated folder, by number; otherwise empty. This is not a setting.</summary>
     internal IReadOnlyList<RehearsedSite> Rehearsed { get; init; } = [];
 

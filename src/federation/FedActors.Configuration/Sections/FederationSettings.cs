@@ -49,6 +49,7 @@ internal static class FederationSettings
         .Set("signed-request", TextOrNull, o => o.SignedRequest, (o, v) => o with { SignedRequest = v },
             "Written by \"fedactors start\": the project and the run's description, with their owner's signature.")
             .CountsNever().In(Stored)
+        .With(LineSettings.Section, o => o, (_, v) => v)
         .Set("seed", Long(), o => (long)o.Seed, (o, v) => o with { Seed = (ulong)v },
             "The random seed for generated data, partitions, the initial model, cohorts and batches. The same random seed and "
             + "settings give a bit-identical final model.")

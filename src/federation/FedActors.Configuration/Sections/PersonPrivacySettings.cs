@@ -70,6 +70,9 @@ internal static class PersonPrivacySettings
         }
 
         StudyPlan plan = options.Plan with { Privacy = privacy with { Seed = options.Seed } };
+
+        // Sites repeat their stored answers to the same plan. Another random seed would also redraw the test rows.
+        plan = options.Predecessor is not null && plan.TrainsModel ? plan.With("successor", options.Name) : plan;
         options = options with { Plan = plan };
         try
         {

@@ -100,7 +100,7 @@ internal static class StudyReader
         var values = new SortedDictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal);
         foreach (string key in Stated(section).Except(Common))
         {
-            if (method is { Kind: not StudyPlan.ScoreKind } && method.Settings.All(setting => setting.Name != key))
+            if (method is not null && !StudyPlan.IsScoringKind(kind) && method.Settings.All(setting => setting.Name != key))
             {
                 throw Unknown(section, key, method, methods);
             }

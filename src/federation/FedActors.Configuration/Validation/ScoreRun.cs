@@ -37,6 +37,10 @@ internal static class ScoreRun
             privacy = privacy is null ? null : PrivateScoreRun.Declare(privacy, model);
             from = EarlierModels.Identify(from, isScored: true);
             (analysis, data) = (model.PlanScoring(), data with { Request = CreateRequest(root, data, model) });
+            if (ModelCard.Read(from.Open().Notes, from.Path).RunId is { } run)
+            {
+                analysis = analysis.With(StudyPlan.RunsSetting, run);
+            }
         }
 
         FederationOptions shared = stated with

@@ -52,6 +52,9 @@ internal static class UnitCheck
             .OfType<Finding>().Take(FindingsMax)];
     }
 
+    /// <summary>Whether two magnitudes of one site's column, at different times, suggest another unit.</summary>
+    public static bool AreApart(int earlier, int later) => Math.Abs(later - earlier) >= ApartFromAgreeing;
+
     /// <summary>Divides the sites at the widest gap between their magnitudes, and names the smaller group.</summary>
     private static Finding.OtherUnits? Compare((string Site, ColumnMagnitude Own)[] sorted)
     {

@@ -12,6 +12,9 @@ internal sealed record StudyFacts(string Run, StudyHost Host)
     /// <summary>The operator who started the run.</summary>
     public string? RequestedBy { get; init; }
 
+    /// <summary>The run whose model this one had to beat.</summary>
+    public string? Predecessor { get; init; }
+
     public StudyPlan? Plan { get; init; }
 
     /// <summary>The requested data set and row filter.</summary>

@@ -55,6 +55,14 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
         return plain;
     }
 
+    /// <summary>Signs stored settings, which name their project if they have one. A default project may be optional.</summary>
+    /// <inheritdoc cref="Sign"/>
+    public FederationOptions SignAgain(FederationOptions run, ClusterConnection cluster)
+    {
+        string project = run.Project ?? Project.None;
+        return Sign(run with { Project = project == usual ? null : project }, cluster);
+    }
+
     /// <summary>Returns the sites of the named or default project; null if it is open to all, or if there is none.</summary>
     public IReadOnlyList<string>? FindSites(string? project, ClusterConnection cluster)
     {

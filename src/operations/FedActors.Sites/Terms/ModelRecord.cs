@@ -19,6 +19,13 @@ internal sealed record ModelRecord(string Run, ModelStage Stage, DateTimeOffset 
     /// <inheritdoc cref="RunDescription.Study"/>
     public StudyPlan? Study { get; init; }
 
+    /// <inheritdoc cref="RunDescription.Predecessor"/>
+    public string? Predecessor { get; init; }
+
+    /// <summary>Whether the model is the fit of an analysis, such as a GLM.</summary>
+    [JsonIgnore]
+    public bool IsOfAnalysis => Study is { TrainsModel: false };
+
     /// <summary>Whether it is a built-in model of the site's own table.</summary>
     public bool IsCombinable { get; init; }
 

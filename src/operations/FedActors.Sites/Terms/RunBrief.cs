@@ -16,6 +16,10 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <inheritdoc cref="DataRequest.Table"/>
     public ColumnTable? Columns { get => field ?? Description?.Data?.Table; init; }
 
+    /// <inheritdoc cref="RunDescription.Predecessor"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Predecessor { get => field ?? Description?.Predecessor; init; }
+
     /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
     public Schema? Schema { get; init; }
 

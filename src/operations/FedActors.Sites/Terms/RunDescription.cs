@@ -34,6 +34,10 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     /// <summary>The folds for cross-validation before the final training; null if the run has none.</summary>
     public FoldTerms? Validation { get; init; }
 
+    /// <summary>The run whose model this one must beat, or null. It travels beside the description, in the brief.</summary>
+    [JsonIgnore]
+    public string? Predecessor { get; init; }
+
     public static RunDescription Of(FederationOptions options)
     {
         (RunOptions run, StudyPlan? plan) = (options.Run, (options as StudyOptions)?.Plan);
@@ -56,6 +60,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
         {
             RequestedBy = run.StartedBy,
             Signed = options.SignedRequest,
+            Predecessor = options.Predecessor,
             Purpose = options.Description.Length > 0 ? options.Description : null,
             Schema = options.Data.Schema,
             AgreesOnColumns = options.SitesAgreeOnColumns,

@@ -18,6 +18,7 @@ namespace FedActors.Network.Admin;
 [JsonSerializable(typeof(CentresSummary))]
 [JsonSerializable(typeof(HealthReport))]
 [JsonSerializable(typeof(RunOrder))]
+[JsonSerializable(typeof(RunLine))]
 [JsonSerializable(typeof(RunReport))]
 [JsonSerializable(typeof(RestartOrder))]
 [JsonSerializable(typeof(KeptModel))]

@@ -79,6 +79,8 @@ internal static class AdminPaths
 
     public static string Scenario(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/scenario";
 
+    public static string Line(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/line";
+
     public static string Wish(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/wish";
 
     public static string Delete(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/delete";

@@ -19,6 +19,14 @@ internal abstract record RunLife
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Parent { get; init; }
 
+    /// <summary>For a successor, the run whose model it must beat.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Predecessor { get; init; }
+
+    /// <summary>Null unless the run is a successor whose verdict is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RunVerdict? Verdict { get; init; }
+
     /// <summary>One of queued, waiting, running or paused, or the <see cref="Outcome"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LifecycleKind? Lifecycle { get; init; }
@@ -70,6 +78,7 @@ internal abstract record RunLife
             Owner = record.Owner,
             Project = record.Project,
             Parent = record.Parent,
+            Predecessor = record.Link is { IsOfSuccessor: true } link ? link.Predecessor : null,
             Lifecycle = record.State.Classify(),
             Outcome = record.End?.Outcome,
             Since = Moment(record.Since),

@@ -135,6 +135,9 @@ internal sealed class SeedClient
 
     public Task<RunOrder> ScenarioAsync(string run) => AskAsync(AdminPaths.Scenario(run), AdminJson.Default.RunOrder, default);
 
+    public Task<RunLine> LineAsync(string run, CancellationToken cancellation = default) =>
+        AskAsync(AdminPaths.Line(run), AdminJson.Default.RunLine, cancellation);
+
     /// <summary>Stops an analysis run and restarts it without the given sites.</summary>
     public Task<RunRow> RestartAsync(string run, RestartOrder order, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Post, AdminPaths.Restart(run), JsonSerializer.SerializeToUtf8Bytes(order, AdminJson.Default.RestartOrder),

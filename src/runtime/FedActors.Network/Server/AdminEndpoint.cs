@@ -264,6 +264,9 @@ internal sealed class AdminEndpoint(ISeedView view)
     internal Task<Problem?> Scenario(HttpContext context) =>
         Ask(context, () => (view.Scenario(RunOf(context), out Problem? problem), problem), AdminJson.Default.RunOrder);
 
+    internal Task<Problem?> Line(HttpContext context) =>
+        Ask(context, () => (view.Line(RunOf(context), out Problem? problem), problem), AdminJson.Default.RunLine);
+
     internal async Task<Problem?> Wish(HttpContext context)
     {
         WishOrder? order = await Read(context, AdminJson.Default.WishOrder);

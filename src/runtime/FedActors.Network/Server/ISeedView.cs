@@ -113,6 +113,10 @@ internal interface ISeedView
     /// Returns a scenario with the speeds and outages that a run has measured, or null if there is no such run.
     /// </summary>
     RunOrder? Scenario(string run, out Problem? problem);
+
+    /// <summary>Returns what comes next in the line of a run, or null if there is no such run.</summary>
+    /// <param name="problem">The reason why the run cannot be repeated; otherwise null.</param>
+    RunLine? Line(string run, out Problem? problem);
 }
 
 /// <summary>

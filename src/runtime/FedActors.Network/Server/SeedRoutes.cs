@@ -90,6 +90,7 @@ internal static class SeedRoutes
         Add("POST", $"{Run}delete", Operation.Control, admin.Delete, new(Json<RunRow>()));
         Post<Steering, Steering>($"{Run}steering", Operation.Control, admin.Steer);
         Get<RunOrder>($"{Run}scenario", Operation.Read, admin.Scenario);
+        Get<RunLine>($"{Run}line", Operation.Control, admin.Line);
         Post<WishOrder, WishOrder>($"{Run}wish", Operation.Control, admin.Wish);
         Get<CentresSummary>($"{Run}centres", Operation.Read, admin.Centres);
         Add("PUT", $"{Run}centres", Operation.Report, admin.Report, new(Json<CentreReport>(), Json<CentreReport>()));

@@ -1,0 +1,154 @@
+using FedActors.Analyses.SavedModels.Rescoring;
+
+namespace FedActors.Runs.Remote;
+
+/// <summary>A successor that has ended with a model.</summary>
+internal sealed record RetrainedRun(ClusterRun Run, ClusterResult Result, RunVerdict Verdict)
+{
+    public string Predecessor => Result.Status.Predecessor!;
+}
+
+/// <summary>
+/// Repeats a run on today's rows, and has the sites compare its model with the last accepted one. The seed nodes derive the
+/// settings and the verdict. This process starts both runs, because only its kit can sign them. See decision 88.
+/// </summary>
+internal sealed class Retraining(ClusterConnection cluster, CancellationToken cancellation = default)
+{
+    /// <param name="run">Any run of the line.</param>
+    /// <exception cref="RunEndedException">The successor has no model.</exception>
+    public RetrainedRun Repeat(string run)
+    {
+        RunLine line = FetchLine(run);
+        if (line.Open is { Stage: SuccessorStage.Trained } forgotten)
+        {
+            cluster.Messages.ReportStatus($"run {forgotten.Run} has no verdict yet, so its model is compared first");
+            cluster.Messages.ReportStatus(VerdictText.Describe(forgotten.Run, Judge(forgotten.Run)));
+            line = FetchLine(run);
+        }
+
+        var successor = new ClusterRun(cluster, Begin(line));
+        ClusterResult result = successor.Wait(onRound: null, cancellation).RequireResult();
+        return new(successor, result, Judge(successor.Name));
+    }
+
+    /// <summary>Returns the name of the line's active successor, which it starts unless another caller has.</summary>
+    private string Begin(RunLine line)
+    {
+        if (line.Open is { Stage: not SuccessorStage.Trained } active)
+        {
+            cluster.Messages.ReportStatus($"run {active.Run} is already under way, so no further run is started");
+            return active.Run;
+        }
+
+        FederationOptions next = FederationReader.ReadText(line.Settings, "the successor's settings");
+        foreach (string notice in (line.Changes ?? []).Concat(DescribeCharge(next)))
+        {
+            cluster.Messages.ReportStatus(notice);
+        }
+
+        Submit(next);
+        cluster.Messages.ReportStatus($"run {next.Name} repeats run {line.Accepted} on today's rows");
+        return next.Name;
+    }
+
+    private static IEnumerable<string> DescribeCharge(FederationOptions run) => run switch
+    {
+        { PersonPrivacy: { } cost } =>
+        [
+            $"The run charges each site's privacy budget epsilon = {cost.Epsilon} and delta = {cost.Delta:0.#e0}. A site that "
+                + "cannot pay declines it before anything is spent.",
+        ],
+        { Run.Privacy: not null } or { Run.Local.ExamplePrivacy: not null } =>
+            [$"The run charges the privacy budget for up to {run.Run.RoundsMax} more rounds with the noise of the first run."],
+        _ => [],
+    };
+
+    private RunVerdict Judge(string run)
+    {
+        var successor = new ClusterRun(cluster, run);
+        while (true)
+        {
+            if (successor.FetchStatus(cancellation).Verdict is { } verdict)
+            {
+                return verdict;
+            }
+
+            if (FetchLine(run).Open is not { } open || open.Run != run)
+            {
+                // The comparison may have ended since the status was read.
+                return successor.FetchStatus(cancellation).Verdict ?? Decline("a later run has taken this one's place");
+            }
+
+            if (open.Stage == SuccessorStage.Trained && TryCompare(open) is { } refusal)
+            {
+                return Decline(refusal);
+            }
+
+            new ClusterRun(cluster, open.Comparison).WaitForEnd(onRound: null, advice: null, cancellation);
+        }
+    }
+
+    private static RunVerdict Decline(string reason) =>
+        new(VerdictKind.NotJudged, $"There is no comparison: {reason.TrimEnd('.')}.");
+
+    /// <summary>Starts the comparison. Returns why that is impossible, or null.</summary>
+    private string? TryCompare(OpenSuccessor open)
+    {
+        FederationOptions successor = FederationReader.ReadText(open.Settings, $"the settings of run {open.Run}");
+        string[] runs = [open.Run, successor.Link!.Predecessor];
+        try
+        {
+            ScoredModel pair = ModelPair.Join(ReadModel(runs[0]), ReadModel(runs[1]));
+            var blob = TensorFile.Of(QueryBlob.Pack(pair.ToBytes()));
+            Sha256Digest digest = blob.Digest();
+            cluster.Ask(client => client.KeepAsync(digest, blob, cancellation));
+            AnalysisSpec analysis = ComparisonMethod.Plan(pair, runs, open.EarlierSites);
+            Submit(ComparisonRun.Create(successor, open.Comparison, open.Sites, pair, analysis, digest));
+            return null;
+        }
+        catch (Exception error) when (error is AnalysisException or MalformedInputException)
+        {
+            return error.Message;
+        }
+        catch (ProblemException error) when (!error.Problem.Retryable)
+        {
+            return error.Problem.Detail;
+        }
+    }
+
+    private SavedModel ReadModel(string run) =>
+        SavedModel.FromBytes(new ClusterRun(cluster, run).ReadModel(cancellation), $"the model of run {run}");
+
+    /// <summary>Starts a run whose code and models the seed nodes have. Two callers choose the same name, and one wins.</summary>
+    private void Submit(FederationOptions run)
+    {
+        string settings = EffectiveConfiguration.Json(cluster.Signer.SignAgain(run, cluster));
+        cancellation.ThrowIfCancellationRequested();
+        try
+        {
+            cluster.Messages.WarnAll(cluster.Ask(client => client.StartAsync(settings)).Warnings);
+        }
+        catch (ProblemException error) when (error.Problem.Reason == Reasons.BadSettings)
+        {
+            var named = new RunFilter { Prefix = run.Name };
+            if (!cluster.Ask(client => client.RunsAsync(named, cancellation)).Any(other => other.RunId == run.Name))
+            {
+                throw;
+            }
+        }
+    }
+
+    private RunLine FetchLine(string run)
+    {
+        // The status is asked first, so that a missing route can only mean an earlier release.
+        new ClusterRun(cluster, run).FetchStatus(cancellation);
+        try
+        {
+            return cluster.Ask(client => client.LineAsync(run, cancellation));
+        }
+        catch (ProblemException error) when (error.Problem.Status == 404)
+        {
+            throw new UnsupportedByRunnerException("the seed nodes run an earlier release, which cannot retrain. Upgrade them.");
+        }
+    }
+}
