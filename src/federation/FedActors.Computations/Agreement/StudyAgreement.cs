@@ -25,6 +25,11 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
             .. RowMemory.Check(sites),
             .. study.Core is null ? [] : Finding.SitesIdle.Find(StudyCore.ListIdle(sites)),
         ];
+        if (study.Privacy?.StoredOn is { } day)
+        {
+            findings = [.. findings, new Finding.AnswersReused(day, run.TrainsModel)];
+        }
+
         return Announce(study, findings) with { IsMasked = isMasked, Seed = run.Seed };
     }
 

@@ -139,17 +139,19 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
     private StudyTable SettleSides(Study study, StudyTable table)
     {
         bool usesSides = study.Uses(Capability.SharedHoldOut) || part.Description!.Study!.ScoresModel;
+        var models = new ModelFolders(DataSetFolder.At(part.Options.State).Node);
+        var unseen = new UnseenRows(part.Description!.Study!.ScoredRuns, _known.Rows, models);
         if (!usesSides || table.Sides is not { } drawn)
         {
             _known.Rows.Learn(part.Run, table.Lines, table.Times is null ? new Side[table.Rows] : null);
-            return table;
+            return table.Times is null ? table : unseen.RestrictLatest(table);
         }
 
         try
         {
             var review = new HoldOutReview(ledgers, part.Options, _study.Entry.IsExact, log);
             Side[] sides = review.Recall(table.AllFingerprints, drawn, table.TestShare);
-            sides = review.Guard(table.AllFingerprints, sides, _known.Changes);
+            sides = review.Guard(table.AllFingerprints, unseen.Restrict(table, sides), _known.Changes);
             _known.Rows.Learn(part.Run, table.Lines, Array.ConvertAll(table.CompleteRows, row => sides[row]));
             return table.WithSides(sides);
         }

@@ -21,6 +21,10 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// </summary>
     public string? LastRun { get; init; }
 
+    /// <inheritdoc cref="RunDescription.Predecessor"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Predecessor { get => field ?? Description?.Predecessor; init; }
+
     /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
     public Schema? Schema { get; init; }
 
