@@ -185,6 +185,8 @@ internal static class Catalogue
             + "CSV", SqlBench.Postgres),
         new("years", "the record of rows and the guard against differencing, over fifty drawn years",
             YearsBench.Audit, YearsBench.Recognise, YearsBench.Age),
+        new("years-models", "four years of monthly retraining with invited sites, changing members and damaged exports",
+            YearsBench.Retrain),
         new("tables-limits", "refusing a 2 GB decompression bomb and a line of 200 MB",
             TableLimitsBench.ZeroBytes, TableLimitsBench.ZeroRows, TableLimitsBench.FirstLine, TableLimitsBench.LaterLine, TableLimitsBench.ManyFields),
         new("analyses", "logistic, spline and Cox models on a million rows, compared with statsmodels and R",

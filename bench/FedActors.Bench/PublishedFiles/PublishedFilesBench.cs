@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text.Json;
 using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Python;
@@ -22,15 +20,16 @@ internal static class PublishedFilesBench
             return;
         }
 
-        Figure[][] builds = Measure([half, data, .. ListBuilds(), .. report.IsQuick ? ["--quick"] : Array.Empty<string>()]);
-        foreach (Figure figure in builds[0])
+        ScriptFigure[][] builds = ScriptFigure.Measure("PublishedFiles", "published_files.py",
+            [half, data, .. ListBuilds(), .. report.IsQuick ? ["--quick"] : Array.Empty<string>()]);
+        foreach (ScriptFigure figure in builds[0])
         {
             // The short form has too few files for the marks.
-            Figure shown = report.IsQuick ? figure with { AtLeast = null, AtMost = null } : figure;
+            ScriptFigure shown = report.IsQuick ? figure with { AtLeast = null, AtMost = null } : figure;
             report.Ours(shown.What, shown.Value, shown.Unit, shown.AtLeast, shown.AtMost, shown.Note);
         }
 
-        foreach (Figure figure in builds.Skip(1).SelectMany(figures => figures))
+        foreach (ScriptFigure figure in builds.Skip(1).SelectMany(figures => figures))
         {
             report.Peer($"the other clone: {figure.What}", figure.Value, figure.Unit, figure.Note);
         }
@@ -42,19 +41,4 @@ internal static class PublishedFilesBench
         Programs.OtherClone = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
         return Programs.OtherClone is null ? [own] : [own, Programs.Cli];
     }
-
-    /// <summary>Leaves standard error to the script, which describes each file there.</summary>
-    private static Figure[][] Measure(string[] arguments)
-    {
-        string script = Path.Combine(AppContext.BaseDirectory, "PublishedFiles", "published_files.py");
-        var start = new ProcessStartInfo(ScriptFederation.Python, ["-B", script, .. arguments]) { RedirectStandardOutput = true };
-        using Process python = Process.Start(start)!;
-        string output = python.StandardOutput.ReadToEnd();
-        python.WaitForExit();
-        return python.ExitCode == 0
-            ? JsonSerializer.Deserialize<Figure[][]>(output, JsonSerializerOptions.Web)!
-            : throw new IOException("published_files.py has failed; see its error above.");
-    }
-
-    private sealed record Figure(string What, double? Value, string Unit, double? AtLeast, double? AtMost, string? Note);
 }

@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
+using FedActors.Bench.Python;
 using FedActors.Bench.Tables;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
@@ -38,6 +40,16 @@ internal static class YearsBench
         report.Ours("lost or restored states that were not reported", totals.Losses - totals.ReportedLosses, "states", atMost: 0,
             note: $"of {totals.Losses}");
         report.Ours("answers of a site that could not recognise its rows", totals.Unrecognised, "answers");
+    }
+
+    /// <summary>Reports the figures of <c>retrained_years.py</c>, which retrains on real processes.</summary>
+    public static void Retrain(BenchReport report)
+    {
+        string[] size = report.IsQuick ? ["--years", "1", "--months", "6"] : [];
+        foreach (ScriptFigure figure in ScriptFigure.Measure("Years", "retrained_years.py", [Programs.Cli, .. size])[0])
+        {
+            report.Ours(figure.What, figure.Value, figure.Unit, figure.AtLeast, figure.AtMost, figure.Note);
+        }
     }
 
     /// <summary>Each export is sorted the other way, adds 1 to every value of its first column, and has 1 % more rows.</summary>
