@@ -36,7 +36,8 @@ settings: []
 data: ""
 
 # The size of the persistent volume. It holds the newest certificates and revocation list, and a node's pending update and
-# privacy account or a seed node's store.
+# privacy account or a seed node's store. A node also keeps its log and every run's model there, until you delete them. It warns
+# before the volume is full; see docs/models/site-models.md.
 storage: 1Gi
 storageClass: ""
 

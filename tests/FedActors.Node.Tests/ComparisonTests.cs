@@ -32,6 +32,28 @@ public sealed class ComparisonTests
     }
 
     [Theory]
+    [InlineData(30, 2)]
+    [InlineData(60, 2)]
+    [InlineData(150, 2)]
+    [InlineData(60, 3)]
+    public void A_model_that_underrates_a_rare_outcome_seldom_wins_for_lack_of_cases(int rows, int classes)
+    {
+        var random = new Random(rows);
+        PredictionTarget target = TrainedFolds.TargetOf(classes);
+        bool IsWrong()
+        {
+            double[] risks = [.. Enumerable.Range(0, rows).Select(_ => 0.04 * random.NextDouble())];
+            double[] outcomes = Array.ConvertAll(risks, risk => random.NextDouble() < risk ? 1.0 : 0);
+            double[] List(double risk) => classes == 2 ? [risk] : [1 - risk, risk, 0];
+            HeldOut Predict(double factor) =>
+                HeldOut.Of(target, [new Predicted([.. risks.SelectMany(risk => List(factor * risk))], outcomes)]);
+            return OwnModelComparison.Pair(Predict(1), Predict(0.3), [.. Enumerable.Range(0, rows)])[^1].Sign < 0;
+        }
+
+        Assert.InRange(Enumerable.Range(0, 400).Count(_ => IsWrong()), 0, 20);
+    }
+
+    [Theory]
     [InlineData("01", "010101010", "too few test rows (9 of the 10 needed)")]
     [InlineData("01", "000000000001", "too few test rows (two classes need 2 each)")]
     [InlineData("00", "010101010101", "all have one class")]

@@ -34,4 +34,32 @@ public sealed class ModelFolderTests : IDisposable
         Assert.Contains("damaged", ModelFolderText.DescribeLack(Assert.Single(folders.List())), StringComparison.Ordinal);
         Assert.NotEqual(root, folders.Choose(new("a", ModelStage.Awaited, default)).Root);
     }
+
+    [Theory]
+    [InlineData(1_000_000)]
+    [InlineData(1L << 30)]
+    public void A_filling_volume_is_announced_before_a_model_is_refused_and_keeps_room_for_the_ledgers(long total)
+    {
+        const int ModelBytes = 50_000;
+        var record = new ModelRecord("a", ModelStage.Complete, default);
+        ModelFolder folder = new ModelFolders(_state.FullName).Choose(record).Save(record);
+        File.WriteAllBytes(folder.ModelFile, new byte[ModelBytes]);
+        long free = total;
+        var space = new ModelSpace(Path.GetDirectoryName(folder.Root)!, () => new(free, total));
+        Assert.Null(space.FindShortage(folder));
+
+        for (free = total / 3; space.FindShortage(folder) is null; free -= total / 1000)
+        {
+            space.RequireRoom(ModelBytes);
+        }
+
+        space.RequireRoom(3 * ModelBytes);
+        free = (total / 10) + ModelBytes - 1;
+        Assert.Matches(@"take 50\.\d kB. You can delete", Assert.Throws<IOException>(() => space.RequireRoom(ModelBytes)).Message);
+        Assert.True(File.Exists(folder.ModelFile));
+    }
+
+    [Fact]
+    public void No_real_volume_has_room_for_an_exabyte() =>
+        Assert.Throws<IOException>(() => new ModelSpace(_state.FullName).RequireRoom(1L << 60));
 }

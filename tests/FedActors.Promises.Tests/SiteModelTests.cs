@@ -16,12 +16,37 @@ public sealed class SiteModelTests
     [InlineData(300, 4, 1)]
     [InlineData(300, 0, -1)]
     [InlineData(40, 4, 1)]
-    public void An_unlike_site_comes_close_to_the_truth_and_is_told_that_the_global_model_is_worse(int rows, int level, int slope)
+    public void An_unlike_site_comes_close_to_the_truth_and_its_test_rows_alone_give_the_verdict(int rows, int level, int slope)
     {
         SiteModelResult site = Train(Stays, Draw(1, rows, level, slope)).GetSiteModel("own", Token);
 
         Assert.InRange(Measure(site.Model, Draw(2, 2000, level, slope)), 0.9, 1 + (8.0 / rows) + 0.02);
-        Assert.Matches("^Use the combined model.*own model predicts its rows better", site.Assessment.Method);
+        Assert.StartsWith("Use the combined model", site.Assessment.Method, StringComparison.Ordinal);
+
+        // A site of 40 rows has too few test rows, and only the global model has learnt its other rows.
+        Assert.Equal(rows > 40, site.Assessment.Method!.Contains("own model predicts its rows better", StringComparison.Ordinal));
+        Assert.Equal(rows > 40, site.Assessment is not { Tables: null, Statistics: null });
+    }
+
+    [Fact]
+    public void Sites_with_few_cases_stay_close_to_the_global_model_unless_their_rate_differs()
+    {
+        static Graded[] Inspect(int seed, int rows, double limit = 2.1) =>
+            [.. Draw(seed, rows).Select(row => new Graded(row.Age, Math.Abs(row.Age + (row.Dose / 9)) > limit ? "bad" : "good"))];
+        Site[] alike = [.. Enumerable.Range(0, 6).Select(at => Site.From($"s{at}", Inspect(at, 200 + (60 * at))))];
+        RunResult result = Run(
+            Job.Classify("Grade", ModelType.Auto),
+            [.. alike, Site.From("large", Inspect(7, 6000)), Site.From("strict", Inspect(8, 300, limit: 1.7))]);
+
+        double Compare(string site, Graded[] fresh)
+        {
+            double Lose(FederatedModel model) =>
+                model.PredictAll(fresh).Zip(fresh, (answer, row) => -Math.Log(answer.Scores[row.Grade == "bad" ? 0 : 1])).Sum();
+            return Lose(result.GetSiteModel(site, Token).Recommended) / Lose(result.Model);
+        }
+
+        Assert.All(alike, site => Assert.InRange(Compare(site.Name, Inspect(9, 10_000)), 0.9, 1.05));
+        Assert.InRange(Compare("strict", Inspect(9, 10_000, limit: 1.7)), 0, 0.8);
     }
 
     [Fact]

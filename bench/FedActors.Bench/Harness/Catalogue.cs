@@ -81,6 +81,8 @@ internal static class Catalogue
             DrawnTablesBench.Run),
         new("site-models", "each site's model on public tables with natural sites, beside the site alone and pooled training",
             SiteModelBench.Run),
+        new("site-models-rare", "each site's recommended model for outcomes of 1 to 5 %, beside the global model",
+            RareOutcomeBench.Run),
         new("published-open", "69 tables and series as they were published, from init to predict: those that chose the rules",
             PublishedFilesBench.RunOpenHalf) { StartsOtherClone = true },
         new("published-aside", "the same for the 21 files that were set aside", PublishedFilesBench.RunHalfSetAside)

@@ -39,9 +39,9 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
     public SumLayout AddTo(SumLayout layout, EdgeQuery[] queries)
     {
         int cells = queries.Sum(query => query.Length);
-        layout = layout.Fixed(Counts, cells);
+        layout = layout.Fixed(SumTopic.Quantiles, Counts, cells);
         layout.IsSampled |= IsSampled(queries);
-        return _countsPeople ? layout.Fixed(Beyond, 2 * cells) : layout;
+        return _countsPeople ? layout.Fixed(SumTopic.Quantiles, Beyond, 2 * cells) : layout;
     }
 
     /// <param name="readFeature">Returns a feature's values in all rows of the data. Several threads call it.</param>

@@ -8,8 +8,8 @@ internal static class PeopleField
 {
     private const string Name = "people behind the rows";
 
-    public static SumLayout WithPeople(this SumLayout layout, Study study, int length) =>
-        study.CountsPeople ? layout.Fixed(Name, length) : layout;
+    public static SumLayout WithPeople(this SumLayout layout, SumTopic topic, Study study, int length) =>
+        study.CountsPeople ? layout.Fixed(topic, Name, length) : layout;
 
     public static void WritePeople(this SumWriter sum, Study study, Func<long[]> count)
     {

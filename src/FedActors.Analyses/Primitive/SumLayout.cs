@@ -22,18 +22,18 @@ public sealed class SumLayout
     /// <summary>
     /// Adds a field of row counts. Without secure aggregation, a site refuses to send a count below its disclosure threshold.
     /// </summary>
-    public SumLayout Count(string name, int length = 1) => Add(name, FieldKind.Count, length);
+    public SumLayout Count(string name, int length = 1) => Count(SumTopic.OfOtherMethod, name, length);
 
     /// <summary>
     /// Adds a field of integers that are exempt from the disclosure threshold, such as fixed-point values. Sums wrap at 2^64.
     /// </summary>
-    public SumLayout Fixed(string name, int length = 1) => Add(name, FieldKind.Fixed, length);
+    public SumLayout Fixed(string name, int length = 1) => Fixed(SumTopic.OfOtherMethod, name, length);
 
     /// <summary>
     /// Adds a field of float64 values, which are summed without rounding. Each value occupies 15 integers and must be below
     /// 2^256.
     /// </summary>
-    public SumLayout Exact(string name, int length = 1) => Add(name, FieldKind.Exact, length);
+    public SumLayout Exact(string name, int length = 1) => Exact(SumTopic.OfOtherMethod, name, length);
 
     /// <summary>Adds the fields of another computation. Access them through <c>Part(name)</c> of a writer or reader.</summary>
     public SumLayout Part(string name, SumLayout part)
@@ -43,7 +43,7 @@ public sealed class SumLayout
         IsSampled |= part.IsSampled;
         foreach (AnswerField field in part._fields)
         {
-            Add($"{name}/{field.Name}", field.Kind, field.Length);
+            Add(field.Topic, $"{name}/{field.Name}", field.Kind, field.Length);
         }
 
         return this;
@@ -65,6 +65,17 @@ public sealed class SumLayout
         return this;
     }
 
+    // The built-in methods use only these overloads, so that requests, logs and the manual describe each of their sums.
+    internal SumLayout Count(SumTopic topic, string name, int length = 1) => Add(topic, name, FieldKind.Count, length);
+
+    internal SumLayout Fixed(SumTopic topic, string name, int length = 1) => Add(topic, name, FieldKind.Fixed, length);
+
+    internal SumLayout Exact(SumTopic topic, string name, int length = 1) => Add(topic, name, FieldKind.Exact, length);
+
+    /// <summary>Returns what an answer discloses. A field without values discloses nothing.</summary>
+    internal IEnumerable<SumTopic> ListTopics() =>
+        _fields.Where(field => field.Length > 0).Select(field => field.Topic).Distinct();
+
     /// <summary>Restricts a query that has declared its sensitivity.</summary>
     internal SumLayout From(AskedPeople people)
     {
@@ -84,7 +95,7 @@ public sealed class SumLayout
         : (field.Kind == FieldKind.Exact) == isExact ? field
         : throw new ArgumentException($"The field \"{name}\" is {field.Kind}; use {(isExact ? "Integers" : "Values")} for it.");
 
-    private SumLayout Add(string name, FieldKind kind, int length)
+    private SumLayout Add(SumTopic topic, string name, FieldKind kind, int length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
         long end = Length + ((long)length * (kind == FieldKind.Exact ? WideSum.Length : 1));
@@ -94,7 +105,7 @@ public sealed class SumLayout
                 $"an answer would have {end} integers or more; the limit is {Query.AnswerLengthMax}. Use fewer terms or groups.");
         }
 
-        var field = new AnswerField(name, kind, Length, length);
+        var field = new AnswerField(name, kind, Length, length, topic);
         if (!_byName.TryAdd(name, field))
         {
             throw new ArgumentException($"The layout already has the field \"{name}\".", nameof(name));
@@ -110,4 +121,4 @@ internal enum FieldKind { Count, Fixed, Exact }
 
 /// <param name="Offset">The index of the field's first integer in the answer.</param>
 /// <param name="Length">The number of values in the field.</param>
-internal sealed record AnswerField(string Name, FieldKind Kind, int Offset, int Length);
+internal sealed record AnswerField(string Name, FieldKind Kind, int Offset, int Length, SumTopic Topic);

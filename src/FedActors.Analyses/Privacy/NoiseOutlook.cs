@@ -10,7 +10,8 @@ internal static class NoiseOutlook
     public static long CountPeopleNeeded(PrivateStudy run, Study study)
     {
         double noise =
-            new StudyNoise(study, run.Plan.Analyses.Count).For(new SumLayout().Count("people").WithSensitivity(1)).Deviation;
+            new StudyNoise(study, run.Plan.Analyses.Count)
+                .For(new SumLayout().Count(SumTopic.NoisySums, "people").WithSensitivity(1)).Deviation;
         int classes = study.Label is { } label ? study.Column(label).Levels?.Count ?? 0 : 0;
         int parameters = (run.Pictures?.Outputs ?? study.Columns.Count) * (classes > 2 ? classes : 1);
         return 100 * (long)Math.Ceiling(SignalMin * noise * Math.Pow(parameters, 0.25) / 100);

@@ -77,7 +77,7 @@ internal sealed class ScaleSurvey(int[] places, int[] outcomes)
 
         int length = Math.Max(1, query.Columns.Length * CountCells(query));
         double squares = query.Weights?.Sum(weight => weight * weight) ?? query.Columns.Length;
-        return NoisySums.Declare(length, Math.Sqrt(Math.Max(1, squares)), query.Share);
+        return NoisySums.Declare(SumTopic.NoisyScales, length, Math.Sqrt(Math.Max(1, squares)), query.Share);
     }
 
     public RowAnswer Answer(SurveyQuery query)

@@ -32,7 +32,7 @@ internal sealed class ClampedLabels(StudyColumn label, LabelBalance balance, Noi
     /// <inheritdoc cref="MeanCorrection.ChooseShare"/>
     public static double ChooseShare(double signal) => Math.Clamp(Math.Pow(NoiseWanted * signal, -2), ShareMin, ShareMax);
 
-    public static SumLayout Layout(double share) => NoisySums.Declare(2, norm: 1, share);
+    public static SumLayout Layout(double share) => NoisySums.Declare(SumTopic.NoisyChecks, 2, norm: 1, share);
 
     public static void Add(StudyColumn label, double value, PersonContribution sum)
     {

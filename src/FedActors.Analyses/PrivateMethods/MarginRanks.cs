@@ -14,7 +14,7 @@ internal sealed record MarginRanks(double[] Ranks, double Error)
     private const int Cells = 28;
     private const double Knee = 0.6, Growth = 0.26;
 
-    public static SumLayout Layout(double share) => NoisySums.Declare(Cells, norm: 1, share);
+    public static SumLayout Layout(double share) => NoisySums.Declare(SumTopic.NoisyChecks, Cells, norm: 1, share);
 
     /// <param name="lead">A margin minus the constant's.</param>
     public static int FindCell(double lead) => (int)Math.Clamp((Math.Asinh(lead / Knee) / Growth) + (Cells / 2), 0, Cells - 1);

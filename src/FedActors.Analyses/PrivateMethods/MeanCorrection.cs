@@ -25,7 +25,7 @@ internal sealed class MeanCorrection(StudyColumn label, LabelBalance balance)
     public double ChooseShare(double signal) =>
         Math.Clamp(Math.Pow(NoiseWanted * balance.Rarest * signal, -2), ShareMin, ShareMax);
 
-    public SumLayout Layout(double share) => NoisySums.Declare(2 * _outputs, _scale.Norm, share);
+    public SumLayout Layout(double share) => NoisySums.Declare(SumTopic.NoisyChecks, 2 * _outputs, _scale.Norm, share);
 
     public void Add(double[] margins, double truth, PersonContribution sum)
     {

@@ -8,8 +8,8 @@ internal sealed record NoisySums(double[] Values, double Deviation)
     private const string Field = "sums";
 
     /// <summary>Returns the layout of a query whose answer is one vector.</summary>
-    public static SumLayout Declare(int length, double norm, double share) =>
-        new SumLayout().Exact(Field, length).WithSensitivity(norm, share);
+    public static SumLayout Declare(SumTopic topic, int length, double norm, double share) =>
+        new SumLayout().Exact(topic, Field, length).WithSensitivity(norm, share);
 
     public static NoisySums Read(SumReader total) => new(total.Values(Field), total.NoiseDeviation);
 
@@ -55,7 +55,8 @@ internal abstract class NoisyComputation<TState, TQuery> : IComputation<TState, 
 
     public abstract IEnumerable<(string Figure, double Margin)> Errors(double people, Func<SumLayout, double> deviationOf);
 
-    protected static SumLayout Vector(int length, double norm, double share = 1) => NoisySums.Declare(length, norm, share);
+    protected static SumLayout Vector(int length, double norm, double share = 1) =>
+        NoisySums.Declare(SumTopic.NoisySums, length, norm, share);
 
     protected static long Whole(double count) => (long)Math.Round(Math.Max(0, count));
 

@@ -40,7 +40,8 @@ internal sealed class NoisySiteCheck(Study study, StudyColumn label)
         return canFind ? Math.Clamp(ShareFor(NoiseWanted), ShareMin, ShareMax) : 0;
     }
 
-    public SumLayout Layout(double share) => NoisySums.Declare(Width * study.Sites.Count, Math.Max(1, Norm), share);
+    public SumLayout Layout(double share) =>
+        NoisySums.Declare(SumTopic.OwnNoisyFigures, Width * study.Sites.Count, Math.Max(1, Norm), share);
 
     public void Add(PredictedRow row, double centre, PersonContribution sum)
     {

@@ -26,7 +26,8 @@ internal sealed class NoisyTest(int classes, double unit, MarginRanks? ranks = n
 
     private readonly NoisyScores _scores = new(classes, unit, ranks);
 
-    public SumLayout Layout(double share = 1) => NoisySums.Declare(_scores.Length + 3, Norm, share).From(AskedPeople.Test);
+    public SumLayout Layout(double share = 1) =>
+        NoisySums.Declare(SumTopic.NoisyChecks, _scores.Length + 3, Norm, share).From(AskedPeople.Test);
 
     /// <param name="margins">The model's outputs: one for regression and for two classes, and otherwise one per class.</param>
     /// <param name="constant">The same for the best constant.</param>

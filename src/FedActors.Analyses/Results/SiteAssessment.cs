@@ -7,7 +7,7 @@ internal sealed record SiteAssessment(SiteModelKind Recommended)
     /// <summary>Why the site has only the global model; null if it has a combined one.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Whether the scores are from training rows, because there are too few test rows.</summary>
+    /// <summary>Whether the scores are from training rows. Only results of earlier releases have such scores.</summary>
     public bool IsCrossValidated { get; init; }
 
     /// <summary>Null if the site had no model before.</summary>

@@ -48,16 +48,17 @@ internal sealed class ClassScoring(PredictionTarget target, int cellMin, Func<IS
 
     public SumLayout Layout(ClassScoringQuery query)
     {
-        SumLayout layout =
-            query.IsFirst ? new SumLayout().Count("classes", Math.Max(2, target.Classes)).Exact("losses", 5) : new();
+        SumLayout layout = query.IsFirst
+            ? new SumLayout().Count(SumTopic.Scores, "classes", Math.Max(2, target.Classes)).Exact(SumTopic.Scores, "losses", 5)
+            : new();
         for (int at = 0; at < query.Ranks.Length; at++)
         {
-            layout.Count($"bins {at}", query.Ranks[at]?.Length ?? 0);
+            layout.Count(SumTopic.Scores, $"bins {at}", query.Ranks[at]?.Length ?? 0);
         }
 
         for (int at = 0; at < query.Fits.Length; at++)
         {
-            layout.Exact($"calibration {at}", query.Fits[at] is null ? 0 : CalibrationFit.Length);
+            layout.Exact(SumTopic.Scores, $"calibration {at}", query.Fits[at] is null ? 0 : CalibrationFit.Length);
         }
 
         return layout;

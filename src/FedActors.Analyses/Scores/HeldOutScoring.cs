@@ -75,7 +75,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     public bool HasScores(HeldOutState state) => state.Sites!.Scoring > 0 && !(IsExposed(state.Sites) && study.CellMin > 1);
 
     public SumLayout Layout(HeldOutQuery query) => query.Pooled is { } pooled ? AddUnits(Pooled().Layout(pooled))
-        : new SumLayout().Fixed("sites", 5).Fixed("own scores", study.Sites.Count * ScoresBySite.SlotLength);
+        : new SumLayout().Fixed(SumTopic.Presence, "sites", 5)
+            .Fixed(SumTopic.OwnScores, "own scores", study.Sites.Count * ScoresBySite.SlotLength);
 
     public void Answer(HeldOutQuery query, ISiteData data, SumWriter sum)
     {

@@ -24,8 +24,10 @@ internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
 
     public MeanScoringQuery? Ask(MeanScoringState state) => state.Result is null ? state.Next : null;
 
-    public SumLayout Layout(MeanScoringQuery query) => query.IsFirst ? new SumLayout().Count("rows").Exact("sums", (int)Sum.Count)
-        : new SumLayout().Count("rows", Bands).Exact("sums", (int)Sum.Count).Exact("bands", 3 * Bands);
+    public SumLayout Layout(MeanScoringQuery query) => query.IsFirst
+        ? new SumLayout().Count(SumTopic.Scores, "rows").Exact(SumTopic.Scores, "sums", (int)Sum.Count)
+        : new SumLayout().Count(SumTopic.Scores, "rows", Bands).Exact(SumTopic.Scores, "sums", (int)Sum.Count)
+            .Exact(SumTopic.Scores, "bands", 3 * Bands);
 
     public void Answer(MeanScoringQuery query, ISiteData data, SumWriter sum)
     {

@@ -11,6 +11,7 @@ internal static class OwnModelComparison
     public const string Kind = "comparison";
     public const string CutShort = "The own model reached the bound on its work. With more training, it might be better.";
 
+    private const string Brier = "brier";
     private const string Title = "The federated model compared with this site's own model";
 
     /// <summary>
@@ -57,7 +58,7 @@ internal static class OwnModelComparison
         }
     }
 
-    /// <param name="isSmall">Whether to use Student's t, because a site's test rows are often few.</param>
+    /// <param name="isSmall">Whether to allow for few rows and few cases, as a site's test rows often have.</param>
     public static AnalysisResult Of(HeldOut federated, HeldOut own, int[] groups, bool isSmall = false)
     {
         if (!own.IsUsable || !federated.IsUsable)
@@ -87,6 +88,11 @@ internal static class OwnModelComparison
             double variance = groups.Index()
                 .AggregateBy(row => row.Item, 0.0, (sum, row) => sum + first.Influence[row.Index] - second.Influence[row.Index])
                 .Sum(group => group.Value * group.Value);
+            if (isSmall && first.Key == Brier)
+            {
+                variance = Math.Max(variance, ExpectVariance(one, other));
+            }
+
             int units = Math.Min(first.UnitsMax, groups.Distinct().Count());
             variance *= isSmall ? Math.Pow(Distributions.Student95(units - 1) / Distributions.Normal95, 2) : 1;
 
@@ -115,6 +121,28 @@ internal static class OwnModelComparison
         return statistics;
     }
 
+    /// <summary>
+    /// Returns the variance of the difference in Brier scores if the truth lies midway between the models, where they are equally
+    /// good. The observed variance lacks the cases that happen to be absent, so the lower predictions would win clearly.
+    /// </summary>
+    private static double ExpectVariance(HeldOut one, HeldOut other)
+    {
+        double sum = 0;
+        for (int row = 0; row < one.Rows; row++)
+        {
+            (double mean, double square) = (0, 0);
+            for (int at = row * one.Target.Width; at < (row + 1) * one.Target.Width; at++)
+            {
+                (double chance, double gap) = ((one.Values[at] + other.Values[at]) / 2, one.Values[at] - other.Values[at]);
+                (mean, square) = (mean + (chance * gap), square + (chance * gap * gap));
+            }
+
+            sum += square - (mean * mean);
+        }
+
+        return 4 * sum / one.Rows / one.Rows;
+    }
+
     private static string Verdict(List<int> signs) => (signs.Contains(1), signs.Contains(-1)) switch
     {
         (true, false) => "The federated model predicts this site's rows better than the site's own model.",
@@ -134,9 +162,9 @@ internal static class OwnModelComparison
 
         public static IEnumerable<Measure> All(HeldOut rows) => (rows.Target.Kind switch
         {
-            PredictionKind.Probability => [Auc(rows), Mean("brier", "Brier score", -1, rows, rows.SquaredError)],
+            PredictionKind.Probability => [Auc(rows), Mean(Brier, "Brier score", -1, rows, rows.SquaredError)],
             PredictionKind.Classes =>
-                [Mean("accuracy", "Accuracy", 1, rows, rows.Correct), Mean("brier", "Brier score", -1, rows, rows.SquaredError)],
+                [Mean("accuracy", "Accuracy", 1, rows, rows.Correct), Mean(Brier, "Brier score", -1, rows, rows.SquaredError)],
             PredictionKind.Mean => [Mean("squaredError", "Mean squared error", -1, rows, rows.SquaredError)],
             _ => (Measure?[])[Concordance(rows.Pairs())],
         }).OfType<Measure>();

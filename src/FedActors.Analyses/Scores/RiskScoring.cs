@@ -18,7 +18,8 @@ internal sealed class RiskScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
 
     public string? Ask(RiskScoringState state) => state.Result is null ? "concordance" : null;
 
-    public SumLayout Layout(string query) => new SumLayout().Count("rows").Count("events").Exact("pairs", 5);
+    public SumLayout Layout(string query) =>
+        new SumLayout().Count(SumTopic.Scores, "rows").Count(SumTopic.Scores, "events").Exact(SumTopic.Scores, "pairs", 5);
 
     public void Answer(string query, ISiteData data, SumWriter sum)
     {

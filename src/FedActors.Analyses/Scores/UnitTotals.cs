@@ -34,7 +34,8 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         new((long)Math.Max(1, Math.Round((double)rows / groupSize)), (double)rows / groupSize, groupSize) { IsBound = true };
 
     public static SumLayout AddTo(SumLayout layout) =>
-        layout.Exact(Sums, (int)Size.Length + (2 * (int)Sum.Length)).Exact(Blocks, BlockCount * BlockLength);
+        layout.Exact(SumTopic.Scores, Sums, (int)Size.Length + (2 * (int)Sum.Length))
+            .Exact(SumTopic.Scores, Blocks, BlockCount * BlockLength);
 
     public static void Answer(HeldOut rows, SumWriter sum)
     {

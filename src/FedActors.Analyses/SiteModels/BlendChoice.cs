@@ -31,12 +31,16 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
         int[] scored = hasFolds ? own.Validated : own.Rows;
         double[] shift = FitShift(), truths = ListTruths(scored), global = Add(rows.CentreMargins(scored, own.Classes), shift);
         double[] means = Predict(hasFolds ? [.. global.Zip(own.OutOfFold, (one, other) => (one + other) / 2)] : global);
-        double people = split.CountPeople(own.Rows), noise = MeasureDispersion(truths, means) * own.Rows.Length / people;
+        var count = CaseCount.Count(rows, split, own.Rows);
+        double noise = MeasureDispersion(truths, means) * own.Rows.Length / count.People;
         double Measure(double[] change) => SumSquares(change, means) / noise;
 
         double evidence =
             Measure(Add(new double[means.Length], shift)) * own.Rows.Length / scored.Length / Math.Max(1, _width - 1);
-        double bySize = people / (people + (PeopleHalf / (1 + evidence))), weight = bySize / 2;
+
+        // An own model of few cases is too cautious, which its folds do not show. It then gets only the weight that labels prove.
+        double people = count.EffectivePeople, prior = count.Sufficiency * PriorWeight;
+        double bySize = count.Sufficiency * people / (people + (PeopleHalf / (1 + evidence))), weight = bySize / 2;
         if (hasFolds)
         {
             double[] step = Subtract(own.OutOfFold, global);
@@ -44,7 +48,7 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
             double slope = Subtract(truths, Predict(global)).Zip(step, (error, by) => error * by).Sum() / noise;
 
             // The global model has seen these labels, so stacking favours it, and gives only a lower bound.
-            double stacked = (slope + (PriorWeight * PriorDistance)) / (distance + PriorDistance);
+            double stacked = (slope + (prior * PriorDistance)) / (distance + PriorDistance);
 
             // This estimate compares no prediction with a label: it is the share of the distance that is not the own model's
             // error.

@@ -7,7 +7,7 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
 {
     public const int PeopleMin = 10;
 
-    // With fewer people, an interval of skewed losses is too unreliable to overrule the blend.
+    // With fewer people, or a fifth as many cases, an interval of skewed losses is too unreliable to overrule the blend.
     private const int DecidingPeopleMin = 30;
 
     // Nearly equal models differ clearly by trifles, so the squared error must also fall by this share.
@@ -30,31 +30,27 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
 
     public AnalysisResult Assess()
     {
-        Trial? tested = PredictTestRows(), validated = PredictOutOfFold();
+        Trial? tested = PredictTestRows();
         (SiteModelKind best, string why) = Recommend(tested);
-        AnalysisResult result = Create(new(best), $"{why} {DescribeGlobal(tested, validated)}".TrimEnd());
-        result = result with { Warnings = [.. ListWarnings(tested, validated)] };
-        if ((tested ?? validated) is not { } shown)
+        AnalysisResult result = Create(new(best), $"{why} {DescribeGlobal(tested)}".TrimEnd());
+        result = result with { Warnings = [.. ListWarnings(tested)] };
+        if (tested is null)
         {
             return result;
         }
 
         Dictionary<string, double> statistics =
-            OwnModelComparison.ListStatistics(shown.Pair(shown.Global, shown.Own), shown.Own.Rows);
+            OwnModelComparison.ListStatistics(tested.Pair(tested.Global, tested.Own), tested.Own.Rows);
         List<IReadOnlyList<string>> lines = [];
-        foreach (PairedScore score in shown.Pair(shown.Combined, shown.Own))
+        foreach (PairedScore score in tested.Pair(tested.Combined, tested.Own))
         {
             statistics[$"{score.Key}Combined"] = score.First;
             double[] values = [score.Second, statistics[$"{score.Key}Federated"], score.First];
             lines.Add([score.Label, .. values.Select(ScoreIntervals.Text), ScoreIntervals.Text(score.Difference)]);
         }
 
-        string title = $"On {shown.Own.Rows} {(tested is null ? "training rows, by cross-validation" : "held-out rows")}";
-        return result with
-        {
-            Statistics = statistics, Assessment = result.Assessment! with { IsCrossValidated = tested is null },
-            Tables = [new(title, ["Score", "Own", "Global", "Combined", "Combined - own (95 % CI)"], lines)],
-        };
+        string[] header = ["Score", "Own", "Global", "Combined", "Combined - own (95 % CI)"];
+        return result with { Statistics = statistics, Tables = [new($"On {tested.Own.Rows} held-out rows", header, lines)] };
     }
 
     private static AnalysisResult Create(SiteAssessment assessment, string why) => new("Was it worth joining?")
@@ -63,17 +59,12 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
         Method = $"Use the {$"{assessment.Recommended}".ToLowerInvariant()} model. {why}",
     };
 
-    /// <summary>The global model has seen the validated rows, so they can show only that it is worse.</summary>
-    private static string DescribeGlobal(Trial? tested, Trial? validated)
+    private static string DescribeGlobal(Trial? tested) => tested?.Pair(tested.Global, tested.Own)[^1].Sign switch
     {
-        static int Rank(Trial? trial) => trial?.Pair(trial.Global, trial.Own)[^1].Sign ?? 0;
-        return (Rank(tested), Rank(validated)) switch
-        {
-            ( > 0, _) => "The global model predicts this site's rows better than the site's own model.",
-            ( < 0, _) or (_, < 0) => "This site's own model predicts its rows better than the global model.",
-            _ => "",
-        };
-    }
+        > 0 => "The global model predicts this site's rows better than the site's own model.",
+        < 0 => "This site's own model predicts its rows better than the global model.",
+        _ => "",
+    };
 
     private (SiteModelKind Best, string Why) Recommend(Trial? tested)
     {
@@ -83,7 +74,7 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
             return (SiteModelKind.Global, "It is the only one that keeps the run's monotone constraints.");
         }
 
-        if (tested is not null && split.CountPeople(split.Test) >= DecidingPeopleMin)
+        if (tested is not null && CaseCount.Count(rows, split, split.Test).EffectivePeople >= DecidingPeopleMin)
         {
             if (tested.BeatsBlend(tested.Global))
             {
@@ -100,15 +91,12 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
             $"It gives the global model a weight of {100 * blend.GlobalWeight:0} %, after shifting it to this site's level.");
     }
 
-    private IEnumerable<string> ListWarnings(Trial? tested, Trial? validated)
+    private IEnumerable<string> ListWarnings(Trial? tested)
     {
         if (tested is null)
         {
-            string effect = validated is null
-                ? "there are no scores"
-                : "the scores are from training rows, and flatter the global and the combined model";
-            yield return $"This site has {(split.Test is [] ? "no" : "too few")} test rows, so {effect}. To check a model, give "
-                + "`fedactors predict` new rows with their labels.";
+            yield return $"This site has {(split.Test is [] ? "no" : "too few")} test rows, so there are no scores. To check a "
+                + "model, give `fedactors predict` new rows with their labels.";
         }
 
         if (own.Classes.Length < _classes)
@@ -136,23 +124,6 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
         return new(
             Predict(SiteModelKind.Own), Predict(SiteModelKind.Global), Predict(SiteModelKind.Combined),
             split.NumberPeople(split.Test));
-    }
-
-    private Trial? PredictOutOfFold()
-    {
-        if (split.CountPeople(own.Validated) < PeopleMin)
-        {
-            return null;
-        }
-
-        OutputLink link = _classes > 0 ? OutputLink.CreateSoftmax(own.Classes.Length) : rows.Model.Link;
-        double[] global = rows.CentreMargins(own.Validated, own.Classes);
-        double[] outcomes = rows.CodeOutcomes(own.Validated, own.Classes);
-        HeldOut Predict(double[] margins) =>
-            ModelRows.Pair(TrainedFolds.TargetOf(own.Classes.Length), link.Apply([.. margins]), outcomes);
-        return new(
-            Predict(own.OutOfFold), Predict(global), Predict(blend.Apply(global, own.OutOfFold)),
-            split.NumberPeople(own.Validated));
     }
 
     /// <summary>The three models' predictions for the same rows.</summary>

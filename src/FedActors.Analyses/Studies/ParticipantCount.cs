@@ -28,14 +28,15 @@ internal static class ParticipantCount
     private static readonly string[] Tallied = [.. OfPeople, "incomplete withheld", "missing withheld", "unlisted", "holds back"];
 
     public static SumLayout Layout(Study study) => new SumLayout()
-        .Fixed(StudyComputations.SitesField)
-        .Count("analysed")
-        .Fixed("incomplete").Fixed("incomplete withheld")
-        .Fixed("missing", study.Columns.Count).Fixed("missing withheld", study.Columns.Count)
-        .Fixed("unlisted", study.Columns.Count)
-        .Fixed("analysed by site", study.Sites.Count).Fixed("incomplete by site", study.Sites.Count)
-        .Fixed("holds back", study.Sites.Count)
-        .WithPeople(study, 2 + study.Columns.Count + (2 * study.Sites.Count));
+        .Fixed(SumTopic.Presence, StudyComputations.SitesField)
+        .Count(SumTopic.Rows, "analysed")
+        .Fixed(SumTopic.Rows, "incomplete").Fixed(SumTopic.Rows, "incomplete withheld")
+        .Fixed(SumTopic.Rows, "missing", study.Columns.Count).Fixed(SumTopic.Rows, "missing withheld", study.Columns.Count)
+        .Fixed(SumTopic.Rows, "unlisted", study.Columns.Count)
+        .Fixed(SumTopic.OwnRows, "analysed by site", study.Sites.Count)
+        .Fixed(SumTopic.OwnRows, "incomplete by site", study.Sites.Count)
+        .Fixed(SumTopic.OwnRows, "holds back", study.Sites.Count)
+        .WithPeople(SumTopic.OwnRows, study, 2 + study.Columns.Count + (2 * study.Sites.Count));
 
     public static void Answer(Study study, CodedRows rows, bool needsTotal, SumWriter sum, bool isPooledOnly = false)
     {

@@ -36,7 +36,7 @@ internal static class StudyComputations
     /// </param>
     public static SumLayout Layout(StudyPlan plan, Func<int, SumLayout?> layoutOf)
     {
-        SumLayout layout = new SumLayout().Fixed(SitesField);
+        SumLayout layout = new SumLayout().Fixed(SumTopic.Presence, SitesField);
         foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
         {
             layout = layoutOf(i) is { } part ? layout.Part(analysis.Name, part) : layout;

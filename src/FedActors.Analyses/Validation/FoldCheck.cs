@@ -12,8 +12,9 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
 {
     private const string SmallCells = "small cells", SingleFold = "single fold";
 
-    public static SumLayout Layout(FoldScheme scheme) => new SumLayout().Fixed(SmallCells).Fixed(SingleFold).Fixed("split groups")
-        .Fixed("rows", scheme.Folds.Count).Fixed("sites", scheme.Folds.Count);
+    public static SumLayout Layout(FoldScheme scheme) => new SumLayout()
+        .Fixed(SumTopic.Folds, SmallCells).Fixed(SumTopic.Folds, SingleFold).Fixed(SumTopic.Folds, "split groups")
+        .Fixed(SumTopic.Folds, "rows", scheme.Folds.Count).Fixed(SumTopic.Folds, "sites", scheme.Folds.Count);
 
     /// <summary>
     /// Whether sums can be attributed to the site, because they are unmasked or a category may identify the site.

@@ -29,7 +29,8 @@ internal static class SiteResultsCommand
                 .And("results", JsonAnswer.List(chosen, each =>
                     JsonSerializer.SerializeToNode(each, SiteResults.Json.SiteResult)))
                 .And("models", JsonAnswer.List(models, ToJson)),
-            chosen.SelectMany(Lines).Concat(ListModels(models)).Skip(1).DefaultIfEmpty(None(run, all)).Select(SafeText.Visible));
+            chosen.SelectMany(Lines).Concat(ListModels(site, models)).Skip(1).DefaultIfEmpty(None(run, all))
+                .Select(SafeText.Visible));
     }
 
     private static JsonNode ToJson(ModelFolder folder) => folder.ListChoices().Aggregate(
@@ -38,12 +39,13 @@ internal static class SiteResultsCommand
             .And("file", folder.FindModel()),
         (json, choice) => json.And(SettingType.Kebab(choice.Kind), choice.File));
 
-    private static IEnumerable<string> ListModels(ModelFolder[] models)
+    private static IEnumerable<string> ListModels(SiteRecords site, ModelFolder[] models)
     {
         IEnumerable<string> lines = models.SelectMany(IEnumerable<string> (folder) =>
             ["", $"Model of run {folder.Record.Run}:", .. ModelFolderText.ListLines(folder).Select(line => $"  {line}")]);
+        IEnumerable<string> space = ModelFolderText.DescribeSpace(site.Models.Space, models);
         return models.Any(folder => folder.FindModel() is not null)
-            ? [.. lines, "", $"Use a model: {CommandText.Of("predict", "--model", "FILE", "--data", "TABLE")}"]
+            ? [.. lines, "", .. space, $"Use a model: {CommandText.Of("predict", "--model", "FILE", "--data", "TABLE")}"]
             : lines;
     }
 

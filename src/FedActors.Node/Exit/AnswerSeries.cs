@@ -19,7 +19,8 @@ internal sealed class AnswerSeries(SiteExit exit, TimeProvider time)
         lock (_gate)
         {
             if (_block is not [var first, ..] || _block.Count == AnswersMax
-                || (first.Run, first.Masked) != (answer.Run, answer.Masked))
+                || (first.Run, first.Masked) != (answer.Run, answer.Masked)
+                || !(first.Contents ?? []).SequenceEqual(answer.Contents ?? []))
             {
                 Close();
                 string summary = $"{answer.Summary}; up to {AnswersMax - 1} more histograms follow and are not logged "

@@ -13,6 +13,7 @@ internal sealed class ExitSession(
     private readonly AnswerSeries _series = new(exit, time);
     private volatile ClientMessage.TrainTask? _task;
     private volatile SiteLogEntry? _histograms;
+    private volatile string[]? _followUpContents;
 
     // The run that has sent a task without noise. A later task with noise does not make its updates private.
     private volatile SiteRun? _exact;
@@ -111,19 +112,23 @@ internal sealed class ExitSession(
 
     public long[]? Histograms(IQueryAnswerer answerer, ReadOnlyMemory<byte> query)
     {
+        string[]? ofRound = sum!.Contents;
         try
         {
-            return answerer.Answer(query, CancellationToken.None) is var values && sum!.IsHistogram ? values : null;
+            return answerer.Answer(query, CancellationToken.None) is var values && sum.IsHistogram ? values : null;
         }
         finally
         {
             // The round's own answer is logged again if a new leader asks for it.
-            (sum!.IsHistogram, sum.Values) = (true, null);
+            _followUpContents = sum.Contents;
+            (sum.IsHistogram, sum.Values, sum.Contents) = (true, null, ofRound);
         }
     }
 
     public bool RecordFollowUp(long bytes) => _histograms is { } sent && Admitted() is not null
-        && _series.Record(sent with { Time = time.GetUtcNow(), Bytes = bytes, Digest = null }, entry => exit.Record(entry));
+        && _series.Record(
+            sent with { Time = time.GetUtcNow(), Bytes = bytes, Digest = null, Contents = _followUpContents },
+            entry => exit.Record(entry));
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => link.Fetch(key, model, replyTo);
 
@@ -262,6 +267,7 @@ internal sealed class ExitSession(
             Bytes = update?.BodyBytes,
             Digest = update is null ? null : note.Body.ToString(),
             Masked = update?.IsHidden,
+            Contents = sum?.Contents,
             Values = values is null ? null : SiteExit.ElementOf(values),
         };
         bool hasFigures =

@@ -92,8 +92,8 @@ internal sealed class SiteExit(
         });
 
     /// <inheritdoc cref="SeedClient.FetchFinalModelAsync" path="/exception"/>
-    public Task FetchFinalModelAsync(ModelRecord model, string path, CancellationToken cancellation) =>
-        _seeds.FetchFinalModelAsync(model.Run, model.Analysis, path, cancellation);
+    public Task FetchFinalModelAsync(ModelRecord model, string path, ModelSpace space, CancellationToken cancellation) =>
+        _seeds.FetchFinalModelAsync(model.Run, model.Analysis, path, cancellation, space.RequireRoom);
 
     /// <summary>Requests the projects that include this site. The request carries no data.</summary>
     public Task<IReadOnlyList<Project>> ProjectsAsync(CancellationToken cancellation) => _seeds.ProjectsAsync(cancellation);

@@ -24,6 +24,9 @@ internal sealed class SumRelease(string kind, string summary, bool needsMasks)
     /// <summary>The values of the most recently computed contribution.</summary>
     public JsonNode? Values { get => _values; set => _values = value; }
 
+    /// <summary>The <see cref="SiteLogEntry.Contents"/> of the most recently computed answer.</summary>
+    public string[]? Contents { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>
     /// Whether the most recent contribution is a histogram for training boosted trees. Histograms are logged in blocks.
     /// </summary>
@@ -31,6 +34,9 @@ internal sealed class SumRelease(string kind, string summary, bool needsMasks)
 
     /// <summary>Completes if the site's policy declines a task of the session.</summary>
     public Task Declined => _declined.Task;
+
+    /// <summary>Notes what the answer with these parts holds.</summary>
+    public void Describe(params IEnumerable<SumLayout> answer) => Contents = DisclosureList.ListFor(answer, needsMasks);
 
     public void Decline() => _declined.TrySetResult();
 }

@@ -60,7 +60,11 @@ internal static class FoldStep
         var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", isMasked);
         var answerer = new TrainedScoringAnswerer(folds, node.Kit.Identity.Name, site, models => IsApproved(models, description))
         {
-            Answered = (layout, answer) => release.Values = AnswerText.Of(layout, answer),
+            Answered = (layout, answer) =>
+            {
+                release.Describe(layout);
+                release.Values = AnswerText.Of(layout, answer);
+            },
         };
         var approved = new QuerySite(isMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(brief.Run)));
         var run = new HostedRun(brief.Run)

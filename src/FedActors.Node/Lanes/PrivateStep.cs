@@ -34,8 +34,12 @@ internal static class PrivateStep
         {
             IsHistogram = isLong,
         };
-        void NoteAnswer(IReadOnlyList<NoisyLayout> parts, long[] answer) =>
+        void NoteAnswer(IReadOnlyList<NoisyLayout> parts, long[] answer)
+        {
+            release.Describe(parts.Select(each => each.Layout));
             release.Values = parts is [{ Length: 1 } one] ? new JsonObject { ["sum"] = answer[0] * one.Norm / one.Steps } : null;
+        }
+
         (QuerySite? terms, IQueryAnswerer answerer) =
             StudyRelease.JoinPrivately(part, brief, SystemRandomness.Instance, node.Log, NoteAnswer);
         var run = new HostedRun(brief.Run)

@@ -164,7 +164,7 @@ internal sealed class ModelDelivery(SiteContext site, SiteExit exit, ILogger log
         string download = Path.Combine(Directory.CreateDirectory(folder.Root).FullName, "download");
         try
         {
-            await exit.FetchFinalModelAsync(record, download, cancellation);
+            await exit.FetchFinalModelAsync(record, download, _folders.Space, cancellation);
             string digest = Identify(download);
 
             // A run can be reopened and end again without another round.

@@ -5,13 +5,20 @@ internal sealed class ModelLog(SiteContext site, ILogger log)
 {
     public const string Event = "site-model";
 
-    public void ReportReceived(ModelFolder folder) =>
+    public void ReportReceived(ModelFolder folder)
+    {
         Write(folder, LogLevel.Information, $"the final model is {folder.GlobalFile}", folder.GlobalFile);
+        if (!folder.Record.IsCombinable)
+        {
+            WarnOfShortage(folder);
+        }
+    }
 
     public void ReportComplete(ModelFolder folder)
     {
         site.LogResult(folder.Record.Run, folder.FindResult()!.Result, log);
         Write(folder, LogLevel.Information, $"the model for this site is {folder.ModelFile}", folder.ModelFile);
+        WarnOfShortage(folder);
     }
 
     /// <summary>Unless the refusal is final, the node asks again at its next start.</summary>
@@ -54,6 +61,15 @@ internal sealed class ModelLog(SiteContext site, ILogger log)
             log.Event(LogLevel.Warning, Event, $"the site's folder of models cannot be used: {error.Message}");
         }
     }
+
+    private void WarnOfShortage(ModelFolder latest) => Guard(() =>
+    {
+        ModelSpace space = new ModelFolders(site.Options.State).Space;
+        if (space.FindShortage(latest) is { } shortage)
+        {
+            Write(latest, LogLevel.Warning, $"{shortage} {space.Describe()}", file: null);
+        }
+    });
 
     private void Write(ModelFolder folder, LogLevel level, string text, string? file) =>
         log.Event(level, Event, SafeText.Line($"run {folder.Record.Run}: {text}"), ("run", folder.Record.Run), ("file", file));

@@ -72,8 +72,9 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     {
         { Level: not null } or { Trials: not null } => LevelsOf(query).Aggregate(
             new SumLayout { HasHistograms = true, IsSampled = LevelsOf(query).Any(each => each.Level.IsSampled) },
-            (layout, each) => layout.Fixed(Field(Behind, each.Fold)).Fixed(Field(Sums, each.Fold), each.Level.Length)),
-        { Binning: { } binning } => _quantiles.AddTo(new SumLayout().Fixed(LabelSum), binning.Columns),
+            (layout, each) => layout.Fixed(SumTopic.Histograms, Field(Behind, each.Fold))
+                .Fixed(SumTopic.Histograms, Field(Sums, each.Fold), each.Level.Length)),
+        { Binning: { } binning } => _quantiles.AddTo(new SumLayout().Fixed(SumTopic.Labels, LabelSum), binning.Columns),
         _ => _search.AddCensus(LabelCensus.Layout(problem)),
     };
 

@@ -27,8 +27,8 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     public double? Mean { get; init; }
 
     public static SumLayout Layout(TreeProblem problem) =>
-        new SumLayout().Fixed("rows", 4).Fixed("labels", CountCells(problem))
-            .WithPeople(problem.Study, 1 + problem.Classes);
+        new SumLayout().Fixed(SumTopic.Labels, "rows", 4).Fixed(SumTopic.Labels, "labels", CountCells(problem))
+            .WithPeople(SumTopic.Labels, problem.Study, 1 + problem.Classes);
 
     /// <param name="capped">The labels that the model learns; null if they are those of the data.</param>
     public static void Answer(TreeProblem problem, ISiteData data, TrainingRows rows, SumWriter sum, double[]? capped = null)

@@ -20,7 +20,8 @@ internal sealed class TreeCountSearch(TreeProblem problem)
     // Smaller steps need longer to show a gain.
     private int Patience => Math.Max(10, (int)Math.Round(1.5 / problem.Options.LearningRate));
 
-    public SumLayout AddCensus(SumLayout layout) => HasTrial ? layout.Fixed(Sizes, 3 * TrainingRows.TrialFolds) : layout;
+    public SumLayout AddCensus(SumLayout layout) =>
+        HasTrial ? layout.Fixed(SumTopic.Labels, Sizes, 3 * TrainingRows.TrialFolds) : layout;
 
     public void AnswerCensus(ISiteData data, SumWriter sum)
     {

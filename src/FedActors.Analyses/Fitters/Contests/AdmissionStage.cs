@@ -21,7 +21,7 @@ internal sealed class AdmissionStage(ContestProblem problem) : IContestStage<Wit
         Stayers = [.. problem.Cohort.IntersectBy(state.Setup.Survey.Roll!.Sites, each => each.Site)],
     };
 
-    public SumLayout Layout(ContestQuery query) => LabelCensus.Layout(problem.Raw).Fixed(NegativeSites);
+    public SumLayout Layout(ContestQuery query) => LabelCensus.Layout(problem.Raw).Fixed(SumTopic.Features, NegativeSites);
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {

@@ -32,8 +32,9 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
 
     public static SumLayout Layout(FeaturePlan plan)
     {
-        SumLayout layout = new SumLayout().Fixed(Sizes, 2).Exact(Shuffled, ListColumns(plan).Length)
-            .Exact(Baselines, plan.Smoothing is null ? 2 : 3);
+        SumLayout layout = new SumLayout().Fixed(SumTopic.Appraisal, Sizes, 2)
+            .Exact(SumTopic.Appraisal, Shuffled, ListColumns(plan).Length)
+            .Exact(SumTopic.Appraisal, Baselines, plan.Smoothing is null ? 2 : 3);
         return PlannedCopies.AddTo(StepScoring.AddTo(layout, plan), plan);
     }
 

@@ -36,9 +36,10 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
     public SumLayout Layout(ContestQuery query)
     {
         FeaturePlan plan = problem.BasisOf(query).Plan;
-        SumLayout layout = LabelCensus.Layout(problem.Raw).Fixed(Folds, 3 * TrainingRows.TrialFolds)
-            .Exact(Moments, PooledMoments.Length * (plan.Features.Count + 1));
-        return ListTexts(plan).Aggregate(layout, (all, column) => all.Fixed(NameWords(column), HashedWords.Buckets));
+        SumLayout layout = LabelCensus.Layout(problem.Raw).Fixed(SumTopic.Labels, Folds, 3 * TrainingRows.TrialFolds)
+            .Exact(SumTopic.Features, Moments, PooledMoments.Length * (plan.Features.Count + 1));
+        return ListTexts(plan)
+            .Aggregate(layout, (all, column) => all.Fixed(SumTopic.Words, NameWords(column), HashedWords.Buckets));
     }
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)

@@ -35,7 +35,9 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
 
     public SumLayout Layout(ContestQuery query) => problem.BasisOf(query).Plan.Smoothing is null
         ? throw new DisclosureException("the query's plan has no simple forecasts")
-        : new SumLayout().Fixed(Rows).Exact(Squares, Entrants * query.Models!.Length).Exact(Sizes, Entrants);
+        : new SumLayout().Fixed(SumTopic.ValidationLosses, Rows)
+            .Exact(SumTopic.ValidationLosses, Squares, Entrants * query.Models!.Length)
+            .Exact(SumTopic.ValidationLosses, Sizes, Entrants);
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {

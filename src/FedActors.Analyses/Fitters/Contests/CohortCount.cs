@@ -12,7 +12,7 @@ internal static class CohortCount
     public static int[] ListClasses(long[] rows) => [.. Enumerable.Range(0, rows.Length).Where(level => rows[level] > 0)];
 
     public static SumLayout AddTo(SumLayout layout, ContestProblem problem) =>
-        layout.Fixed(Classes, problem.Raw.Classes).Fixed(Folds, 2 * TrainingRows.TrialFolds);
+        layout.Fixed(SumTopic.Labels, Classes, problem.Raw.Classes).Fixed(SumTopic.Labels, Folds, 2 * TrainingRows.TrialFolds);
 
     public static void Answer(ContestRows rows, SumWriter sum)
     {

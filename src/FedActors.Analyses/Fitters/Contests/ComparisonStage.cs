@@ -29,7 +29,7 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
 
     public SumLayout Layout(ContestQuery query)
     {
-        SumLayout layout = new SumLayout().Exact(Losses, query.Models!.Length);
+        SumLayout layout = new SumLayout().Exact(SumTopic.ValidationLosses, Losses, query.Models!.Length);
         return problem.HasFixedSites ? layout : CohortCount.AddTo(layout, problem);
     }
 

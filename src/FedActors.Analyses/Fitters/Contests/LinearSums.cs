@@ -62,8 +62,9 @@ internal sealed class LinearSums(ContestProblem problem)
 
     private SumLayout Layout(PlannedModel model)
     {
-        SumLayout layout = new SumLayout().Exact(Losses, 2).Fixed(Gradient, model.Weights.Length);
-        return problem.HasFixedSites ? layout : layout.Fixed(Curvature, model.BaseMargins.Length);
+        SumLayout layout = new SumLayout().Exact(SumTopic.ValidationLosses, Losses, 2)
+            .Fixed(SumTopic.Gradients, Gradient, model.Weights.Length);
+        return problem.HasFixedSites ? layout : layout.Fixed(SumTopic.Gradients, Curvature, model.BaseMargins.Length);
     }
 
     private static void Scale(Span<long> sums, double weight)

@@ -12,7 +12,7 @@ internal static class PlannedCopies
     private const string Explained = "explained by planned columns";
 
     public static SumLayout AddTo(SumLayout layout, FeaturePlan plan) =>
-        ListColumns(plan) is [_, ..] columns ? layout.Exact(Explained, columns.Length) : layout;
+        ListColumns(plan) is [_, ..] columns ? layout.Exact(SumTopic.Correlations, Explained, columns.Length) : layout;
 
     public static void Answer(ContestRows rows, int[] test, SumWriter sum)
     {

@@ -35,7 +35,7 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
         problem.AskWithPlan(state.Stage, state.Setup) with { Dense = CountDense(state.Setup) };
 
     public SumLayout Layout(ContestQuery query) =>
-        new SumLayout().Fixed(Sums, CrossProducts.LengthOf(query.Dense, problem.BasisOf(query).Width));
+        new SumLayout().Fixed(SumTopic.Products, Sums, CrossProducts.LengthOf(query.Dense, problem.BasisOf(query).Width));
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {

@@ -31,7 +31,8 @@ internal sealed class SeasonStage(ContestProblem problem) : IContestStage<Poolin
     public ContestQuery Ask(PoolingSeason state) => problem.AskWithPlan(state.Stage, state.Plan, state.Survey);
 
     public SumLayout Layout(ContestQuery query) => problem.BasisOf(query).Plan.Smoothing is { Period: <= PeriodMax } rules
-        ? new SumLayout().Fixed(Series).Fixed(Counts, 2 * rules.Period).Exact(Deviations, 2 * rules.Period)
+        ? new SumLayout().Fixed(SumTopic.Seasons, Series).Fixed(SumTopic.Seasons, Counts, 2 * rules.Period)
+            .Exact(SumTopic.Seasons, Deviations, 2 * rules.Period)
         : throw new DisclosureException("the query's plan has no season to share");
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)

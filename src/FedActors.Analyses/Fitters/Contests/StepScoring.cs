@@ -12,7 +12,7 @@ internal static class StepScoring
     private const int Methods = 4;
 
     public static SumLayout AddTo(SumLayout layout, FeaturePlan plan) => ListRanges(plan).Length is > 0 and var ranges
-        ? layout.Fixed(Sizes, 2 * ranges).Exact(Errors, Methods * ranges)
+        ? layout.Fixed(SumTopic.ErrorsByStep, Sizes, 2 * ranges).Exact(SumTopic.ErrorsByStep, Errors, Methods * ranges)
         : layout;
 
     public static void Answer(ContestRows rows, PlannedScorer scorer, int[] test, SumWriter sum)

@@ -40,9 +40,10 @@ internal sealed class SurveyStage(ContestProblem problem) : IContestStage<Survey
 
     public SumLayout Layout(ContestQuery query)
     {
-        SumLayout layout = new SumLayout().Fixed(Counts, (int)Count.Length).Exact(LabelSum)
-            .Exact(Periods, _dates.Length).Fixed(HasTimes, _dates.Length).Exact(Series, SeriesSurvey.Length);
-        return Smooths ? layout.Fixed(SignedSites) : layout;
+        SumLayout layout = new SumLayout().Fixed(SumTopic.Features, Counts, (int)Count.Length).Exact(SumTopic.Features, LabelSum)
+            .Exact(SumTopic.Features, Periods, _dates.Length).Fixed(SumTopic.Features, HasTimes, _dates.Length)
+            .Exact(SumTopic.Features, Series, SeriesSurvey.Length);
+        return Smooths ? layout.Fixed(SumTopic.Features, SignedSites) : layout;
     }
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)

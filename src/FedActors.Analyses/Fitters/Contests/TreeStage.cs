@@ -113,7 +113,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
 
     public SumLayout Layout(ContestQuery query) => query.Trees!.Index().Aggregate(
         new SumLayout { HasHistograms = true, IsSampled = query.Trees!.Any(each => each.Level.IsSampled) },
-        (all, each) => all.Fixed(NameBehind(each.Index)).Fixed(NameSums(each.Index), each.Item.Level.Length));
+        (all, each) => all.Fixed(SumTopic.Histograms, NameBehind(each.Index))
+            .Fixed(SumTopic.Histograms, NameSums(each.Index), each.Item.Level.Length));
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {

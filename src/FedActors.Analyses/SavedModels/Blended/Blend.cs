@@ -8,7 +8,4 @@ internal sealed record Blend(float GlobalWeight, float OwnWeight, float[] Offset
     public static Blend Alone { get; } = new(0, 1, []);
 
     public bool IsAlone => Offsets is [];
-
-    public double[] Apply(double[] global, double[] own) =>
-        [.. own.Select((margin, at) => (GlobalWeight * global[at]) + (OwnWeight * margin) + Offsets[at % Offsets.Length])];
 }

@@ -21,7 +21,7 @@ internal sealed class CountMethod : IAnalysisMethod
 
         public string? Ask(CountState state) => state.People is null ? People : null;
 
-        public SumLayout Layout(string query) => new SumLayout().Count(People);
+        public SumLayout Layout(string query) => new SumLayout().Count(SumTopic.Rows, People);
 
         public void Answer(string query, ISiteData data, SumWriter sum) => sum.Integers(People)[0] = data.Rows;
 

@@ -26,11 +26,14 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
     {
         (CoxStep.Census, _) => TimeGrid.WithBound(Census.Layout(plan.Frame)),
         (CoxStep.Events, int terms) =>
-            new SumLayout().Fixed("events", _strata.Count * query.Intervals).Exact("centre", terms + 1),
-        (CoxStep.RiskSums, int terms) => new SumLayout().Fixed("overflow").Exact("predictors", 4)
-            .Exact("leaving", query.Times!.Cells.Length * (terms + 1)).Exact("failing", TiedTimes(query).Length * (terms + 1)),
+            new SumLayout().Fixed(SumTopic.Events, "events", _strata.Count * query.Intervals)
+                .Exact(SumTopic.Cox, "centre", terms + 1),
+        (CoxStep.RiskSums, int terms) => new SumLayout().Fixed(SumTopic.Cox, "overflow").Exact(SumTopic.Cox, "predictors", 4)
+            .Exact(SumTopic.Cox, "leaving", query.Times!.Cells.Length * (terms + 1))
+            .Exact(SumTopic.Cox, "failing", TiedTimes(query).Length * (terms + 1)),
         (CoxStep.Derivatives, int terms) =>
-            new SumLayout().Exact("score", terms).Exact("products", SymmetricSystem.PackedLength(terms)),
+            new SumLayout().Exact(SumTopic.Cox, "score", terms)
+                .Exact(SumTopic.Cox, "products", SymmetricSystem.PackedLength(terms)),
         _ => new RiskBins(query).Layout(),
     };
 

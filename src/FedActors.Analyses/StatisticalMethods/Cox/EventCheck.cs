@@ -17,7 +17,8 @@ internal sealed class EventCheck(ModelFrame frame, IComputation<CoxState, CoxQue
 
     public CoxQuery? Ask(CoxState state) => fit.Ask(state);
 
-    public SumLayout Layout(CoxQuery query) => IsAsked(query) ? _check.AddTo(fit.Layout(query)).Fixed(Sound) : fit.Layout(query);
+    public SumLayout Layout(CoxQuery query) =>
+        IsAsked(query) ? _check.AddTo(fit.Layout(query)).Fixed(SumTopic.Cox, Sound) : fit.Layout(query);
 
     public void Answer(CoxQuery query, ISiteData data, SumWriter sum)
     {

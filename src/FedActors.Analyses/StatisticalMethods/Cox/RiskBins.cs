@@ -13,7 +13,8 @@ internal sealed class RiskBins(CoxQuery query)
     private readonly int _bins = Math.Clamp(CountsWanted / 2 / query.Times!.Cells.Length, BinsMin, BinsMax);
 
     public SumLayout Layout() =>
-        new SumLayout().Fixed("rows", checked(2 * _times * _bins)).Exact("position", _bins).Exact("squares", _bins);
+        new SumLayout().Fixed(SumTopic.Cox, "rows", checked(2 * _times * _bins)).Exact(SumTopic.Cox, "position", _bins)
+            .Exact(SumTopic.Cox, "squares", _bins);
 
     public void Answer(CoxRows rows, double[] risks, SumWriter sum)
     {

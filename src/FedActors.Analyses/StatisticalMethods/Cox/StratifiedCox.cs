@@ -22,11 +22,13 @@ internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQu
     public SumLayout Layout(CoxQuery query) => query.Step switch
     {
         CoxStep.Census => _strata.AddTo(Census.Layout(plan.Frame)),
-        CoxStep.Concordance => new SumLayout().Exact("pairs", Concordance.SumCount),
-        CoxStep.Robust => new SumLayout().Count("clusters").Exact("meat", SymmetricSystem.PackedLength(query.Coefficients.Length))
-            .Exact("information", SymmetricSystem.PackedLength(query.Coefficients.Length)),
-        _ => new SumLayout().Fixed("overflow").Exact("logLikelihood").Exact("score", query.Coefficients.Length)
-            .Exact("information", SymmetricSystem.PackedLength(query.Coefficients.Length)),
+        CoxStep.Concordance => new SumLayout().Exact(SumTopic.Cox, "pairs", Concordance.SumCount),
+        CoxStep.Robust => new SumLayout().Count(SumTopic.Cox, "clusters")
+            .Exact(SumTopic.Cox, "meat", SymmetricSystem.PackedLength(query.Coefficients.Length))
+            .Exact(SumTopic.Cox, "information", SymmetricSystem.PackedLength(query.Coefficients.Length)),
+        _ => new SumLayout().Fixed(SumTopic.Cox, "overflow").Exact(SumTopic.Cox, "logLikelihood")
+            .Exact(SumTopic.Cox, "score", query.Coefficients.Length)
+            .Exact(SumTopic.Cox, "information", SymmetricSystem.PackedLength(query.Coefficients.Length)),
     };
 
     public void Answer(CoxQuery query, ISiteData data, SumWriter sum)

@@ -9,7 +9,8 @@ internal static class CountsRound
     private const int Values = ColumnFigures.ValueCount;
 
     public static SumLayout Layout(Study study, int length) =>
-        new SumLayout().Count("rows", length).Fixed("withheld", length).WithPeople(study, length);
+        new SumLayout().Count(SumTopic.Description, "rows", length).Fixed(SumTopic.Description, "withheld", length)
+            .WithPeople(SumTopic.Description, study, length);
 
     public static void Write(Study study, long?[] counts, IEnumerable<long?>? people, SumWriter sum)
     {
@@ -30,8 +31,9 @@ internal static class CountsRound
     {
         int groups = IsNumeric(plan, column, levels) ? plan.Groups : 0;
         return Layout(plan.Study, (levels + 2) * plan.Groups)
-            .Exact("sum", groups).Fixed("noSum", groups).Fixed("noSearch", groups)
-            .Exact("own", Values * groups).Fixed("hasOwn", Values * groups);
+            .Exact(SumTopic.Description, "sum", groups).Fixed(SumTopic.Description, "noSum", groups)
+            .Fixed(SumTopic.Description, "noSearch", groups)
+            .Exact(SumTopic.OwnGroups, "own", Values * groups).Fixed(SumTopic.OwnGroups, "hasOwn", Values * groups);
     }
 
     public static void Answer(Study study, SiteFigures site, int column, int levels, SumWriter sum)

@@ -14,12 +14,13 @@ internal sealed class DescribeComputation(DescribePlan plan) : IComputation<Desc
     public SumLayout Layout(DescribeQuery query) => query.Step switch
     {
         DescribeStep.Groups => CountsRound.Layout(plan.Study, plan.Groups)
-            .Fixed("sites", plan.Groups).Fixed("notBinary", plan.Columns.Count),
+            .Fixed(SumTopic.Description, "sites", plan.Groups).Fixed(SumTopic.Description, "notBinary", plan.Columns.Count),
         DescribeStep.Counts => query.Levels.Index().Aggregate(
             new SumLayout(), (layout, each) => layout.Part($"{each.Index}", CountsRound.Layout(plan, each.Index, each.Item))),
-        DescribeStep.Squares => new SumLayout().Exact("squares", query.Cells.Length),
-        _ => new SumLayout().Fixed("far", query.Cells.Length)
-            .Fixed("below", query.Cuts.Length * Quartiles.CutCount).Fixed("upTo", query.Cuts.Length * Quartiles.CutCount),
+        DescribeStep.Squares => new SumLayout().Exact(SumTopic.Description, "squares", query.Cells.Length),
+        _ => new SumLayout().Fixed(SumTopic.Description, "far", query.Cells.Length)
+            .Fixed(SumTopic.Description, "below", query.Cuts.Length * Quartiles.CutCount)
+            .Fixed(SumTopic.Description, "upTo", query.Cuts.Length * Quartiles.CutCount),
     };
 
     public void Answer(DescribeQuery query, ISiteData data, SumWriter sum)

@@ -12,8 +12,10 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
     public long[]? People { get; init; }
 
     public static SumLayout Layout(ModelFrame frame) => ValueChecks.AddTo(ModelDisclosure.AddTo(new SumLayout(), frame), frame)
-        .Count("rows").Count("levels", frame.Variables.Sum(variable => variable.Levels?.Count ?? 0))
-        .Exact("outcome").Exact("sums", frame.Variables.Count).WithPeople(frame.Study, 3);
+        .Count(SumTopic.Terms, "rows")
+        .Count(SumTopic.Terms, "levels", frame.Variables.Sum(variable => variable.Levels?.Count ?? 0))
+        .Exact(SumTopic.Terms, "outcome").Exact(SumTopic.Terms, "sums", frame.Variables.Count)
+        .WithPeople(SumTopic.Terms, frame.Study, 3);
 
     /// <exception cref="DisclosureException">The site has too few rows for this model.</exception>
     public static void Answer(ModelFrame frame, ISiteData data, SumWriter sum)

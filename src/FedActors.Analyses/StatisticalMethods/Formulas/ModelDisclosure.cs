@@ -13,7 +13,7 @@ internal static class ModelDisclosure
     private const int RowsPerCoefficientMin = 3;
 
     public static SumLayout AddTo(SumLayout layout, ModelFrame frame) =>
-        layout.Fixed("cells", ChecksTotals(frame) ? TermCells.Of(frame).Sum(term => term.Length) : 0);
+        layout.Fixed(SumTopic.Terms, "cells", ChecksTotals(frame) ? TermCells.Of(frame).Sum(term => term.Length) : 0);
 
     public static void RequireRows(ISiteData data)
     {

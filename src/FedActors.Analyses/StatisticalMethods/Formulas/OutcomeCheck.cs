@@ -7,7 +7,7 @@ internal sealed class OutcomeCheck(Study study)
 
     public static bool IsPermitted(ISiteData data) => data.Permits(SitePermissions.TestScores | SitePermissions.FiguresBySite);
 
-    public SumLayout AddTo(SumLayout layout) => layout.Fixed(Field, study.Sites.Count);
+    public SumLayout AddTo(SumLayout layout) => layout.Fixed(SumTopic.Reversal, Field, study.Sites.Count);
 
     /// <summary>Whether the predictors are clearly lower with an event, and enough people have each outcome to say so.</summary>
     public bool IsReversed(double[] predictors, double[] outcomes, ISiteData data) =>

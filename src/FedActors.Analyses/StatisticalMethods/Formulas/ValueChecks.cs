@@ -6,7 +6,8 @@ namespace FedActors.Analyses.StatisticalMethods.Formulas;
 /// </summary>
 internal static class ValueChecks
 {
-    public static SumLayout AddTo(SumLayout layout, ModelFrame frame) => layout.Fixed("unusable", ChecksOf(frame).Count);
+    public static SumLayout AddTo(SumLayout layout, ModelFrame frame) =>
+        layout.Fixed(SumTopic.Terms, "unusable", ChecksOf(frame).Count);
 
     /// <summary>
     /// Returns whether the site's values are usable. If they are not, this method sets the error flag, and the caller must

@@ -15,8 +15,9 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
     /// needs, so a node of an earlier release sends 0, which matches the errors that it computes.
     /// </summary>
     public static SumLayout Layout(int columns, bool isFirst) => new SumLayout()
-        .Exact("information", SymmetricSystem.PackedLength(columns)).Exact("score", columns)
-        .Exact("deviance").Exact("pearson").Exact(isFirst ? "saturated" : "repeats").Exact("null", 3);
+        .Exact(SumTopic.Glm, "information", SymmetricSystem.PackedLength(columns)).Exact(SumTopic.Glm, "score", columns)
+        .Exact(SumTopic.Glm, "deviance").Exact(SumTopic.Glm, "pearson").Exact(SumTopic.Glm, isFirst ? "saturated" : "repeats")
+        .Exact(SumTopic.Glm, "null", 3);
 
     /// <param name="predictors">Receives the linear predictor of each row, unless it is null.</param>
     public void Write(ISiteData data, SumWriter sum, double[]? predictors)

@@ -24,12 +24,14 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
 
     public SumLayout Layout(CurveQuery query) => query.Grid is null
         ? TimeGrid.WithBound(
-            ValueChecks.AddTo(plan.Strata?.AddTo(new SumLayout()) ?? new(), plan.Frame).Count("rows").Exact("time"))
-        : new SumLayout().Fixed("events", plan.Causes.Length * plan.Groups.Count * query.Intervals)
-            .Fixed("censored", plan.Groups.Count * query.Intervals)
-            .Exact("expected", TestedGroups).Exact("covariance", SymmetricSystem.PackedLength(TestedGroups))
-            .Fixed("entered", plan.Frame.Start is null ? 0 : plan.Groups.Count * query.Intervals)
-            .WithPeople(plan.Frame.Study, (plan.Groups.Count + 1) * CurvePeople.Length);
+            ValueChecks.AddTo(plan.Strata?.AddTo(new SumLayout()) ?? new(), plan.Frame).Count(SumTopic.Events, "rows")
+                .Exact(SumTopic.Events, "time"))
+        : new SumLayout().Fixed(SumTopic.Events, "events", plan.Causes.Length * plan.Groups.Count * query.Intervals)
+            .Fixed(SumTopic.Events, "censored", plan.Groups.Count * query.Intervals)
+            .Exact(SumTopic.Events, "expected", TestedGroups)
+            .Exact(SumTopic.Events, "covariance", SymmetricSystem.PackedLength(TestedGroups))
+            .Fixed(SumTopic.Events, "entered", plan.Frame.Start is null ? 0 : plan.Groups.Count * query.Intervals)
+            .WithPeople(SumTopic.Events, plan.Frame.Study, (plan.Groups.Count + 1) * CurvePeople.Length);
 
     public void Answer(CurveQuery query, ISiteData data, SumWriter sum)
     {

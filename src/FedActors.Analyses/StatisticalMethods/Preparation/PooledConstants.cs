@@ -27,8 +27,10 @@ internal sealed class PooledConstants(ModelFrame frame)
     private int CellMin => frame.Study.CellMin;
 
     public SumLayout Layout(ConstantSearch query) => query.Deviations is null
-        ? ValueChecks.AddTo(new SumLayout(), frame).Count("rows").Exact("sums", Terms.Count).WithPeople(frame.Study, 1)
-        : new SumLayout().Fixed("below", query.Searches.Length * Cuts).Fixed("upTo", query.Searches.Length * Cuts);
+        ? ValueChecks.AddTo(new SumLayout(), frame).Count(SumTopic.Terms, "rows").Exact(SumTopic.Terms, "sums", Terms.Count)
+            .WithPeople(SumTopic.Terms, frame.Study, 1)
+        : new SumLayout().Fixed(SumTopic.Terms, "below", query.Searches.Length * Cuts)
+            .Fixed(SumTopic.Terms, "upTo", query.Searches.Length * Cuts);
 
     public void Answer(ConstantSearch query, ISiteData data, SumWriter sum)
     {

@@ -32,9 +32,10 @@ internal sealed class PreparedModel(Study study, Func<Study, ModelFrame> frameOf
     public SumLayout Layout(PreparedState query) => query.Stage switch
     {
         PreparedStage.Constants => _pooled.Layout(query.Search!),
-        PreparedStage.Conditions => new SumLayout().Fixed("conditions", ConditionCounts.Length(GuardOf(query).Conditions.Count)),
-        PreparedStage.Products => new SumLayout().Exact("products", GuardOf(query).ProductCount),
-        PreparedStage.Leverage => new SumLayout().Fixed("singled out"),
+        PreparedStage.Conditions => new SumLayout()
+            .Fixed(SumTopic.Expressions, "conditions", ConditionCounts.Length(GuardOf(query).Conditions.Count)),
+        PreparedStage.Products => new SumLayout().Exact(SumTopic.Expressions, "products", GuardOf(query).ProductCount),
+        PreparedStage.Leverage => new SumLayout().Fixed(SumTopic.Expressions, "singled out"),
         _ => FitOf(query).Layout(query.Fit!.Value),
     };
 

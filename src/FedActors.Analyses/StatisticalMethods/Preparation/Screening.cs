@@ -55,7 +55,8 @@ internal sealed class Screening
 
     /// <summary>The counts come first, because the products would disclose the rows of a rare condition.</summary>
     public SumLayout AddTo(SumLayout layout, ScreeningTotals? known) => known is not { IsOpen: true } ? layout
-        : known.Counts is null ? layout.Fixed(Field, CountsLength) : layout.Exact(Field, ProductsLength);
+        : known.Counts is null ? layout.Fixed(SumTopic.Expressions, Field, CountsLength)
+        : layout.Exact(SumTopic.Expressions, Field, ProductsLength);
 
     public static void Answer(ScreeningTotals known, ScreenedRows rows, SumWriter sum)
     {

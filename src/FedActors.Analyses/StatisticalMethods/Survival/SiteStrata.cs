@@ -15,7 +15,8 @@ internal sealed class SiteStrata(ModelFrame frame)
 
     public int[] Of(ISiteData data) => _strata.Of(data);
 
-    public SumLayout AddTo(SumLayout layout) => layout.Fixed("strata", frame.Strata.Count == 0 ? 0 : _strata.Count);
+    public SumLayout AddTo(SumLayout layout) =>
+        layout.Fixed(SumTopic.Terms, "strata", frame.Strata.Count == 0 ? 0 : _strata.Count);
 
     public void Answer(ISiteData data, SumWriter sum)
     {

@@ -18,7 +18,7 @@ internal sealed record TimeGrid(double Width)
     /// <summary>
     /// Adds the field from which <see cref="ReadBound"/> derives the grid's length without disclosing any exact time.
     /// </summary>
-    public static SumLayout WithBound(SumLayout layout) => layout.Fixed("magnitude", Magnitudes);
+    public static SumLayout WithBound(SumLayout layout) => layout.Fixed(SumTopic.Events, "magnitude", Magnitudes);
 
     public static void AnswerBound(double[] times, SumWriter sum)
     {

@@ -39,6 +39,8 @@ internal sealed class AnswerFile(string state, string question)
     private void Append(NoisyAnswer answer)
     {
         JsonLines.Append(_path, PrivateJson.Default.NoisyAnswer, answer);
+
+        // The tally is only a lower bound for the lines, so it needs no flush.
         File.AppendAllText(Tally.FullName, ".");
     }
 }

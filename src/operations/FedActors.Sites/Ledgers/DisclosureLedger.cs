@@ -17,7 +17,8 @@ internal sealed record Disclosure(string Run, string DataSet, ReleaseNoise Noise
 /// Lists the runs that have disclosed something, with or without noise. Unlike the site's log, this file is never archived. The
 /// caller serialises changes.
 /// </summary>
-internal sealed class DisclosureLedger(string state)
+/// <param name="disk">The file system; null for the local disk.</param>
+internal sealed class DisclosureLedger(string state, IDisk? disk = null)
 {
     private readonly HashSet<Disclosure> _recorded = [.. ReadRecorded(state).Select(each => each.OmitTime())];
 
@@ -26,7 +27,7 @@ internal sealed class DisclosureLedger(string state)
     {
         if (!ReadRecorded(state).Any() && LegacyDisclosures.Find(state, withRunHistory: true) is [_, ..] earlier)
         {
-            Append(state, earlier);
+            Append(LocalDisk.Instance, state, earlier);
         }
 
         return new(state);
@@ -61,24 +62,24 @@ internal sealed class DisclosureLedger(string state)
         var disclosure = Disclosure.Summarise(entry, noise);
         if (!_recorded.Contains(disclosure.OmitTime()))
         {
-            Append(state, disclosure);
+            Append(disk ?? LocalDisk.Instance, state, disclosure);
             _recorded.Add(disclosure.OmitTime());
         }
     }
 
-    private static void Append(string state, params Disclosure[] disclosures)
+    private static void Append(IDisk disk, string state, params Disclosure[] disclosures)
     {
         var file = new FileInfo(Locate(state));
         if (file is { Exists: true, Length: > 0 })
         {
-            JsonLines.Append(file.FullName, DisclosureJson.Default.Disclosure, disclosures);
+            JsonLines.Append(disk, file.FullName, DisclosureJson.Default.Disclosure, disclosures);
             return;
         }
 
         // A new file appears whole. An emptied one keeps a blank line, so that its damage still shows.
         IEnumerable<string> lines =
             disclosures.Select(each => $"{JsonSerializer.Serialize(each, DisclosureJson.Default.Disclosure)}\n");
-        DurableFile.Write(file.FullName, string.Concat(lines.Prepend(file.Exists ? "\n" : "")));
+        DurableFile.Replace(file.FullName, string.Concat(lines.Prepend(file.Exists ? "\n" : "")), disk);
     }
 
     private static IEnumerable<Disclosure?> ReadLines(string state) =>

@@ -45,12 +45,12 @@ internal sealed record LedgerFile(UnitCharges[] Charges, ProtectedUnit[] People,
 
     public void Write(string path, IDisk? disk)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        DurableFile.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!, disk);
         DurableFile.Replace(
             LocateUnits(path), file => JsonSerializer.Serialize(file, this, LedgerJson.Default.LedgerFile), disk: disk);
         if (!File.Exists(LocateMark(path)))
         {
-            DurableFile.Write(LocateMark(path), "");
+            DurableFile.Replace(LocateMark(path), "", disk);
         }
 
         DurableFile.Replace(

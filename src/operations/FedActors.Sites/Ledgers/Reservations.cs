@@ -25,8 +25,8 @@ internal sealed class Reservations(string state)
 
     private void Save(IReadOnlyList<PaidRun> runs)
     {
-        Directory.CreateDirectory(Path.Combine(state, PrivateLedger.Folder));
-        DurableFile.Write(
+        DurableFile.CreateDirectory(Path.Combine(state, PrivateLedger.Folder));
+        DurableFile.Replace(
             FileIn(state), string.Concat(runs.Select(run => $"{JsonSerializer.Serialize(run, PrivateJson.Default.PaidRun)}\n")));
         Runs = runs;
     }

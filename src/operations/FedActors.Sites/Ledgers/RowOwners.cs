@@ -34,7 +34,7 @@ internal sealed class RowOwners
         var all = new Dictionary<ulong, ulong>(_personOf);
         fresh.ForEach(each => all[each.Row] = each.Person);
         ulong[] pairs = [.. all.SelectMany(each => new[] { each.Key, each.Value })];
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        DurableFile.CreateDirectory(Path.GetDirectoryName(path)!);
         DurableFile.Replace(path, file => file.Write(MemoryMarshal.AsBytes(pairs.AsSpan())));
         return new(all);
     }

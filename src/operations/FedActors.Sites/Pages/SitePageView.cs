@@ -107,7 +107,7 @@ internal sealed record SitePageView(
             <tr class="{SettingType.Kebab(entry.Event)}">
             <td>{SiteText.Time(entry.Time)}</td><td>{SiteText.Event(entry)}</td><td>{entry.Run}</td>
             <td>{SafeText.Line(entry.Summary)}<small>{SiteText.Details(entry)}</small>
-            {If(entry.Values is not null, $"<pre>{values}</pre>")}</td></tr>
+            {If(entry is not { Values: null, Contents: null }, $"<pre>{values}</pre>")}</td></tr>
             """;
     }
 

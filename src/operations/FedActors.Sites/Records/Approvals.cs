@@ -36,9 +36,9 @@ internal sealed class Approvals(string state)
     public void Submit(SiteRequest request, string lane = "")
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(request, AgreementJson.Default.SiteRequest);
-        Directory.CreateDirectory(RequestsPath);
+        DurableFile.CreateDirectory(RequestsPath);
         DurableFile.Replace(Path.Combine(RequestsPath, $"{request.Digest()}.json"), file => file.Write(json));
-        Directory.CreateDirectory(Path.GetDirectoryName(CurrentPath(lane))!);
+        DurableFile.CreateDirectory(Path.GetDirectoryName(CurrentPath(lane))!);
         DurableFile.Replace(CurrentPath(lane), file => file.Write(json));
     }
 
@@ -129,7 +129,7 @@ internal sealed class Approvals(string state)
 
     private Approval Append(Approval decision, DateTimeOffset? at)
     {
-        Directory.CreateDirectory(_directory);
+        DurableFile.CreateDirectory(_directory);
         using FileStream turn = LockFile.Take(Path.Combine(_directory, "lock"), FileAccess.ReadWrite, TimeSpan.FromSeconds(2));
         using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
         Sha256Digest head = HashChain.HeadOf(_decisions.FullName);

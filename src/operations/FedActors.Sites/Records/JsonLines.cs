@@ -7,13 +7,19 @@ internal static class JsonLines
 {
     /// <summary>
     /// Opens a file for unbuffered appending. A line truncated by a crash is terminated so that it does not corrupt the next
-    /// line.
+    /// line. The directory entry of a new file is flushed, because flushing the file does not cover it.
     /// </summary>
     /// <param name="buffered">
     /// The content of the file's <see cref="LogBuffer"/>. Any part that is missing from the file is appended first.
     /// </param>
-    public static FileStream OpenForAppend(string path, (long Position, byte[] Bytes)? buffered = null)
+    public static FileStream OpenForAppend(string path, (long Position, byte[] Bytes)? buffered = null, IDisk? disk = null)
     {
+        if (new FileInfo(path) is { Exists: false } or { Length: 0 })
+        {
+            new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+            (disk ?? LocalDisk.Instance).FlushDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        }
+
         var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
         if (buffered is { } rest)
         {
@@ -79,12 +85,16 @@ internal static class JsonLines
     }
 
     /// <summary>Durably appends values, and creates the file's directory if necessary.</summary>
-    public static void Append<T>(string path, JsonTypeInfo<T> type, params IEnumerable<T> values)
+    public static void Append<T>(string path, JsonTypeInfo<T> type, params IEnumerable<T> values) =>
+        Append(LocalDisk.Instance, path, type, values);
+
+    /// <summary>Does the same on a given disk.</summary>
+    public static void Append<T>(IDisk disk, string path, JsonTypeInfo<T> type, params IEnumerable<T> values)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        using FileStream file = OpenForAppend(path);
+        DurableFile.CreateDirectory(Path.GetDirectoryName(path)!, disk);
+        using FileStream file = OpenForAppend(path, disk: disk);
         file.Write([.. values.SelectMany(value => JsonSerializer.SerializeToUtf8Bytes(value, type).Append((byte)'\n'))]);
-        file.Flush(flushToDisk: true);
+        disk.Flush(file);
     }
 
     public static T? Parse<T>(string line, JsonTypeInfo<T> type)

@@ -61,7 +61,7 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
 
     public ModelFolder Save(ModelRecord record)
     {
-        Directory.CreateDirectory(Root);
+        DurableFile.CreateDirectory(Root);
 
         // A run's first task waits for the first record.
         DurableFile.Replace(
@@ -73,6 +73,8 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
     public ModelFolder Complete(SiteModel built)
     {
         var result = new SiteResult(Record.Run, built.Result);
+        byte[]?[] files = [built.Global, built.Own, built.Combined, built.RowRecord, built.Recommended];
+        new ModelSpace(Path.GetDirectoryName(Root)!).RequireRoom(files.Sum(file => file?.LongLength ?? 0));
         Write(GlobalFile, built.Global);
         Write(Locate(SiteModelKind.Own), built.Own);
         Write(Locate(SiteModelKind.Combined), built.Combined);

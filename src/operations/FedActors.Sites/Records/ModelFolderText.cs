@@ -22,6 +22,13 @@ internal static class ModelFolderText
         }
     }
 
+    /// <summary>Says how much room the models take, and warns if little is left. It is empty if there is no model.</summary>
+    /// <param name="models">The folders, oldest first.</param>
+    public static IEnumerable<string> DescribeSpace(ModelSpace space, IEnumerable<ModelFolder> models) =>
+        models.LastOrDefault(folder => folder.FindModel() is not null) is { } latest
+            ? new[] { space.Describe(), space.FindShortage(latest) }.OfType<string>()
+            : [];
+
     /// <summary>Says what the folder still lacks, or returns null.</summary>
     public static string? DescribeLack(ModelFolder folder) => folder.Record.Problem ?? folder.Record.Stage switch
     {

@@ -8,6 +8,8 @@ internal sealed partial class ModelFolders(string state)
 {
     private readonly string _directory = Path.Combine(state, "models");
 
+    public ModelSpace Space => new(_directory);
+
     /// <summary>Returns all folders, oldest first.</summary>
     public IReadOnlyList<ModelFolder> List() => Directory.Exists(_directory)
         ? [.. Directory.GetDirectories(_directory).Select(ModelFolder.Read).OfType<ModelFolder>()

@@ -16,7 +16,7 @@ internal static class PublicationLog
     public static void Write(string state, SiteLogEntry entry)
     {
         string path = PathIn(state);
-        Directory.CreateDirectory(state);
+        DurableFile.CreateDirectory(state);
         using var turn = new FileStream($"{path}.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         using FileStream file = JsonLines.OpenForAppend(path);
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(entry, SiteJson.Default.SiteLogEntry);

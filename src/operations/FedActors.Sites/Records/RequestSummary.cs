@@ -43,9 +43,9 @@ internal static class RequestSummary
         ("Columns", study.Columns()),
         .. study.Analyses(),
         (ProtectionHeading, string.Join(Separator, study.Protection())),
-        (LeavingHeading, string.Join(Separator, study.Leaving().Append(Threshold(request)
+        (LeavingHeading, Leaving(request, Threshold(request)
             + (request.Description is { Study.TrainsTrees: true, Protection.IsMasked: false } && request.CellMin > 1
-                ? ", except in the histograms" : "")))),
+                ? ", except in the histograms" : ""))),
     ];
 
     private static (string Heading, string Text)[] OfPrivate(
@@ -62,7 +62,7 @@ internal static class RequestSummary
         .. request.Guarantee is { } statement
         ? [("Guarantee", $"the result will state: {statement}")]
         : Array.Empty<(string, string)>(),
-        (LeavingHeading, "sums with noise; whether the site offers these columns; the state of its privacy budget"),
+        (LeavingHeading, Leaving(request)),
     ];
 
     private static string DescribeAttendance(SiteRequest request) => request switch
@@ -97,7 +97,8 @@ internal static class RequestSummary
                 ? [("Script", $"{(request.Code is null ? "this site's" : "the run's")} script receives {inputs}")]
             : Array.Empty<(string, string)>(),
             (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
-            (LeavingHeading, string.Join(Separator, Leaving(request))),
+            (LeavingHeading, Leaving(request, request.Code is null ? Threshold(request)
+                : "whatever the code hides in these, including single rows, which no threshold or mask prevents")),
         ];
     }
 
@@ -160,79 +161,8 @@ internal static class RequestSummary
         };
     }
 
-    private static IEnumerable<string> Leaving(SiteRequest request)
-    {
-        RunDescription run = request.Description;
-        bool Allows(SiteMetrics any) => (request.Allowed & any) != 0;
-        string masked = run.Protection.IsMasked ? ", masked" : "";
-        bool isPrivate = run.Protection is { Privacy: not null } or { ExamplePrivacy: not null };
-        if (run.AgreesOnColumns && Allows(SiteMetrics.Columns))
-        {
-            yield return "column names and types, and the names of categories and classes";
-            if (request.Columns is not null && Allows(SiteMetrics.ColumnSums))
-            {
-                yield return $"counts, means, standard deviations and a coarse histogram of each column{masked}";
-            }
-        }
-
-        yield return run.Method.IsEvaluation ? "one update of zeros, which confirms that the site takes part"
-            : $"one model update per round{masked}";
-        if (Allows(SiteMetrics.Examples | SiteMetrics.Steps))
-        {
-            yield return "the number of training rows and steps";
-        }
-
-        if (!run.Protection.IsMasked && run.Protection.Privacy is null && !run.Method.IsEvaluation
-            && Allows(SiteMetrics.TrainLoss | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy))
-        {
-            yield return "loss and accuracy on the training rows";
-        }
-
-        if (!isPrivate && Allows(SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores))
-        {
-            yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}"
-                + (run.Protection.IsMasked || request.CellMin <= 1 || !Allows(SiteMetrics.TestScores) ? ""
-                    : "; if node.policy.cell-min-scope is all-sites, also small test counts in a masked sum of at least three "
-                        + "sites, from which the seed node or an operator can work them out by subtracting the other sites' "
-                        + "unmasked reports");
-        }
-
-        if (run.Method.Automatic is { Validates: true } && Allows(SiteMetrics.TestLoss))
-        {
-            yield return $"the mean loss of each round's model on validation rows, about a seventh of the training rows{masked}";
-        }
-
-        if (run is { Method.Automatic.Validates: true, AgreesOnColumns: false } && Allows(SiteMetrics.Columns))
-        {
-            yield return "which of the model's classes this site holds";
-        }
-
-        if (run is { Method.Automatic: not null, Protection.IsMasked: true } && !isPrivate && Allows(SiteMetrics.TrainLoss))
-        {
-            yield return $"a notice if the trainer's update is faulty, and the size of each update{masked}";
-        }
-
-        if (run.Protection.IsMasked && !isPrivate && Allows(SiteMetrics.TestScores))
-        {
-            yield return "a notice if the model is worse than guessing here, if the policy allows this site's own scores";
-        }
-
-        if (run.Validation is not null && Allows(SiteMetrics.TestScores))
-        {
-            yield return "sums of the errors on the held-out rows and counts of those rows by predicted probability (masked if "
-                + "at least three sites take part)"
-                + (run.Protection.IsMasked ? "" : ", and this site's own scores if its policy allows them");
-        }
-
-        if (run.Method.WantsMetrics && Allows(SiteMetrics.NamedMetrics))
-        {
-            yield return "the metrics that the script reports for its training and for each round's model on the test "
-                + $"data{masked}";
-        }
-
-        yield return request.Code is null ? Threshold(request)
-            : "whatever the code hides in these, including single rows, which no threshold or mask prevents";
-    }
+    private static string Leaving(SiteRequest request, params string[] limits) =>
+        string.Join(Separator, DisclosureList.ListFor(request).Concat(limits));
 
     private static string Threshold(SiteRequest request) =>
         request.CellMin > 1 ? $"no name or statistic based on fewer than {request.CellMin} rows leaves the site unmasked"

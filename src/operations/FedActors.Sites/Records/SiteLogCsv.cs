@@ -16,7 +16,7 @@ internal static class SiteLogCsv
         ("data_set", entry => entry.DataSet),
         ("round", entry => entry.Round?.ToString(CultureInfo.InvariantCulture)),
         ("decision", entry => entry.Decision),
-        ("summary", entry => entry.Summary),
+        ("summary", entry => string.Join("; ", (entry.Contents ?? []).Prepend(entry.Summary))),
         ("bytes", entry => entry.Bytes?.ToString(CultureInfo.InvariantCulture)),
         ("digest", entry => entry.Digest),
         ("masked", entry => entry.Masked is { } masked ? masked ? "true" : "false" : null),

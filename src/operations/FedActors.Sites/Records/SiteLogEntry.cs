@@ -34,6 +34,9 @@ internal sealed record SiteLogEntry(DateTimeOffset Time, SiteLogEvent Event, str
     /// <summary>Whether the update or sum was masked by secure aggregation.</summary>
     public bool? Masked { get; init; }
 
+    /// <summary>What an answer to a query holds, in the words of the <see cref="DisclosureList"/>.</summary>
+    public IReadOnlyList<string>? Contents { get; init; }
+
     /// <summary>The disclosed names and values.</summary>
     public JsonElement? Values { get; init; }
 

@@ -15,9 +15,9 @@ internal sealed class SiteProjects(string state, Approvals approvals)
         if (Find($"{project.Digest()}") is null)
         {
             // The node and the steward's commands may receive the same version at once.
-            Directory.CreateDirectory(_directory);
+            DurableFile.CreateDirectory(_directory);
             using FileStream turn = LockFile.Take(Path.Combine(_directory, "lock"), FileAccess.Read, TimeSpan.FromSeconds(2));
-            DurableFile.Write(PathOf($"{project.Digest()}"), project.ToJson());
+            DurableFile.Replace(PathOf($"{project.Digest()}"), project.ToJson());
         }
     }
 

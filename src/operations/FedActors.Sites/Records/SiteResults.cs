@@ -23,7 +23,7 @@ internal sealed class SiteResults(string state)
             return false;
         }
 
-        Directory.CreateDirectory(_directory);
+        DurableFile.CreateDirectory(_directory);
         DurableFile.Replace(path, file => file.Write(json));
         return true;
     }

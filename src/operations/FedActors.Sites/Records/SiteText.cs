@@ -28,10 +28,15 @@ internal static class SiteText
         entry.Digest is { } digest ? $"digest {RequestStatus.Shorten(digest)}" : null,
     }.OfType<string>());
 
-    /// <summary>Formats an entry's values. The log holds the values of a masked message as they were before masking.</summary>
-    public static IEnumerable<string> Values(SiteLogEntry entry) => entry.Values is not { } values ? []
-        : entry.Masked == true ? Values(values).Prepend("values before masking (the seed node sees only their sum over sites):")
-        : Values(values);
+    /// <summary>
+    /// Formats an entry's contents and values. The log holds the values of a masked message as they were before masking.
+    /// </summary>
+    public static IEnumerable<string> Values(SiteLogEntry entry)
+    {
+        IEnumerable<string> contents = (entry.Contents ?? []).Select(text => $"* {SafeText.Line(text)}");
+        string[] heading = entry.Masked == true ? ["values before masking:"] : [];
+        return entry.Values is { } values ? [.. contents, .. heading, .. Values(values)] : contents;
+    }
 
     /// <summary>
     /// Formats disclosed values as indented lines that are safe to display, with the scalar fields of each object on one line.

@@ -60,6 +60,7 @@ internal sealed class StudyRequestSummary(SiteRequest request, StudyPlan plan)
     public IEnumerable<string> Protection()
     {
         const string Unmasked = "answers are not masked, so the seed node sees this site's own sums";
+        const string Except = ", except where stated below";
         const string Fixed = "the same sites answer every query";
         const string Dispensable = "the run may continue without this site, give it less work or admit it late";
         RunProtection promised = request.Description.Protection;
@@ -68,56 +69,15 @@ internal sealed class StudyRequestSummary(SiteRequest request, StudyPlan plan)
             (false, false) => (Unmasked, Fixed),
             (false, true) => (Unmasked, Dispensable),
             (true, false) =>
-                ($"answers are masked, so the seed node sees only sums over {promised.UploadsMin} or more sites", Fixed),
+                ($"answers are masked, so the seed node sees only sums over {promised.UploadsMin} or more sites{Except}", Fixed),
             _ when request.Study is { RevealsOwnSums: true } =>
                 ("answers are masked, but the seed node may learn this site's own sums, including those of single rows",
                     $"{Dispensable} ({SiteConsent.Setting})"),
-            _ => ($"answers are masked, so the seed node sees this site only in sums over {SecAggSetting.CohortMin} or more sites",
+            _ => ($"answers are masked, so the seed node sees this site only in sums over {SecAggSetting.CohortMin} or more sites"
+                    + Except,
                 "the run cannot do without this site, and only sites that have consented may come and go"),
         };
         return [masks, sites, "results are exact, without differential privacy"];
-    }
-
-    public IEnumerable<string> Leaving()
-    {
-        yield return "the names and types of these columns, and the names of their categories";
-        yield return "for each numeric column, its order of magnitude and whether it holds only 0 and 1";
-        yield return "the number of analysed rows at this site, and the number of missing values in each column";
-        yield return "counts and sums over the analysed rows in each round"
-            + (request.Description.Protection.IsMasked ? ", masked" : "");
-        if (plan.TrainsTrees)
-        {
-            yield return "these counts and sums include a histogram of each feature for every tree node, and a histogram bin "
-                + "might describe a single row";
-        }
-
-        if (plan is { TrainsModel: true, TrainsTrees: false })
-        {
-            yield return "for planning the features: the label's sign and share of zeros, the spacing and rough period of dates, "
-                + "each feature's mean, spread and quantiles, and the name of a group column if the run has a time column";
-            yield return "for each candidate and up to five folds: gradients, and losses on the validation rows";
-            yield return "with masks or the permission unmasked-histograms: products of features, and the trees' histograms, "
-                + "in which a cell might describe a single row";
-            yield return "with the permission free-text: counts and gradients of hashed words, which can reveal the words";
-        }
-
-        if (plan.ChoosesTrees)
-        {
-            yield return "the same histograms for up to five trial models without their validation rows, and scores on those "
-                + "rows if node.policy.metrics allows test scores";
-        }
-
-        if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })
-        {
-            yield return "this site's individual statistics, because the run groups by site, uses the site as a model term or "
-                + "leaves one site out";
-        }
-
-        if (plan is { Validation: not null } or { HoldsOut: true }
-            && request.Allowed.HasFlag(SiteMetrics.TestScores))
-        {
-            yield return "scores of held-out predictions, including this site's own scores if node.policy.metrics allows them";
-        }
     }
 
     /// <summary>

@@ -102,7 +102,7 @@ internal sealed class FileCentreMemory : ICentreMemory
     {
         lock (_lock)
         {
-            Directory.CreateDirectory(_place);
+            DurableFile.CreateDirectory(_place);
             (int Round, string Path)[] there = [.. Kept(name)];
             int last = there.Where(kept => kept.Round < round.Value && kept.Path.EndsWith(Holds, StringComparison.Ordinal)).Select(kept => kept.Round).DefaultIfEmpty(-1).Max();
             string path = Path.Combine(_place, string.Create(CultureInfo.InvariantCulture, $"{name}.{round.Value}{(isProvisional ? Provisional : Holds)}"));

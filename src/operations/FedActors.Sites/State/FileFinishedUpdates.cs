@@ -18,7 +18,7 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
     /// </param>
     public FileFinishedUpdates(string directory, string setting, Action<string> report)
     {
-        Directory.CreateDirectory(directory);
+        DurableFile.CreateDirectory(directory);
         _values = Path.Combine(directory, "finished.safetensors");
         _question = Path.Combine(directory, "finished.json");
         (_setting, _report) = (setting, report);

@@ -17,7 +17,7 @@ internal static class FileSiteMemory
         string directory, Func<DateOnly> today, Action<string> report, SitePolicy? policy = null,
         Action<Exception>? writeFailed = null)
     {
-        Directory.CreateDirectory(directory);
+        DurableFile.CreateDirectory(directory);
         string path = Path.Combine(directory, FileName), copy = Path.Combine(directory, SpentName);
         SiteState state = (Load(path) ?? SiteState.Empty) with { Spent = ReadSpent(directory) };
         SpentPrivacy copied = default;

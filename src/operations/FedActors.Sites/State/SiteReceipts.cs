@@ -13,7 +13,7 @@ internal sealed class SiteReceipts
     public SiteReceipts(string directory, int countMax)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(countMax, 1);
-        Directory.CreateDirectory(directory);
+        DurableFile.CreateDirectory(directory);
         (_directory, _countMax) = (directory, countMax);
         _kept = new Queue<string>(new DirectoryInfo(directory).EnumerateFiles("*.json").OrderBy(file => file.LastWriteTimeUtc).ThenBy(file => file.Name, StringComparer.Ordinal).Select(file => file.FullName));
     }

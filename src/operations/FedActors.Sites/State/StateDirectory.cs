@@ -23,7 +23,7 @@ internal sealed class StateDirectory : IDisposable
         {
             try
             {
-                Directory.CreateDirectory(path);
+                DurableFile.CreateDirectory(path);
                 return new StateDirectory(new FileStream(Path.Combine(path, LockFile), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
             }
             catch (Exception error) when (error is UnauthorizedAccessException || (error is IOException io && (DiskRoom.IsReadOnly(io) || DiskRoom.IsUsedUp(io))) || !Directory.Exists(path))

@@ -45,6 +45,32 @@ internal static class DurableFile
     /// <summary>Writes a text file atomically but without flushing. Use this method for files that can be regenerated.</summary>
     public static void Write(string path, string text) => Replace(path, file => file.Write(Encoding.UTF8.GetBytes(text)), isDurable: false);
 
+    /// <summary>Writes a text file atomically, so that it survives a power failure.</summary>
+    public static void Replace(string path, string text, IDisk? disk = null) =>
+        Replace(path, file => file.Write(Encoding.UTF8.GetBytes(text)), disk: disk);
+
+    /// <summary>
+    /// Creates a directory and its missing parents, and flushes each new entry. A power failure could otherwise lose the
+    /// directory with all the flushed files in it.
+    /// </summary>
+    public static void CreateDirectory(string path, IDisk? disk = null)
+    {
+        var directory = new DirectoryInfo(path);
+        if (directory.Exists)
+        {
+            return;
+        }
+
+        if (directory.Parent is not { } parent)
+        {
+            throw new DirectoryNotFoundException($"The drive {directory.FullName} does not exist.");
+        }
+
+        CreateDirectory(parent.FullName, disk);
+        directory.Create();
+        (disk ?? LocalDisk.Instance).FlushDirectory(parent.FullName);
+    }
+
     /// <summary>
     /// Renames a file over another. Windows refuses that while a reader or a virus scanner has either file open
     /// (dotnet/runtime#79213), so the rename is retried there.

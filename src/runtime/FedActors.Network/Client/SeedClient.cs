@@ -212,12 +212,15 @@ internal sealed class SeedClient
     /// <summary>Downloads the final model of a run that this site has trained.</summary>
     /// <param name="analysis">The model's analysis, if the run fits several.</param>
     /// <inheritdoc cref="StatusAsync" path="/exception"/>
-    public async Task FetchFinalModelAsync(string run, string? analysis, string path, CancellationToken cancellation)
+    /// <param name="requireRoom">Gets the file's length before anything is written. It may throw to prevent that.</param>
+    public async Task FetchFinalModelAsync(
+        string run, string? analysis, string path, CancellationToken cancellation, Action<long>? requireRoom = null)
     {
         using HttpResponseMessage response = await AskEachAsync(
             LeaderFirst,
             seed => FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.FinalModel(run, analysis)), cancellation),
             cancellation);
+        requireRoom?.Invoke(response.Content.Headers.ContentLength ?? 0);
         await FinalModelFetch.SaveAsync(response, path, cancellation);
     }
 
