@@ -4,6 +4,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
+using FedActors.Core.Policy;
 using FedActors.Core.Queries;
 using Microsoft.Extensions.Logging.Abstractions;
 using Shared.Privacy;
@@ -37,8 +38,9 @@ public sealed class DisclosureListTests
         using SiteRun part = tables.Review(RunDescription.Of(run));
         Assert.True(part.IsAccepted, part.Refusal?.ForSite);
 
-        SiteRun[] sites =
-            [.. run.Run.Sites.Select(name => OpenSite.ForAuthor(name, run).JoinStudy(part.Description!, part.Data!.Study!.Table))];
+        // An open site applies only a raised threshold, and expressions are checked only under one.
+        SiteRun[] sites = [.. run.Run.Sites.Select(name =>
+            new OpenSite(name, run, part.Rules with { CellMin = 6 }).JoinStudy(part.Description!, part.Data!.Study!.Table))];
         Study study = new StudyAgreement(run, isMasked: true).Reach(
             StudyNeeds.Of(run.Plan, run.Methods), [.. run.Run.Sites.Zip(sites.Select(site => TableRelease.Describe(site)!))]);
         List<SumLayout> sent = [];
@@ -51,7 +53,7 @@ public sealed class DisclosureListTests
     }
 
     [Theory]
-    [InlineData("linear")]
+    [InlineData("softmax")]
     [InlineData("trees")]
     public void A_private_model_sends_only_sums_that_its_request_lists(string kind)
     {

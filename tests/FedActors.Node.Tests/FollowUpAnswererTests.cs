@@ -24,6 +24,7 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     private readonly SiteRun _part;
     private readonly ExitSession _exit;
     private readonly FollowUpAnswerer _followUps;
+    private string[]? _contents;
 
     public FollowUpAnswererTests()
     {
@@ -74,6 +75,19 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     }
 
     [Fact]
+    public void An_answer_with_other_contents_is_announced_by_itself()
+    {
+        _sum.Contents = ["gradients"];
+        Ask(1);
+        Upload(1);
+        _contents = ["histograms"];
+        Assert.True(IsAnswered(1));
+        _log.Dispose();
+
+        Assert.Equal(["gradients", "histograms"], SiteLog.Read(_state["."]).SelectMany(entry => entry.Contents ?? []));
+    }
+
+    [Fact]
     public void A_site_that_has_withdrawn_answers_no_more()
     {
         Ask(1);
@@ -101,7 +115,7 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
 
     long[] IQueryAnswerer.Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
     {
-        _sum.IsHistogram = query.Length == 1;
+        (_sum.IsHistogram, _sum.Contents) = (query.Length == 1, _contents);
         return [7];
     }
 
