@@ -27,14 +27,15 @@ public sealed class DisclosureListTests
     [InlineData($"model {{ kind = trees, trees.count = 2 }}, {Small}", "Labels Quantiles Histograms Scores")]
     [InlineData("model { kind = auto, candidates = [linear] }, data { label = died, ignored = [day] }",
         "Features Words Products Gradients ValidationLosses Appraisal")]
-    [InlineData("model { kind = auto, horizon = 7d, known = [x], candidates = [linear] }, data { label = y, regression = true, "
-        + "time-column = day, ignored = [note, days, died, arm] }", "Seasons ErrorsByStep Correlations")]
+    [InlineData("model { kind = auto, horizon = 7d, series = arm, known = [x], candidates = [linear] }\n"
+        + "data { label = y, regression = true, time-column = day, ignored = [note, days, died] }",
+        "Seasons ErrorsByStep Correlations")]
     public void A_study_sends_only_sums_that_its_request_lists(string settings, string expected)
     {
         StudyOptions run = ((StudyOptions)FederationReader.ReadText(
             $"name = study, run.sites = [a, b, c]\n{settings}", "run.conf")).ForStudyOf(3);
         using MaskedSites tables = new MaskedSites(permissions: "expressions, free-text")
-            .WithPeople(_ => DrawTable(people: run.Plan.Forecasts ? 6 : 120));
+            .WithPeople(_ => DrawTable(people: run.Plan.Forecasts ? 600 : 120));
         using SiteRun part = tables.Review(RunDescription.Of(run));
         Assert.True(part.IsAccepted, part.Refusal?.ForSite);
 
@@ -102,7 +103,7 @@ public sealed class DisclosureListTests
         SumLayout counts = ParticipantCount.Layout(new Study([new StudyColumn("age")], ["a", "b", "c"]));
         var entry = new SiteLogEntry(default, SiteLogEvent.Release, "sums", "")
         {
-            Masked = true, Contents = DisclosureList.ListFor([counts], isMasked: true),
+            Masked = true, Contents = DisclosureList.ListFor([counts], isMasked: true, SiteMetrics.All),
             Values = JsonElement.Parse("""{"analysed by site":[0,192,0]}"""),
         };
 
@@ -111,6 +112,15 @@ public sealed class DisclosureListTests
         Assert.Contains(lines, line => line.Contains("own numbers of rows") && line.EndsWith("not hidden by masks"));
         Assert.Equal(["values before masking:", "analysed by site: [0, 192, 0]"], lines[^2..]);
         Assert.Contains("not hidden by masks", SiteLogCsv.Lines([entry]).Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_log_names_no_scores_that_the_policy_withholds()
+    {
+        SumLayout scores = new SumLayout().Fixed(SumTopic.Scores, "rows");
+
+        Assert.Single(DisclosureList.ListFor([scores], isMasked: true, SiteMetrics.TestScores));
+        Assert.Empty(DisclosureList.ListFor([scores], isMasked: true, SiteMetrics.Columns));
     }
 
     [Fact]
@@ -138,8 +148,8 @@ public sealed class DisclosureListTests
         (string heading, string text) = RequestSummary.Of(request).Single(part => part.Heading == "What leaves");
 
         Assert.Empty(expected.Split(' ').Select(Enum.Parse<SumTopic>).Except(sent.SelectMany(layout => layout.ListTopics())));
-        Assert.Empty(
-            DisclosureList.ListFor(sent, request.Description.Protection.IsMasked).Except(RequestSummary.Lines(heading, text)));
+        Assert.Empty(DisclosureList.ListFor(sent, request.Description.Protection.IsMasked, SiteMetrics.All)
+            .Except(RequestSummary.Lines(heading, text)));
     }
 
     private static IEnumerable<string> DrawTable(int people)
@@ -148,11 +158,11 @@ public sealed class DisclosureListTests
         string[] words = "pain fever cough since monday mild severe left right chest the patient has no with".Split(' ');
         string DrawRow(int row)
         {
-            (int day, double x) = (row / people, random.NextDouble() - 0.5);
+            (int day, double x) = (row / 6, random.NextDouble() - 0.5);
             double y = 20 + (day % 7) + (5 * x) + random.NextDouble();
             string note = string.Join(' ', random.GetItems(words, 8));
             return FormattableString.Invariant($"p{row % people},{new DateOnly(2024, 1, 1).AddDays(day):O},{x:0.000},{y:0.00},")
-                + $"{"ab"[row % 2]},{random.Next(1, 900)},{random.Next(2)},{note}";
+                + $"{"abcdef"[row % 6]},{random.Next(1, 900)},{random.Next(2)},{note}";
         }
 
         return [.. Enumerable.Range(0, 600).Select(DrawRow).Prepend("person,day,x,y,arm,days,died,note")];

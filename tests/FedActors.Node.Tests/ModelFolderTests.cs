@@ -55,7 +55,8 @@ public sealed class ModelFolderTests : IDisposable
 
         space.RequireRoom(3 * ModelBytes);
         free = (total / 10) + ModelBytes - 1;
-        Assert.Matches(@"take 50\.\d kB. You can delete", Assert.Throws<IOException>(() => space.RequireRoom(ModelBytes)).Message);
+        IOException refusal = Assert.Throws<IOException>(() => space.RequireRoom(ModelBytes));
+        Assert.Matches(@"take 50\.\d kB. You can delete", refusal.Message);
         Assert.True(File.Exists(folder.ModelFile));
     }
 

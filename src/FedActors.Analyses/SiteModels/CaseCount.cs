@@ -1,6 +1,6 @@
 namespace FedActors.Analyses.SiteModels;
 
-/// <summary>How much some rows say about their label. If one outcome is usual, only the other people tell where it ends.</summary>
+/// <summary>How much some rows say about their label. For a rare outcome, that depends on the cases.</summary>
 /// <param name="Cases">The people who have another label than the most common one.</param>
 internal sealed record CaseCount(int People, int Cases)
 {

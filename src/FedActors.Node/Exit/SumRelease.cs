@@ -36,7 +36,8 @@ internal sealed class SumRelease(string kind, string summary, bool needsMasks)
     public Task Declined => _declined.Task;
 
     /// <summary>Notes what the answer with these parts holds.</summary>
-    public void Describe(params IEnumerable<SumLayout> answer) => Contents = DisclosureList.ListFor(answer, needsMasks);
+    public void Describe(SiteRun part, params IEnumerable<SumLayout> answer) =>
+        Contents = DisclosureList.ListFor(answer, needsMasks, part.Request?.Allowed ?? SiteMetrics.All);
 
     public void Decline() => _declined.TrySetResult();
 }

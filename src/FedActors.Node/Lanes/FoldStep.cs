@@ -62,7 +62,7 @@ internal static class FoldStep
         {
             Answered = (layout, answer) =>
             {
-                release.Describe(layout);
+                release.Describe(part, layout);
                 release.Values = AnswerText.Of(layout, answer);
             },
         };

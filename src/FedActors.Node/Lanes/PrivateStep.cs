@@ -36,7 +36,7 @@ internal static class PrivateStep
         };
         void NoteAnswer(IReadOnlyList<NoisyLayout> parts, long[] answer)
         {
-            release.Describe(parts.Select(each => each.Layout));
+            release.Describe(part, parts.Select(each => each.Layout));
             release.Values = parts is [{ Length: 1 } one] ? new JsonObject { ["sum"] = answer[0] * one.Norm / one.Steps } : null;
         }
 

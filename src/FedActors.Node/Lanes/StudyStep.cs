@@ -29,7 +29,7 @@ internal static class StudyStep
             Threads = new PoolRangeRunner(options.Federation.ThreadCount),
             Answered = (layout, answer) =>
             {
-                release.Describe(layout);
+                release.Describe(part, layout);
                 release.IsHistogram = trainsTrees && layout.HasHistograms;
                 release.Values = release.IsHistogram ? null : AnswerText.Of(layout, answer);
             },

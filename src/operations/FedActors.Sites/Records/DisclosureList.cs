@@ -8,6 +8,9 @@ namespace FedActors.Sites.Records;
 /// </summary>
 internal static class DisclosureList
 {
+    private const string Variety =
+        "whether a column has at most 20 different numbers, and the order by frequency of more than 100 categories";
+
     private static readonly SendingRuns Automatic = SendingRuns.Rounds.Where(
         "Automatic training", run => run.Method.Automatic is { Validates: true });
 
@@ -22,10 +25,8 @@ internal static class DisclosureList
 
     private static readonly DisclosedItem[] OfRounds =
     [
-        new(Tables, None, "column names, types and orders of magnitude, and the names of categories and classes")
-        {
-            Remark = "Also whether a column has at most 20 different numbers, and the order by frequency of more than 100 levels",
-        },
+        new(Tables, None, "column names, types and orders of magnitude, and the names of categories and classes"),
+        new(Tables, None, Variety),
         new(new SendingRuns(Tables.Name, request => Tables.Includes(request) && request.Columns is not null)
                 .IfAllowed(SiteMetrics.ColumnSums),
             Hidden, "counts, means, standard deviations and a coarse histogram of each column"),
@@ -52,10 +53,9 @@ internal static class DisclosureList
             None, "if node.policy.cell-min-scope is all-sites, also small test counts in a masked sum of at least three sites, "
                 + "from which the seed node or an operator can work them out by subtracting the other sites' unmasked reports"),
         new(Automatic.IfAllowed(SiteMetrics.TestLoss), Hidden,
-            "the mean loss of each round's model, or of an earlier best one, on about a seventh of the training rows")
+            "the validation loss of each round's model, or of an earlier best one, which the store keeps")
         {
-            Remark = "The store keeps this validation loss in each round's record: each site's own without masks, and "
-                + "otherwise the total",
+            Remark = "It is the mean over about a seventh of the training rows. Without masks, the store has each site's own",
         },
         new(Automatic.Where("Automatic training without a table", run => !run.AgreesOnColumns).IfAllowed(SiteMetrics.Columns),
             None, "which of the model's classes this site holds"),
@@ -79,14 +79,11 @@ internal static class DisclosureList
 
     private static readonly DisclosedItem[] BeforeSums =
     [
-        new(SendingRuns.Exact, None, "the names and types of the columns, and the names of their categories")
-        {
-            Remark = "Of more than 100 levels, also their order by frequency",
-        },
-        new(SendingRuns.Exact, None, "for each numeric column, its order of magnitude and whether it holds only 0 and 1")
-        {
-            Remark = "Also whether it has at most 20 different numbers",
-        },
+        new(SendingRuns.Exact, None, "the names and types of the columns, and the names of their categories"),
+        new(SendingRuns.Exact, None, "for each numeric column, its order of magnitude and whether it holds only 0 and 1"),
+        new(SendingRuns.Exact, None, Variety),
+        new(SendingRuns.Contests.Where("`auto` with a time column", run => run.Data.TimeColumn is not null), None,
+            "the name of the site's group column"),
         new(SendingRuns.Private, None, "whether the site offers these columns, and the state of its privacy budget"),
         new(SendingRuns.BySite, OwnSlot,
             "this site's individual statistics, because the run groups by site, uses the site as a model term or leaves one "
@@ -104,8 +101,13 @@ internal static class DisclosureList
         All.Where(item => item.Runs.Includes(request)).Select(item => item.Describe(request.Description.Protection.IsMasked));
 
     /// <summary>Returns what one answer holds, in the words of the run's request.</summary>
-    public static string[] ListFor(IEnumerable<SumLayout> answer, bool isMasked) =>
-        [.. answer.SelectMany(layout => layout.ListTopics()).Distinct().Select(topic => OfSums[topic].Describe(isMasked))];
+    /// <param name="allowed">What the site's policy allows. The fields of other figures hold only zeros.</param>
+    public static string[] ListFor(IEnumerable<SumLayout> answer, bool isMasked, SiteMetrics allowed) =>
+    [
+        .. from topic in answer.SelectMany(layout => layout.ListTopics()).Distinct()
+           where OfSums[topic].Runs.IsAllowedBy(allowed)
+           select OfSums[topic].Describe(isMasked),
+    ];
 
 #pragma warning disable CS8524 // Without a default arm, a topic that is not described here is a compile error.
     private static DisclosedItem Describe(SumTopic topic) => topic switch
@@ -119,8 +121,8 @@ internal static class DisclosureList
             SendingRuns.Exact, Hidden, "the numbers of analysed and incomplete rows, and of each column's missing values"),
         SumTopic.OwnRows => new(SendingRuns.Exact, OwnSlot,
             "whether this site holds rows back, and its own numbers of rows and people if its policy allows"),
-        SumTopic.Expressions => new(
-            SendingRuns.Expressions, Hidden, "for any expressions, the rows that meet each condition and products of the parts")
+        SumTopic.Expressions => new(SendingRuns.Expressions, Hidden,
+            "for any expressions, the number of rows that meet each condition, and summed products of the parts")
         {
             Remark = "See [expressions](#expressions)",
         },
@@ -136,11 +138,8 @@ internal static class DisclosureList
         },
         SumTopic.Events => new(
             SendingRuns.Survival, Hidden, "the size of the times, counts of events and censored rows by time, and log-rank sums"),
-        SumTopic.Cox => new(
-            SendingRuns.Cox, Hidden, "the likelihood, sums and products of the terms of rows at risk, and counts by risk")
-        {
-            Remark = "Also whether the site's events look sound",
-        },
+        SumTopic.Cox => new(SendingRuns.Cox, Hidden,
+            "the likelihood, sums and products of the terms of rows at risk, counts by risk, and whether the events look sound"),
         SumTopic.Reversal => new(
             SendingRuns.Regressions, OwnSlot, "whether this site's outcome looks reversed, if its policy allows own scores"),
         SumTopic.Folds => new(SendingRuns.Validated, Hidden, "the size of each fold, and the other sums again without each fold"),
@@ -148,10 +147,7 @@ internal static class DisclosureList
             SendingRuns.Models, Hidden, "the numbers of training, validation and test rows, and the label's classes or size"),
         SumTopic.Quantiles => new(SendingRuns.Models, Hidden, "counts of each number's values in trial bins"),
         SumTopic.Features => new(SendingRuns.Contests, Hidden,
-            "the label's sign and share of zeros, the spacing and rough period of dates, and each feature's mean and spread")
-        {
-            Remark = "With a time column, the site also names its group column",
-        },
+            "the label's sign and share of zeros, the spacing and rough period of dates, and each feature's mean and spread"),
         SumTopic.Words => new(
             SendingRuns.Contests, Hidden, "with the permission free-text, counts of hashed words, which can reveal the words"),
         SumTopic.Products => new(
@@ -159,16 +155,10 @@ internal static class DisclosureList
         SumTopic.Gradients => new(SendingRuns.Contests, Hidden,
             "the gradients of each linear candidate in up to five folds, also those of any hashed words"),
         SumTopic.Histograms => new(SendingRuns.Models, Hidden,
-            "the losses of the trees and of up to five trial models, and a histogram of each feature for every tree node, in "
-                + "which a bin might describe a single row")
-        {
-            Remark = "Without masks, that needs the permission `unmasked-histograms`",
-        },
-        SumTopic.ValidationLosses => new(
-            SendingRuns.Contests, Hidden, "each candidate's losses on the training and the validation rows")
-        {
-            Remark = "The store keeps the totals",
-        },
+            "with masks or the permission unmasked-histograms, the losses of the trees and of up to five trial models, and a "
+                + "histogram of each feature for every tree node, in which a bin might describe a single row"),
+        SumTopic.ValidationLosses => new(SendingRuns.Contests, Hidden,
+            "each candidate's losses on the training and the validation rows, whose totals are stored"),
         SumTopic.Seasons => new(SendingRuns.Forecasts, Hidden,
             "seasonal sums: the series' rows and deviations from their trends at each point of the season"),
         SumTopic.Scores => new(SendingRuns.Scored.IfAllowed(SiteMetrics.TestScores), Hidden,

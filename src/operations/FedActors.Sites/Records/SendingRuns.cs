@@ -2,7 +2,7 @@ namespace FedActors.Sites.Records;
 
 /// <summary>The runs that send an entry of the <see cref="DisclosureList"/>.</summary>
 /// <param name="Name">How the manual names these runs.</param>
-internal sealed record SendingRuns(string Name, Func<SiteRequest, bool> Includes)
+internal sealed record SendingRuns(string Name, Func<SiteRequest, bool> Fits)
 {
     public static SendingRuns Exact { get; } =
         new("Analyses, trees and `auto`", request => request.Description.Study is { Privacy: null });
@@ -57,11 +57,17 @@ internal sealed record SendingRuns(string Name, Func<SiteRequest, bool> Includes
     public static SendingRuns RoundsWithoutNoise { get; } =
         Rounds.Where("Training without noise", run => run.Protection is { Privacy: null, ExamplePrivacy: null });
 
+    private SiteMetrics? Needed { get; init; }
+
+    public bool Includes(SiteRequest request) => Fits(request) && IsAllowedBy(request.Allowed);
+
+    public bool IsAllowedBy(SiteMetrics allowed) => Needed is not { } any || (allowed & any) != 0;
+
     public SendingRuns Where(string name, Func<RunDescription, bool> holds) =>
         new(name, request => Includes(request) && holds(request.Description));
 
     /// <summary>Keeps the runs at sites whose policy allows at least one of these metrics.</summary>
-    public SendingRuns IfAllowed(SiteMetrics any) => new(Name, request => Includes(request) && (request.Allowed & any) != 0);
+    public SendingRuns IfAllowed(SiteMetrics any) => new(Name, Includes) { Needed = any };
 
     private static SendingRuns SelectKinds(string name, params string[] kinds) =>
         Exact.Where(name, run => run.Study!.Analyses.Any(each => kinds.Contains(each.Kind)));
