@@ -7,7 +7,7 @@ internal sealed record CaseCount(int People, int Cases)
     // An outcome is rare if fewer than one in this many people have it.
     private const int PeoplePerCase = 5;
 
-    // The usual minimum for validating a prediction model at a new site (Vergouwe et al., 2005).
+    // The usual minimum for validating a prediction model at a new site.
     private const double CasesWanted = 100;
 
     /// <summary>The size of a site that has as many cases of a common outcome. It is at most <see cref="People"/>.</summary>
