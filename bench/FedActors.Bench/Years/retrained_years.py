@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from federation import OPERATOR, Federation, wait_until
 from hospital import DAMAGES, Hospital, draw_patient, write_rows
+from invited_sites import OPERATOR, Federation, wait_until
 
 FRESH_ROWS = 20_000
 ARRIVAL, DEPARTURE = 3, 5

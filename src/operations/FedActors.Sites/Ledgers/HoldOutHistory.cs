@@ -27,7 +27,7 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
     public Side[] Recall(ulong[] rows, Side[] drawn, double share)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        Directory.CreateDirectory(_directory);
+        DurableFile.CreateDirectory(_directory);
         Side[] sides = Peek(rows, drawn, share);
         Extend(LocateTraining(share), Select(rows, sides, Side.Training));
         Extend(LocateTest(share), Select(rows, sides, Side.Test));

@@ -147,7 +147,7 @@ internal sealed class RowHistory(string directory, int cellMin)
             return;
         }
 
-        Directory.CreateDirectory(directory);
+        DurableFile.CreateDirectory(directory);
         if (changes is not null)
         {
             AddRevision(DigestOf(rows), changes.Revision);
@@ -199,7 +199,7 @@ internal sealed class RowHistory(string directory, int cellMin)
             figures[$"{column.Name}\n{column.Present}"] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
         }
 
-        Directory.CreateDirectory(directory);
+        DurableFile.CreateDirectory(directory);
         DurableFile.Replace(FiguresPath(digest), file => JsonSerializer.Serialize(file, figures, RowHistoryJson.Default.DictionaryStringColumnFigures));
         return profile with { Columns = columns };
     }

@@ -111,7 +111,7 @@ internal sealed class RowRecord(string state, bool isTrial = false)
 
     private void Store(KnownRows next, EarlierRows? earlier, SourceRows source)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
+        DurableFile.CreateDirectory(Path.GetDirectoryName(_path)!);
         if (next.Revision == 1)
         {
             // Any list of a run's rows refers to a record that is gone.
