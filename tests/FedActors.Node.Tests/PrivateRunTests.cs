@@ -4,6 +4,7 @@ using FedActors.Analyses.Privacy;
 using FedActors.Analyses.StudyResults;
 using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
+using FedActors.Core.Findings;
 using FedActors.Core.Policy;
 using FedActors.Core.Queries;
 using FedActors.Data.Sources;
@@ -69,6 +70,21 @@ public sealed class PrivateRunTests : IDisposable
         Assert.NotNull(_sites.Ask(Run(Count, "again")).Study.Privacy!.StoredOn);
         Assert.Contains(
             "Nothing was spent", Assert.ThrowsAny<Exception>(() => _sites.Lead(Run(Count), "node.policy.colluders=2")).Message);
+    }
+
+    [Fact]
+    public void A_repeat_has_a_warning_and_each_successor_asks_a_new_question_on_the_same_test_rows()
+    {
+        const string Trees = "model.kind = trees, run.rounds = 2, data.label = died";
+        const string Line = "line { first = run, predecessor = run }";
+        Assert.Null(_sites.Ask(Run(Count)).Study.Findings);
+        Assert.IsType<Finding.AnswersReused>(Assert.Single(_sites.Ask(Run(Count, "again")).Study.Findings!));
+
+        PrivateStudy[] studies = [.. new[] { Run(Trees), Run($"{Trees}, {Line}", "run-2"), Run($"{Trees}, {Line}", "run-3") }
+            .Select(run => run.PrivateStudy()!)];
+        Assert.Equal(studies[0].Subject, Run(Trees, "again").PrivateStudy()!.Subject);
+        Assert.Distinct(studies.Select(study => study.Subject));
+        Assert.Single(studies.DistinctBy(study => study.Privacy.Seed));
     }
 
     [Fact]

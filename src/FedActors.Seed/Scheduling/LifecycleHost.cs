@@ -239,6 +239,7 @@ internal sealed class LifecycleHost : IRunKeeper
     {
         StoredChecks.Delete(Store, record.Name);
         StoredTables.Delete(Store, record.Name);
+        StoredOutlines.Delete(Store, record.Name);
         RefusedWords.Delete(Store, record.Name);
         Newcomer.Delete(Store, record.Name);
         _term.Archive(record = record with { IsDeleted = true });

@@ -19,7 +19,7 @@ internal sealed class SuccessorCheck(RunScope run)
         var tables = sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!));
         if (_columns.ListMisfits(tables, run.Lane.Tables.Decisions.ListUndecided()) is [_, ..] misfits)
         {
-            throw new MalformedInputException($"run {run.Name}", $"nothing was trained. {string.Join(' ', misfits)} Then "
+            throw new MalformedInputException("the sites' tables", $"nothing was trained. {string.Join(' ', misfits)} Then "
                 + "retrain again. If the change is intended, begin a new line with `fedactors start`.");
         }
 

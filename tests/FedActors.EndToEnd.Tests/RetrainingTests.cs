@@ -1,0 +1,92 @@
+using System.Text.Json;
+using static FedActors.EndToEnd.Tests.OperatorCommand;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>A scheduler calls the same line every month, while the sites replace their exports.</summary>
+public sealed class RetrainingTests : IDisposable
+{
+    private const string Header = "age,dose,ward,ill";
+
+    private static readonly int[] Sites = [0, 1, 2];
+
+    private readonly StudyCluster _cluster = new();
+
+    private string Deployed => _cluster.PathOf("deployed/model.safetensors");
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Fact]
+    public void Only_accepted_models_are_deployed_and_succeeded()
+    {
+        Begin("model.kind = trees, run.rounds = 8, run.sites = [node-0, node-1, node-2]");
+        Array.ForEach(Sites, site => Export(site, 440, $"{Header},extra", row => $"{row},{row.Length % 3}"));
+        JsonElement second = Retrain("first", expected: 0);
+        byte[] accepted = File.ReadAllBytes(Deployed);
+        Assert.Equal(("first-2", "first"), (Text(second, "run"), Text(second, "predecessor")));
+        Assert.InRange(second.GetProperty("verdict").GetProperty("loss").GetProperty("rows").GetInt32(), 100, 400);
+        Assert.DoesNotContain("extra", Run("results", "--run", "first-2", "--kit", _cluster.Kit), StringComparison.Ordinal);
+
+        Export(1, 480, "age,dosis,ward,ill");
+        (int code, string errors) = Try("retrain", "first", "--kit", _cluster.Kit);
+        Assert.Equal(3, code);
+        Assert.Matches("nothing was trained.*node-1 has no column \"dose\".*data.csv.spellings", errors);
+
+        Export(1, 480, Header, row => row.EndsWith("yes", StringComparison.Ordinal) ? $"{row[..^3]}no" : $"{row[..^2]}yes");
+        JsonElement damaged = Retrain("first-2", expected: 6);
+        Assert.Contains("node-1", Text(damaged.GetProperty("verdict"), "reason"), StringComparison.Ordinal);
+        Assert.Equal(accepted, File.ReadAllBytes(Deployed));
+
+        Export(1, 520, Header);
+        Assert.Equal("first-2", Text(Retrain("first-4", expected: 0), "predecessor"));
+        Assert.Matches(@"first-4 .* first-2 +rejected", Run("runs", "--kit", _cluster.Kit));
+        Assert.Equal("accepted", Text(Ask("results", "--kit", _cluster.Kit).GetProperty("verdict"), "kind"));
+    }
+
+    [Fact]
+    public void A_model_that_is_trained_in_rounds_gets_the_loss_of_its_own_run()
+    {
+        Begin("model.kind = logistic, run { rounds = 5, cohort = 3, members-min = 3, uploads-min = 3 }, data.centres = 3");
+        Array.ForEach(Sites, site => Export(site, 440, Header));
+        JsonElement second = Retrain("first", expected: 0);
+        JsonElement own = second.GetProperty("summary").GetProperty("scores").EnumerateArray()
+            .Single(score => Text(score, "metric") == "log-loss");
+
+        Assert.Equal(
+            own.GetProperty("estimate").GetDouble(),
+            second.GetProperty("verdict").GetProperty("loss").GetProperty("new").GetDouble(), tolerance: 0.002);
+    }
+
+    private static string? Text(JsonElement json, string name) => json.GetProperty(name).GetString();
+
+    private void Begin(string model)
+    {
+        Array.ForEach(Sites, site => Export(site, 400, Header));
+        Array.ForEach(Sites, site => _cluster.Node(site));
+        string file = _cluster.PathOf("first.conf");
+        File.WriteAllText(file, $"name = first, data {{ source = declared, label = ill, split = shared }}, {model}");
+        Run("start", file, "--wait", "--kit", _cluster.Kit);
+    }
+
+    private JsonElement Retrain(string run, int expected)
+    {
+        (int code, string output, string errors) =
+            In(".", "retrain", run, "--to", Path.GetDirectoryName(Deployed)!, "--json", "--kit", _cluster.Kit);
+        Assert.True(code == expected, $"exit code {code}: {output} {errors}");
+        return JsonDocument.Parse(output).RootElement;
+    }
+
+    /// <summary>A longer export begins with the rows of a shorter one.</summary>
+    private void Export(int site, int rows, string header, Func<string, string>? change = null)
+    {
+        var random = new Random(site);
+        string Draw(int _)
+        {
+            (int age, int dose, bool isHeart) = (random.Next(30, 90), random.Next(1, 40), random.Next(2) == 0);
+            double margin = ((age - 60) / 12.0) - ((dose - 20) / 15.0) + (isHeart ? 0.5 : -0.5);
+            return $"{age},{dose},{(isHeart ? "heart" : "lung")},{(random.NextDouble() < 1 / (1 + Math.Exp(-margin)) ? "yes" : "no")}";
+        }
+
+        File.WriteAllLines(_cluster.TableOf(site), [header, .. Enumerable.Range(0, rows).Select(Draw).Select(change ?? (row => row))]);
+    }
+}
