@@ -88,7 +88,8 @@ public sealed class ComparisonRuleTests
     }
 
     private static double Share(LossVerdict verdict, Func<Random, PairedPredictions> draw) =>
-        Enumerable.Range(0, Draws).Average(seed => ComparisonRule.Decide(draw(new Random(seed)).SumLosses()) == verdict ? 1.0 : 0);
+        Enumerable.Range(0, Draws).Select(seed => ComparisonRule.Decide(draw(new Random(seed)).SumLosses()))
+            .Average(found => found == verdict ? 1.0 : 0);
 
     /// <summary>Returns the error of the margins that raises the loss by a share. The rise is close to quadratic.</summary>
     private static double FindError(int classes, double rise)

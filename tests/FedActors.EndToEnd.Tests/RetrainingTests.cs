@@ -84,9 +84,11 @@ public sealed class RetrainingTests : IDisposable
         {
             (int age, int dose, bool isHeart) = (random.Next(30, 90), random.Next(1, 40), random.Next(2) == 0);
             double margin = ((age - 60) / 12.0) - ((dose - 20) / 15.0) + (isHeart ? 0.5 : -0.5);
-            return $"{age},{dose},{(isHeart ? "heart" : "lung")},{(random.NextDouble() < 1 / (1 + Math.Exp(-margin)) ? "yes" : "no")}";
+            bool isIll = random.NextDouble() < 1 / (1 + Math.Exp(-margin));
+            return $"{age},{dose},{(isHeart ? "heart" : "lung")},{(isIll ? "yes" : "no")}";
         }
 
-        File.WriteAllLines(_cluster.TableOf(site), [header, .. Enumerable.Range(0, rows).Select(Draw).Select(change ?? (row => row))]);
+        IEnumerable<string> lines = Enumerable.Range(0, rows).Select(Draw).Select(change ?? (row => row));
+        File.WriteAllLines(_cluster.TableOf(site), [header, .. lines]);
     }
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using FedActors.Analyses.Privacy;
 using FedActors.Analyses.StudyResults;
+using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Findings;
@@ -77,8 +78,11 @@ public sealed class PrivateRunTests : IDisposable
     {
         const string Trees = "model.kind = trees, run.rounds = 2, data.label = died";
         const string Line = "line { first = run, predecessor = run }";
-        Assert.Null(_sites.Ask(Run(Count)).Study.Findings);
-        Assert.IsType<Finding.AnswersReused>(Assert.Single(_sites.Ask(Run(Count, "again")).Study.Findings!));
+        IReadOnlyList<Finding>? Agree(StudyOptions run) => new StudyAgreement(run, isMasked: true)
+            .Reach(new("", []), [.. Names.Select(site => (site, _sites.Review(run, site).Data!.Private!.Statement))]).Findings;
+        Assert.Null(Agree(Run(Count)));
+        _sites.Ask(Run(Count));
+        Assert.IsType<Finding.AnswersReused>(Assert.Single(Agree(Run(Count, "again"))!));
 
         PrivateStudy[] studies = [.. new[] { Run(Trees), Run($"{Trees}, {Line}", "run-2"), Run($"{Trees}, {Line}", "run-3") }
             .Select(run => run.PrivateStudy()!)];

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors retrain</c>: repeats a run on today's rows, and says whether its model may replace the last one.</summary>
+/// <summary><c>fedactors retrain</c>: repeats a run on today's rows, and says whether to deploy its model.</summary>
 internal static class RetrainCommand
 {
     public static Command Build()

@@ -16,7 +16,8 @@ internal static class TrainedResult
         string[] written = model is null ? pages : [.. pages, model];
         JsonObject Json() => new JsonObject().And("run", run.RunId).And("outcome", RunFilter.WordFor(run.Outcome))
             .And("rounds", run.Committed).And("partial", run.Partial).And("summary", ToJson(summary))
-            .AddVerdict(run.Predecessor, run.Verdict).And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
+            .AddVerdict(run.Predecessor, run.Verdict)
+            .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
         string fetch = model is not null ? $"Model: {model}"
             : $"To fetch the model: {CommandText.Of("model", "export", "--run", run.RunId, "--to", "model.safetensors")}";
         string[] saved = pages.Length > 0 ? [$"Written: {string.Join(", ", pages)}"] : [];

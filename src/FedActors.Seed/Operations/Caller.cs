@@ -22,7 +22,7 @@ internal sealed class Caller(PeerIdentity who, SeedState state, RunCatalog runs)
 
     public bool MayStartIn(string? project) => who.May(Operation.Start, SubjectOf(project, who.Name));
 
-    /// <summary>A line's runs decide which model its owner deploys, so a link must stay within a line that one controls.</summary>
+    /// <summary>A line's runs decide which model is deployed, so a link must stay within a line that one controls.</summary>
     public bool MayExtend(RunLink link) => who.May(Operation.Control, SubjectOf(link.Line))
         && new[] { link.Predecessor, link.Compared }.OfType<string>()
             .All(run => runs.RecordOf(run) is { } record && (record.Link?.Line ?? run) == link.Line);

@@ -158,7 +158,8 @@ internal sealed class SeedView : ISeedView, IRunResults
         }
 
         IEnumerable<RunRow> rows = caller.SeesAll ? Catalog.Rows(filter)
-            : caller.Newest(filter).Take(filter.Limit ?? int.MaxValue).Reverse().Select(run => caller.Filter(Catalog.RowOf(run))!);
+            : caller.Newest(filter).Take(filter.Limit ?? int.MaxValue).Reverse()
+                .Select(run => caller.Filter(Catalog.RowOf(run))!);
         return [.. rows.Select(row => Lines.AddVerdict(row, row.RunId))];
     }
 

@@ -73,7 +73,9 @@ internal sealed class SuccessorGate(TrainedRun successor, TrainedRun predecessor
                orderby site.Key
                select site.Key,
         ];
-        return shrunk is [] ? null : $"at {string.Join(", ", shrunk)}, fewer than half of the rows of run {predecessor.Name} are left";
+        return shrunk is []
+            ? null
+            : $"at {string.Join(", ", shrunk)}, fewer than half of the rows of run {predecessor.Name} are left";
     }
 
     /// <summary>If most sites have changed and the new model has skill, the world has changed, and retraining is right.</summary>

@@ -30,7 +30,7 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
         {
             FederationOptions options = ReadRepeatable(accepted);
             var settings = new SuccessorSettings(runs.Store, roster);
-            string name = NextRun.NameAfter($"{ShownText.Shorten(first, StemMax, "")}-1", next => runs.Find(next) is not null);
+            string name = NextRun.NameAfter($"{ShownText.Shorten(first, StemMax, "")}-1", IsTaken);
             return new RunLine(first, accepted, settings.Derive(options, name, first))
             {
                 Changes = settings.Changes is [] ? null : settings.Changes,
@@ -85,12 +85,15 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
 
         // This verdict is final, and must outlast the results from which it follows.
         RunVerdict verdict = CreateGate().Decide(found);
-        runs.Store.Documents.TryReplace(Kind, run, expected: null, JsonSerializer.Serialize(verdict, AdminJson.Default.RunVerdict));
+        runs.Store.Documents.TryReplace(
+            Kind, run, expected: null, JsonSerializer.Serialize(verdict, AdminJson.Default.RunVerdict));
         return verdict;
     }
 
     private static RunRecord? FindComparison(string run, RunEntry[] members) =>
         members.LastOrDefault(entry => entry.Record!.Link!.Compared == run)?.Record;
+
+    private bool IsTaken(string name) => runs.Find(name) is not null;
 
     private string? FindObstacle(string run, RunLink link)
     {
@@ -144,7 +147,7 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
             _ => SuccessorStage.Comparing,
         };
         string name = $"{run}-comparison";
-        name = comparison?.Name ?? (runs.Find(name) is null ? name : NextRun.NameAfter(name, next => runs.Find(next) is not null));
+        name = comparison?.Name ?? (IsTaken(name) ? NextRun.NameAfter(name, IsTaken) : name);
         return new OpenSuccessor(
             run, stage, name, SuccessorSettings.Write(StartedRuns.OptionsOf(runs.Store, run)),
             [.. ListSites(run).Except(roster.Revoked)], ListSites(successor.Link!.Predecessor));
@@ -167,7 +170,8 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
         IEnumerable<(string? Site, long? Rows)> sites = studies.FindModel(run) is { } study
             ? study.Participants.Sites.Select(site => ((string?)site.Site, site.Analysed))
             : scores?.Rows.Select(site => (site.Name, (long?)site.Examples)) ?? [];
-        return new(run, scores?.Summary,
-            sites.Where(each => each is { Site: not null, Rows: > 0 }).ToDictionary(each => each.Site!, each => each.Rows!.Value));
+        Dictionary<string, long> rows = sites.Where(each => each is { Site: not null, Rows: > 0 })
+            .ToDictionary(each => each.Site!, each => each.Rows!.Value);
+        return new(run, scores?.Summary, rows);
     }
 }

@@ -37,7 +37,8 @@ internal sealed class SuccessorSettings(FederationStore store, SiteRoster roster
         bool isCompared = FindObstacle(accepted) is null && StoredOutlines.ListUsedColumns(store, accepted.Name) is not null;
         return Write(FollowSites(accepted with
         {
-            Name = name, Link = new RunLink(first, accepted.Name), Data = isCompared ? data with { Split = SplitKind.Shared } : data,
+            Name = name, Link = new RunLink(first, accepted.Name),
+            Data = isCompared ? data with { Split = SplitKind.Shared } : data,
         }));
     }
 
@@ -81,8 +82,9 @@ internal sealed class SuccessorSettings(FederationStore store, SiteRoster roster
             Data = options.Data with { Centres = sites },
             Run = run with
             {
-                MembersExpected = sites, MembersMin = Math.Min(run.MembersMin, sites), UploadsMin = Math.Min(run.UploadsMin, sites),
-                ShiftMin = run.ShiftMin > sites ? sites : run.ShiftMin, CohortSize = asksAll ? sites : run.CohortSize,
+                MembersExpected = sites, MembersMin = Math.Min(run.MembersMin, sites),
+                UploadsMin = Math.Min(run.UploadsMin, sites), ShiftMin = run.ShiftMin > sites ? sites : run.ShiftMin,
+                CohortSize = asksAll ? sites : run.CohortSize,
             },
         };
     }

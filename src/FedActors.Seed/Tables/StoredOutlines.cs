@@ -6,8 +6,9 @@ internal static class StoredOutlines
     private const string Kind = "site-outlines";
 
     /// <summary>Returns null for a run of an earlier release.</summary>
-    public static SiteOutline[]? Load(FederationStore store, string run) =>
-        store.Documents.Find(Kind, run) is { } json ? JsonSerializer.Deserialize(json, OutlineJson.Default.SiteOutlineArray) : null;
+    public static SiteOutline[]? Load(FederationStore store, string run) => store.Documents.Find(Kind, run) is { } json
+        ? JsonSerializer.Deserialize(json, OutlineJson.Default.SiteOutlineArray)
+        : null;
 
     public static void Save(FederationStore store, string run, IEnumerable<(string Site, SiteTable Table)> sites)
     {
@@ -18,7 +19,7 @@ internal static class StoredOutlines
 
     public static void Delete(FederationStore store, string run) => store.Documents.Delete(Kind, run);
 
-    /// <summary>Returns the label and the columns on which the run's sites have agreed; null if they have described none.</summary>
+    /// <summary>Returns the columns on which the run's sites have agreed; null if they have described none.</summary>
     public static string[]? ListUsedColumns(FederationStore store, string run)
     {
         if (store.Runs.Find(run) is not { } known)
@@ -28,11 +29,12 @@ internal static class StoredOutlines
 
         if (FixedCohort.Find(store, run, known.Configuration)?.Study is { } study)
         {
-            return study.Privacy is null ? [.. study.Columns.Select(each => each.Name).Where(name => !StudyNeeds.IsSite(name))] : null;
+            string[] names = [.. study.Columns.Select(column => column.Name).Where(name => !StudyNeeds.IsSite(name))];
+            return study.Privacy is null ? names : null;
         }
 
         return StoredColumns.SchemaOf(known).Schema is { Picture: null } schema
-            ? [schema.Label.Name, .. schema.Columns.Select(column => column.Name)]
+            ? [.. schema.Columns.Select(column => column.Name)]
             : null;
     }
 }

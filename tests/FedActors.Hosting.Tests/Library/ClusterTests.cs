@@ -49,6 +49,28 @@ public sealed class ClusterTests : LibraryTest
     }
 
     [Fact]
+    public async Task Two_callers_share_one_successor_and_an_analysis_has_none()
+    {
+        await using var federation = new Federation(seedRun: "", nodeRun: "node.policy.cell-min-scope = all-sites\n");
+        await federation.SeedAsync(_ => { });
+        await StartNodesAsync(federation, (node, rows) => node.AddRows(Rows.From(rows)));
+        await using ClusterFederation cluster =
+            await ClusterFederation.ConnectAsync(federation.IssueOperator(), Log, Cancellation);
+        await cluster.RunAsync(Job.Classify("Outcome", ModelType.Trees) with { Name = "first", Rounds = 3 }, Cancellation);
+        await cluster.RunAsync(Job.Glm("Cost ~ Age", GlmFamily.Gaussian) with { Name = "costs" }, Cancellation);
+
+        RetrainResult[] both =
+            await Task.WhenAll(cluster.RetrainAsync("first", Cancellation), cluster.RetrainAsync("first", Cancellation));
+
+        Assert.All(both, month => Assert.Equal(
+            ("first-2", "first", RetrainVerdict.Accepted, true),
+            (month.Result.Name, month.Predecessor, month.Verdict, month.Result.HasModel)));
+        Assert.Equal(both[0].Loss!.Earlier, both[1].Loss!.New, precision: 6);
+        var refused = await Assert.ThrowsAsync<InvalidJobException>(() => cluster.RetrainAsync("costs", Cancellation));
+        Assert.Contains("trains no model", refused.Message);
+    }
+
+    [Fact]
     public async Task A_follower_gets_each_round_once_although_the_leader_is_replaced()
     {
         await using var federation = new Federation(seedRun: "", nodeRun: "");

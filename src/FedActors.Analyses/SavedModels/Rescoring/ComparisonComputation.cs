@@ -40,7 +40,8 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
         (PairedLosses? losses, RowsFit fit) = data.Cached(this, () => Evaluate(query.Models, data));
         if (!query.AsksLosses)
         {
-            bool isListed = data.Permits(SitePermissions.FiguresBySite) && study.Regions?.Contains(study.Sites[data.Site]) != true;
+            bool isListed =
+                data.Permits(SitePermissions.FiguresBySite) && study.Regions?.Contains(study.Sites[data.Site]) != true;
             sum.Integers(Scoring)[0] = losses is null ? 0 : 1;
             sum.Integers(Fits)[(int)fit] = 1;
             sum.Integers(OwnChange)[data.Site] = isListed && fit is (RowsFit.Changed or RowsFit.Reversed) ? 1 : 0;
@@ -89,7 +90,8 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
             found.Measure, ScoreIntervals.Text(losses.New / losses.Rows), ScoreIntervals.Text(losses.Earlier / losses.Rows),
             ScoreIntervals.Text(losses.EstimateDifference()),
         ];
-        return result with { Tables = [new($"On {losses.Rows} rows", ["Loss", "New", "Earlier", "Difference (95 % CI)"], [cells])] };
+        var table = new ResultTable($"On {losses.Rows} rows", ["Loss", "New", "Earlier", "Difference (95 % CI)"], [cells]);
+        return result with { Tables = [table] };
     }
 
     private SiteAnswer Evaluate(byte[] sent, ISiteData data)

@@ -1,7 +1,7 @@
 namespace FedActors.Computations.Agreement;
 
 /// <summary>Holds the sites of a successor to the columns of its predecessor, before anything is trained.</summary>
-/// <param name="columns">The columns that the predecessor has used, with its label; null if its sites have agreed on none.</param>
+/// <param name="columns">The columns that the predecessor has used; null if its sites have agreed on none.</param>
 /// <param name="before">The predecessor's sites; null if it has not recorded them, as in earlier releases.</param>
 internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>? columns, IReadOnlyList<SiteOutline>? before)
 {
@@ -27,7 +27,7 @@ internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>
         return [.. unread.Concat(Unfold(sites).SelectMany(each => ListMisfits(each.Site, each.Table))).Take(MisfitsMax)];
     }
 
-    /// <summary>Returns the sites, followed by those of their regions.</summary>
+    /// <summary>Returns the sites, with those of each region after it.</summary>
     public static IEnumerable<(string Site, SiteTable Table)> Unfold(IEnumerable<(string Site, SiteTable Table)> sites) =>
         sites.SelectMany(each => (each.Table.Parts?.Select(part => ($"{each.Site}/{part.Key}", part.Value)) ?? []).Prepend(each));
 
@@ -38,7 +38,8 @@ internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>
             return [];
         }
 
-        (SiteOutline now, SiteOutline? earlier) = (SiteOutline.Draw(site, table), before?.FirstOrDefault(each => each.Site == site));
+        var now = SiteOutline.Draw(site, table);
+        SiteOutline? earlier = before?.FirstOrDefault(each => each.Site == site);
         string? Explain(string name)
         {
             SiteColumn? column = table.Columns.FirstOrDefault(own => DataRequest.Names([name], own.Name));
@@ -58,7 +59,7 @@ internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>
                 : null;
         }
 
-        return columns.Select(Explain).OfType<string>();
+        return columns.Append(table.Label).DistinctBy(Wording.Key).Select(Explain).OfType<string>();
     }
 
     private static string? DescribeChange(ColumnOutline? earlier, ColumnOutline? now, bool hasLevels) => (earlier, now) switch

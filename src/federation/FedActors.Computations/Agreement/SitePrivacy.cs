@@ -68,7 +68,7 @@ internal sealed record SitePrivacy(
     {
         string[] silent = [.. sites.Where(each => each.Table.Privacy is null).Select(each => each.Site)];
         return silent is [] ? [.. sites.Select(each => (each.Site, each.Table.Privacy!))] : throw new MalformedInputException(
-            string.Join(", ", silent), "no privacy budget is stated. Each of these sites must set node.example-privacy.epsilon-max.");
+            string.Join(", ", silent), "no privacy budget is stated. Each site must set node.example-privacy.epsilon-max.");
     }
 
     private bool ProtectsGroups(string question) => HasGroups && (RecordsUnits || !Stored.ContainsKey(question));

@@ -8,8 +8,8 @@ internal static class LineSettings
     private const string Name = "line";
 
     private static readonly SettingEntry Entry = new(Name,
-        "Written by \"fedactors retrain\": the first run of the line, the run whose model this one must beat, and in a comparison "
-        + "the run that is compared with it. See docs/operate/retraining.md.",
+        "Written by \"fedactors retrain\": the first run of the line, the run whose model this one must beat, and in a "
+        + "comparison the run that is compared with it. See docs/operate/retraining.md.",
         "section with first, predecessor and compared, or null", "null", []);
 
     public static SettingSection<FederationOptions> Section { get; } =

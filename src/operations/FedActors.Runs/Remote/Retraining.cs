@@ -84,7 +84,9 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
                 return Decline(refusal);
             }
 
-            new ClusterRun(cluster, open.Comparison).WaitForEnd(onRound: null, advice: null, cancellation);
+            // The store can learn of a run's end a moment after its status does.
+            string awaited = open.Stage == SuccessorStage.Training ? run : open.Comparison;
+            new ClusterRun(cluster, awaited).WaitForEnd(onRound: null, advice: null, cancellation);
         }
     }
 
