@@ -28,7 +28,11 @@ public static class FedActorsServices
             ITrainer? trainer = program.GetService<ITrainer>();
             settings = [.. HostedDataSources.ListSettings(given), .. settings];
             NodeOptions options = NodeProgram.Read(file, settings, trainer is not null, given.Code.ToCatalogue());
-            options = HostedDataSources.AddTo(options, given, program);
+            NodeOrigin origin = options.Origin!;
+            options = HostedDataSources.AddTo(options, given, program) with
+            {
+                Origin = origin with { Read = root => HostedDataSources.AddTo(origin.Read(root), given, program) },
+            };
             options = options with { Federation = HostedMethods.AddTo(options.Federation, program) };
             var contact = new SeedContact();
             return new MemberTerms(options.Kit, options.Seeds, options.Proxy, (log, stop, actors) => NodeProgram.TakePart(options, log, stop, actors, trainer, contact), contact)

@@ -1,7 +1,4 @@
-using FedActors.Analyses.Primitive;
-using FedActors.Configuration;
-using FedActors.Configuration.Reading;
-using FedActors.Runs.Jobs;
+using FedActors.Cli.Joining;
 
 namespace FedActors.Cli.Tests;
 
@@ -9,26 +6,22 @@ namespace FedActors.Cli.Tests;
 public sealed class ConsentQuestionTests
 {
     [Theory]
-    [InlineData("yes\n", true)]
-    [InlineData(" YES \n", true)]
-    [InlineData("y\n", false)]
-    [InlineData("no\nyes\n", false)]
-    [InlineData("\n", false)]
-    [InlineData("", false)]
-    [InlineData(null, false)]
-    public void Only_a_typed_yes_consents_and_the_other_permissions_stay(string? typed, bool consents)
+    [InlineData(null, "yes\n", true)]
+    [InlineData(null, " YES \n", true)]
+    [InlineData(null, "y\n", false)]
+    [InlineData(null, "no\nyes\n", false)]
+    [InlineData(null, "\n", false)]
+    [InlineData(null, "", null)]
+    [InlineData(null, null, null)]
+    [InlineData(true, null, true)]
+    [InlineData(false, "yes\n", false)]
+    public void Only_a_typed_yes_or_the_flag_consents(bool? flag, string? typed, bool? consents)
     {
-        using var directory = new WorkDirectory();
         using var output = new StringWriter();
         using StringReader? terminal = typed is null ? null : new(typed);
-        string file = directory["node.conf"];
-        File.WriteAllText(file, "node { seeds = [\"https://localhost:1\"], policy.permissions = [expressions] }");
 
-        ConsentNotice.Ask(file, terminal, output);
-
-        SitePermissions granted = NodeReader.Read(ConfigurationLoader.Load(file, [])).Rules.Permissions;
-        Assert.Equal(consents, granted.HasFlag(SitePermissions.OwnSums));
-        Assert.True(granted.HasFlag(SitePermissions.Expressions));
-        Assert.Contains("own sums as if they were unmasked", $"{output}");
+        Assert.Equal(consents, ConsentQuestion.Ask(flag, "west", terminal, output));
+        Assert.Contains("reveals the site's totals", $"{output}");
+        Assert.Contains("site consent --kit west", $"{output}");
     }
 }

@@ -151,7 +151,7 @@ public sealed class ChurnClusterTests : IDisposable
     }
 
     [Fact]
-    public void A_restart_of_expired_trees_names_the_sites_that_had_not_permitted_it()
+    public void A_restart_of_expired_trees_names_the_site_whose_consent_it_needs()
     {
         _cluster.Seed();
         Array.ForEach([0, 1], site => Start(site, "node.policy.permissions=[changed-sites]"));
@@ -164,7 +164,7 @@ public sealed class ChurnClusterTests : IDisposable
         _cluster.Await("trees", "expired");
 
         Assert.Equal("wait-expired", Text(_cluster.Ask(export), "partial"));
-        Assert.Contains("warning: node-2 had not granted",
+        Assert.Contains("reveals the contribution of node-3",
             _cluster.Try("resume", "--run", "trees", "--without", "node-3").Errors);
     }
 

@@ -42,11 +42,12 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent ForecastsFromOrigin GivesSums GroupName "
-            + "GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude MissingWords "
+            "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin GivesSums "
+            + "GroupName GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude MissingWords "
             + "Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin StaggersTrees WithholdsNewWords",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
-        [typeof(CohortHistory)] = "Core Groups Revealed",
+        [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
+        [typeof(SiteStatement)] = "Consents OwnSums Removals Time",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",

@@ -126,7 +126,7 @@ public sealed class UnequalNodesTests : IDisposable
         JsonElement answer = _cluster.Follow(_cluster.Status("trees"), "resume");
         if (!isPermitted)
         {
-            Assert.Contains("changed-sites", Text(answer, "warnings"));
+            Assert.Contains("fedactors site consent", Text(answer, "warnings"));
             Assert.Equal("wait-expired", Text(answer, "partial"));
             Assert.Equal(["trees expired"], _cluster.Listed());
             Assert.Equal(5, _cluster.Try("results", "--run", "trees", "--wait", "--to", _cluster.PathOf("out")).Code);

@@ -68,6 +68,13 @@ internal sealed class ChangingSites : IDisposable
     public string? ChooseCore(string sites, string method = Trees) =>
         StudyCore.Choose(Describe(sites, method), isMasked: true) is { } core ? string.Concat(core) : null;
 
+    /// <summary>Returns what the seed node does if only these sites are ready, and none has decided anything.</summary>
+    public CohortPlan Plan(string sites) => new CohortPlanner(
+        Describe(sites).ToDictionary(each => each.Site, each => each.Table.FindTerms()), ChangeDecisions.None, isMasked: true)
+    {
+        Awaitable = Split("abcdef"),
+    }.Plan();
+
     public ChangingSites Start(string sites, string? core, string method = Trees)
     {
         _run = ReadRun($"run-{_runs++}", method);
@@ -121,7 +128,7 @@ internal sealed class ChangingSites : IDisposable
         _directory.Dispose();
     }
 
-    private static StudyOptions ReadRun(string name, string method) =>
+    public static StudyOptions ReadRun(string name, string method) =>
         ((StudyOptions)FederationReader.ReadText(
             $"name = {name}, run {{ members-min = 3, uploads-min = 3 }}\n{method}", "run.conf")).ForStudyOf(3);
 

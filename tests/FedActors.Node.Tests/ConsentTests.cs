@@ -66,7 +66,7 @@ public sealed class ConsentTests
         sites.Start("cdef", core: "cdf").Sum();
 
         Assert.Equal("cdf", sites.ChooseCore("abcdef"));
-        Assert.Equal(["f"], StudyCore.ListAwaited(sites.Describe("cde"), isMasked: true));
+        Assert.Equal(["f"], Assert.IsType<CohortPlan.Wait>(sites.Plan("cde")).Absent);
         Refuses("contribution of f", () => sites.Start("cde", core: "").Sum());
         Refuses("contribution of", () => sites.Start("abf", core: "abf").Sum());
         Refuses("changed-sites", () => sites.Start("cde", core: null, ChangingSites.Analysis).Sum());
@@ -81,7 +81,7 @@ public sealed class ConsentTests
         sites.Start("abcd", core: null, ChangingSites.Analysis).Sum();
 
         Assert.Null(sites.ChooseCore("abc"));
-        Assert.Empty(StudyCore.ListAwaited(sites.Describe("abc"), isMasked: true));
+        Assert.IsType<CohortPlan.Begin>(sites.Plan("abc"));
         Refuses("contribution of d", () => sites.Start("abcd", core: "").Answer("a", keys: "abc"));
         sites.Start("abc", core: null).Sum();
     }

@@ -101,8 +101,9 @@ public sealed class HistoryTests : IDisposable
                 {
                     Rows = RowHistory.Digest(claim.Rows), Sites = Rarely() ? ["a", "b", "c", "d"] : ["a", "b", "c"],
                 };
+                RecalledCohorts? recalled = new CohortLedger(state, history, RowHistory.In(state, CellMin)).Recall(study, claim.Rows);
                 decisions.Add(
-                    $"{history.EarlierSites(study)?.Count} {history.WithOtherSites(study)?.Run} "
+                    $"{history.EarlierSites(study)?.Count} {string.Concat(recalled?.History.ListExposed(study.Sites, []) ?? [])} "
                     + history.LastOf(study.Run)?.Rows);
                 history.Begin(study);
                 claim.Record();

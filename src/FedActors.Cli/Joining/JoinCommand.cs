@@ -14,6 +14,11 @@ internal static class JoinCommand
     private static readonly Option<string[]> Approved = Options.Several("--approve", "VERSION",
         "Approve a project without a prompt, by the 12-digit version at the top of its summary.");
 
+    private static readonly Option<bool> Consent = Options.Flag("--consent", "For a site: consent, without a prompt, that masked "
+        + "runs add this site or do without it while it is absent. That reveals the site's totals.");
+
+    private static readonly Option<bool> NoConsent = Options.Flag("--no-consent", "For a site: refuse that, without a prompt.");
+
     private static readonly Option<string?> DefaultProject =
         Options.Text("--project", "NAME", "For a person: the project of runs that name none.");
 
@@ -27,7 +32,7 @@ internal static class JoinCommand
             + "A site's steward is then asked to approve each project that includes the site.",
             "fedactors join LINE --data patients.csv --start", "fedactors join LINE")
         {
-            line, to, data, Start, set, Approved, DefaultProject,
+            line, to, data, Start, set, Consent, NoConsent, Approved, DefaultProject,
         }.Does(parsed =>
         {
             var invitation =
@@ -37,12 +42,13 @@ internal static class JoinCommand
             string settings = SiteSettings(invitation, kit, parsed.GetValue(data), parsed.GetValue(set)!)
                 + ProjectSetting(invitation.Role, parsed);
             string file = Path.Combine(kit, KitDirectory.ConfigurationFile(invitation.Role));
+            bool? consents = ReadConsent(invitation.Role, parsed);
             if (parsed.GetValue(Start))
             {
-                return RunNode(invitation, kit, file, settings, parsed.GetValue(Approved)!);
+                return RunNode(invitation, kit, file, settings, parsed.GetValue(Approved)!, consents);
             }
 
-            Join(invitation, kit, file, settings, parsed.GetValue(Approved)!);
+            Join(invitation, kit, file, settings, parsed.GetValue(Approved)!, consents);
             Console.Out.WriteLine(invitation.Role switch
             {
                 PeerRole.Node => $"Next{(parsed.GetValue(data) is null ? $", once {file} describes the site's data" : "")}: "
@@ -55,7 +61,16 @@ internal static class JoinCommand
         });
     }
 
-    private static int RunNode(Invitation invitation, string kit, string file, string settings, string[] approved)
+    private static bool? ReadConsent(PeerRole role, ParseResult parsed) =>
+        (parsed.GetValue(Consent), parsed.GetValue(NoConsent)) switch
+        {
+            (false, false) => null,
+            (true, true) => throw new UsageException("--consent and --no-consent contradict each other; remove one of them."),
+            _ when role != PeerRole.Node => throw new UsageException("--consent and --no-consent are only for sites."),
+            (var consents, _) => consents,
+        };
+
+    private static int RunNode(Invitation invitation, string kit, string file, string settings, string[] approved, bool? consents)
     {
         if (invitation.Role != PeerRole.Node)
         {
@@ -65,10 +80,11 @@ internal static class JoinCommand
         if (KitFiles.Read(kit, OriginFile) == invitation.Id)
         {
             Resume(kit, file, settings, approved);
+            RepeatConsent(kit, file, consents);
         }
         else if (Parse(invitation, settings) is var stated && (stated.HasValue("data") || stated.HasValue("node.data-sets")))
         {
-            Join(invitation, kit, file, settings, approved);
+            Join(invitation, kit, file, settings, approved, consents);
         }
         else
         {
@@ -80,7 +96,7 @@ internal static class JoinCommand
         return AbsentCommands.RunHost("node", ["--kit", kit]);
     }
 
-    private static void Join(Invitation invitation, string kit, string file, string settings, string[] approved)
+    private static void Join(Invitation invitation, string kit, string file, string settings, string[] approved, bool? consents)
     {
         NodeOptions? node = invitation.Role == PeerRole.Node ? NodeReader.Read(Parse(invitation, settings)) : null;
         SeedProxy? proxy = SeedProxy.Of(node?.Proxy ?? SeedProxy.Environment, Environment.GetEnvironmentVariable);
@@ -98,12 +114,40 @@ internal static class JoinCommand
             Console.Out.WriteLine(
                 $"The site takes part in every run without a project, unless node.policy in {file} says otherwise.");
             PermissionNotice.DescribeSite(node.Rules.Permissions, newcomer.Sites).ToList().ForEach(Console.Out.WriteLine);
+            if (consents is not null || !node.Rules.PermitsOwnSums)
+            {
+                AskConsent(kit, file, consents);
+            }
+
             OfferProjects(kit, file, approved);
         }
+    }
 
-        if (node is not null && SiteConsent.Read(node.Rules) is { IsGiven: false, SitesMin: 1 })
+    private static void AskConsent(string kit, string file, bool? stated)
+    {
+        if (ConsentQuestion.Ask(stated, kit, Console.IsInputRedirected ? null : Console.In, Console.Out) is { } consents)
         {
-            ConsentNotice.Ask(file, Console.IsInputRedirected ? null : Console.In, Console.Out);
+            using var statements = new StatementSender(SiteRecords.Read(file, []).ReadNode(), file, []);
+            statements.Consent(consents, Environment.UserName, "decided when the site joined");
+        }
+    }
+
+    /// <summary>A repeated command does not replace a decision, because the steward may have changed it since.</summary>
+    private static void RepeatConsent(string kit, string file, bool? stated)
+    {
+        if (stated is null)
+        {
+            return;
+        }
+
+        bool? decided = new Approvals(SiteRecords.Read(file, []).State).FindConsent();
+        if (decided is null)
+        {
+            AskConsent(kit, file, stated);
+        }
+        else if (decided != stated)
+        {
+            ErrorLine.Warn([$"the site has decided otherwise, and that stays. {ChangeDecisions.ConsentCommand} changes it."]);
         }
     }
 

@@ -89,9 +89,16 @@ internal static class DecisionCommands
             $"fedactors site {verb} heart-study --kit kits/anna",
             $"fedactors site {verb} 3f9a1c07be52 --kit kits/anna --by Weber --reason vote-17")
         {
-            name, Reason, By,
+            name, ChangeCommands.Without, Reason, By,
         }.AtSite((site, parsed) =>
         {
+            if (parsed.GetValue(ChangeCommands.Without) is { } removed)
+            {
+                ChangeCommands.DecideRemoval(site, parsed, parsed.GetValue(name) is null ? removed
+                    : throw new UsageException("--without decides for all later runs, so name no run beside it."), verdict);
+                return;
+            }
+
             string person = PersonOf(parsed);
             RequestStatus chosen = Choose(site.Requests(), parsed.GetValue(name), verdict);
             RequestStatus decided = site.Decide(chosen, verdict, person, parsed.GetValue(Reason),

@@ -22,6 +22,7 @@ internal static class SiteCommand
         DecisionCommands.BuildApprove(),
         DecisionCommands.BuildReject(),
         DecisionCommands.BuildWithdraw(),
+        ChangeCommands.BuildConsent(),
         TrustCommands.BuildTrust(),
         TrustCommands.BuildDistrust(),
         FailureCommand.Build(),

@@ -8,8 +8,8 @@ namespace FedActors.Node.Admission;
 /// </summary>
 /// <param name="lane">The run's name if it has a named address; empty for the default address.</param>
 internal sealed class RunAdmission(
-    SiteContext site, DecisionWatch decisions, RunInbox<SiteInput> lifecycle, string lane, CodeFetch code, ILogger log,
-    TimeProvider time) : IDisposable
+    SiteContext site, SettingsWatch settings, DecisionWatch decisions, RunInbox<SiteInput> lifecycle, string lane, CodeFetch code,
+    ILogger log, TimeProvider time) : IDisposable
 {
     private readonly ChangeWatch _changes = new(decisions.Changed);
     private volatile SiteRun? _present;
@@ -33,7 +33,8 @@ internal sealed class RunAdmission(
             if (_present is not { Setback.IsLasting: true } || _present.DescriptionDigest != description?.Digest())
             {
                 ForgetData();
-                _present = new RunReview(site, lane, log, code).Examine(run, description, review.HasPlace);
+                _present = settings.Review(lane, run, description,
+                    present => new RunReview(present, lane, log, code).Examine(run, description, review.HasPlace));
             }
 
             Report();
@@ -109,6 +110,7 @@ internal sealed class RunAdmission(
     {
         _present?.Dispose();
         _present = null;
+        settings.Release(lane);
     }
 
     /// <summary>Reports the current decision. Without one, the life cycle orders a review.</summary>

@@ -95,6 +95,11 @@ internal sealed class SiteExit(
     public Task FetchFinalModelAsync(ModelRecord model, string path, CancellationToken cancellation) =>
         _seeds.FetchFinalModelAsync(model.Run, model.Analysis, path, cancellation);
 
+    /// <summary>Sends the site's decisions on changes of sites. They are in its log already, and depend on no data.</summary>
+    public Task SendStatementAsync(SignedStatement signed, CancellationToken cancellation) => _seeds.PutStatementAsync(
+        JsonSerializer.SerializeToUtf8Bytes(new StatementUpload(signed.Text), AgreementJson.Default.StatementUpload),
+        AgreementJson.Default.StatementReceipt, cancellation);
+
     /// <summary>Requests the projects that include this site. The request carries no data.</summary>
     public Task<IReadOnlyList<Project>> ProjectsAsync(CancellationToken cancellation) => _seeds.ProjectsAsync(cancellation);
 

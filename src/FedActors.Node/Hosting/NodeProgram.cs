@@ -85,10 +85,13 @@ internal static class NodeProgram
     /// Whether the host program supplies the trainer, in which case the configuration file only declares the run's data.
     /// </param>
     public static NodeOptions Read(
-        string file, IReadOnlyList<string> settings, bool hasTrainer = false, StrategyCatalogue? installed = null) =>
-        NodeReader.Read(ConfigurationLoader.LoadWithData(file, settings,
-            "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true),
-            hasTrainer, installed);
+        string file, IReadOnlyList<string> settings, bool hasTrainer = false, StrategyCatalogue? installed = null)
+    {
+        ConfigSection Load() => ConfigurationLoader.LoadWithData(
+            file, settings, "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true);
+        var origin = new NodeOrigin(Load(), Load, root => NodeReader.Read(root, hasTrainer, installed));
+        return origin.Read(origin.First) with { Origin = origin };
+    }
 
     /// <summary>Runs the node until a stop is requested or the node's part in the run has ended.</summary>
     /// <param name="actors">The host program's actors; null for none.</param>
@@ -118,7 +121,7 @@ internal static class NodeProgram
         contact ??= new SeedContact();
         using NodeProbes? probes = options.Probes is { } address ? NodeProbes.Start(address, contact, log) : null;
         SeedProxy? proxy = SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable);
-        using IDisposable renewal = NodeRenewal.Start(kit, options.Seeds, proxy, log, stop);
+        using var renewal = new NodeRenewal(kit, options.Seeds, proxy, log, stop);
         if (FirstModelFetch.IsNeeded(options))
         {
             // The data can be checked only with the model, and the node's start must not depend on a seed node.
@@ -161,7 +164,8 @@ internal static class NodeProgram
             {
                 Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
                 Site = site, Decisions = new DecisionWatch(site.Approvals), Comparisons = comparisons, Models = models,
-                Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
+                Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System), Renewal = renewal,
+                Settings = new SettingsWatch(site, log), KnownSites = new KnownSites(options.State, kit.Anchors.IdentifyNode),
             });
             started?.Invoke();
             return lanes.Run(prepared);

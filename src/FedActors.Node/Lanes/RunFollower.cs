@@ -170,8 +170,10 @@ internal sealed class RunFollower(
                 return part.IsAccepted ? Next(brief) : Now();
             case RunStage.Compute when _bystanderOf != brief.Run:
                 _bystanderOf = brief.Run;
-                _exit.Warn("passed-over", $"run {part.Run} has begun without this site, and sites cannot join a run after it "
-                    + "has begun");
+                string reason = brief.LeftOut?.Contains(node.Kit.Identity.Name) == true
+                    ? $"because {ChangeDecisions.ExplainNewcomer(node.Kit.Identity.Name)}"
+                    : "and sites cannot join a run after it has begun";
+                _exit.Warn("passed-over", $"run {part.Run} has begun without this site, {reason}");
                 break;
         }
 

@@ -29,11 +29,17 @@ internal sealed class RunListWatch(NodeContext node, RunInbox<SiteInput> site, C
 
     public async Task WatchAsync()
     {
-        var projects = new ProjectWatch(node);
+        (ProjectWatch projects, StatementWatch statement) = (new(node), new(node));
         for ((int known, TimeSpan pause) = (-1, AskAgain); !closing.IsCancellationRequested;)
         {
             ConcurrentRunList? list = await AskAsync(known, closing);
             await projects.RefreshAsync(list?.ProjectsVersion, closing);
+            node.Settings.Refresh();
+            if (list is not null)
+            {
+                await statement.RefreshAsync(closing);
+            }
+
             await Task.Delay(list is null ? pause : TimeSpan.Zero, closing)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             (known, pause) =

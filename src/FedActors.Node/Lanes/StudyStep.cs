@@ -23,6 +23,7 @@ internal static class StudyStep
             }
         }
 
+        part.Changes = VerifyChanges(node, brief, part);
         var site = new StudySite(brief.Region?.Name ?? node.Kit.Identity.Name)
         {
             Keep = result => node.Site.Keep(part.Run, result, node.Log), Defer = compares ? Defer : null,
@@ -59,5 +60,16 @@ internal static class StudyStep
         }
 
         return exit;
+    }
+
+    private static ChangeDecisions VerifyChanges(NodeContext node, RunBrief brief, SiteRun part)
+    {
+        if (node.KnownSites.LacksRevocation(brief.Evidence ?? []))
+        {
+            node.Renewal.Refresh(node.Stop.Token);
+        }
+
+        SiteStatement own = OwnStatement.Compose(node.Site.Approvals, part.Rules.PermitsOwnSums ? [part.DataSet] : null);
+        return node.KnownSites.Verify(brief, (node.Kit.Identity.Name, own), part.DataSet);
     }
 }

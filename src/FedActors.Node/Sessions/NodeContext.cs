@@ -13,6 +13,12 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
 
     public required SiteContext Site { get; init; }
 
+    public required SettingsWatch Settings { get; init; }
+
+    public required KnownSites KnownSites { get; init; }
+
+    public required NodeRenewal Renewal { get; init; }
+
     public required DecisionWatch Decisions { get; init; }
 
     public required TrainingQueue Training { get; init; }
@@ -56,7 +62,10 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
         var code = new CodeFetch(
             Site, lane.Lane.PathOf("code-download", Options),
             (digest, path) => lane.Exit.FetchCode(digest, path, lane.Stop.Token));
-        return lane with { Admission = new RunAdmission(Site, Decisions, lifecycle, address, code, log, TimeProvider.System) };
+        return lane with
+        {
+            Admission = new RunAdmission(Site, Settings, Decisions, lifecycle, address, code, log, TimeProvider.System),
+        };
     }
 
     public void LogTrouble(string reason, bool isLasting = false) => Log.Event(LogLevel.Error, "run-trouble",

@@ -42,6 +42,7 @@ internal sealed class SeedNetwork : IDisposable
             {
                 new PageEndpoint(new Page.PageSource(view, kit, time)).Map(app);
                 new CatalogueEndpoint(view, time).Map(app);
+                new StatementEndpoint(view).Map(app);
                 new FailureEndpoint(view).Map(app);
                 new ModelFileEndpoint(view).Map(app);
             },

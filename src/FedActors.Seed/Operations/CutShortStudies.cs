@@ -2,7 +2,7 @@ namespace FedActors.Seed.Operations;
 
 /// <summary>Decides what follows if an analysis or tree run is cut short: its trees so far, a refit, or no result.</summary>
 /// <param name="seed">The seed node's name. It owns the refit of a run that has no owner.</param>
-internal sealed class CutShortStudies(RunCatalog runs, SiteRoster roster, RunControl control, string seed)
+internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunControl control, string seed)
 {
     /// <summary>Returns why an analysis may not be repeated by itself without the absent sites, or null if it may.</summary>
     /// <param name="consenting">The sites that permitted a change of sites when they were last connected.</param>
@@ -47,7 +47,11 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteRoster roster, RunCon
             return end;
         }
 
-        string? obstacle = FindObstacle(run, cohort.Study, absent, (record.Consenting ?? []).Except(record.Excluded));
+        // The absent sites' own consent makes the permission of the others unnecessary.
+        ChangeDecisions decisions = new StoredStatements(runs.Store, sites).ReadDecisions(run);
+        IEnumerable<string> consenting = absent.All(site => decisions.FindAnswer(site) == true)
+            ? cohort.Study.Sites : (record.Consenting ?? []).Except(record.Excluded);
+        string? obstacle = FindObstacle(run, cohort.Study, absent, consenting);
         return obstacle is null ? Refit(record, absent) : end with { RefitObstacle = obstacle };
     }
 
@@ -68,7 +72,8 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteRoster roster, RunCon
     {
         try
         {
-            string settings = new StudyStart(runs, roster).Without(runs.Find(record.Name)!, absent, led: null);
+            string settings = new StudyStart(runs, sites.Roster())
+                .Without(runs.Find(record.Name)!, absent, led: null, new StoredStatements(runs.Store, sites));
             RunRow? next = control.Start(settings, record.Owner ?? seed, record.IsConcurrent, out var problem, isRestart: true);
             return record.End! with { RefittedAs = next?.RunId, RefitObstacle = problem?.Detail };
         }

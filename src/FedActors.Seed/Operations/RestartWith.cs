@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>Derives the run that <c>resume --with</c> starts: the same settings, with sites that came too late.</summary>
-internal sealed class RestartWith(RunCatalog runs, SiteRoster roster)
+internal sealed class RestartWith(RunCatalog runs, SiteRoster roster, StoredStatements statements)
 {
     /// <exception cref="MalformedInputException">The run cannot be restarted with these sites.</exception>
     public string DeriveSettings(RegisteredRun known, IReadOnlyList<string> added, RunProgress? led)
@@ -66,12 +66,11 @@ internal sealed class RestartWith(RunCatalog runs, SiteRoster roster)
             throw Refuse(run, $"{present} is already one of its sites.");
         }
 
-        if (led is { HasEnded: false } && led.SitesWith(site => site.RefusesChangedSites).ToArray() is [_, ..] refusing)
+        string[] strict = led is { HasEnded: false } ? led.SitesWith(site => site.RefusesChangedSites) : [];
+        ChangeDecisions decisions = statements.ReadDecisions(run);
+        if (decisions.ListUncovered(strict, added) is [_, ..] objections)
         {
-            throw Refuse(
-                run, $"nothing was changed. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums "
-                + $"would reveal the contribution of {string.Join(" and ", added)}. Each of them must add \"changed-sites\" to "
-                + "node.policy.permissions and restart its node.");
+            throw Refuse(run, $"nothing was changed: {decisions.Explain(objections)}.");
         }
 
         return run with { Run = StudyStart.FixSites(run.Run, [.. sites.Union(added)]) };

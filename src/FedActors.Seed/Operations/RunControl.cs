@@ -66,9 +66,10 @@ internal sealed class RunControl(
         try
         {
             IReadOnlyList<string> without = order.Without;
+            var statements = new StoredStatements(runs.Store, sites);
             string settings = order.With is { } added
-                ? new RestartWith(runs, sites.Roster()).DeriveSettings(known, added, state.Find(run))
-                : new StudyStart(runs, sites.Roster()).Without(known, without, state.Find(run));
+                ? new RestartWith(runs, sites.Roster(), statements).DeriveSettings(known, added, state.Find(run))
+                : new StudyStart(runs, sites.Roster()).Without(known, without, state.Find(run), statements);
 
             // Stop the current run only after the new run is accepted.
             RunRecord? record = runs.RecordOf(run);
@@ -78,8 +79,8 @@ internal sealed class RunControl(
                 SetWish(run, RunWish.Stop, by, out _);
             }
 
-            return WarnOfRestart(run, record, started?.Sites, without).ToArray() is [_, ..] warnings
-                ? started! with { Warnings = warnings } : started;
+            return WarnOfRestart(run, started?.Sites, without).ToArray() is [_, ..] warnings
+                ? started! with { Warnings = [.. warnings, .. started.Warnings ?? []] } : started;
         }
         catch (MalformedInputException error)
         {
@@ -89,8 +90,7 @@ internal sealed class RunControl(
     }
 
     /// <param name="left">The sites of the new run; null if they are not listed.</param>
-    private IEnumerable<string> WarnOfRestart(
-        string run, RunRecord? record, IReadOnlyList<string>? left, IReadOnlyList<string> without)
+    private IEnumerable<string> WarnOfRestart(string run, IReadOnlyList<string>? left, IReadOnlyList<string> without)
     {
         if (left is null || !runs.OptionsOf(run)!.IsMaskedWith(left.Count + without.Count))
         {
@@ -100,14 +100,6 @@ internal sealed class RunControl(
         if (left.Count < SecAggSetting.CohortMin)
         {
             yield return "too few sites are left for secure aggregation (masks), so the seed node sees each site's sums.";
-        }
-
-        // The sites state their permissions only to an active run, and may have changed them since.
-        if (record is { End: not null } && runs.Journal().Last(run) is not null
-            && left.Except(record.Consenting ?? []).ToArray() is [_, ..] lacking)
-        {
-            yield return $"{string.Join(", ", lacking)} had not granted \"changed-sites\" in node.policy.permissions when run "
-                + $"{run} ended. The new run fails unless each of them has granted it since, or approves the change.";
         }
     }
 

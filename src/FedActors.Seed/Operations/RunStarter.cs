@@ -22,11 +22,13 @@ internal sealed class RunStarter(
 
         FederationOptions run;
         SiteRoster roster = sites.Roster();
+        var changes = new ChangeForecast(runs.Store, sites);
         try
         {
             run = StartedRuns.Check(
                 runs.Store.Blobs, settings, by, log,
-                study => new StudyStart(runs, roster).Complete(study with { Methods = installed.Methods }),
+                study => changes.LeaveOutNewcomers(
+                    study, new StudyStart(runs, roster).Complete(study with { Methods = installed.Methods })),
                 caller.SeesAll ? null : digest => isRestart || uploads.MayStartFrom(digest, caller.Identity),
                 installed.Strategy.Catalogue);
             if (caller.MayStartIn(run.Project))
@@ -48,6 +50,8 @@ internal sealed class RunStarter(
             return null;
         }
 
+        // The forecast comes first, because the run replaces the earlier cohort once it has begun.
+        string[] warnings = [.. StartWarnings.Of(run, sites, caller.SeesAll), .. changes.ListWarnings(run)];
         lock (_gate)
         {
             SubmitOwn();
@@ -76,7 +80,7 @@ internal sealed class RunStarter(
         {
             IsFirstInQueue = isFirst,
             Sites = run.Run.Sites is [] ? null : run.Run.Sites,
-            Warnings = StartWarnings.Of(run, sites, caller.SeesAll).ToArray() is [_, ..] warnings ? warnings : null,
+            Warnings = warnings is [] ? null : warnings,
         };
     }
 

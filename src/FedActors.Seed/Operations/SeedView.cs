@@ -220,7 +220,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     public RunOrder? Scenario(string run, out Problem? problem) => Measured.Scenario(run, out problem);
 
     public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run) =>
-        new CutShortStudies(Catalog, Sites.Roster(), Control, _kit.Identity.Name).Conclude(record, run);
+        new CutShortStudies(Catalog, Sites, Control, _kit.Identity.Name).Conclude(record, run);
 
     public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem) =>
         Control.Restart(run, order, by, out problem);

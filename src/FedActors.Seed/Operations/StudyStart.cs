@@ -28,7 +28,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
 
     /// <summary>Returns the settings of a new run that computes the same analyses without the given sites.</summary>
     /// <exception cref="MalformedInputException">The run cannot be restarted without these sites.</exception>
-    public string Without(RegisteredRun known, IReadOnlyList<string> without, RunProgress? led)
+    public string Without(RegisteredRun known, IReadOnlyList<string> without, RunProgress? led, StoredStatements statements)
     {
         if (StartedRuns.OptionsOf(runs.Store, known) is not StudyOptions run)
         {
@@ -46,7 +46,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
         IReadOnlyList<string> sites = study is null && run.Run.SelectsAll
             ? [.. roster.Valid] : ListSites(runs.Store, run, study);
         string[] left = [.. sites.Except(without)];
-        if (FindRestartRefusal(run, sites, without, led) is { } error)
+        if (FindRestartRefusal(run, sites, without, led, statements.ReadDecisions(run)) is { } error)
         {
             throw new MalformedInputException($"run {known.RunId}", error);
         }
@@ -101,7 +101,8 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     }
 
     private static string? FindRestartRefusal(
-        StudyOptions run, IReadOnlyList<string> sites, IReadOnlyList<string> without, RunProgress? led)
+        StudyOptions run, IReadOnlyList<string> sites, IReadOnlyList<string> without, RunProgress? led,
+        ChangeDecisions decisions)
     {
         if (run.Plan.Privacy is not null)
         {
@@ -124,16 +125,13 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
         }
 
         string[] strict = led is { HasEnded: false, HasRounds: true } ? led.SitesWith(site => site.RefusesChangedSites) : [];
-        string[] refusing = [.. strict.Intersect(sites).Except(without)];
-        if (refusing is [])
+        if (decisions.ListUncovered(strict.Intersect(sites).Except(without), without) is not [_, ..] objections)
         {
             return null;
         }
 
         string export =
             run.Plan.TrainsModel ? $" `{new NextStep.ExportModel().Render(run.Name)}` saves the model so far." : "";
-        return $"it was not restarted. {string.Join(", ", refusing)} would refuse, because comparing the two runs' sums would "
-            + $"reveal the contribution of {string.Join(" and ", without)}. Each of them must add \"changed-sites\" to "
-            + $"node.policy.permissions and restart its node.{export}";
+        return $"it was not restarted: {decisions.Explain(objections)}.{export}";
     }
 }

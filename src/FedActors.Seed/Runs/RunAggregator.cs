@@ -75,6 +75,9 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         return started!;
     }
 
+    /// <summary>The number of expected sites that a study has left out. Its rounds do not wait for them.</summary>
+    public int LeftOut { get; set; }
+
     /// <summary>Sets the desired state and the quorum of this aggregator and of later ones.</summary>
     /// <returns>Whether the aggregator leads the run's own rounds, so that it will end the run if asked to stop.</returns>
     public bool Steer(RunWish wish, Steering quorum)
@@ -90,6 +93,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             if (_options.Cohort is null or { Core: not null })
             {
                 // Both numbers are always sent, so that they return to the run's own when a temporary change ends.
+                quorum = quorum with { MembersExpected = quorum.MembersExpected - LeftOut };
                 RunOptions steered = quorum.ApplyTo(_options.Asking(_options.Federation.Run));
                 _host.Actor.Tell(new RunInput.Steer(
                     quorum with { MembersMin = steered.MembersMin, MembersExpected = steered.MembersExpected }, _turns));
@@ -128,7 +132,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
 
     /// <summary>A site that has declined the run is owed no turn, and an operator's number of sites is final.</summary>
     private int CountTurns(SiteRoster roster) =>
-        progress.IsQuorumGiven ? progress.Quorum.MembersMin : roster.Valid.Except(lane.Tables.Decisions.Lost).Count();
+        (progress.IsQuorumGiven ? progress.Quorum.MembersMin : roster.Valid.Except(lane.Tables.Decisions.Lost).Count()) - LeftOut;
 
     private static LeaderTerms TermsOfQueries(LeaderTerms terms, QueryOptions cohort) => terms with
     {

@@ -12,6 +12,8 @@ internal sealed class ComputeStep(StudyOptions options) : IRunStep
             (study, cohort) = (study with { Widen = newcomers.Widen }, cohort with { FindNewcomer = newcomers.FindName });
         }
 
+        RunBrief brief = RunBrief.ForStudy(run.Name, study) with { Evidence = ListEvidence(run), LeftOut = run.Cohort.LeftOut };
+        run.Aggregator.LeftOut = run.Cohort.LeftOut?.Count ?? 0;
         StudyLines? lines = null;
         IQuerySource source = options.QueriesFor(study with
         {
@@ -37,7 +39,7 @@ internal sealed class ComputeStep(StudyOptions options) : IRunStep
             {
                 FollowedUp = lines.Observe, Asking = own => PlanStart(run, own),
             });
-            run.Brief(RunBrief.ForStudy(run.Name, study));
+            run.Brief(brief);
             RunEnd end = await host.Result.WaitAsync(cancellation);
             string done = StoredEnds.DescribeEnd(options.Plan);
             return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;
@@ -45,8 +47,18 @@ internal sealed class ComputeStep(StudyOptions options) : IRunStep
         return measurement?.FollowAsync(rounds, cancellation) ?? rounds;
     }
 
+    /// <summary>A masked study also names its own sites, whose keys the nodes remember for later runs.</summary>
+    private SiteEvidence[]? ListEvidence(RunScope run)
+    {
+        FixedCohort cohort = run.Cohort!;
+        string[] concerned = [.. (cohort.Remembered ?? []).Union(cohort.Study.IsMasked ? cohort.Study.Sites : [])];
+        return concerned is [] || options.Plan.Privacy is not null
+            ? null : new StoredStatements(run.Store, run.Term.Seed.Sites).ListEvidence(concerned);
+    }
+
     private static RunOptions PlanStart(RunScope run, RunOptions own)
     {
+        own = own with { MembersExpected = own.MembersExpected - run.Aggregator.LeftOut };
         int alike = run.Cohort!.SitesWithOneClass;
         return own with
         {

@@ -26,6 +26,12 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
 
         run.CloseSessions(TableRegistry.ColumnsFirst);
         (IReadOnlyList<ReportedTable> sites, ColumnAgreement? agreement) = await GatherAsync(run, cancellation);
+        if (IsMasked(run))
+        {
+            string[] names = [.. sites.Select(site => site.Site).Order(StringComparer.Ordinal)];
+            new EarlierCohort(CohortHistory.Empty.Add(names, [], isCore: false), []).Save(run.Store, run.Options);
+        }
+
         SchemaDraft? draft = agreement?.Draft;
         if (draft is null ? !sites.Any(site => site.HasTable) : draft.Schema.Picture is not null)
         {
@@ -77,6 +83,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         {
             tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = run.Options.Run.Encryption is not null }, isAgain);
         });
+        EarlierCohort? earlier = IsMasked(run) ? EarlierCohort.Find(run.Store, run.Options) : null;
         (int count, long changed) = (0, time.GetTimestamp());
         while (true)
         {
@@ -93,7 +100,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
                 && !run.Term.Seed.Sites.Roster().Valid.Except(sites.Select(site => site.Site)).Any();
             TimeSpan quiet = (isComplete ? TimeSpan.Zero : needed > 1 || run.Record.SitesAtSubmission > 1
                 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
-            var need = new SiteNeed([.. sites.Select(site => site.Site)]);
+            string[] owed = ListRefusing(run, (earlier?.History.ListHidden() ?? []).Except(sites.Select(site => site.Site)));
+            var need = new SiteNeed([.. sites.Select(site => site.Site)]) { Core = owed };
 
             // A run that does not specify its number of sites also waits for sites whose approval is pending.
             string[] undecided = needed == 1 && !run.Progress.IsQuorumGiven ? tables.Decisions.With(Acceptance.Waiting) : [];
@@ -112,6 +120,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             {
                 run.Wait(new RunNotice.SitesPrepare(sites.Count), need);
             }
+            else if (owed is not [])
+            {
+                run.Wait(new RunNotice.ConsentMissing(owed, owed), need);
+            }
             else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out ColumnAgreement? agreement))
             {
                 return (sites, agreement);
@@ -119,6 +131,17 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
 
             await heard.WaitAsync(quiet > TimeSpan.Zero ? quiet : PollInterval, cancellation);
         }
+    }
+
+    private static bool IsMasked(RunScope run) => run.Options.Run is { Encryption: not null, IsRegion: false };
+
+    /// <summary>Returns the absent sites that have said no to masked results without them, and may still come.</summary>
+    private static string[] ListRefusing(RunScope run, IEnumerable<string> absent)
+    {
+        (SiteDirectory directory, SiteDecisions answers) = (run.Term.Seed.Sites, run.Lane.Tables.Decisions);
+        var decisions = new Lazy<ChangeDecisions>(() => new StoredStatements(run.Store, directory).ReadDecisions(run.Options));
+        return [.. absent.Except(directory.Revoked).Except(answers.Lost)
+            .Where(site => !answers.IsOutsider(site) && decisions.Value.FindAnswer(site) == false)];
     }
 
     /// <summary>Whether enough sites have described their tables in turn, and the present ones may begin alone.</summary>

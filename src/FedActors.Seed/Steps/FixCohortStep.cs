@@ -13,6 +13,8 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     private (string Cause, long Since) _shown;
     private RunNotice? _logged;
     private int _promised, _sitesMax;
+    private ChangeDecisions _decisions = ChangeDecisions.None;
+    private IReadOnlyList<string> _leftOut = [];
 
     /// <summary>The reason why the cohort is not fixed yet, as a clause; null if unknown.</summary>
     public string? WaitsFor => _logged?.Cause;
@@ -38,6 +40,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             cohort = cohort.Fix(run.Store, options);
             LogFixed(run, cohort.Study);
             KeepForNewcomers(run, cohort.Study);
+            KeepForForecasts(run, cohort.Study);
         }
 
         run.Cohort = cohort;
@@ -61,6 +64,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     private FixedCohort? TryAgree(RunScope run, AnalysisNeeds? needs)
     {
         IReadOnlyList<string> named = options.Run.Sites;
+        ReadDecisions(run);
         int? needed = Needed(run);
 
         // Secure aggregation is the default in a federation of three or more sites, whether or not they answer. An outage or a
@@ -96,11 +100,61 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
         };
 
         // The end of the wait may lower the expectation, but not what the masks, the classes or earlier runs demand.
-        SiteNeed need = options.Run.SelectsAll
-            ? new(here) { SitesMin = fewest, Core = StudyCore.ListAwaited(ListTables(ready), isMasked) }
-            : new(here) { SitesMin = promised };
-        return notice is null ? Merge(run, needs, ready, need) : Wait(run, notice, need);
+        CohortPlan plan = PlanCohort(run, ready, isMasked, promised);
+        var need = new SiteNeed(here)
+        {
+            SitesMin = options.Run.SelectsAll ? fewest : promised, Core = (plan as CohortPlan.Wait)?.Absent ?? [],
+        };
+        switch (plan, notice)
+        {
+            case (CohortPlan.Wait wait, _) when notice is null || wait.Absent.Except(Connected(run)).Any():
+                return Wait(run, new RunNotice.ConsentMissing(wait.Absent, wait.Exposed), need);
+            case (_, not null):
+                return Wait(run, notice, need);
+            case (CohortPlan.Refuse refuse, _):
+                throw new MalformedInputException(
+                    $"run {run.Name}", $"{_decisions.Explain(refuse.Objections)}. After that, start a new run.");
+            case (CohortPlan.Begin { LeftOut: [_, ..] newcomers }, _):
+                // The run now promises fewer sites, so the others may have to decide again.
+                _leftOut = [.. _leftOut, .. newcomers];
+                return null;
+            default:
+                return Merge(run, needs, ready, need);
+        }
     }
+
+    /// <summary>A steward may decide while the run waits. Decisions matter only if a site has a history.</summary>
+    private void ReadDecisions(RunScope run)
+    {
+        if (run.Lane.Tables.Visitors.Any(site => site.Table?.FindTerms()?.History is not null))
+        {
+            _decisions = new StoredStatements(run.Store, run.Term.Seed.Sites).ReadDecisions(options);
+            _leftOut = [.. _leftOut.Where(site => !_decisions.Agrees(site))];
+        }
+    }
+
+    private CohortPlan PlanCohort(RunScope run, ReportedTable[] ready, bool isMasked, int promised)
+    {
+        // The histories of a region's sites name the parent's sites, which only the parent run knows.
+        if (options.Run.IsRegion)
+        {
+            return new CohortPlan.Begin([]);
+        }
+
+        SiteDecisions answers = run.Lane.Tables.Decisions;
+        bool isNamed = options.Run.Sites is not [];
+        IEnumerable<string> invited = run.Term.Seed.Sites.Roster().Valid.Where(site => !answers.IsOutsider(site));
+        int sitesMin = options.Run.MembersExpected is null ? promised : Math.Max(options.Run.MembersMin, SecAggSetting.CohortMin);
+        return new CohortPlanner(ListTerms(ready), _decisions, isMasked)
+        {
+            Awaitable = isNamed ? [] : [.. invited.Except(answers.Lost).Except(_leftOut)],
+            SitesMin = isNamed ? null : sitesMin,
+            HasCore = cohort => ChooseCore([.. ready.Where(site => cohort.Contains(site.Site))], isMasked) is not null,
+        }.Plan();
+    }
+
+    private static Dictionary<string, SiteConsent?> ListTerms(IEnumerable<ReportedTable> sites) =>
+        sites.DistinctBy(site => site.Site).ToDictionary(site => site.Site, site => site.Table?.FindTerms());
 
     private int CountSites(RunScope run)
     {
@@ -118,7 +172,10 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     {
         RunOptions rounds = options.Run;
         ReportedTable[] Select(IEnumerable<ReportedTable> all) =>
-            [.. all.Where(site => site.Table is not null && (rounds.Sites is [] || rounds.Sites.Contains(site.Site)))];
+        [
+            .. all.Where(site => site.Table is not null && (rounds.Sites is [] || rounds.Sites.Contains(site.Site)))
+                .Where(site => !_leftOut.Contains(site.Site)),
+        ];
         ReportedTable[] present = Select(run.Lane.Tables.Present), visitors = Select(run.Lane.Tables.Visitors);
         bool takeTurns = ChooseCore(visitors, isMasked) is { } core
             ? rounds.ShiftMin is not null && present.Length < promised && visitors.Length >= promised && core.Count < promised
@@ -135,7 +192,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     }
 
     private IReadOnlyList<string>? ChooseCore(ReportedTable[] sites, bool isMasked) =>
-        new StudyAgreement(options, isMasked).ChooseCore(ListTables(sites));
+        new StudyAgreement(options, isMasked) { Decisions = _decisions }.ChooseCore(ListTables(sites));
 
     private int CountWithOneClass(ReportedTable[] sites, bool isMasked) =>
         new StudyAgreement(options, isMasked).CountWithOneClass(sites.Select(site => site.Table!));
@@ -147,7 +204,8 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     private int? Needed(RunScope run)
     {
         (int membersMin, int uploadsMin) = run.Progress.Quorum;
-        int count = Math.Max(membersMin, uploadsMin);
+        int expected = options.Run.MembersExpected is null ? membersMin : membersMin - _leftOut.Count;
+        int count = Math.Max(expected, uploadsMin);
         if (options.Run.Sites is [_, ..] named)
         {
             return named.Count;
@@ -168,7 +226,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     private bool OthersMayCome(RunScope run, string[] here) =>
         (!run.Progress.IsQuorumGiven && run.Lane.Tables.Decisions.With(Acceptance.Considering) is [_, ..])
         || (TimeProvider.System.GetElapsedTime(_began) < SilenceMax
-            && Connected(run).Except(here).Except(run.Lane.Tables.Decisions.Objecting).Any());
+            && Connected(run).Except(here).Except(_leftOut).Except(run.Lane.Tables.Decisions.Objecting).Any());
 
     private static IEnumerable<string> Connected(RunScope run) => run.Term.Seed.Sites.Roster().Connected;
 
@@ -182,12 +240,17 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             // A region's parent merges the columns.
             Study study = needs is null
                 ? new Study([], [.. tables.Select(each => each.Site)]) { IsMasked = isMasked, Seed = options.Seed }
-                : new StudyAgreement(options, isMasked).Reach(needs, tables);
+                : new StudyAgreement(options, isMasked) { Decisions = _decisions }.Reach(needs, tables);
+            study = study.AddFindings(
+                [.. _leftOut.Select(site => new Finding.NewcomerRefused(site, ChangeDecisions.ExplainNewcomer(site)))]);
+            string[] remembered =
+                [.. ListTerms(sites).Values.SelectMany(terms => terms?.History?.ListSites() ?? []).Distinct()];
             KindRequest.KeepTable(run, sites);
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
                 SitesWithOneClass = CountWithOneClass(sites, isMasked),
+                LeftOut = _leftOut is [] ? null : _leftOut, Remembered = remembered is [] ? null : remembered,
                 Description = $"{run.Lane.Tables.DescriptionDigest}",
                 Permissions = needs is null ? default : StudyPolicy.Required(needs, study.IsMasked),
                 Table = needs is null ? StudyDescription.OfRegion(tables) : null,
@@ -235,6 +298,15 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
         }
     }
 
+    private void KeepForForecasts(RunScope run, Study study)
+    {
+        if (study.Privacy is null && !options.Run.IsRegion)
+        {
+            IEnumerable<ReportedTable> sites = run.Lane.Tables.Visitors.Where(site => study.Sites.Contains(site.Site));
+            EarlierCohort.OfStudy(study, ListTerms(sites)).Save(run.Store, options);
+        }
+    }
+
     private static string? ExplainCore(Study study, ReportedTable[] sites)
     {
         const string NeedsAll = "needs all of its sites in every round, because";
@@ -257,8 +329,15 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
         run.Log.Event(LogLevel.Information, "cohort",
             $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "with" : "without")} secure aggregation",
             ("run", run.Name), ("sites", sites), ("masked", study.IsMasked));
-        if (options.Run.Sites.Count == 0 && study.Core is null
-            && string.Join(", ", Connected(run).Except(study.Sites).Order(StringComparer.Ordinal)) is { Length: > 0 } others)
+        foreach (string site in _leftOut)
+        {
+            run.Log.Event(LogLevel.Warning, "cohort",
+                $"run {run.Name} begins without {site}, because {ChangeDecisions.ExplainNewcomer(site)}",
+                ("run", run.Name), ("without", site));
+        }
+
+        IEnumerable<string> late = Connected(run).Except(study.Sites).Except(_leftOut).Order(StringComparer.Ordinal);
+        if (options.Run.Sites.Count == 0 && study.Core is null && string.Join(", ", late) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "cohort",
                 $"run {run.Name} has enough sites and begins without {others}. To wait for specific sites, list them in "

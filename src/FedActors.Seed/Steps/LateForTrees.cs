@@ -12,7 +12,7 @@ internal sealed class LateForTrees(RunScope run, Study study) : INewcomers
     {
         if (brief.Stage == RunStage.Compute && _gate.Read(() => _known.Add(site)))
         {
-            string consent = study.IsMasked ? ". The sites must first add changed-sites to node.policy.permissions" : "";
+            string consent = study.IsMasked ? $". That needs the consent of {site} ({ChangeDecisions.ConsentCommand})" : "";
             var finding = new Finding.SiteLeftOut(site, GrowthRules.AdviseRestart(run.Options, site) + consent);
             run.Log.Event(LogLevel.Warning, "columns", finding.Describe(), ("run", run.Name), ("node", site));
         }

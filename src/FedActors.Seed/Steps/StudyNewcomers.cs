@@ -22,7 +22,7 @@ internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study s
     public void Hear(PeerIdentity node, SiteTable table)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        if (Sites.Contains(node.Name) || run.Record.End is not null)
+        if (Sites.Contains(node.Name) || IsLeftOut(node.Name) || run.Record.End is not null)
         {
             return;
         }
@@ -44,7 +44,7 @@ internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study s
 
     public RunBrief Brief(string site, RunBrief brief)
     {
-        if (brief.Stage != RunStage.Compute)
+        if (brief.Stage != RunStage.Compute || IsLeftOut(site))
         {
             return brief;
         }
@@ -68,6 +68,8 @@ internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study s
         };
     }
 
+    private bool IsLeftOut(string site) => run.Cohort?.LeftOut?.Contains(site) == true;
+
     /// <summary>The site needs the levels to withhold its other words. A site that does not take part gets none.</summary>
     private Dictionary<string, string[]>? ListLevels(string site)
     {
@@ -83,7 +85,8 @@ internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study s
     {
         try
         {
-            StudyAddition addition = new StudyAgreement(options, study.IsMasked).ReviewNewcomer(
+            ChangeDecisions decisions = new StoredStatements(run.Store, run.Term.Seed.Sites).ReadDecisions(options);
+            StudyAddition addition = new StudyAgreement(options, study.IsMasked) { Decisions = decisions }.ReviewNewcomer(
                 study, StoredChecks.Load(run.Store, run.Name), Admitted.Select(each => each.Site), site, table);
             return new Newcomer(site, client, addition);
         }

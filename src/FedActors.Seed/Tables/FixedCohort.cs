@@ -14,6 +14,14 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int SitesWithOneClass { get; init; }
 
+    /// <summary>The newcomers that are left out because they have not consented; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? LeftOut { get; init; }
+
+    /// <summary>The sites in the histories that the study's sites have reported; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Remembered { get; init; }
+
     /// <summary>The permissions required from each site.</summary>
     public SitePermissions Permissions { get; init; }
 
@@ -46,6 +54,7 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(FixedCohort))]
+[JsonSerializable(typeof(EarlierCohort))]
 [JsonSerializable(typeof(Newcomer[]))]
 [JsonSerializable(typeof(SiteFacts))]
 [JsonSerializable(typeof(SiteCodes))]

@@ -59,7 +59,8 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
             {
                 // An attempt with an old, revoked certificate says nothing about a site that has a newer one.
                 Change(site, isConnected || FactsOf(site).Serial is null
-                    ? FactsOf(site) with { Serial = serial, HasConnected = true } : null);
+                    ? FactsOf(site) with { Serial = serial, Certificate = presence.FindCertificate(site), HasConnected = true }
+                    : null);
                 connected.UnionWith(isConnected ? [site] : []);
             }
 
@@ -68,6 +69,10 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
             return new SiteRoster(_sites.Keys.ToHashSet(), connected, Revoked = revoked);
         }
     }
+
+    /// <summary>Returns the certificate with which a site last connected, if the seed nodes have kept it.</summary>
+    public byte[]? FindCertificate(string site) =>
+        _gate.Read(() => FactsOf(site).Certificate) is { } text ? Convert.FromBase64String(text) : null;
 
     public bool HasConnected(string site) => _gate.Read(() => FactsOf(site).HasConnected);
 
@@ -118,4 +123,8 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
 
 /// <param name="Serial">The serial number of the certificate with which the site last connected.</param>
 /// <param name="Columns">The disclosed column names of each data set.</param>
-internal sealed record SiteFacts(bool HasConnected = false, string? Serial = null, Dictionary<string, string[]>? Columns = null);
+internal sealed record SiteFacts(bool HasConnected = false, string? Serial = null, Dictionary<string, string[]>? Columns = null)
+{
+    /// <summary>That certificate in base64. With it, the other sites can verify the site's revocation.</summary>
+    public string? Certificate { get; init; }
+}

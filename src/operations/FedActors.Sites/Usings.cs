@@ -1,5 +1,6 @@
 // Global usings for this project and the projects that reference it.
 global using FedActors.Sites.Admission;
+global using FedActors.Sites.Changes;
 global using FedActors.Sites.Code;
 global using FedActors.Sites.Disclosures;
 global using FedActors.Sites.Ledgers;

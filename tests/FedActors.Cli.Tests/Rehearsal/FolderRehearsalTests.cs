@@ -178,10 +178,11 @@ public sealed class FolderRehearsalTests : IDisposable
     }
 
     [Fact]
-    public void Sites_that_keep_their_ledgers_refuse_a_run_without_one_of_them()
+    public void Sites_that_keep_their_ledgers_refuse_a_run_without_one_that_has_not_consented()
     {
         Write("west", 200);
         Init($"west=west.csv {Glm}");
+        File.AppendAllText(_directory["study/kits/west/node.conf"], "\nnode.policy.permissions = [expressions]\n");
         Assert.NotNull(Rehearse("first", "ledgers").Study);
 
         LocalStudyResult second = Rehearse("second", "ledgers", "run.sites=[north,south,east]");

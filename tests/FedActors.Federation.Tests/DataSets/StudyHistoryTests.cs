@@ -100,9 +100,12 @@ public sealed class StudyHistoryTests : IDisposable
             Sites = sites.Split(' '), IsMasked = isMasked, Rows = RowHistory.Digest(_selected),
         };
         var history = new StudyHistory(_directory.Path, Rows, 5);
+        var cohorts = new CohortLedger(_directory.Path, history, Rows);
 
-        Assert.Equal(exposed, history.WithOtherSites(next) is { } earlier ? string.Join(' ', next.ExposedBeside(earlier)) : null);
-        Assert.Null(history.WithOtherSites(next with { Columns = ["sex"] }));
+        string[] found = cohorts.Recall(next, _selected)!.History.ListExposed(isMasked ? next.Sites : [], isMasked ? [] : next.Sites);
+
+        Assert.Equal(exposed ?? "", string.Join(' ', found));
+        Assert.Null(cohorts.Recall(next with { Columns = ["sex"] }, _selected));
     }
 
     private AnsweredStudy Entry(string columns, bool isBySite) =>

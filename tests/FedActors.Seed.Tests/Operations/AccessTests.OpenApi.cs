@@ -22,6 +22,7 @@ public sealed partial class AccessTests
         ["postProjects"] = Heart.ToJson(),
         ["postRunsWish"] = """{"wish":"run"}""",
         ["putRunsCentres"] = """{"round":1,"accuracy":0.75}""",
+        ["putStatement"] = "{}",
         ["putCatalogue"] = """{"name":"default","columns":[{"name":"weight","type":"number"}]}""",
     };
 

@@ -54,6 +54,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SiteConsent? IdleConsent { get; init; }
 
+    /// <summary>The terms of a site that needs fixed sites in an exact study. Null from earlier releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SiteConsent? FixedTerms { get; init; }
+
     /// <summary>A bound on the rows of one person. In a study, null means that the node is too old to count people.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? RowsPerPerson { get; init; }
@@ -170,6 +174,9 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
             ? new(IsNeeded: false, HasCopies: rows.People.All >= cellMin && rows.TestsOnCopies)
             : null,
     };
+
+    /// <summary>Returns the terms that the site has stated, whether or not its sites may change.</summary>
+    public SiteConsent? FindTerms() => Consent ?? IdleConsent ?? FixedTerms;
 
     /// <summary>Returns the magnitudes that <see cref="UnitCheck"/> compares. A study has its label among the columns.</summary>
     public ColumnMagnitude[] ListMagnitudes()

@@ -3,6 +3,8 @@ namespace FedActors.Computations.Agreement;
 /// <summary>What the sites' descriptions decide for an exact or private study, on any host.</summary>
 internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
 {
+    public ChangeDecisions Decisions { get; init; } = ChangeDecisions.None;
+
     private bool MayChange => run.Run is { SelectsAll: true, IsRegion: false };
 
     /// <param name="sites">At least one, in ordinal order.</param>
@@ -37,7 +39,7 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
 
         return sites is not [] && run.PrivateStudy() is { } declared
             ? SitePrivacy.Agree(declared, isMasked, sites, mayChange: true).Core
-            : StudyCore.Choose(sites, isMasked);
+            : StudyCore.Choose(sites, isMasked, Decisions);
     }
 
     /// <inheritdoc cref="StudyDescription.CountWithOneClass"/>
@@ -51,7 +53,8 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
     public StudyAddition ReviewNewcomer(
         Study study, SiteChecks founders, IEnumerable<string> admitted, string site, SiteTable table)
     {
-        if (StudyCore.ValidateNewcomer(study with { Sites = [.. study.Sites, .. admitted] }, site, table) is { } refusal)
+        Study present = study with { Sites = [.. study.Sites, .. admitted] };
+        if (StudyCore.ValidateNewcomer(present, site, table, Decisions) is { } refusal)
         {
             throw new AgreementException(refusal);
         }

@@ -7,8 +7,10 @@ namespace FedActors.Computations.Agreement;
 internal static class StudyCore
 {
     /// <summary>Returns <see cref="Study.Core"/> in ordinal order, or null if the run must keep fixed sites.</summary>
-    public static IReadOnlyList<string>? Choose(IReadOnlyList<(string Site, SiteTable Table)> sites, bool isMasked)
+    public static IReadOnlyList<string>? Choose(
+        IReadOnlyList<(string Site, SiteTable Table)> sites, bool isMasked, ChangeDecisions? decisions = null)
     {
+        decisions ??= ChangeDecisions.None;
         string[] idle = ListIdle(sites);
         sites = [.. sites.Select(each =>
             idle.Contains(each.Site) ? (each.Site, each.Table with { Consent = each.Table.IdleConsent }) : each)];
@@ -20,7 +22,8 @@ internal static class StudyCore
         Dictionary<string, SiteConsent> terms = sites.ToDictionary(each => each.Site, each => each.Table.Consent!);
         if (!isMasked)
         {
-            return terms.Values.All(each => each.SitesMin == 1) && ListExposed(sites, [], [.. terms.Keys]) is [] ? [] : null;
+            bool allowSingleSums = terms.Values.All(each => each.SitesMin == 1);
+            return allowSingleSums && ListExposed(sites, [], [.. terms.Keys], decisions) is [] ? [] : null;
         }
 
         // The padding comes from the remembered core if possible, and last from sites whose sums may be known.
@@ -31,10 +34,13 @@ internal static class StudyCore
                 .ThenBy(site => terms[site].History?.Revealed.Contains(site) == true)
                 .ThenBy(site => site, StringComparer.Ordinal),
         ];
-        return Enumerable.Range(0, ranked.Length + 1)
+        string[]? FindSmallest(ChangeDecisions known) => Enumerable.Range(0, ranked.Length + 1)
             .Select(size => ranked[..size].Order(StringComparer.Ordinal).ToArray())
             .FirstOrDefault(core => terms.All(each => each.Value.ValidateCore(each.Key, core) is null)
-                && ListExposed(sites, core, [.. ranked, .. idle]) is []);
+                && ListExposed(sites, core, [.. ranked, .. idle], known) is []);
+
+        // A consent is used only if no core can do without it.
+        return FindSmallest(ChangeDecisions.None) ?? FindSmallest(decisions);
     }
 
     /// <summary>
@@ -49,18 +55,9 @@ internal static class StudyCore
         return sites.Count - small.Length >= Math.Max(small.Length, SecAggSetting.ConsentingCohortMin) ? small : [];
     }
 
-    /// <summary>Returns the absent sites without which these sites would refuse the run, because of earlier runs.</summary>
-    public static string[] ListAwaited(IReadOnlyList<(string Site, SiteTable Table)> sites, bool isMasked)
-    {
-        string[] present = [.. sites.Select(each => each.Site)];
-        (string, SiteTable)[] strict = [.. sites.Where(each => each.Table.Consent is { AllowsRepeats: false })];
-        string[] hidden = isMasked ? present : [];
-        return Choose(sites, isMasked) is null ? [.. ListExposed(strict, hidden, present).Except(present)] : [];
-    }
-
     /// <summary>Returns why a site may not join a study that has begun, as a clause, or null if it may.</summary>
     /// <param name="study">The study with the sites that it has admitted so far.</param>
-    public static string? ValidateNewcomer(Study study, string site, SiteTable table)
+    public static string? ValidateNewcomer(Study study, string site, SiteTable table, ChangeDecisions? decisions = null)
     {
         if (study.Core is not { } core)
         {
@@ -82,12 +79,16 @@ internal static class StudyCore
             return refusal;
         }
 
-        return ListExposed([(site, table)], core, [.. study.Sites, site]) is [_, ..] exposed
+        return ListExposed([(site, table)], core, [.. study.Sites, site], decisions ?? ChangeDecisions.None) is [_, ..] exposed
             ? $"comparing the run with earlier runs of {site} would reveal the contribution of {string.Join(" and ", exposed)}"
             : null;
     }
 
     private static string[] ListExposed(
-        IReadOnlyList<(string Site, SiteTable Table)> sites, IReadOnlyList<string> core, string[] all) =>
-        [.. sites.SelectMany(each => each.Table.Consent?.History?.ListExposed(core, [.. all.Except(core)]) ?? []).Distinct()];
+        IReadOnlyList<(string Site, SiteTable Table)> sites, IReadOnlyList<string> core, string[] all, ChangeDecisions decisions)
+    {
+        string[] outside = [.. all.Except(core)];
+        return [.. sites.SelectMany(each => decisions.ListObjections(each.Site, each.Table.Consent?.History, core, outside))
+            .Distinct()];
+    }
 }

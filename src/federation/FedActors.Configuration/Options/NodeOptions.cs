@@ -61,6 +61,12 @@ internal sealed record NodeOptions
     /// <summary>Applies the present table of columns in the kit to the default data set; null if there is no kit.</summary>
     public Func<DataOptions, DataOptions>? ApplyColumns { get; init; }
 
+    /// <summary>How a running node reads its settings again; null if they do not come from a file.</summary>
+    public NodeOrigin? Origin { get; init; }
+
+    /// <summary>Rises whenever a running node takes over settings for which it must open its ledgers again.</summary>
+    public int LedgerVersion { get; init; }
+
     /// <summary>
     /// Returns the options for the named data set, with that set's data, rules and ledgers, or null if the node has no such
     /// set.
@@ -87,6 +93,11 @@ internal sealed record NodeOptions
             : this with { Federation = Federation with { Data = data }, ApplyColumns = null };
     }
 }
+
+/// <summary>The source of a node's settings.</summary>
+/// <param name="First">The settings with which the node was started.</param>
+/// <param name="Load">Reads the file again, with the same overrides.</param>
+internal sealed record NodeOrigin(ConfigSection First, Func<ConfigSection> Load, Func<ConfigSection, NodeOptions> Read);
 
 internal enum NodeMembership { Guest, Member }
 

@@ -4,9 +4,8 @@ namespace FedActors.Reports.Views;
 internal static class FewerSites
 {
     private const string DifferencingRule =
-        "a site that has answered this or an earlier run under secure aggregation must then approve the change, because "
-        + "comparing the two sums would reveal the removed sites' data. It approves manually, or restarts its node with "
-        + "\"changed-sites\" in node.policy.permissions";
+        "after a masked run with them, that reveals the removed sites' totals. It then needs their consent (`fedactors site "
+        + "consent`), or for a revoked site the approval of every other steward (`fedactors site approve --without SITE`)";
 
     /// <summary>Says how a training run can continue with so many sites; null for none, or if it needs no change.</summary>
     /// <param name="run">The run's options, with earlier quorum changes applied.</param>

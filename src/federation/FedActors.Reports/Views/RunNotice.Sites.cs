@@ -155,6 +155,18 @@ internal abstract partial record RunNotice
         };
     }
 
+    /// <summary>A run without these sites could be subtracted from earlier runs.</summary>
+    /// <param name="Exposed">The sites whose totals that would reveal.</param>
+    public sealed record ConsentMissing(IReadOnlyList<string> Sites, IReadOnlyList<string> Exposed) : SiteWait
+    {
+        public override string Cause => $"waiting for {string.Join(", ", Sites)}, because a result with fewer sites would "
+            + $"reveal the totals of {string.Join(", ", Exposed)} without consent";
+
+        public override Advice Next =>
+            $"start the missing nodes, or ask the steward of each of {string.Join(", ", Exposed)} to run `fedactors site consent`, "
+            + $"which needs no running node. The end of run.wait-max does not replace that consent";
+    }
+
     /// <summary>A run of analyses has fewer sites than it requires.</summary>
     /// <param name="Least">The number of sites to which an operator may lower the minimum.</param>
     public sealed record TooFewSites(IReadOnlyList<string> Here, int Needed, int Least = 1) : SiteWait

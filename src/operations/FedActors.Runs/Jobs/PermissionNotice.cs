@@ -22,7 +22,8 @@ internal static class PermissionNotice
         return PermissionNames.Of(needed) is [] ? [] :
         [
             $"Each site must have granted {PermissionNames.Explain(needed)}, or it will decline this run. A site "
-                + $"grants that by restarting its node with {FormatOption(needed)}, listing any earlier permissions too.",
+                + $"grants that in its node.conf, or by starting its node with {FormatOption(needed)}, listing any earlier "
+                + "permissions too.",
         ];
     }
 

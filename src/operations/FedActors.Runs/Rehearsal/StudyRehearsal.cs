@@ -27,7 +27,10 @@ internal sealed class StudyRehearsal
         LateSites? late = null)
     {
         (_options, _sites, _regionOf) = (options, sites, regionOf);
-        _agreement = new StudyAgreement(options, isMasked: options.Run.Encryption is not null);
+        _agreement = new StudyAgreement(options, isMasked: options.Run.Encryption is not null)
+        {
+            Decisions = ReadDecisions(options),
+        };
         Names = [.. sites.Select((site, number) => regionOf?.Invoke(number) ?? site.Name).Distinct()];
         StudyMember[] accepting = [.. sites.Where(site => site.Accepts)];
         Study = Agree(needs, [.. accepting.ExceptBy(late?.Sites ?? [], site => site.Name)]);
@@ -84,6 +87,16 @@ internal sealed class StudyRehearsal
         return terms with { ReviewCohort = peers => review(Array.ConvertAll(peers, peer => names[peer])) };
     }
 
+    /// <summary>A rehearsal reads no steward's decisions, so only <c>own-sums</c> gives a site's consent.</summary>
+    private static ChangeDecisions ReadDecisions(StudyOptions options)
+    {
+        string dataSet = options.Data.Request.Set ?? SiteRequest.DefaultDataSet;
+        var consent = new SiteStatement(DateTimeOffset.UnixEpoch) { OwnSums = [dataSet] };
+        return new(
+            options.Rehearsed.Where(site => site.Rules.PermitsOwnSums).ToDictionary(site => site.Name, _ => consent),
+            new Dictionary<string, string>(), dataSet);
+    }
+
     private bool TakesPart(StudyMember site) =>
         _regionOf is not null || Study.Sites.Contains(site.Name) || _newcomers.ContainsKey(site.Name);
 
@@ -135,6 +148,7 @@ internal sealed class StudyRehearsal
             return StudyRelease.JoinPrivately(part, brief, site.Noise, site.Log);
         }
 
+        part.Changes = _agreement.Decisions;
         bool compares = SiteCount > 1 && _options.Plan.ComparesOnTestRows();
         var host = new StudySite(_regionOf?.Invoke(number) ?? site.Name)
         {

@@ -18,6 +18,13 @@ internal static class AccountJson
         ["charges"] = WriteList(account.Charges, WriteCharge),
         ["disclosures"] = WriteList(account.Disclosures, each => WriteDisclosure(account, each)),
         ["dataSets"] = WriteList(account.DataSets, set => WriteDataSet(account, set)),
+        ["siteChanges"] = WriteList(account.Changes, WriteChange),
+    };
+
+    public static JsonObject WriteChange(Approval decision) => new()
+    {
+        ["site"] = decision.Change!.Site, ["isRemoval"] = decision.Change.RemovedKey is not null,
+        ["isAllowed"] = decision.Verdict == Verdict.Approved, ["by"] = decision.By, ["time"] = decision.Time,
     };
 
     /// <summary>The log names a run's mechanism. Whether its noise was for whole people follows from the run's unit.</summary>

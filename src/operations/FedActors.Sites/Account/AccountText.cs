@@ -28,6 +28,11 @@ internal static class AccountText
                 + $"{SiteConsent.Setting} allows.";
         }
 
+        foreach (Approval decision in account.Changes)
+        {
+            yield return $"{decision.Change!.Describe(decision)} on {decision.Time:yyyy-MM-dd}.";
+        }
+
         if (account.Charges.Any(charge => charge.IsOfSite))
         {
             yield return "Client-level noise relies on those who add it: the seed node, or the other sites. A masked "

@@ -8,6 +8,9 @@ namespace FedActors.Sites.Account;
 /// </summary>
 internal sealed record SiteAccount(IReadOnlyList<DataSetAccount> DataSets, IReadOnlyList<Disclosure> Disclosures)
 {
+    /// <inheritdoc cref="Approvals.ListChanges"/>
+    public IReadOnlyList<Approval> Changes { get; init; } = [];
+
     /// <summary>The strictest delta of any budget.</summary>
     public double Delta => DataSets.Min(set => set.Rules.ExampleBudget?.Delta) ?? PersonPrivacy.DeltaDefault;
 
@@ -35,7 +38,10 @@ internal sealed record SiteAccount(IReadOnlyList<DataSetAccount> DataSets, IRead
             .Concat(disclosures.Select(each => each.DataSet))
             .Distinct(StringComparer.OrdinalIgnoreCase);
         IEnumerable<DataSetAccount> sets = names.Select(name => DataSetAccount.Read(node, name, disclosures));
-        return new([.. sets.Where(set => set.IsOffered || set.HasDisclosed).OrderBy(set => !set.IsOffered)], disclosures);
+        return new([.. sets.Where(set => set.IsOffered || set.HasDisclosed).OrderBy(set => !set.IsOffered)], disclosures)
+        {
+            Changes = new Approvals(node.State).ListChanges(),
+        };
     }
 
     /// <summary>A data set that names no people takes the column of another, if its own table had that column.</summary>

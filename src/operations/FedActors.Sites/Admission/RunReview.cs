@@ -264,6 +264,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             Claim = refusal is null ? _claim : null,
             Consent = refusal is null ? _study?.FindConsent(data, isManual) : null,
             IdleConsent = refusal is null ? _study?.FindIdleConsent(data, isManual) : null,
+            FixedTerms = refusal is null ? _study?.StateTerms(data, isManual) : null,
         };
     }
 

@@ -4,6 +4,9 @@ namespace FedActors.Sites.Admission;
 /// <param name="HasTrainer">Whether the default data set is read by the host program's own trainer.</param>
 internal sealed record SiteContext(NodeOptions Options, string Federation, SiteLog Record, SiteLedgers Ledgers, bool HasTrainer)
 {
+    /// <summary>The settings for the next run. A node replaces them if its file changes, and a run keeps its own.</summary>
+    public NodeOptions Options { get; set; } = Options;
+
     public Approvals Approvals { get; } = new(Options.State);
 
     public CodeCache Code { get; } = new(Options.State);

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Privacy;
+
 namespace FedActors.Sites.Admission;
 
 /// <summary>
@@ -6,11 +8,16 @@ namespace FedActors.Sites.Admission;
 /// </summary>
 internal sealed class SiteLedgers(ILogger log)
 {
-    private readonly Dictionary<(Type Kind, string State), object> _opened = [];
+    private readonly Dictionary<(Type Kind, string State, int Version), object> _opened = [];
     private readonly Lock _charging = new();
 
     /// <summary>Raised on the writer's thread, before it refuses the task that it could not record.</summary>
     public event Action<Exception>? WriteFailed;
+
+    /// <summary>Whether ledgers that were opened with one version of a node's settings can serve the other too.</summary>
+    public static bool CanShare(NodeOptions before, NodeOptions after) =>
+        ListTerms(before).Join(ListTerms(after), set => set.Name, set => set.Name, (one, other) => one == other)
+            .All(isSame => isSame);
 
     public void ReportWriteFailure(Exception error) => WriteFailed?.Invoke(error);
 
@@ -51,6 +58,9 @@ internal sealed class SiteLedgers(ILogger log)
     public StudyHistory Studies(NodeOptions options) =>
         Open(options, () => new StudyHistory(options.State, Rows(options), options.Rules.CellMin));
 
+    public CohortLedger Cohorts(NodeOptions options) =>
+        Open(options, () => new CohortLedger(options.State, Studies(options), Rows(options)));
+
     public HoldOutHistory HoldOuts(NodeOptions options) => Open(options, () => new HoldOutHistory(options.State, Rows(options)));
 
     public SignedRuns Signed(NodeOptions options) => Open(options, () => new SignedRuns(options.State));
@@ -66,6 +76,15 @@ internal sealed class SiteLedgers(ILogger log)
     public SiteReceipts? Receipts(NodeOptions options) => options.ReceiptsMax == 0 ? null
         : Open(options, () => new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax));
 
+    /// <summary>Returns, for each data set, the settings that its ledgers keep from when they were opened.</summary>
+    private static IEnumerable<LedgerTerms> ListTerms(NodeOptions node) =>
+        from set in node.DataSets.Prepend(new(DataSetRules.DefaultName, node.Federation.Data, node.Rules))
+        let rules = set.Rules
+        select new LedgerTerms(
+            set.Name.ToLowerInvariant(), rules.CellMin, rules.ExampleBudget, rules.CountOffer,
+            rules.Policy is { TotalEpsilonMax: { } most } policy ? (most, policy.TotalDelta) : null,
+            ProtectedUnit.FindPerson(set.Data), ExampleLedger.NameSource(set.Data));
+
     private T Open<T>(NodeOptions options, Func<T> open)
         where T : class
     {
@@ -73,7 +92,8 @@ internal sealed class SiteLedgers(ILogger log)
         {
             try
             {
-                (Type, string) key = (typeof(T), options.State);
+                (Type, string, int) key = (typeof(T), options.State, options.LedgerVersion);
+                _opened.Remove((typeof(T), options.State, options.LedgerVersion - 1));
                 return (T)(_opened.GetValueOrDefault(key) ?? (_opened[key] = open()));
             }
             catch (MalformedInputException error)
@@ -86,4 +106,8 @@ internal sealed class SiteLedgers(ILogger log)
     }
 
     private static DateOnly Today() => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime);
+
+    private sealed record LedgerTerms(
+        string Name, int CellMin, ExampleBudget? Budget, double? CountOffer, (double Epsilon, double Delta)? SiteBudget,
+        ProtectedUnit Person, string? Source);
 }

@@ -91,6 +91,12 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <inheritdoc cref="SiteTable.IdleConsent"/>
     public SiteConsent? IdleConsent { get; init; }
 
+    /// <inheritdoc cref="SiteTable.FixedTerms"/>
+    public SiteConsent? FixedTerms { get; init; }
+
+    /// <summary>The decisions on changes of sites that this site has verified for the run.</summary>
+    public ChangeDecisions Changes { get; set; } = ChangeDecisions.None;
+
     /// <summary>Whether the site has accepted a core, so that the run's other sites may change.</summary>
     public bool HasCore { get; set; }
 

@@ -19,8 +19,11 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
     {
         if (options.SiteName is { } own && description.Sites?.Contains(own) == false)
         {
-            return new RunRefusal(
-                DeclineCause.NotListed, "it is not in run.sites", "this site is not listed in the run's settings (run.sites)");
+            bool mayBeLeftOut = description.Protection.IsMasked && !options.Rules.PermitsOwnSums
+                && site.Approvals.FindConsent() != true;
+            string hint = $". A new site is left out of masked runs until it consents with {ChangeDecisions.ConsentCommand}";
+            return new RunRefusal(DeclineCause.NotListed, "it is not in run.sites",
+                $"this site is not listed in the run's settings (run.sites){(mayBeLeftOut ? hint : "")}");
         }
 
         if (plan.Analyses.FirstOrDefault(analysis => _methods.Find(analysis.Kind) is null) is { } unknown)
@@ -140,14 +143,15 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         description.AllowsCore() && data.People.All < options.Rules.CellMin && ReliesOnOtherSites(data)
             ? StateTerms(data, isManual) : null;
 
-    private SiteConsent StateTerms(RunData data, bool isManual)
+    /// <summary>Returns the site's terms and history, whether or not the run's sites may change.</summary>
+    public SiteConsent StateTerms(RunData data, bool isManual)
     {
         SiteConsent consent = SiteConsent.Read(options.Rules);
         int approved = isManual && !consent.IsGiven ? description.Protection.UploadsMin : 1;
         return consent with
         {
             SitesMin = Math.Max(consent.SitesMin, approved),
-            History = site.Ledgers.Studies(options).RecallCohorts(data.Study!.Entry),
+            History = site.Ledgers.Cohorts(options).Recall(data.Study!.Entry, data.Study.Table.Fingerprints)?.History,
         };
     }
 

@@ -35,7 +35,7 @@ internal sealed class CohortGuard(
 
     /// <summary>
     /// Returns the terms under which the client may answer queries. The site signs no core that it refuses. With fixed sites, the
-    /// client also counts the distinct signed cohorts for which it has answered on the same subject.
+    /// client also counts the distinct signed cohorts that have had the same names.
     /// </summary>
     public QuerySite Approve()
     {
@@ -45,7 +45,7 @@ internal sealed class CohortGuard(
         }
 
         AnsweredStudy entry = part.Data!.Study!.Entry;
-        string subject = string.Join('\n', [entry.Rows, .. entry.Columns, .. _allowsRepeats ? sites : []]);
+        string subject = string.Join('\n', [entry.Rows, .. entry.Columns, .. sites]);
         return new(IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(subject))) { ReviewCohort = ReviewFixed };
     }
 
@@ -63,24 +63,9 @@ internal sealed class CohortGuard(
         }
     }
 
-    /// <summary>Checks a study with fixed sites against the site's history.</summary>
-    public void RequireSameSites(AnsweredStudy entry)
-    {
-        if (history.FindExposed(entry) is not var (earlier, exposed))
-        {
-            return;
-        }
-
-        string danger = DescribeDanger(earlier, exposed);
-        if (!_allowsRepeats)
-        {
-            throw new QueryRefusedException($"policy: permissions: {danger}. {AdviseOn(earlier)}, or ask each site to add "
-                + "\"changed-sites\" to node.policy.permissions and restart its node");
-        }
-
-        log.Event(LogLevel.Warning, "sites-changed", $"{SafeText.Line(danger)}; this site allows that "
-            + "disclosure (node.policy.permissions)", ("run", part.Run));
-    }
+    /// <summary>Checks a study with fixed sites against the site's history and the sites' decisions.</summary>
+    public void RequireSameSites(AnsweredStudy entry) =>
+        Require(IsMasked ? ReviewSites(entry, entry.Sites, outside: []) : ReviewSites(entry, together: [], entry.Sites));
 
     /// <summary>Notes the latest record of a study with a core. Once sums follow the counts, each cohort is recorded.</summary>
     public void Follow(AnsweredStudy entry)
@@ -97,13 +82,6 @@ internal sealed class CohortGuard(
             throw new QueryRefusedException(refusal);
         }
     }
-
-    private static string DescribeDanger(AnsweredStudy earlier, IReadOnlyList<string> exposed) =>
-        $"despite secure aggregation, comparing this run with run {earlier.Run} reveals the contribution of "
-        + string.Join(" and ", exposed);
-
-    private static string AdviseOn(AnsweredStudy earlier) =>
-        $"Use the same sites as the earlier run ({string.Join(", ", earlier.Sites.Union(earlier.Outside ?? []))})";
 
     private string? ValidateCore()
     {
@@ -147,18 +125,56 @@ internal sealed class CohortGuard(
     private string? ReviewHistory(IEnumerable<string> added)
     {
         string[] outside = [.. _outside.Union(added).Union(_entry.Outside ?? []).Order(StringComparer.Ordinal)];
-        if (history.FindExposed(_entry with { Outside = outside }) is var (earlier, exposed))
+        if (ReviewSites(_entry, IsMasked ? core! : [], outside) is { } refusal)
         {
-            return $"policy: permissions: {DescribeDanger(earlier, exposed)}, whose consent this site has not seen. "
-                + AdviseOn(earlier);
+            return refusal;
         }
 
+        if (_entry.Total is not null && TryRecord(() => history.RecordOutside(_entry, outside)) is { } failure)
+        {
+            return failure;
+        }
+
+        _outside.UnionWith(outside);
+        return null;
+    }
+
+    /// <summary>Returns why the site must not answer among these sites, or records that it accepts them.</summary>
+    private string? ReviewSites(AnsweredStudy entry, IReadOnlyList<string> together, IReadOnlyList<string> outside)
+    {
+        CohortLedger cohorts = part.Ledgers!.Cohorts(part.Options);
+        if (cohorts.Recall(entry, part.Data!.Study!.Table.Fingerprints) is not var (earlier, run))
+        {
+            return TryRecord(() => cohorts.Accept(part.Run, separated: []));
+        }
+
+        string own = part.Options.SiteName!;
+        string[] exposed = part.Changes.ListObjections(own, earlier, together, outside);
+        string[] refused = Array.FindAll(exposed, site => !part.Changes.Covers(own, site, _allowsRepeats && core is null));
+        if (refused is not [])
+        {
+            // Only that permission helps with regions, and with seed nodes that relay no decisions.
+            string fallback = core is null && !_allowsRepeats ? ". Otherwise this site must permit \"changed-sites\"" : "";
+            string needs = part.Changes.Explain([.. refused.Select(site => new Objection(own, site))], $"run {run}");
+            return $"policy: permissions: {needs}{fallback}";
+        }
+
+        if (exposed is not [])
+        {
+            string danger = SafeText.Line(ChangeDecisions.DescribeDanger($"run {run}", exposed));
+            log.Event(LogLevel.Warning, "sites-changed", $"{danger}; this site allows that disclosure (node.policy.permissions)",
+                ("run", part.Run));
+        }
+
+        return TryRecord(() => cohorts.Accept(part.Run, earlier.ListSeparated(together, outside)));
+    }
+
+    private string? TryRecord(Action record)
+    {
         try
         {
-            if (_entry.Total is not null)
-            {
-                history.RecordOutside(_entry, outside);
-            }
+            record();
+            return null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -166,9 +182,6 @@ internal sealed class CohortGuard(
             part.Ledgers?.ReportWriteFailure(error);
             return "the site cannot record the sites of the sum";
         }
-
-        _outside.UnionWith(outside);
-        return null;
     }
 
     private string DescribePlace() => this switch

@@ -20,6 +20,7 @@ internal static class TableRelease
             {
                 Consent = part.Consent,
                 IdleConsent = part.IdleConsent,
+                FixedTerms = part is { Consent: null, IdleConsent: null } ? part.FixedTerms : null,
                 WithholdsNewWords = part.Consent is not null && !part.Rules.Permissions.HasFlag(SitePermissions.NewCategories),
                 Lacks = ListLacking(part, table.Options.Unused),
             };

@@ -57,15 +57,6 @@ internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<
 
     public bool SharesColumn(AnsweredStudy other) => Columns.Intersect(other.Columns).Any();
 
-    /// <summary>
-    /// Compares two studies with secure aggregation and returns the sites that take part in only one of them. The difference
-    /// between the studies' results would expose those sites' contribution.
-    /// </summary>
-    public IReadOnlyList<string> ExposedBeside(AnsweredStudy other) =>
-        [.. HiddenOnlyHere(other).Concat(other.HiddenOnlyHere(this)).Order(StringComparer.Ordinal)];
-
     private static bool AreEqual(IReadOnlyList<string>? one, IReadOnlyList<string>? other) =>
         one is null ? other is null : other?.SequenceEqual(one) == true;
-
-    private IEnumerable<string> HiddenOnlyHere(AnsweredStudy other) => IsMasked ? Sites.Except(other.Sites) : [];
 }

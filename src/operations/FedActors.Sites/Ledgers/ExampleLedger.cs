@@ -127,7 +127,7 @@ internal sealed class ExampleLedger(string path, IDisk? disk = null)
         }
     }
 
-    private static string? NameSource(DataOptions? data) => data switch
+    public static string? NameSource(DataOptions? data) => data switch
     {
         { Source: DataSource.Csv, Csv.File.Length: > 0 } => Path.GetFullPath(data.Csv.PathIn(null)),
         { Source: DataSource.Sql, Sql: { Query: { } query } sql } => $"{sql.Service} {sql.ConnectionFile} {query}",

@@ -17,9 +17,6 @@ namespace FedActors.Sites.Ledgers;
 /// </param>
 internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, int repeatsMax = 2)
 {
-    // Secure aggregation guarantees that every disclosed sum covers at least three sites.
-    private const int HiddenSitesMin = 3;
-
     private const string FileName = "answered-studies.jsonl";
 
     private readonly Lock _gate = new();
@@ -71,54 +68,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         earlier is { IsMasked: true, Total: not null } && earlier.Run != study.Run && earlier.Selected == study.Selected
         && earlier.SharesColumn(study))?.Sites);
 
-    /// <summary>
-    /// Returns an earlier study of the same rows whose fixed sites differ by one or two, or null if there is none.
-    /// </summary>
-    public AnsweredStudy? WithOtherSites(AnsweredStudy study)
-    {
-        using Lock.Scope turn = _gate.EnterScope();
-        AnsweredStudy[] comparable = [.. All.Where(earlier =>
-            earlier is { Total: not null, Core: null } && earlier.Rows == study.Rows && earlier.SharesColumn(study))];
-        return comparable.Any(earlier => Covers(earlier, study)) ? null
-            : comparable.LastOrDefault(earlier => study.ExposedBeside(earlier).Count is > 0 and < HiddenSitesMin);
-    }
-
-    /// <summary>Returns the sites with which the study's rows have been summed, or null if they have not been.</summary>
-    public CohortHistory? RecallCohorts(AnsweredStudy study)
-    {
-        AnsweredStudy[] earlier = ListComparable(study);
-        AnsweredStudy[] masked = Array.FindAll(earlier, each => each.IsMasked);
-        IEnumerable<string> revealed = earlier.Except(masked).SelectMany(each => each.Sites)
-            .Union(earlier.SelectMany(each => each.Outside ?? []));
-        return earlier is [] ? null : new CohortHistory(
-            [.. masked.Select(each => each.Core ?? each.Sites).DistinctBy(group => string.Join(' ', group))],
-            [.. revealed], masked.LastOrDefault(each => each.Core is not null)?.Core ?? []);
-    }
-
-    /// <summary>
-    /// Returns the sites that the study would expose without their consent, and the latest run that contributes to this. Studies
-    /// that all have fixed sites are left to <see cref="WithOtherSites"/>.
-    /// </summary>
-    public (AnsweredStudy Earlier, IReadOnlyList<string> Sites)? FindExposed(AnsweredStudy study)
-    {
-        using Lock.Scope turn = _gate.EnterScope();
-        if (study.Core is null && WithOtherSites(study) is { } other)
-        {
-            return (other, study.ExposedBeside(other));
-        }
-
-        AnsweredStudy[] earlier = [.. ListComparable(study).Where(each => (each.Core ?? study.Core) is not null)];
-        if (earlier is [])
-        {
-            return null;
-        }
-
-        CohortHistory history = RecallCohorts(study)!;
-        string[] exposed = study.IsMasked
-            ? history.ListExposed(study.Core ?? study.Sites, study.Outside ?? [])
-            : history.ListExposed([], study.Outside ?? study.Sites);
-        return exposed is [] ? null : (earlier.LastOrDefault(each => each.Run != study.Run, earlier[^1]), exposed);
-    }
+    /// <summary>Returns the records of the studies whose sums may have been disclosed, oldest first.</summary>
+    public AnsweredStudy[] ListSummed() =>
+        _gate.Read(() => All.Where(each => each is { Total: not null, Core: null } or { Outside: not null }).ToArray());
 
     /// <summary>Durably records that a run's next sum includes these sites outside its core, whether or not it is completed.</summary>
     public void RecordOutside(AnsweredStudy summed, IReadOnlyList<string> sites)
@@ -192,10 +144,6 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         Append(isSafe ? study : study with { Total = null, WasTooClose = true });
         return isSafe;
     }
-
-    private AnsweredStudy[] ListComparable(AnsweredStudy study) => _gate.Read(() => All
-        .Where(each => each is { Total: not null, Core: null } or { Outside: not null } && each.SharesColumn(study))
-        .Where(each => each.Rows == study.Rows || (each.Core is not null && each.Selected == study.Selected)).ToArray());
 
     private void Store(ulong[] fingerprints, string? filter)
     {

@@ -120,6 +120,30 @@ internal sealed class Approvals(string state)
     public Approval Decide(Project project, Verdict verdict, string by, string? reason, DateTimeOffset? at = null) =>
         Append(new(default, $"{project.Digest()}", project.Name, verdict, by) { Reason = reason, Project = project.Name }, at);
 
+    /// <summary>Records whether results with and without this site may be computed.</summary>
+    public Approval DecideConsent(string site, bool consents, string by, string? reason) =>
+        DecideChange(new SiteChange(site), consents ? Verdict.Approved : Verdict.Rejected, by, reason);
+
+    /// <summary>Records a decision on a change of sites.</summary>
+    public Approval DecideChange(SiteChange change, Verdict verdict, string by, string? reason) =>
+        Append(new(default, $"{change.Digest()}", "", verdict, by) { Reason = reason, Change = change }, null);
+
+    /// <summary>Returns the latest decision on each change of sites, oldest first.</summary>
+    public Approval[] ListChanges()
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        Refresh();
+        return [.. _latest.Values.Where(decision => decision.Change is not null).OrderBy(decision => decision.Time)];
+    }
+
+    /// <inheritdoc cref="SiteStatement.Consents"/>
+    public bool? FindConsent() => Array.Find(ListChanges(), decision => decision.Change!.RemovedKey is null) is { } own
+        ? own.Verdict == Verdict.Approved : null;
+
+    /// <summary>Returns the key digests of the revoked sites whose removal is approved.</summary>
+    public string[] ListRemovals() => [.. ListChanges().Where(decision => decision.Verdict == Verdict.Approved)
+        .Select(decision => decision.Change!.RemovedKey).OfType<string>()];
+
     private bool IsAdmitted(CodeRequest? code)
     {
         using Lock.Scope turn = _gate.EnterScope();
@@ -228,6 +252,9 @@ internal sealed record Approval(DateTimeOffset Time, string Request, string Run,
 
     /// <summary>In a decision on trust, the people whose code needs no review. The run is then their project's name.</summary>
     public IReadOnlyList<ProjectMember>? Trusted { get; init; }
+
+    /// <summary>The change of sites that the decision concerns. The run is then empty.</summary>
+    public SiteChange? Change { get; init; }
 }
 
 internal enum Verdict { Approved, Rejected, Withdrawn }

@@ -176,11 +176,16 @@ internal sealed class SiteLog : IDisposable
     private static SiteLogEntry EntryOf(Approval decision)
     {
         string verdict = SettingType.Kebab(decision.Verdict);
-        string text = decision.Trusted is not null ? CodeSummary.Trust(decision)
-            : $"{(decision.Code is { } code ? $"code {code} " : "")}{verdict} by {decision.By}";
+        string text = decision switch
+        {
+            { Change: { } change } => change.Describe(decision),
+            { Trusted: not null } => CodeSummary.Trust(decision),
+            _ => $"{(decision.Code is { } code ? $"code {code} " : "")}{verdict} by {decision.By}",
+        };
         return new(decision.Time, SiteLogEvent.Decision, "approval", text + (decision.Reason is { } why ? $": {why}" : ""))
         {
-            Run = decision.Run, Decision = verdict, Digest = decision.Trusted is null ? decision.Request : null, By = decision.By,
+            Run = decision.Change is null ? decision.Run : null, Decision = verdict, By = decision.By,
+            Digest = decision is { Trusted: null, Change: null } ? decision.Request : null,
             Project = decision.Trusted is null ? decision.Project : decision.Run,
         };
     }

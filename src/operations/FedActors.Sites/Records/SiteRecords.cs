@@ -124,8 +124,7 @@ internal sealed class SiteRecords(
 
         string section = dataSet is null or SiteRequest.DefaultDataSet ? "node" : $"node.data-sets.{dataSet}";
         return $"{section}.policy.approval is not \"manual\" on this node, so decisions on single runs have no effect; "
-            + $"those on projects and code do. To approve each run, set {section}.policy.approval = manual and "
-            + "restart the node.";
+            + $"those on projects and code do. To approve each run, set {section}.policy.approval = manual.";
     }
 
     /// <summary>

@@ -19,5 +19,8 @@ namespace FedActors.Sites.Terms;
 [JsonSerializable(typeof(SiteRequest))]
 [JsonSerializable(typeof(StudyPlan))]
 [JsonSerializable(typeof(SignedRequest))]
+[JsonSerializable(typeof(SignedStatement))]
+[JsonSerializable(typeof(StatementUpload))]
+[JsonSerializable(typeof(StatementReceipt))]
 [JsonSerializable(typeof(ModelRecord))]
 internal sealed partial class AgreementJson : JsonSerializerContext;

@@ -69,6 +69,12 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// </summary>
     public IReadOnlyList<string>? Core { get; init; }
 
+    /// <summary>For <see cref="RunStage.Compute"/>: the certificates and decisions of this study's and earlier sites.</summary>
+    public IReadOnlyList<SiteEvidence>? Evidence { get; init; }
+
+    /// <summary>For <see cref="RunStage.Compute"/>: the newcomers that are left out because they have not consented.</summary>
+    public IReadOnlyList<string>? LeftOut { get; init; }
+
     /// <summary>For <see cref="RunStage.Compute"/> with <c>person-privacy</c>: the number that the queries will state.</summary>
     public int? Colluders { get; init; }
 

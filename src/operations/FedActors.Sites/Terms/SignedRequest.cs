@@ -18,20 +18,15 @@ internal sealed record SignedRequest(string Federation, string Project, string B
     [JsonIgnore]
     public Project Terms => Core.Projects.Project.FromJson(Project);
 
+    private static ReadOnlySpan<byte> Label => "fedactors run request 1\n"u8;
+
     /// <summary>Identifies the request. The signature cannot, because anyone can turn one ECDSA signature into another.</summary>
     public string Digest() =>
         $"{Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest))}";
 
-    /// <summary>Returns the request, the certificate and the signature in base64, joined by dots.</summary>
-    public string Sign(X509Certificate2 certificate)
-    {
-        byte[] body = JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest);
-        using ECDsa? curve = certificate.GetECDsaPrivateKey();
-        using RSA? rsa = certificate.GetRSAPrivateKey();
-        byte[] signature = curve?.SignData(Labelled(body), HashAlgorithmName.SHA256)
-            ?? rsa!.SignData(Labelled(body), HashAlgorithmName.SHA256, RSASignaturePadding.Pss);
-        return string.Join('.', new[] { body, certificate.RawData, signature }.Select(Convert.ToBase64String));
-    }
+    /// <summary>Returns the request as a <see cref="SignedText"/>.</summary>
+    public string Sign(X509Certificate2 certificate) =>
+        SignedText.Sign(Label, JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.SignedRequest), certificate);
 
     /// <summary>
     /// Returns null unless a member of the enclosed project has signed the text. That project may be unapproved.
@@ -40,18 +35,12 @@ internal sealed record SignedRequest(string Federation, string Project, string B
     {
         try
         {
-            if (Array.ConvertAll(text.Split('.'), Convert.FromBase64String) is not [var body, var raw, var signature])
-            {
-                return null;
-            }
-
-            using X509Certificate2 signer = X509CertificateLoader.LoadCertificate(raw);
-            return IsSigned(Labelled(body), signer.PublicKey, signature)
+            return SignedText.Open(Label, text) is var (body, raw, key)
                 && JsonSerializer.Deserialize(body, AgreementJson.Default.SignedRequest) is { } request
-                && request.Terms.People.Contains(new ProjectMember(request.By, KeyDigest.Of(signer)))
+                && request.Terms.People.Contains(new ProjectMember(request.By, key))
                 ? request with { Certificate = raw } : null;
         }
-        catch (Exception error) when (error is FormatException or JsonException or CryptographicException)
+        catch (Exception error) when (error is FormatException or JsonException)
         {
             return null;
         }
@@ -83,16 +72,6 @@ internal sealed record SignedRequest(string Federation, string Project, string B
     }
 
     private static string StemOf(string run) => run.TrimEnd([.. "-0123456789"]);
-
-    private static byte[] Labelled(byte[] body) => [.. "fedactors run request 1\n"u8, .. body];
-
-    private static bool IsSigned(byte[] text, PublicKey key, byte[] signature)
-    {
-        using ECDsa? curve = key.GetECDsaPublicKey();
-        using RSA? rsa = key.GetRSAPublicKey();
-        return curve?.VerifyData(text, signature, HashAlgorithmName.SHA256)
-            ?? rsa?.VerifyData(text, signature, HashAlgorithmName.SHA256, RSASignaturePadding.Pss) ?? false;
-    }
 
     /// <summary>Whether the plan differs only in starting from the trees grown so far, and in adding no more.</summary>
     private bool ContinuesTrees(StudyPlan asked)

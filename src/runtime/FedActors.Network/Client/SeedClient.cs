@@ -244,6 +244,10 @@ internal sealed class SeedClient
     public Task<T> CatalogueAsync<T>(byte[]? entry, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
         AskAsync(Seeds, entry is null ? HttpMethod.Get : HttpMethod.Put, AdminPaths.Catalogue, entry, type, cancellation);
 
+    /// <summary>Sends the site's decisions on changes of sites.</summary>
+    public Task<T> PutStatementAsync<T>(byte[] body, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
+        AskAsync(Seeds, HttpMethod.Put, AdminPaths.Statement, body, type, cancellation);
+
     private Task<T> AskAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         AskAsync(Seeds, HttpMethod.Get, path, null, type, cancellation);
 

@@ -62,6 +62,22 @@ internal sealed class TrustAnchors
     public string? VerifySigner(byte[]? certificate, DateTimeOffset at) =>
         Examine(certificate)?.Judge(null, at) is { IsTrusted: true, Identity.Name: var name } ? name : null;
 
+    /// <summary>Returns the node for which the authority has issued a certificate, whatever its dates; otherwise null.</summary>
+    public (string Name, bool IsRevoked)? IdentifyNode(byte[] certificate)
+    {
+        try
+        {
+            return Examine(certificate)?.Judge(null, DateTimeOffset.UnixEpoch) is
+            {
+                Reason: not (CertificateVerdict.Untrusted or Reasons.WrongFederation), Identity: { Role: PeerRole.Node } node,
+            } verdict ? (node.Name, verdict.Reason == Reasons.CertificateRevoked) : null;
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>
     /// Returns a clause that explains why a TLS handshake must be rejected (untrusted signer, wrong purpose or weak key), or
     /// null if it may proceed. The validity period, revocation and role are checked later by <see cref="Check"/>, so that the

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Http;
 
 namespace FedActors.Network.Server;
@@ -27,6 +28,9 @@ internal sealed class SitePresence(TimeProvider time)
         AsksForRuns = Volatile.Read(ref site.Asking) > 0 || time.GetElapsedTime(Volatile.Read(ref site.AskedAt)) < AskIntervalMax,
     });
 
+    /// <summary>Returns the certificate whose serial number <see cref="All"/> lists, in base64.</summary>
+    public string? FindCertificate(string site) => _sites.GetValueOrDefault(site)?.Certificate;
+
     public DateTimeOffset? FirstSeen(string site) => _sites.GetValueOrDefault(site)?.First?.FirstSeen;
 
     /// <summary>The middleware that observes requests. People's requests with a node's kit do not count.</summary>
@@ -34,7 +38,7 @@ internal sealed class SitePresence(TimeProvider time)
     {
         if (context.Features.Get<CertificateVerdict>() is { Reason: Reasons.CertificateRevoked, Identity: { Role: PeerRole.Node } revoked })
         {
-            _sites.TryAdd(revoked.Name, new Site { Serial = context.Connection.ClientCertificate!.SerialNumber });
+            _sites.GetOrAdd(revoked.Name, _ => Site.Create(context.Connection.ClientCertificate!));
         }
 
         return context.Request.Path.Value is WirePaths.Session or WirePaths.Cluster or WirePaths.ConcurrentRuns or AdminPaths.Brief
@@ -46,9 +50,10 @@ internal sealed class SitePresence(TimeProvider time)
     private async Task During(Peer peer, HttpContext context, RequestDelegate next)
     {
         string serial = peer.Certificate.SerialNumber;
-        Site site = _sites.GetOrAdd(peer.Identity.Name, _ => new Site { Serial = serial });
+        Site site = _sites.GetOrAdd(peer.Identity.Name, _ => Site.Create(peer.Certificate));
         bool isNew = !IsConnected(site);
         int asks = context.Request.Path.Value == WirePaths.Cluster ? 0 : 1;
+        site.Certificate = site.Serial == serial ? site.Certificate : Convert.ToBase64String(peer.Certificate.RawData);
         site.Serial = serial;
         site.First ??= new SeenNode(new SiteName(peer.Identity.Name, peer.Client), time.GetUtcNow());
         if (isNew)
@@ -82,10 +87,13 @@ internal sealed class SitePresence(TimeProvider time)
 
     private sealed class Site
     {
-        public required string Serial;
+        public required string Serial, Certificate;
         public SeenNode? First;
         public int Requests, Asking;
         public long LeftAt, AskedAt;
+
+        public static Site Create(X509Certificate2 certificate) =>
+            new() { Serial = certificate.SerialNumber, Certificate = Convert.ToBase64String(certificate.RawData) };
     }
 }
 

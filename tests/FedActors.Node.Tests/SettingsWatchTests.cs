@@ -1,0 +1,94 @@
+using FedActors.Analyses.Primitive;
+using FedActors.Configuration.Options;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace FedActors.Node.Tests;
+
+/// <summary>Tests a node whose file is edited while it runs.</summary>
+public sealed class SettingsWatchTests : IDisposable
+{
+    private readonly ChangingSites _sites = new("");
+    private readonly List<string> _lines = [];
+    private readonly HostLog _log;
+    private readonly SiteContext _site;
+    private readonly SettingsWatch _watch;
+
+    public SettingsWatchTests()
+    {
+        _log = new(entry => _lines.Add(entry.Text));
+        _site = _sites.Open("a");
+        _watch = new(_site, _log);
+    }
+
+    public void Dispose()
+    {
+        _log.Dispose();
+        _sites.Dispose();
+    }
+
+    [Fact]
+    public void A_permission_applies_to_the_next_run_and_not_to_an_active_one()
+    {
+        using SiteRun active = Review("first");
+        _sites.Set("a", "node.policy.permissions = [own-sums]");
+        using SiteRun next = Review("second");
+
+        Assert.Equal((false, true), (active.Rules.PermitsOwnSums, next.Rules.PermitsOwnSums));
+        Assert.Same(_site.Ledgers.Rows(active.Options), _site.Ledgers.Rows(next.Options));
+        Assert.StartsWith("node.policy.permissions changed", Assert.Single(_lines));
+    }
+
+    [Fact]
+    public void A_new_threshold_waits_for_the_active_runs_and_then_reaches_the_ledgers()
+    {
+        using SiteRun active = Review("first");
+        ulong[] rows = active.Data!.Fingerprints;
+        _sites.Set("a", "node.policy.cell-min = 50");
+
+        Assert.Equal(DeclineCause.Busy, Review("second").Refusal?.Cause);
+        Assert.True(_site.Ledgers.Rows(_site.Options).IsSafeAlone(rows, filter: null));
+        _watch.Release("first");
+        using SiteRun next = Review("second");
+        Assert.False(_site.Ledgers.Rows(next.Options).IsSafeAlone(rows, filter: null));
+    }
+
+    [Fact]
+    public void A_data_setting_applies_to_a_table_that_was_read_before()
+    {
+        using SiteRun before = Review("first");
+        _sites.Set("a", "data.csv.spellings { age = years }");
+        using SiteRun after = Review("second");
+
+        Assert.Contains(before.Data!.Study!.Table.Columns, column => column.Name == "age");
+        Assert.Contains(after.Data!.Study!.Table.Columns, column => column.Name == "years");
+    }
+
+    [Fact]
+    public void A_broken_file_declines_runs_until_it_is_corrected()
+    {
+        _sites.Set("a", "node.policy.permissions = [everything]");
+
+        Assert.Contains("node.policy.permissions", Review("first").Refusal?.ForSite);
+        Assert.Contains("declines new runs", Assert.Single(_lines));
+        _sites.Set("a", "node.policy.permissions = [expressions]");
+        using SiteRun part = Review("first");
+        Assert.Equal((true, SitePermissions.Expressions), (part.IsAccepted, part.Rules.Permissions));
+    }
+
+    [Fact]
+    public void A_setting_that_needs_a_restart_is_named_once_and_not_applied()
+    {
+        _sites.Set("a", "node.runs-max = 1");
+
+        Assert.Null(_watch.Refresh() ?? _watch.Refresh());
+        Assert.Equal(16, _site.Options.RunsMax);
+        Assert.Matches("^node.runs-max changed.*restarts", Assert.Single(_lines));
+    }
+
+    private SiteRun Review(string run)
+    {
+        var description = RunDescription.Of(ChangingSites.ReadRun(run, ChangingSites.Analysis));
+        return _watch.Review(
+            run, run, description, site => new RunReview(site, run, NullLogger.Instance).Examine(run, description));
+    }
+}
