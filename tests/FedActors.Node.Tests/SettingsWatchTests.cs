@@ -1,5 +1,5 @@
 using FedActors.Analyses.Primitive;
-using FedActors.Configuration.Options;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;
@@ -9,22 +9,16 @@ public sealed class SettingsWatchTests : IDisposable
 {
     private readonly ChangingSites _sites = new("");
     private readonly List<string> _lines = [];
-    private readonly HostLog _log;
     private readonly SiteContext _site;
     private readonly SettingsWatch _watch;
 
     public SettingsWatchTests()
     {
-        _log = new(entry => _lines.Add(entry.Text));
         _site = _sites.Open("a");
-        _watch = new(_site, _log);
+        _watch = new(_site, new Lines(_lines));
     }
 
-    public void Dispose()
-    {
-        _log.Dispose();
-        _sites.Dispose();
-    }
+    public void Dispose() => _sites.Dispose();
 
     [Fact]
     public void A_permission_applies_to_the_next_run_and_not_to_an_active_one()
@@ -90,5 +84,17 @@ public sealed class SettingsWatchTests : IDisposable
         var description = RunDescription.Of(ChangingSites.ReadRun(run, ChangingSites.Analysis));
         return _watch.Review(
             run, run, description, site => new RunReview(site, run, NullLogger.Instance).Examine(run, description));
+    }
+
+    private sealed class Lines(List<string> lines) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            lines.Add(formatter(state, exception));
     }
 }

@@ -6,6 +6,7 @@ global using FedActors.Data.Requests;
 global using FedActors.Node.Admission;
 global using FedActors.Node.Hosting;
 global using FedActors.Sites.Admission;
+global using FedActors.Sites.Changes;
 global using FedActors.Sites.Disclosures;
 global using FedActors.Sites.Ledgers;
 global using FedActors.Sites.Records;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using FedActors.Hocon;
+using FedActors.Learning.Sandbox;
 
 namespace FedActors.Node.Admission;
 

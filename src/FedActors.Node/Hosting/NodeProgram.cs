@@ -1,4 +1,5 @@
 using FedActors.Actors;
+using FedActors.Hocon;
 using FedActors.Learning.Processes;
 
 namespace FedActors.Node.Hosting;
