@@ -42,12 +42,13 @@ public sealed partial class ExitTests
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
-            "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent ForecastsFromOrigin GivesSums GroupName "
-            + "GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude Memory "
-            + "MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin StaggersTrees "
+            "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin GivesSums "
+            + "GroupName GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude "
+            + "Memory MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin StaggersTrees "
             + "WithholdsNewWords",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
-        [typeof(CohortHistory)] = "Core Groups Revealed",
+        [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
+        [typeof(SiteStatement)] = "Consents OwnSums Removals Time",
         [typeof(RowMemory)] = "IsLost IsUnrecognised",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",

@@ -32,8 +32,10 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
         state.Found is null || state.NeedsLosses ? new(study.Pages!.Get(Digest), state.NeedsLosses) : null;
 
     public SumLayout Layout(ComparisonQuery query) => query.AsksLosses
-        ? new SumLayout().Count(Rows).Count(People).Exact(Losses, 5)
-        : new SumLayout().Fixed(Scoring).Fixed(Fits, Enum.GetValues<RowsFit>().Length).Fixed(OwnChange, study.Sites.Count);
+        ? new SumLayout().Count(SumTopic.PairedLosses, Rows).Count(SumTopic.PairedLosses, People)
+            .Exact(SumTopic.PairedLosses, Losses, 5)
+        : new SumLayout().Fixed(SumTopic.Presence, Scoring).Fixed(SumTopic.EarlierFit, Fits, Enum.GetValues<RowsFit>().Length)
+            .Fixed(SumTopic.OwnEarlierFit, OwnChange, study.Sites.Count);
 
     public void Answer(ComparisonQuery query, ISiteData data, SumWriter sum)
     {

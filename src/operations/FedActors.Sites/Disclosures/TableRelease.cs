@@ -23,6 +23,7 @@ internal static class TableRelease
                 Memory = part.Data.Known?.Memory,
                 Consent = part.Consent,
                 IdleConsent = part.IdleConsent,
+                FixedTerms = part is { Consent: null, IdleConsent: null } ? part.FixedTerms : null,
                 WithholdsNewWords = part.Consent is not null && !part.Rules.Permissions.HasFlag(SitePermissions.NewCategories),
                 Lacks = ListLacking(part, table.Options.Unused),
             };

@@ -174,6 +174,12 @@ internal static class DisclosureList
             "the test errors of the model and of three simple forecasts, by step of the horizon"),
         SumTopic.Correlations => new(SendingRuns.Forecasts.IfAllowed(SiteMetrics.TestScores), Hidden,
             "the correlation of each planned column with the label on the test rows"),
+        SumTopic.PairedLosses => new(SendingRuns.Comparisons.IfAllowed(SiteMetrics.TestScores), Hidden,
+            "the numbers of test rows and people that neither of two models has seen, and sums of both models' losses on them"),
+        SumTopic.EarlierFit => new(SendingRuns.Comparisons.IfAllowed(SiteMetrics.TestScores), Hidden,
+            "whether the earlier model still fits the site's rows, or predicts the opposite"),
+        SumTopic.OwnEarlierFit => new(SendingRuns.Comparisons.IfAllowed(SiteMetrics.TestScores), OwnSlot,
+            "whether the earlier model no longer fits this site's rows, if its policy allows own scores"),
         SumTopic.NoisyScales => new(
             SendingRuns.Private, Hidden, "counts with noise of the magnitudes of any number without stated bounds"),
         SumTopic.NoisySums => new(SendingRuns.Private, Hidden, "sums with noise: counts, moments, gradients or histograms"),

@@ -31,9 +31,11 @@ internal sealed record SendingRuns(string Name, Func<SiteRequest, bool> Fits)
 
     public static SendingRuns Forecasts { get; } = Exact.Where("Forecasts", run => run.Study!.Forecasts);
 
+    public static SendingRuns Comparisons { get; } = SelectKinds("The comparison of `retrain`", StudyPlan.ComparisonKind);
+
     public static SendingRuns Scored { get; } = new(
         "Trees, `auto`, the scoring of a saved model, and any run with `validation`",
-        request => request.Description
+        request => !Comparisons.Includes(request) && request.Description
             is { Validation: not null } or { Study: { Privacy: null } and ({ Validation: not null } or { HoldsOut: true }) });
 
     public static SendingRuns BySite { get; } = new(
