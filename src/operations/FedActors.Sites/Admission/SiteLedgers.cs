@@ -56,7 +56,9 @@ internal sealed class SiteLedgers(ILogger log)
         }
     }
 
-    public RowRecord Record(NodeOptions options) => Open(options, () => new RowRecord(options.State, IsTrial));
+    /// <summary>The record depends on no setting, so all versions of the settings share it.</summary>
+    public RowRecord Record(NodeOptions options) =>
+        Open(options with { LedgerVersion = 0 }, () => new RowRecord(options.State, IsTrial));
 
     public RowHistory Rows(NodeOptions options) => Open(options, () => RowHistory.In(options.State, options.Rules.CellMin));
 

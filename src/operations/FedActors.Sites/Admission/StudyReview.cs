@@ -154,7 +154,7 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         return consent with
         {
             SitesMin = Math.Max(consent.SitesMin, approved),
-            History = site.Ledgers.Cohorts(options).Recall(data.Study!.Entry, data.Study.Table.Fingerprints)?.History,
+            History = site.Ledgers.Cohorts(options).Recall(data.Study!.Entry, data.Fingerprints, data.Known?.Changes)?.History,
         };
     }
 

@@ -143,7 +143,7 @@ internal sealed class CohortGuard(
     private string? ReviewSites(AnsweredStudy entry, IReadOnlyList<string> together, IReadOnlyList<string> outside)
     {
         CohortLedger cohorts = part.Ledgers!.Cohorts(part.Options);
-        if (cohorts.Recall(entry, part.Data!.Study!.Table.Fingerprints) is not var (earlier, run))
+        if (cohorts.Recall(entry, part.Data!.Fingerprints, part.Data.Known?.Changes) is not var (earlier, run))
         {
             return TryRecord(() => cohorts.Accept(part.Run, separated: []));
         }

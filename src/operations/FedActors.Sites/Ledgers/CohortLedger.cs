@@ -20,10 +20,11 @@ internal sealed class CohortLedger(string state, StudyHistory studies, RowHistor
         .GroupBy(each => each.Run).ToDictionary(run => run.Key, run => run.Last().Separated);
 
     /// <summary>Returns the history of a study's rows, or null if they have not been summed.</summary>
-    public RecalledCohorts? Recall(AnsweredStudy study, ulong[] fingerprints)
+    /// <param name="changes">With them, a doubtful row counts as shared.</param>
+    public RecalledCohorts? Recall(AnsweredStudy study, ulong[] fingerprints, RowChanges? changes = null)
     {
         using Lock.Scope turn = studies.EnterScope();
-        AnsweredStudy[] earlier = ListComparable(study, fingerprints);
+        AnsweredStudy[] earlier = ListComparable(study, fingerprints, changes);
         if (earlier is [.., var latest])
         {
             // A change that an earlier release has let through cannot be undone, and must not stop every later run.
@@ -64,7 +65,7 @@ internal sealed class CohortLedger(string state, StudyHistory studies, RowHistor
     }
 
     /// <summary>Returns the latest comparable record of each set of sites. Older records of the same sites are not read.</summary>
-    private AnsweredStudy[] ListComparable(AnsweredStudy study, ulong[] fingerprints)
+    private AnsweredStudy[] ListComparable(AnsweredStudy study, ulong[] fingerprints, RowChanges? changes)
     {
         var sets = new Lazy<Dictionary<string, RowSet>>(rows.Sets);
         HashSet<string> found = [];
@@ -72,7 +73,8 @@ internal sealed class CohortLedger(string state, StudyHistory studies, RowHistor
         foreach (AnsweredStudy each in Enumerable.Reverse(studies.ListSummed()).Where(study.SharesColumn))
         {
             string sites = NameSites(each);
-            if (!found.Contains(sites) && SharesRow(each, study, fingerprints, sets))
+            bool MayShareRow() => changes?.ListDoubtful(each.Revision).Overlaps(fingerprints) == true;
+            if (!found.Contains(sites) && (SharesRow(each, study, fingerprints, sets) || MayShareRow()))
             {
                 found.Add(sites);
                 comparable.Push(each);

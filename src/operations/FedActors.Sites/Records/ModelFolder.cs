@@ -75,7 +75,7 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
     public ModelFolder Complete(SiteModel built)
     {
         var result = new SiteResult(Record.Run, built.Result);
-        byte[]?[] files = [built.Global, built.Own, built.Combined, built.RowRecord, built.Recommended];
+        byte[]?[] files = [built.Global, built.Own, built.Combined, built.ColumnRecord, built.Recommended];
         new ModelSpace(Path.GetDirectoryName(Root)!).RequireRoom(files.Sum(file => file?.LongLength ?? 0));
         Write(GlobalFile, built.Global);
         Write(Locate(SiteModelKind.Own), built.Own);
