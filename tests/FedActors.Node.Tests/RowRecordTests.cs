@@ -206,6 +206,62 @@ public sealed class RowRecordTests : IDisposable
         Assert.Throws<MalformedInputException>(() => Read(rows));
     }
 
+    [Fact]
+    public void Birthdays_in_a_narrow_table_with_balances_do_not_hide_a_new_patient()
+    {
+        Row[] rows = Draw(100);
+        Answer(Read(rows, "narrow balances"), "bill");
+
+        Assert.InRange(Answer(Read([.. rows, .. Draw(1)], "narrow balances birthdays"), "bill").Length, 90, 100);
+    }
+
+    [Fact]
+    public void A_row_number_is_not_trusted_in_a_table_in_which_no_row_stands_out()
+    {
+        Row[] rows = [.. Draw(1000).Select((row, at) => row with { Id = at, Bill = row.Bill % 20 })];
+        Read(rows, "narrow keyed", Key);
+
+        Row[] sorted = [.. Enumerable.Reverse(rows).Select((row, at) => row with { Id = at })];
+        Assert.True(Read(sorted, "narrow keyed", Key).IsKeyUnstable);
+    }
+
+    [Fact]
+    public void A_run_on_an_unrecognised_export_has_seen_the_rows_that_return_after_it()
+    {
+        Row[] rows = Draw(100);
+        Read(rows);
+        RecognisedRows foreign = Read(Draw(110));
+        Train(foreign, "february", 110);
+        Answer(foreign, "bill");
+
+        RecognisedRows back = Read([.. rows, .. Draw(11)]);
+
+        Assert.Equal(0, Enumerable.Range(2, 100).Count(line => back.Recall("february", TestRowsOf.SharedSplit).IsUnseen(line)));
+        Assert.InRange(Answer(back, "bill").Length, 100, 106);
+    }
+
+    [Fact]
+    public void Most_new_rows_of_a_rolling_window_are_unseen()
+    {
+        Row[] rows = Draw(6000);
+        Train(Read(rows), "january", rows.Length);
+
+        RowPast past = Read([.. Draw(2000), .. rows[2000..]]).Recall("january", TestRowsOf.OtherSplit);
+
+        Assert.InRange(Enumerable.Range(2, 2000).Count(line => past.IsUnseen(line)), 1500, 2000);
+    }
+
+    [Theory]
+    [InlineData("1.5", "1,500", true), InlineData("7", "007.0", true), InlineData("0.125", "0.1250", true)]
+    [InlineData("", "NA", true), InlineData("0", "", false), InlineData("1", "-1", false), InlineData("10", "1.0", false)]
+    [InlineData("0.125", "1.25", false), InlineData("1", "33554433", false), InlineData("1.2.3", "1.23", false)]
+    public void A_cell_has_the_code_of_its_value(string one, string other, bool isSame)
+    {
+        var codes = new CellCodes(secret: 1, "bill", new(null));
+
+        Assert.Equal(isSame, codes.Encode(one) == codes.Encode(other));
+    }
+
     private static void Train(RecognisedRows rows, string run, int count) => rows.Learn(
         run, [.. Enumerable.Range(2, count).Select(line => (long)line)],
         [.. Enumerable.Range(0, count).Select(row => row % 2 == 0 ? Side.Training : Side.Test)]);
@@ -260,7 +316,8 @@ public sealed class RowRecordTests : IDisposable
             (Has("keyed") ? "id" : "", row.Id),
         ];
 
-        var table = rows.Select((row, at) => ListCells(row, at).Where(cell => cell.Name != "").ToArray()).ToArray();
+        bool IsKept(string name) => Has("narrow") ? name is "age" or "bill" or "died" or "id" || Has($"{name}s") : name != "";
+        var table = rows.Select((row, at) => ListCells(row, at).Where(cell => IsKept(cell.Name)).ToArray()).ToArray();
         IEnumerable<string> lines = table.Select(cells => string.Join(',', cells.Select(cell => cell.Cell)));
         File.WriteAllLines(
             _directory["rows.csv"],

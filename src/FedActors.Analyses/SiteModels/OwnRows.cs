@@ -52,22 +52,29 @@ internal sealed record OwnRows(string Site, SiteRows Source, long[] Lines, Side[
     /// <param name="table">The table of <see cref="FromStudy"/>.</param>
     public OwnRows FollowSplit(StudyTable table, Study study)
     {
-        if (table.Sides is null || study is not { Label: { } label } || study.Uses(Capability.SharedHoldOut))
+        if (table.Sides is null || study.Label is null || study.Uses(Capability.SharedHoldOut))
         {
             return this;
         }
 
+        return FindSides(Site, table, study) is { } sides ? this with { Sides = sides } : this;
+    }
+
+    /// <summary>Returns the sides that trees give the complete rows, if the sites' hold-out does not decide them.</summary>
+    /// <returns>Null if the site's columns do not fit the study, so that the model sees none of its rows.</returns>
+    public static Side[]? FindSides(string site, StudyTable table, Study study)
+    {
         try
         {
-            var coded = new CodedRows(table, study, new StudySite(Site));
-            var options = new TreeOptions(label, study.Column(label).Levels is null) { TestShare = table.TestShare };
+            var coded = new CodedRows(table, study, new StudySite(site));
+            bool isRegression = study.Column(study.Label!).Levels is null;
+            var options = new TreeOptions(study.Label!, isRegression) { TestShare = table.TestShare };
             HashSet<int> test = [.. TrainingRows.Of(new(options, study), coded.Data).HeldOut.Select(row => coded.Positions[row])];
-            return this with { Sides = [.. table.CompleteRows.Select(row => test.Contains(row) ? Side.Test : Side.Training)] };
+            return [.. table.CompleteRows.Select(row => test.Contains(row) ? Side.Test : Side.Training)];
         }
         catch (DisclosureException)
         {
-            // The run has refused a site whose columns do not fit, so the model has seen none of its rows.
-            return this;
+            return null;
         }
     }
 }

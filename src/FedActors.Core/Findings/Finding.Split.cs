@@ -46,7 +46,7 @@ internal partial record Finding
 
         public override string Describe() =>
             $"the rows of earlier runs cannot be recognised in the present table of {string.Join(", ", Sites)}, so earlier "
-            + "models may have been trained on the test rows there. Ask the steward to check the export, or to declare a row key.";
+            + "models may have been trained on the test rows there. Ask the steward to check the export, or to declare a key.";
     }
 
     /// <summary>The model in <c>model.from</c> had other test rows than this run.</summary>

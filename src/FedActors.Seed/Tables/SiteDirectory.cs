@@ -76,15 +76,20 @@ internal sealed class SiteDirectory(SitePresence presence, TrustAnchors anchors,
 
     public bool HasConnected(string site) => _gate.Read(() => FactsOf(site).HasConnected);
 
-    /// <summary>Remembers the names that a site has disclosed to a run, and that its node has a record of the run.</summary>
-    public void Learn(string site, string dataSet, string run, SiteTable table)
+    /// <summary>Remembers a site's <see cref="RunBrief.LastRun"/>.</summary>
+    public void NoteRun(string site, string dataSet, string run)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        Dictionary<string, string> runs = new(FactsOf(site).LastRuns ?? []) { [dataSet] = run };
+        bool isLater = FindLastRun(site, dataSet) != run && runs.Count <= DataSetsMax;
+        Change(site, isLater ? FactsOf(site) with { LastRuns = runs } : null);
+    }
+
+    /// <summary>Remembers the names that a site has disclosed to a run.</summary>
+    public void Learn(string site, string dataSet, SiteTable table)
     {
         lock (_gate)
         {
-            Dictionary<string, string> runs = new(FactsOf(site).LastRuns ?? []) { [dataSet] = run };
-            bool isLater = table.Memory is not null && FindLastRun(site, dataSet) != run && runs.Count <= DataSetsMax;
-            Change(site, isLater ? FactsOf(site) with { LastRuns = runs } : null);
-
             Dictionary<string, string[]> sets = new(FactsOf(site).Columns ?? []);
             string[] before = sets.GetValueOrDefault(dataSet, []);
             sets[dataSet] = [.. before.Union(table.Columns.Select(column => column.Name).Append(table.Label))

@@ -37,6 +37,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>Called with each table description that a site sends.</summary>
     public Action<string, SiteTable>? Described { get; set; }
 
+    /// <summary>Called with a site that has accepted the run, and whose node should now have a record of it.</summary>
+    public Action<string>? Recorded { get; set; }
+
     /// <summary>Returns a site's <see cref="RunBrief.LastRun"/>.</summary>
     public Func<string, string?>? FindLastRun { get; set; }
 
@@ -370,6 +373,11 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             else
             {
                 Decisions.Hear(new SiteVerdict(node.Name, Acceptance.Accepted));
+                if (!hasOwnData && table is null or { Memory: not null })
+                {
+                    Recorded?.Invoke(node.Name);
+                }
+
                 if (table is not null)
                 {
                     Described?.Invoke(node.Name, table);

@@ -106,13 +106,15 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
                 {
                     Site = options.SiteName, ComparedAs = ReliesOnMasks(options) ? null : options.SiteName, Consent = consent,
                 },
-                StudyNotes = [table.Note], Known = RecordRows(options),
+                StudyNotes = [table.Note],
+                Known = RecordRows(options, ledger.Runs.FirstOrDefault(paid => paid.Subject == study.Subject)),
             },
         };
     }
 
     /// <summary>The record serves only the site's own comparisons of models, so a faulty key is no reason to decline.</summary>
-    private RunRows? RecordRows(NodeOptions options)
+    /// <param name="repeated">The run whose stored answers this one may get; null if there is none.</param>
+    private RunRows? RecordRows(NodeOptions options, PaidRun? repeated)
     {
         if (!options.Federation.Data.IsTable)
         {
@@ -122,6 +124,11 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
         using SiteRows rows = SiteRows.OpenForStudy(PrivateTable.Source(options.Federation.Data), DataRequest.None, []);
         RecognisedRows recognised = site.Ledgers.Record(options).Recognise(rows.Source, needsKey: false);
         var known = new RunRows(recognised, recognised.FollowColumns([], computesColumns: false));
+        if (repeated is not null)
+        {
+            recognised.Inherit(run.Run, repeated.Run);
+        }
+
         known.Enter(run.Run, rows.Table.Lines, sides: null, log);
         return known;
     }

@@ -94,9 +94,9 @@ internal sealed class RunData : IDisposable
 
     /// <summary>Gives the rows of a training run their lasting ids.</summary>
     /// <inheritdoc cref="RowRecord.Recognise"/>
-    public void Recognise(RowRecord record)
+    public void Recognise(RowRecord record, bool needsKey)
     {
-        Rows = RunRows.Recognise(record, Rows!, out RecognisedRows recognised);
+        Rows = RunRows.Recognise(record, Rows!, needsKey, out RecognisedRows recognised);
         TableOptions options = Rows.Table.Options;
         IEnumerable<string> read = SiteTable.Offered(Rows.Table.Profile, options).Select(column => column.Name);
         Known = new(recognised, recognised.FollowColumns(read.Append(options.Label!), Rows.ComputesColumns));

@@ -134,7 +134,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             data = Read(options, description, out ofRows);
             if (data.Rows is not null)
             {
-                data.Recognise(site.Ledgers.Record(options));
+                // A refusal would reveal one row's key without noise.
+                data.Recognise(site.Ledgers.Record(options), needsKey: description?.Protection.ExamplePrivacy is null);
             }
 
             return Decide(run, description, options, data, ofRows);

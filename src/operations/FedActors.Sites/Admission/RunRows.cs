@@ -14,9 +14,9 @@ internal sealed class RunRows(RecognisedRows rows, RowChanges changes)
 
     /// <summary>Recognises a run's rows, and returns them with their lasting ids as fingerprints.</summary>
     /// <inheritdoc cref="RowRecord.Recognise"/>
-    public static SiteRows Recognise(RowRecord record, SiteRows read, out RecognisedRows known)
+    public static SiteRows Recognise(RowRecord record, SiteRows read, bool needsKey, out RecognisedRows known)
     {
-        known = record.Recognise(read.Source);
+        known = record.Recognise(read.Source, needsKey);
         return read.WithIds(known.Ids);
     }
 

@@ -79,7 +79,7 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         RunData? read = null;
         try
         {
-            SiteRows known = RunRows.Recognise(site.Ledgers.Record(options), rows, out RecognisedRows recognised);
+            SiteRows known = RunRows.Recognise(site.Ledgers.Record(options), rows, needsKey: true, out RecognisedRows recognised);
             return read = Read(known, recognised, selectsNone);
         }
         finally

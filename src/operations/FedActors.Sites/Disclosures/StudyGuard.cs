@@ -1,5 +1,7 @@
 using FedActors.Analyses.StatisticalMethods.Preparation;
 
+using FedActors.Analyses.SiteModels;
+
 namespace FedActors.Sites.Disclosures;
 
 /// <summary>
@@ -143,7 +145,7 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
         var unseen = new UnseenRows(part.Description!.Study!.ScoredRuns, _known.Rows, models);
         if (!usesSides || table.Sides is not { } drawn)
         {
-            _known.Rows.Learn(part.Run, table.Lines, table.Times is null ? new Side[table.Rows] : null);
+            _known.Rows.Learn(part.Run, table.Lines, PredictSides(study, table));
             return table.Times is null ? table : unseen.RestrictLatest(table);
         }
 
@@ -160,6 +162,14 @@ internal sealed class StudyGuard(SiteRun part, CohortGuard cohort, SiteLedgers l
             throw new QueryRefusedException(error.Message);
         }
     }
+
+    /// <summary>Returns the sides of a study without the shared hold-out, or null if only its model will show them.</summary>
+    private Side[]? PredictSides(Study study, StudyTable table) => part.Description!.Study switch
+    {
+        _ when table.Times is null => new Side[table.Rows],
+        { TrainsModel: true, Forecasts: false } => OwnRows.FindSides(cohort.Region?.Name ?? part.Options.SiteName!, table, study),
+        _ => null,
+    };
 
     /// <summary>Returns the rows of the run's latest answer, which may have been given before the node restarted.</summary>
     private SiteStudy RecordedRows()

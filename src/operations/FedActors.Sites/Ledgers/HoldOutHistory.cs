@@ -12,11 +12,13 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
     private readonly Lock _gate = new();
     private readonly string _directory = Path.Combine(state, Folder);
 
+    /// <summary>Returns the rows that have a side.</summary>
+    public static HashSet<ulong> ListRows(string state) => [.. ListFiles(state).SelectMany(Read)];
+
     /// <summary>Gives some rows their sides under other ids too.</summary>
     public static void Rename(string state, Dictionary<ulong, ulong> ids)
     {
-        string directory = Path.Combine(state, Folder);
-        foreach (string path in Directory.GetFiles(directory, "*.training").Concat(Directory.GetFiles(directory, "*.test")))
+        foreach (string path in ListFiles(state))
         {
             Extend(path, [.. Read(path).Where(ids.ContainsKey).Select(id => ids[id])]);
         }
@@ -80,6 +82,10 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
     private string LocateTraining(double share) => Path.Combine(_directory, $"{share}.training");
 
     private string LocateTest(double share) => Path.Combine(_directory, $"{share}.test");
+
+    private static string[] ListFiles(string state) => Path.Combine(state, Folder) is var folder && Directory.Exists(folder)
+        ? [.. Directory.GetFiles(folder, "*.training"), .. Directory.GetFiles(folder, "*.test")]
+        : [];
 
     private static ulong[] Select(ulong[] rows, Side[] sides, Side side) => [.. rows.Where((_, row) => sides[row] == side)];
 

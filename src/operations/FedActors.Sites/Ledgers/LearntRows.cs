@@ -1,7 +1,9 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>The rows that a run may have learnt from.</summary>
-/// <param name="Revision">The first revision of the table that the run has learnt from; 0 for runs before the record.</param>
+/// <param name="Revision">
+/// The first revision of the table that the run has learnt from. It is 0 for runs before the record whose sides still hold.
+/// </param>
 /// <param name="Known">The number of <see cref="KnownRows"/> in that revision.</param>
 /// <param name="Bits">One bit for each known row.</param>
 internal sealed record LearntRows(int Revision, int Known, byte[] Bits)

@@ -37,7 +37,18 @@ internal sealed class RecognisedRows(RowRecord record, KnownRows known, SourceRo
         // If no row is left for training, the test rows train.
         IEnumerable<long> learnt =
             sides?.Contains(Side.Training) == true ? lines.Where((_, row) => sides[row] != Side.Test) : lines;
-        return record.Add(run, LearntRows.Create(known, learnt.Select(FindPlace)) with { IncludesTestRows = sides is null });
+        IEnumerable<int> hidden = lines is [] ? [] : known.ListHidden();
+        var rows = LearntRows.Create(known, learnt.Select(FindPlace).Concat(hidden));
+        return record.Add(run, rows with { IncludesTestRows = sides is null });
+    }
+
+    /// <summary>Durably records that a run may repeat the answers of an earlier one.</summary>
+    public void Inherit(string run, string earlier)
+    {
+        if (record.Find(earlier) is { } learnt)
+        {
+            record.Add(run, learnt with { LostRun = null });
+        }
     }
 
     /// <inheritdoc cref="RowRecord.Remove"/>

@@ -9,7 +9,7 @@ namespace FedActors.Sites.Ledgers;
 /// </summary>
 internal sealed class RowHistory(string directory, int cellMin)
 {
-    private const string Extension = ".rows";
+    private const string Folder = "answered-rows", Extension = ".rows";
 
     // Marks rows that were safe only within a total over all sites. Other runs are compared with them, but cannot repeat them.
     private const string PooledExtension = ".pooled";
@@ -26,7 +26,12 @@ internal sealed class RowHistory(string directory, int cellMin)
     private int RowsMin => Owners.Known.RowsMin(cellMin);
 
     /// <summary>Opens the history in a data set's state directory.</summary>
-    public static RowHistory In(string state, int cellMin) => new(Path.Combine(state, "answered-rows"), cellMin);
+    public static RowHistory In(string state, int cellMin) => new(Path.Combine(state, Folder), cellMin);
+
+    /// <summary>Returns the latest revision of the table that a data set's answers name, or 0.</summary>
+    public static int FindLatestRevision(string state) => Path.Combine(state, Folder) is var folder && Directory.Exists(folder)
+        ? Directory.GetFiles(folder, "*.revisions").SelectMany(ReadNumbers).DefaultIfEmpty().Max()
+        : 0;
 
     /// <summary>Opens a separate history of the same people.</summary>
     public RowHistory OpenAnother(string folder) => new(folder, cellMin) { Owners = Owners };
@@ -207,11 +212,13 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// <summary>Returns a sorted copy. It is kept for later checks, so neither array may change.</summary>
     public static ulong[] Sorted(ulong[] fingerprints) => SortedCopies.GetValue(fingerprints, rows => [.. rows.Order()]);
 
+    private static int[] ReadNumbers(string path) => MemoryMarshal.Cast<byte, int>(File.ReadAllBytes(path).AsSpan()).ToArray();
+
     private string RevisionsPath(string rows) => Path.Combine(directory, $"{rows}.revisions");
 
     /// <summary>Returns the table's revisions in which some rows were answered. Earlier releases count as revision 0.</summary>
     private int[] ReadRevisions(string rows) => File.Exists(RevisionsPath(rows))
-        ? MemoryMarshal.Cast<byte, int>(File.ReadAllBytes(RevisionsPath(rows)).AsSpan()).ToArray()
+        ? ReadNumbers(RevisionsPath(rows))
         : [.. Directory.EnumerateFiles(directory, $"*-{rows}-*").Take(1).Select(_ => 0)];
 
     private void AddRevision(string rows, int revision)
@@ -283,16 +290,20 @@ internal sealed class RowHistory(string directory, int cellMin)
             return [];
         }
 
-        bool MayBeClose(ulong[] before, HashSet<ulong> doubtful) => doubtful.Count > 0 && Array.Exists(rows, doubtful.Contains)
-            && PeopleIn(Missing(rows, before).Where(row => !doubtful.Contains(row))) < cellMin;
+        bool IsUnsure(ulong[] one, ulong[] other, HashSet<ulong> doubtful) => doubtful.Count > 0
+            && Array.Exists(one, doubtful.Contains)
+            && PeopleIn(Missing(one, other).Where(row => !doubtful.Contains(row))) < cellMin;
+
+        // The earlier answer can have had the doubtful rows, which are now back under their former ids.
+        bool MayBeClose(ulong[] before, int revision) => IsUnsure(rows, before, changes.ListDoubtful(revision))
+            || IsUnsure([.. Missing(before, rows)], rows, changes.ListDoubtful(other: 0));
+
         bool Reveals(Subtraction sum)
         {
-            IEnumerable<int> others =
-                sum.Answers.SelectMany(answer => answer.Revisions()).Where(revision => revision != changes.Revision);
-            return (sum.Answers is [_] && others.Any(revision => MayBeClose(sum.Part, changes.ListDoubtful(revision))))
-                || (CountLeft(sum.Whole, sum.Part, sum.OtherPart) == 0
-                    && others.SelectMany(revision => changes.ListCorrected(sum.Whole, revision))
-                        .Any(corrected => Threshold.IsFew(PeopleIn(corrected), cellMin)));
+            int[] ListOthers() => [.. sum.Answers.SelectMany(answer => answer.Revisions()).Except([changes.Revision])];
+            return (sum.Answers is [_] && ListOthers() is [_, ..] others && MayBeClose(sum.Part, others.Min()))
+                || (CountLeft(sum.Whole, sum.Part, sum.OtherPart) == 0 && changes.ListCorrected(sum.Whole, ListOthers())
+                    .Any(corrected => Threshold.IsFew(PeopleIn(corrected), cellMin)));
         }
 
         return Combine(rows, earlier).Where(Reveals).Select(sum => sum.Answers);

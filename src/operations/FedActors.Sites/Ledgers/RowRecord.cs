@@ -18,11 +18,15 @@ internal sealed class RowRecord(string state, bool isTrial = false)
 
     public KnownRows Latest => _gate.Read(() => _latest);
 
-    /// <summary>Notes the run that this site answered last, as the seed node remembers it. The record should know that run.</summary>
+    /// <summary>Notes the run that this site answered last, as the seed node remembers it.</summary>
     public void Expect(string run)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        _lost = File.Exists(_path) && LearntRows.Exist(state, run) ? _lost : run;
+        bool isKnown = File.Exists(_path) && LearntRows.Exist(state, run);
+
+        // A node of an earlier release has no record, but a list of its runs.
+        bool isEarlier = !Directory.Exists(Path.GetDirectoryName(_path)) || Find(run) is { LostRun: null };
+        _lost = isKnown || (isEarlier && EarlierRows.ListRuns(DataSetFolder.At(state)).Contains(run)) ? _lost : run;
     }
 
     /// <summary>Identifies the present rows of a table, and records them.</summary>
@@ -37,7 +41,8 @@ internal sealed class RowRecord(string state, bool isTrial = false)
             return kept;
         }
 
-        KnownRows known = KnownRowsFile.Read(_path) ?? KnownRows.Begin(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
+        KnownRows known = KnownRowsFile.Read(_path)
+            ?? KnownRows.Begin(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), RowHistory.FindLatestRevision(state));
         var export = TableExport.Read(source.Scanned, known.Secret);
         if (needsKey && export.KeyProblem is { } problem)
         {
@@ -48,12 +53,17 @@ internal sealed class RowRecord(string state, bool isTrial = false)
         }
 
         RowPairs pairs = RowMatcher.Match(known, export);
-        EarlierRows? earlier = known.Revision == 0 ? EarlierRows.Find(state) : null;
-        earlier?.MarkDoubts(source, pairs.IsDoubtful);
+        EarlierRows? earlier = known.Ids is [] ? EarlierRows.Find(state, source) : null;
+        earlier?.MarkDoubts(pairs.IsDoubtful);
         KnownRows next = known.Add(export, pairs, out int[] places);
         if (!isTrial && !ReferenceEquals(next, known))
         {
-            Store(next, earlier, source);
+            if (known.Ids is [])
+            {
+                Begin(next, earlier);
+            }
+
+            KnownRowsFile.Write(_path, next);
         }
 
         _latest = next.WithoutCodes();
@@ -76,15 +86,11 @@ internal sealed class RowRecord(string state, bool isTrial = false)
             return null;
         }
 
-        if (_lost is { } lost)
-        {
-            // Runs that the record does not know may have learnt from any row so far.
-            LearntRows all = LearntRows.Create(_latest, Enumerable.Range(0, _latest.Ids.Length)) with { LostRun = lost };
-            all.Write(state, LearntRows.UnknownRuns);
-            all.Write(state, lost);
-            (rows, _lost) = (rows with { LostRun = lost }, null);
-        }
-
+        // Runs that the record does not know may have learnt from any row so far.
+        LearntRows? unknown = _lost is null ? null
+            : LearntRows.Create(_latest, Enumerable.Range(0, _latest.Ids.Length)) with { LostRun = _lost };
+        unknown?.Write(state, LearntRows.UnknownRuns);
+        rows = rows with { LostRun = _lost };
         LearntRows? before = LearntRows.Read(state, run);
         LearntRows both = before?.Join(rows) ?? rows;
         if (!ReferenceEquals(both, before))
@@ -92,6 +98,9 @@ internal sealed class RowRecord(string state, bool isTrial = false)
             both.Write(state, run);
         }
 
+        // This comes last, because it ends the reports of the loss.
+        unknown?.Write(state, _lost!);
+        _lost = null;
         return both.LostRun;
     }
 
@@ -109,21 +118,17 @@ internal sealed class RowRecord(string state, bool isTrial = false)
     public LearntRows? Find(string run) =>
         _gate.Read(() => LearntRows.Read(state, run) ?? LearntRows.Read(state, LearntRows.UnknownRuns));
 
-    private void Store(KnownRows next, EarlierRows? earlier, SourceRows source)
+    private void Begin(KnownRows first, EarlierRows? earlier)
     {
         DurableFile.CreateDirectory(Path.GetDirectoryName(_path)!);
-        if (next.Revision == 1)
-        {
-            // Any list of a run's rows refers to a record that is gone.
-            bool hadRuns = LearntRows.DeleteAll(state);
-            earlier?.AdoptSides(source);
-            if (earlier is not null || hadRuns)
-            {
-                LearntRows all = LearntRows.Create(next, Enumerable.Range(0, next.Ids.Length));
-                (all with { Revision = 0 }).Write(state, LearntRows.UnknownRuns);
-            }
-        }
 
-        KnownRowsFile.Write(_path, next);
+        // Any list of a run's rows refers to a record that is gone.
+        bool hadRuns = LearntRows.DeleteAll(state);
+        earlier?.AdoptSides();
+        if (earlier is not null || hadRuns)
+        {
+            LearntRows all = LearntRows.Create(first, Enumerable.Range(0, first.Ids.Length));
+            (earlier?.HaveKeptSides == true ? all with { Revision = 0 } : all).Write(state, LearntRows.UnknownRuns);
+        }
     }
 }

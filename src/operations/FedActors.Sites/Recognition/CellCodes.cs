@@ -1,14 +1,12 @@
 namespace FedActors.Sites.Recognition;
 
 /// <summary>
-/// Turns a column's cells into keyed codes of 32 bits. An empty cell is 0, a text is even, and a decimal number is odd. The code
-/// of a number is linear in its value, so adding one year to every age adds the same step to every code.
+/// Turns a column's cells into keyed codes of 32 bits. A missing value is 0. A number with up to two decimals has an odd code
+/// that is linear in its value, so adding one year to every age adds the same step to every code. Any other code is an even hash.
 /// </summary>
 /// <remarks>Sites store the codes, so this function must not change.</remarks>
-internal readonly struct CellCodes(ulong secret, string column)
+internal readonly struct CellCodes(ulong secret, string column, Cells words)
 {
-    private const int DecimalsMax = 6, DigitsMax = 19;
-
     private readonly ulong _key = RowFingerprints.Hash(column, secret) | 1;
 
     public static bool IsNumber(uint code) => (code & 1) == 1;
@@ -19,45 +17,49 @@ internal readonly struct CellCodes(ulong secret, string column)
 
     public uint Encode(ReadOnlySpan<char> cell)
     {
-        if (cell.IsEmpty)
+        if (!TryReadDecimal(cell, out ulong digits, out int decimals))
         {
-            return 0;
+            return words.IsMissing(cell) ? 0 : MakeEven(RowFingerprints.Hash(cell, _key));
         }
 
-        return TryReadMillionths(cell, out ulong value)
-            ? (uint)((2 * value * _key) + 1)
-            : Math.Max(2, (uint)RowFingerprints.Hash(cell, _key) << 1);
+        return decimals switch
+        {
+            0 => (uint)((200 * digits * _key) + 1),
+            1 => (uint)((20 * digits * _key) + 1),
+            2 => (uint)((2 * digits * _key) + 1),
+            _ => MakeEven(RowFingerprints.Mix((digits * _key) + (ulong)decimals)),
+        };
     }
 
-    /// <summary>Gives 1.5, 1.50 and 1,5 the same value, modulo 2^64.</summary>
-    private static bool TryReadMillionths(ReadOnlySpan<char> cell, out ulong value)
+    private static uint MakeEven(ulong hash) => Math.Max(2, (uint)hash << 1);
+
+    /// <summary>Reads 1.5, 1.50 and 1,5 as the digits 15 with one decimal, modulo 2^64.</summary>
+    private static bool TryReadDecimal(ReadOnlySpan<char> cell, out ulong digits, out int decimals)
     {
-        bool isNegative = cell[0] == '-';
-        ReadOnlySpan<char> digits = isNegative ? cell[1..] : cell;
-        (value, int point) = (0, -1);
-        for (int at = 0; at < digits.Length; at++)
+        (digits, decimals) = (0, 0);
+        ReadOnlySpan<char> text = cell is ['-', .. var rest] ? rest : cell;
+        (int point, ulong all) = (-1, 0);
+        for (int at = 0; at < text.Length; at++)
         {
-            if (char.IsAsciiDigit(digits[at]))
-            {
-                value = (10 * value) + (uint)(digits[at] - '0');
-            }
-            else if (point < 0 && digits[at] is '.' or ',')
+            if (point < 0 && text[at] is '.' or ',')
             {
                 point = at;
+                continue;
             }
-            else
+
+            if (!char.IsAsciiDigit(text[at]))
             {
                 return false;
             }
+
+            all = (10 * all) + (uint)(text[at] - '0');
+            if (point < 0 || text[at] != '0')
+            {
+                (digits, decimals) = (all, point < 0 ? 0 : at - point);
+            }
         }
 
-        int decimals = point < 0 ? 0 : digits.Length - point - 1;
-        for (int missing = decimals; missing < DecimalsMax; missing++)
-        {
-            value *= 10;
-        }
-
-        value = isNegative ? 0 - value : value;
-        return decimals <= DecimalsMax && digits.Length <= DigitsMax && digits.Length > (point < 0 ? 0 : 1);
+        digits = text.Length < cell.Length ? 0 - digits : digits;
+        return text.Length > (point < 0 ? 0 : 1);
     }
 }

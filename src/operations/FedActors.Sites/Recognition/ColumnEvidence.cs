@@ -10,8 +10,11 @@ internal sealed class ColumnEvidence(int rows)
     // Fewer pairs of rows that agree in two columns do not show that the columns are related.
     private const int PairsMin = 3;
 
+    // Each two columns are compared, so only this many of the most telling ones count.
+    private const int ColumnsMax = 24;
+
     // No table has enough rows for more evidence to matter.
-    private const double EvidenceMax = 60;
+    private const double EvidenceMax = 40;
 
     private readonly int[] _sample = Sample([.. Enumerable.Range(0, rows)], SampleMax);
     private readonly Dictionary<(string, string), double> _pairs = [];
@@ -27,7 +30,7 @@ internal sealed class ColumnEvidence(int rows)
     public double Weigh(IEnumerable<ExportColumn> columns)
     {
         (List<ExportColumn> counted, double sum) = ([], 0);
-        foreach (ExportColumn column in columns.OrderByDescending(Weigh).TakeWhile(_ => sum < EvidenceMax))
+        foreach (ExportColumn column in columns.OrderByDescending(Weigh).Take(ColumnsMax).TakeWhile(_ => sum < EvidenceMax))
         {
             sum += counted.Where(other => CountPairs(other, column) >= PairsMin)
                 .Select(other => Math.Log(CountPairs(other, other) / CountPairs(other, column))).Append(Weigh(column)).Min();

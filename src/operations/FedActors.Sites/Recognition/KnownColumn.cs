@@ -52,11 +52,32 @@ internal sealed record KnownColumn(string Name, uint[] Codes, CellChange[] Chang
         return placed;
     }
 
-    /// <summary>Returns the rows whose cells differ between two revisions, with their steps beyond the common ones.</summary>
-    public IEnumerable<KeyValuePair<int, uint>> ListChanged(int since, int until) => Changes
-        .Where(change => change.Revision > since && change.Revision <= until)
-        .AggregateBy(change => change.Place, 0u, (sum, change) => sum + change.Step)
-        .Where(row => row.Value != 0);
+    /// <summary>
+    /// Goes back from a revision to earlier ones, and returns the rows whose cells differ, with their steps beyond the common
+    /// ones. It updates one dictionary, and skips a revision that adds no change.
+    /// </summary>
+    /// <param name="includes">Selects the rows by their places.</param>
+    public IEnumerable<Dictionary<int, uint>> ListChanged(int[] earlier, int until, Func<int, bool> includes)
+    {
+        (Dictionary<int, uint> steps, int next) = ([], Array.FindLastIndex(Changes, change => change.Revision <= until));
+        foreach (int since in earlier.OrderDescending())
+        {
+            int first = next;
+            for (; next >= 0 && Changes[next].Revision > since; next--)
+            {
+                (int place, _, uint step) = Changes[next];
+                if (includes(place) && (steps[place] = steps.GetValueOrDefault(place) + step) == 0)
+                {
+                    steps.Remove(place);
+                }
+            }
+
+            if (next < first)
+            {
+                yield return steps;
+            }
+        }
+    }
 
     /// <summary>Returns the step by which most numbers have moved, or 0. It uses the majority vote of Boyer and Moore.</summary>
     private uint FindCommonStep(uint[] cells, int[] places)

@@ -12,7 +12,9 @@ internal sealed record KnownRows(ulong Secret, int Revision, ulong[] Ids, int[] 
     /// <summary>Whether every row of the latest revision is doubtful, which they all are as soon as most are.</summary>
     public bool IsUnrecognised => DoubtedAt.AsSpan().Count(Revision) == CountPresent();
 
-    public static KnownRows Begin(ulong secret) => new(secret, Revision: 0, Ids: [], SeenAt: [], DoubtedAt: [], Columns: []);
+    /// <param name="revision">The latest revision that other ledgers name.</param>
+    public static KnownRows Begin(ulong secret, int revision = 0) =>
+        new(secret, revision, Ids: [], SeenAt: [], DoubtedAt: [], Columns: []);
 
     public bool IsPresent(int place) => SeenAt[place] == Revision;
 
@@ -20,6 +22,13 @@ internal sealed record KnownRows(ulong Secret, int Revision, ulong[] Ids, int[] 
     public bool IsRecent(int place) => SeenAt[place] >= Revision - 1;
 
     public int CountPresent() => SeenAt.AsSpan().Count(Revision);
+
+    /// <summary>Returns the absent rows that the present doubtful ones could be.</summary>
+    public IEnumerable<int> ListHidden()
+    {
+        int doubtedAt = DoubtedAt.Where((_, place) => IsPresent(place)).DefaultIfEmpty().Max();
+        return Enumerable.Range(0, doubtedAt == 0 ? 0 : Ids.Length).Where(place => SeenAt[place] < doubtedAt);
+    }
 
     /// <summary>Returns what is needed between exports, which takes far less memory.</summary>
     public KnownRows WithoutCodes() => this with { Columns = Array.ConvertAll(Columns, column => column with { Codes = [] }) };

@@ -45,10 +45,6 @@ internal sealed class RowMatcher
 
     public static RowPairs Match(KnownRows known, TableExport export) => new RowMatcher(known, export).Run();
 
-    /// <param name="rows">In ascending order.</param>
-    private static uint[] Gather(uint[] codes, int[] rows) =>
-        rows.Length == codes.Length ? codes : Array.ConvertAll(rows, row => codes[row]);
-
     private static double LogChoose(int all, int some) =>
         Enumerable.Range(1, some).Sum(at => Math.Log((all - some + at) / (double)at));
 
@@ -107,11 +103,33 @@ internal sealed class RowMatcher
         SharedColumn[] others = [.. _columns.Except(key)];
         Neighbours[] sure = [.. FindNeighbours(_pairs).Where(pair => IsSure(pair, Array.FindAll(others, pair.AgreeIn)))];
         int renumbered = sure.Count(pair => !Array.TrueForAll(key, pair.AgreeIn));
-        _pairs.IsKeyUnstable = renumbered >= EvidenceMin && 2 * renumbered > sure.Length;
+        _pairs.IsKeyUnstable = (renumbered >= EvidenceMin && 2 * renumbered > sure.Length)
+            || (_pairs.Count < PairsMax && PairsStrangers(key, others));
         if (!_pairs.IsKeyUnstable)
         {
             _pairs.Join(key, _columns);
         }
+    }
+
+    /// <summary>
+    /// Whether the key pairs rows that are no more alike than strangers, while the other columns find them exact partners. That
+    /// shows a row number even in a table in which no single row stands out.
+    /// </summary>
+    private bool PairsStrangers(SharedColumn[] key, SharedColumn[] others)
+    {
+        RowPairs Continue(SharedColumn[] columns)
+        {
+            RowPairs copy = _pairs.Copy();
+            copy.Join(columns, _columns);
+            return copy;
+        }
+
+        RowPairs byKey = Continue(key);
+        int[] rows = Array.FindAll(byKey.ListPairedRows(), row => _pairs.Places[row] == RowPairs.None);
+        bool IsAlike(SharedColumn column) => 2.0 * rows.Count(row => column.Agrees(byKey.Places[row], row)) / rows.Length
+            > 1 + Math.Exp(-_evidence.Weigh(column.Export));
+        return rows.Length >= EvidenceMin && others is not [] && !others.Any(IsAlike)
+            && Continue(others).Count - _pairs.Count >= StableShare * rows.Length;
     }
 
     /// <summary>Joins on the columns that nearly all similar rows have kept, and then on those that single ones have.</summary>
@@ -158,7 +176,7 @@ internal sealed class RowMatcher
         bool samplesKnown = places.Length < rows.Length;
         (int[] few, int[] many) = samplesKnown ? (places, rows) : (rows, places);
         uint[] Read(SharedColumn column, bool isKnown) => isKnown ? column.Known : column.Export.Codes;
-        uint[][] candidates = Array.ConvertAll(_columns, column => Gather(Read(column, !samplesKnown), many));
+        uint[][] candidates = Array.ConvertAll(_columns, column => SharedColumn.Gather(Read(column, !samplesKnown), many));
         (uint[] weights, uint[] scores) = (ListWeights(), new uint[many.Length]);
         Neighbours FindNearest(int own)
         {
@@ -172,10 +190,7 @@ internal sealed class RowMatcher
         return Array.ConvertAll(ColumnEvidence.Sample(few, count), FindNearest);
     }
 
-    /// <summary>
-    /// A row with an unknown key is new. Without a key, a row is doubtful if it shares with a row that has just gone missing
-    /// half of its cells, or cells that are unlikely to agree by chance.
-    /// </summary>
+    /// <summary>A row with an unknown key is new. Without a key, it may be a row that has just gone missing.</summary>
     private void MarkDoubts()
     {
         if (Key is not [] && !_pairs.IsKeyUnstable)
@@ -192,27 +207,7 @@ internal sealed class RowMatcher
             return;
         }
 
-        (int[] missing, int[] rows) = (Array.FindAll(_pairs.ListOpenPlaces(), _known.IsRecent), _pairs.ListOpenRows());
-        if ((double)missing.Length * rows.Length * _columns.Length > ComparisonsMax)
-        {
-            Array.ForEach(rows, row => _pairs.IsDoubtful[row] = true);
-            return;
-        }
-
-        uint[][] candidates = Array.ConvertAll(_columns, column => Gather(column.Export.Codes, rows));
-        uint[] ones = Array.ConvertAll(_columns, _ => 1u), weights = ListWeights();
-        (uint[] shared, uint[] evidence) = (new uint[rows.Length], new uint[rows.Length]);
-        double unlikely = WeightUnit * Math.Log((double)missing.Length * rows.Length / ChanceInRow);
-        foreach (int place in missing)
-        {
-            uint[] own = Array.ConvertAll(_columns, column => column.Known[place]);
-            SharedColumn.Score(candidates, own, ones, shared);
-            SharedColumn.Score(candidates, own, weights, evidence);
-            for (int at = 0; at < rows.Length; at++)
-            {
-                _pairs.IsDoubtful[rows[at]] |= 2 * shared[at] >= _columns.Length || evidence[at] >= unlikely;
-            }
-        }
+        new RowDoubts(_pairs, _columns, _evidence).Mark(Array.FindAll(_pairs.ListOpenPlaces(), _known.IsRecent));
     }
 
     private uint[] ListWeights() => Array.ConvertAll(_columns, column => (uint)(WeightUnit * _evidence.Weigh(column.Export)));
@@ -220,6 +215,6 @@ internal sealed class RowMatcher
     /// <summary>A known row and a row of the export. One is the most similar to the other among some candidates.</summary>
     private sealed record Neighbours(int Place, int Row, int Candidates)
     {
-        public bool AgreeIn(SharedColumn column) => column.Known[Place] == column.Export.Codes[Row];
+        public bool AgreeIn(SharedColumn column) => column.Agrees(Place, Row);
     }
 }

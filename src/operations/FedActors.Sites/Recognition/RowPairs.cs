@@ -20,6 +20,12 @@ internal sealed class RowPairs
         _byRecency = [.. all.Where(known.IsPresent), .. all.Where(place => !known.IsPresent(place))];
     }
 
+    private RowPairs(RowPairs other)
+    {
+        (_isTaken, _byRecency, _export) = ([.. other._isTaken], other._byRecency, other._export);
+        (Places, IsDoubtful, Count) = ([.. other.Places], [.. other.IsDoubtful], other.Count);
+    }
+
     /// <summary>For each row of the export, its position among the known rows, or <see cref="None"/>.</summary>
     public int[] Places { get; }
 
@@ -31,9 +37,13 @@ internal sealed class RowPairs
     /// <summary>Whether the site's key gives its rows other values than before, as a row number does after sorting.</summary>
     public bool IsKeyUnstable { get; set; }
 
+    public RowPairs Copy() => new(this);
+
     public int[] ListOpenPlaces() => Array.FindAll(_byRecency, place => !_isTaken[place]);
 
     public int[] ListOpenRows() => [.. Enumerable.Range(0, Places.Length).Where(row => Places[row] == None)];
+
+    public int[] ListPairedRows() => [.. Enumerable.Range(0, Places.Length).Where(row => Places[row] != None)];
 
     /// <summary>
     /// Pairs the open rows that agree in some columns. If several do, they are paired in order, but only if no run could tell

@@ -6,6 +6,12 @@ namespace FedActors.Sites.Recognition;
 /// <param name="Known">The code of each known row.</param>
 internal sealed record SharedColumn(ExportColumn Export, uint[] Known)
 {
+    /// <param name="rows">In ascending order.</param>
+    public static uint[] Gather(uint[] codes, int[] rows) =>
+        rows.Length == codes.Length ? codes : Array.ConvertAll(rows, row => codes[row]);
+
+    public bool Agrees(int place, int row) => Known[place] == Export.Codes[row];
+
     /// <summary>Gives each candidate row the sum of the weights of the columns in which it has the wanted code.</summary>
     /// <param name="columns">The candidates' codes, by column.</param>
     public static void Score(uint[][] columns, uint[] wanted, uint[] weights, uint[] scores)

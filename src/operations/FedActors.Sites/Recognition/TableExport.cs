@@ -16,9 +16,10 @@ internal sealed record TableExport(ExportColumn[] Columns, ulong[] Fingerprints)
         string[] names = [.. table.Profile.Columns.Select(column => column.Name)
             .Where(name => !RowIndex.IsIndexName(name) || DataRequest.Names(key, name)).DistinctBy(Wording.Key)];
         int[] places = Array.ConvertAll(names, name => table.PlaceOf(name)!.Value);
-        CellCodes[] coders = Array.ConvertAll(names, name => new CellCodes(secret, Wording.Key(name)));
+        var words = new Cells(table.Options.MissingWords);
+        CellCodes[] coders = Array.ConvertAll(names, name => new CellCodes(secret, Wording.Key(name), words));
         uint[][] codes = Array.ConvertAll(names, _ => new uint[table.Lines.Length]);
-        var check = new KeyCheck(table, key);
+        var check = new KeyCheck(table, key, words);
         source.Visit((cells, row) =>
         {
             check.Add(cells);
@@ -38,10 +39,9 @@ internal sealed record TableExport(ExportColumn[] Columns, ulong[] Fingerprints)
     }
 
     /// <summary>Finds the first row whose key is empty or repeated.</summary>
-    private sealed class KeyCheck(Table table, string[] key)
+    private sealed class KeyCheck(Table table, string[] key, Cells words)
     {
         private readonly int[] _places = [.. key.Select(table.PlaceOf).OfType<int>()];
-        private readonly Cells _words = new(table.Options.MissingWords);
         private readonly Dictionary<ulong, long> _lines = [];
 
         public string? Problem { get; private set; } = Array.Find(key, name => table.PlaceOf(name) is null) is { } absent
@@ -58,7 +58,7 @@ internal sealed record TableExport(ExportColumn[] Columns, ulong[] Fingerprints)
             ulong value = 0;
             foreach (int place in _places)
             {
-                if (_words.IsMissing(row[place]))
+                if (words.IsMissing(row[place]))
                 {
                     Problem = $"line {row.Line}: the row key {Cells.List(key)} is empty.";
                     return;

@@ -82,6 +82,8 @@ internal static class DisclosureList
         new(SendingRuns.Exact, None, "the names and types of the columns, and the names of their categories"),
         new(SendingRuns.Exact, None, "for each numeric column, its order of magnitude and whether it holds only 0 and 1"),
         new(SendingRuns.Exact, None, Variety),
+        new(new("Any run on a table", request => request.Description.Study is not null || Tables.Includes(request)), None,
+            "whether the node has lost its record of runs and, in an exact run, whether it recognises its rows"),
         new(SendingRuns.Contests.Where("`auto` with a time column", run => run.Data.TimeColumn is not null), None,
             "the name of the site's group column"),
         new(SendingRuns.Private, None, "whether the site offers these columns, and the state of its privacy budget"),

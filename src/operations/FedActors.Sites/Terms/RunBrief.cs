@@ -17,7 +17,7 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     public ColumnTable? Columns { get => field ?? Description?.Data?.Table; init; }
 
     /// <summary>
-    /// The latest run for which this site has described the data set, by which its node notices a lost state; null if none.
+    /// The latest run that this site has accepted on the data set, by which its node notices a lost state; null if none.
     /// </summary>
     public string? LastRun { get; init; }
 
