@@ -67,10 +67,9 @@ internal sealed class SuccessorGate(TrainedRun successor, TrainedRun predecessor
 
         string[] shrunk =
         [
-            .. from site in successor.Rows
+            .. from site in successor.Rows.OrderBy(site => site.Key, StringComparer.Ordinal)
                let before = predecessor.Rows.GetValueOrDefault(site.Key)
                where 2 * site.Value < before && before >= ComparisonRule.RowsMin
-               orderby site.Key
                select site.Key,
         ];
         return shrunk is []

@@ -67,7 +67,7 @@ internal sealed class SettingTrials : IDisposable
         ["data.regression"] = ["true"], ["data.csv.header"] = ["false"], ["compression.error-feedback"] = ["true"], ["privacy.accountant"] = ["pld", "rdp"],
         ["privacy.adaptive-clip.enabled"] = ["true, privacy.adaptive-clip.count-noise = 5"], ["aggregation.krum.attackers"] = ["4", "1"], ["aggregation.multi-krum.attackers"] = ["3"],
         ["aggregation.bulyan.attackers"] = ["2", "1"], ["privacy.mechanism"] = ["central, privacy { noise-multiplier = 9, accountant = rdp }"],
-        ["data.table"] = ["{ a { role = unused } }"],
+        ["data.table"] = ["{ a { role = unused } }"], ["line"] = ["{ first = a, predecessor = a }"],
         ["data.derive"] = ["{ c = \"a * b\" }"], ["data.column-order"] = ["[z, b, a]"], ["model.settings"] = ["{ gamma = 2 }"],
         ["trainer.settings"] = ["{ gamma = 2 }"], ["model.named-code"] = ["{ name = a.dll }"],
         ["trainer.waived-protections"] = ["[noise]"], ["trainer.sandbox.wrapper"] = ["[env], trainer.sandbox.kind = wrapper"],

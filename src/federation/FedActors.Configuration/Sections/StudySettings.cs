@@ -61,7 +61,10 @@ internal static class StudySettings
         }
 
         static JsonArray List(IEnumerable<string> texts) => [.. texts.Select(text => (JsonNode)text)];
-        static JsonObject Of(AnalysisSpec analysis) => new(analysis.Settings
+
+        // The models' digest identifies a scoring run, as in releases that did not name their runs.
+        JsonObject Of(AnalysisSpec analysis) => new(analysis.Settings
+            .Where(setting => !(isIdentity && plan.ScoresModel && setting.Key == StudyPlan.RunsSetting))
             .Select(setting =>
                 KeyValuePair.Create(setting.Key, setting.Value is [var one] ? one : (JsonNode?)List(setting.Value)))
             .Prepend(new(Kind, analysis.Kind)));
