@@ -43,8 +43,8 @@ public sealed partial class ExitTests
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
             "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin GivesSums "
-            + "GroupName GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude MissingWords "
-            + "Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin StaggersTrees WithholdsNewWords",
+            + "GroupName GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude "
+            + "MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin StaggersTrees WithholdsNewWords",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
         [typeof(SiteStatement)] = "Consents OwnSums Removals Time",

@@ -101,7 +101,8 @@ public sealed class HistoryTests : IDisposable
                 {
                     Rows = RowHistory.Digest(claim.Rows), Sites = Rarely() ? ["a", "b", "c", "d"] : ["a", "b", "c"],
                 };
-                RecalledCohorts? recalled = new CohortLedger(state, history, RowHistory.In(state, CellMin)).Recall(study, claim.Rows);
+                RecalledCohorts? recalled =
+                    new CohortLedger(state, history, RowHistory.In(state, CellMin)).Recall(study, claim.Rows);
                 decisions.Add(
                     $"{history.EarlierSites(study)?.Count} {string.Concat(recalled?.History.ListExposed(study.Sites, []) ?? [])} "
                     + history.LastOf(study.Run)?.Rows);

@@ -39,7 +39,8 @@ internal sealed class MonthlySites(string directory)
         Dictionary<string, SiteConsent?> terms = ChangingSites.Split(online).ToDictionary(site => site, SiteConsent? (site) =>
         {
             (AnsweredStudy entry, ulong[] rows) = Select(site, selects);
-            return new(IsGiven: false) { History = Open(site).Cohorts.Recall(entry, rows)?.History, AllowsRepeats = AllowRepeats };
+            CohortHistory? history = Open(site).Cohorts.Recall(entry, rows)?.History;
+            return new(IsGiven: false) { History = history, AllowsRepeats = AllowRepeats };
         });
         CohortPlan plan = new CohortPlanner(terms, decisions, isMasked: true)
         {

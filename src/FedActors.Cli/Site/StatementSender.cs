@@ -34,7 +34,7 @@ internal sealed class StatementSender(NodeOptions node, string file, string[] se
         }
         catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound)
         {
-            throw new UsageException("the seed nodes run an earlier release, which relays no revocation of a site. Upgrade them.");
+            throw new UsageException("the seed nodes run an earlier release, which relays no such decision. Upgrade them.");
         }
     }
 
@@ -56,7 +56,8 @@ internal sealed class StatementSender(NodeOptions node, string file, string[] se
 
     private StatementReceipt Send(SignedStatement? signed)
     {
-        byte[] body = JsonSerializer.SerializeToUtf8Bytes(new StatementUpload(signed?.Text), AgreementJson.Default.StatementUpload);
+        var upload = new StatementUpload(signed?.Text);
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(upload, AgreementJson.Default.StatementUpload);
         _cluster ??= ClusterConnection.Open(file, [], settings, Terminal.Errors);
         return _cluster.AskAny(client => client.PutStatementAsync(body, AgreementJson.Default.StatementReceipt));
     }

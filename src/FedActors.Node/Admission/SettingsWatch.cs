@@ -41,7 +41,7 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
         }
     }
 
-    /// <summary>Reviews a run under the present settings. If the site accepts it, call <see cref="Release"/> at its end.</summary>
+    /// <summary>Reviews a run under the present settings. An accepted run needs a <see cref="Release"/>.</summary>
     public SiteRun Review(string lane, string run, RunDescription? description, Func<SiteContext, SiteRun> examine)
     {
         SiteContext present;
@@ -109,7 +109,7 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
             bool keepsLedgers = SiteLedgers.CanShare(site.Options, next);
             if (!keepsLedgers && _holding.Count > 0)
             {
-                const string Waits = "has a new threshold, budget or source of data, and will join when its active runs have ended";
+                const string Waits = "has a new threshold, budget or source of data, and will join after its active runs";
                 LogOnce(LogLevel.Information, $"{names} changed, so new runs wait until the active ones have ended");
                 return new(DeclineCause.Busy, $"it {Waits}", $"this node {Waits}");
             }

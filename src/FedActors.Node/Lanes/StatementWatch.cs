@@ -41,7 +41,7 @@ internal sealed class StatementWatch(NodeContext node)
         catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound)
         {
             node.Log.Event(LogLevel.Information, "sites-changed",
-                "the seed nodes run an earlier release, so the other sites cannot learn this site's decisions on changes of sites");
+                "the seed nodes run an earlier release, so the other sites cannot learn this site's consent");
         }
 
         _sent = (signed.Text, node.Exit.SeedsSeen);

@@ -102,7 +102,8 @@ public sealed class StudyHistoryTests : IDisposable
         var history = new StudyHistory(_directory.Path, Rows, 5);
         var cohorts = new CohortLedger(_directory.Path, history, Rows);
 
-        string[] found = cohorts.Recall(next, _selected)!.History.ListExposed(isMasked ? next.Sites : [], isMasked ? [] : next.Sites);
+        string[] found = cohorts.Recall(next, _selected)!.History
+            .ListExposed(isMasked ? next.Sites : [], isMasked ? [] : next.Sites);
 
         Assert.Equal(exposed ?? "", string.Join(' ', found));
         Assert.Null(cohorts.Recall(next with { Columns = ["sex"] }, _selected));

@@ -69,7 +69,8 @@ internal sealed class ChangeDecisions(
         List<string> sentences = [DescribeDanger(earlier, exposed)];
         if (Array.FindAll(exposed, site => !removed.ContainsKey(site)) is [_, ..] valid)
         {
-            sentences.Add($"That needs the consent of {string.Join(" and ", valid)}, which a steward gives with {ConsentCommand}");
+            string names = string.Join(" and ", valid);
+            sentences.Add($"That needs the consent of {names}, which a site's steward gives with {ConsentCommand}");
         }
 
         foreach (string site in exposed.Where(removed.ContainsKey))

@@ -63,7 +63,7 @@ internal sealed class CohortLedger(string state, StudyHistory studies, RowHistor
             [.. revealed], masked.LastOrDefault(each => each.Core is not null)?.Core ?? []);
     }
 
-    /// <summary>Returns the latest comparable record of each set of sites. Older records of the same sites are not read.</summary>
+    /// <summary>Returns the latest comparable record of each set of sites. Older ones are not read.</summary>
     private AnsweredStudy[] ListComparable(AnsweredStudy study, ulong[] fingerprints)
     {
         var sets = new Lazy<Dictionary<string, RowSet>>(rows.Sets);
@@ -89,7 +89,8 @@ internal sealed class CohortLedger(string state, StudyHistory studies, RowHistor
     }
 
     /// <summary>Rows that were not recorded, as with <c>cell-min = 1</c>, count as shared.</summary>
-    private bool SharesRow(AnsweredStudy earlier, AnsweredStudy study, ulong[] fingerprints, Lazy<Dictionary<string, RowSet>> sets)
+    private bool SharesRow(
+        AnsweredStudy earlier, AnsweredStudy study, ulong[] fingerprints, Lazy<Dictionary<string, RowSet>> sets)
     {
         if (earlier.Rows == study.Rows || earlier.Selected == study.Selected)
         {

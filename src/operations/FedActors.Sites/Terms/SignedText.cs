@@ -16,7 +16,7 @@ internal static class SignedText
         return string.Join('.', new[] { body, certificate.RawData, signature }.Select(Convert.ToBase64String));
     }
 
-    /// <summary>Returns null unless the enclosed certificate's key has signed the body. That certificate may be untrusted.</summary>
+    /// <summary>Returns null unless the enclosed certificate's key has signed the body. It may be untrusted.</summary>
     public static (byte[] Body, byte[] Certificate, string Key)? Open(ReadOnlySpan<byte> label, string signed)
     {
         try
