@@ -62,6 +62,10 @@ internal abstract record LifecycleState
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? RefitObstacle { get; init; }
 
+        /// <summary>Whose decision a study without the awaited sites needs, or null. For operators only.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? MissingDecision { get; init; }
+
         /// <summary>Whether the run's last model is delivered and scored, as a complete or a partial result.</summary>
         [JsonIgnore]
         public bool Delivers => !IsResumable || Reason.IsCutShort();

@@ -39,6 +39,14 @@ internal sealed class ChangeForecast(FederationStore store, SiteDirectory sites)
         return _leftOut.Select(DescribeLeftOut).Concat(warnings);
     }
 
+    /// <summary>Says whose decision the run would need without these sites, or returns null if it needs none.</summary>
+    public string? ExplainAbsence(FederationOptions run, IEnumerable<string> absent)
+    {
+        FederationOptions smaller = run with { Run = run.Run with { Sites = [.. ListInvited(run).Except(absent)] } };
+        return Foresee(smaller, mayLeaveOut: run.Run.Sites is []) is (CohortPlan.Refuse refuse, var decisions)
+            ? decisions.Explain(refuse.Objections) : null;
+    }
+
     private static string DescribeLeftOut(string site) =>
         $"the run leaves out {site}, because {ChangeDecisions.ExplainNewcomer(site)}.";
 

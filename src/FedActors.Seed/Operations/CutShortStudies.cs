@@ -35,6 +35,11 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunC
     public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run)
     {
         LifecycleState.Ended end = record.End!;
+        if (run is StudyOptions && end.Wait is { For: WaitReason.Sites } wait)
+        {
+            end = end with { MissingDecision = new ChangeForecast(runs.Store, sites).ExplainAbsence(run, wait.Parties) };
+        }
+
         if (record.Kind == RunKind.Trees)
         {
             return end with { HasNoTrees = !HasTrees(run) };

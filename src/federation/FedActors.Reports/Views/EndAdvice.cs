@@ -97,6 +97,11 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
     private Advice AdviseContinuing()
     {
         Advice repair = AdviseRepair();
+        if (_end.MissingDecision is { } decision)
+        {
+            return $"{repair}. A run without them would be refused: {decision}";
+        }
+
         if (AdviseFewerSites() is not { } fewer)
         {
             return repair;

@@ -163,8 +163,8 @@ internal abstract partial record RunNotice
             + $"reveal the totals of {string.Join(", ", Exposed)} without consent";
 
         public override Advice Next =>
-            $"start the missing nodes, or ask the steward of each of {string.Join(", ", Exposed)} to run `fedactors site "
-            + $"consent`, which needs no running node. The end of run.wait-max does not replace that consent";
+            $"start the missing nodes, or ask {string.Join(" and ", Exposed)} to consent with `fedactors site consent`, "
+            + $"which needs no running node. The end of run.wait-max does not replace that consent";
     }
 
     /// <summary>A run of analyses has fewer sites than it requires.</summary>
