@@ -39,11 +39,10 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool ScoresModel => Analyses is [var only] && IsScoringKind(only.Kind);
 
-    /// <summary>
-    /// The runs whose models are scored. It is empty if they are unknown, because files of trees and contests name no run.
-    /// </summary>
+    /// <summary>The runs whose models a comparison scores, the latest first. It is empty for other studies.</summary>
     [JsonIgnore]
-    public IReadOnlyList<string> ScoredRuns => ScoresModel ? Analyses[0].Settings.GetValueOrDefault(RunsSetting, []) : [];
+    public IReadOnlyList<string> ScoredRuns =>
+        Analyses is [{ Kind: ComparisonKind } only] ? only.Settings.GetValueOrDefault(RunsSetting, []) : [];
 
     /// <summary>Whether the run has test rows.</summary>
     [JsonIgnore]
