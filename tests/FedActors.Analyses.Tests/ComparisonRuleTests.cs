@@ -87,6 +87,24 @@ public sealed class ComparisonRuleTests
         }
     }
 
+    [Fact]
+    public void Reversed_labels_are_found_at_a_site_that_is_too_small_to_move_the_model_much()
+    {
+        // A site with a twentieth of the rows shrinks the margins by about an eighth.
+        static double[] Shrink(double[] row)
+        {
+            double chance = 1 / (1 + Math.Pow(row[0] / row[1], 0.87));
+            return [1 - chance, chance];
+        }
+
+        foreach (int seed in Enumerable.Range(0, 50))
+        {
+            PairedPredictions rows = Draw(new Random(seed), classes: 2, rows: 140, 0, 0);
+            rows = rows with { New = [.. rows.New.Select(Shrink)], Outcomes = [.. rows.Outcomes.Select(outcome => 1 - outcome)] };
+            Assert.Equal(RowsFit.Reversed, EarlierFit.Check(rows, hasSameSites: true));
+        }
+    }
+
     private static double Share(LossVerdict verdict, Func<Random, PairedPredictions> draw) =>
         Enumerable.Range(0, Draws).Select(seed => ComparisonRule.Decide(draw(new Random(seed)).SumLosses()))
             .Average(found => found == verdict ? 1.0 : 0);

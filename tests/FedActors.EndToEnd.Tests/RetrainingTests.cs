@@ -57,15 +57,38 @@ public sealed class RetrainingTests : IDisposable
             second.GetProperty("verdict").GetProperty("loss").GetProperty("new").GetDouble(), tolerance: 0.002);
     }
 
+    [Fact]
+    public void A_newcomer_to_unmasked_rounds_needs_no_decision_and_a_lost_state_is_reported()
+    {
+        Site forgetful = Begin("model.kind = logistic, run { rounds = 3, cohort = all, members-expected = 3 }")[0];
+        Retrain("first", expected: 0);
+
+        Export(3, 400, Header);
+        _cluster.Node(3);
+        StandingCluster.Until(
+            "the newcomer", () => Run("members", "--kit", _cluster.Kit).Contains("node-3", StringComparison.Ordinal));
+        forgetful.Terminate();
+        forgetful.End();
+        Array.ForEach(Sites, site => Export(site, 440, Header));
+        _cluster.Node(0, $"node.state=\"{_cluster.PathOf("empty")}\"").Until("cluster");
+        JsonElement third = Retrain("first", expected: 0);
+
+        Assert.Contains("lost-record", $"{third.GetProperty("summary")}", StringComparison.Ordinal);
+
+        // Two earlier sites and the newcomer have about 40 test rows each. The first site calls none of its own unseen.
+        Assert.InRange(third.GetProperty("verdict").GetProperty("loss").GetProperty("rows").GetInt32(), 110, 135);
+    }
+
     private static string? Text(JsonElement json, string name) => json.GetProperty(name).GetString();
 
-    private void Begin(string model)
+    private Site[] Begin(string model)
     {
         Array.ForEach(Sites, site => Export(site, 400, Header));
-        Array.ForEach(Sites, site => _cluster.Node(site));
+        Site[] nodes = Array.ConvertAll(Sites, site => _cluster.Node(site));
         string file = _cluster.PathOf("first.conf");
         File.WriteAllText(file, $"name = first, data {{ source = declared, label = ill, split = shared }}, {model}");
         Run("start", file, "--wait", "--kit", _cluster.Kit);
+        return nodes;
     }
 
     private JsonElement Retrain(string run, int expected)

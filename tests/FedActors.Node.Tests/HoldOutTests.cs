@@ -71,6 +71,20 @@ public sealed class HoldOutTests : IDisposable
     }
 
     [Fact]
+    public void Test_rows_that_are_nearly_the_difference_of_two_earlier_sets_lose_some_more()
+    {
+        ulong[] rows = DrawRows(new Random(1), 100);
+        ulong[] Test(ulong[] wanted) =>
+            [.. wanted.Zip(Open().Guard(wanted, [.. wanted.Select(_ => Side.Test)])).Where(row => row.Second == Side.Test)
+                .Select(row => row.First)];
+        Assert.Equal((70, 100), (Test(rows[..70]).Length, Test(rows).Length));
+
+        ulong[] unseen = Test(rows[71..]);
+
+        Assert.InRange(CountDifferences(unseen, rows[70..]), CellMin, 2 * CellMin);
+    }
+
+    [Fact]
     public void Copies_are_told_from_rows_that_are_equal_by_chance()
     {
         var random = new Random(1);

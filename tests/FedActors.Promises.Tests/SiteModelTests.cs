@@ -134,6 +134,12 @@ public sealed class SiteModelTests
         Assert.Equal(["Dose"], Compare([.. Draw(2, 50).Select(row => row with { Dose = row.Dose + 1.5 })]).DriftedColumns);
         Assert.True(Compare(Draw(2, 800, level: 3)) is { Rows: 120, ShouldSwitch: true, DriftedColumns: ["Days"] });
 
+        // A spreadsheet has sorted the label's column alone. The test rows share that damage.
+        Stay[] damaged = [.. rows.Zip(rows.Select(row => row.Days).Order(), (row, days) => row with { Days = days })];
+        AnalysisResult suspect = Build(global, damaged, earlier).Result;
+        Assert.Null(suspect.Assessment!.Earlier!.ShouldSwitch);
+        Assert.Contains(suspect.Warnings!, text => text.EndsWith("Check the export before you switch.", StringComparison.Ordinal));
+
         // Most of a larger share of test rows have trained the earlier model.
         int unseen = TestSplit.ByPosition(400, 0.1, 1).Zip(TestSplit.ByPosition(400, 0.5, 1)).Count(row => row is (true, true));
         byte[] redrawn = Save(Train(Stays.With("data.test-share", 0.5), rows).Model);

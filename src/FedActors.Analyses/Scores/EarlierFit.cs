@@ -42,11 +42,13 @@ internal static class EarlierFit
         double constant = rows.ListLosses(Enumerable.Repeat(Average(outcomes), count)).Sum();
         (double earlier, double newer) = (rows.ListLosses(rows.Earlier).Sum(), rows.ListLosses(rows.New).Sum());
         bool hasAdapted = earlier > constant && earlier - newer >= AdaptedShare * (earlier - constant);
+        double gain = (earlier - newer) / earlier;
         return EstimateSlope(rows.Earlier, outcomes, rows.People) switch
         {
-            { Upper: < 0 } when hasAdapted => RowsFit.Reversed,
+            // A model adapts little to a small site, and opposite predictions are strong evidence by themselves.
+            { Upper: < 0 } when hasAdapted || gain >= ComparisonRule.Tolerance => RowsFit.Reversed,
             { Upper: < SlopeMin } when hasAdapted => RowsFit.Changed,
-            _ when hasAdapted && hasSameSites && earlier - newer >= ComparisonRule.Harm * earlier => RowsFit.Changed,
+            _ when hasAdapted && hasSameSites && gain >= ComparisonRule.Harm => RowsFit.Changed,
             { Lower: > 0, Estimate: >= SlopeMin } => RowsFit.Fitting,
             _ => RowsFit.Unclear,
         };

@@ -8,6 +8,15 @@ internal sealed record PairedPredictions(int Classes, double[] Outcomes, double[
     // A model that does not know a class, or that is wrongly certain, must not let one row decide.
     private const double ProbabilityMin = 1e-4;
 
+    public static PairedPredictions Pair(HeldOut newer, HeldOut earlier, People people)
+    {
+        int classes = newer.Target.Kind == PredictionKind.Mean ? 0 : Math.Max(2, newer.Target.Classes);
+        double[] Read(HeldOut model, int row) =>
+            classes == 0 ? [model.Values[row]] : [.. Enumerable.Range(0, classes).Select(label => model.Probability(row, label))];
+        double[][] ReadAll(HeldOut model) => [.. Enumerable.Range(0, model.Rows).Select(row => Read(model, row))];
+        return new(classes, newer.Outcomes, ReadAll(newer), ReadAll(earlier), people);
+    }
+
     public static string NameLoss(int classes) => classes == 0 ? "mean squared error" : "log loss";
 
     public PairedLosses SumLosses() => PairedLosses.Sum(ListLosses(New), ListLosses(Earlier), People);

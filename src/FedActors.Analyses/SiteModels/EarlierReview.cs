@@ -81,6 +81,14 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
             return Decline(result, $"the classes or the definition of \"{_label.Name}\" have changed");
         }
 
+        if (CheckFit(before) is RowsFit.Changed or RowsFit.Reversed)
+        {
+            // The test rows would share any damage, and favour the model that has learnt it.
+            return Warn(
+                Decline(result, "that one no longer fits this site's rows"),
+                $"The label no longer follows the columns as in run {Recall(result).Run}. Check the export before you switch.");
+        }
+
         if (split.CountPeople(fresh) is < JoiningReview.PeopleMin and var people)
         {
             return Decline(result, $"there are {people} {split.People.Unit} that neither was trained on, and "
@@ -106,6 +114,14 @@ internal sealed class EarlierReview(OwnRows own, ModelRows rows, RowSplit split,
             < 0 => $"But keep the model of run {run} if you use it: it is clearly better than the new one.",
             _ => $"You can switch to the recommended model: the model of run {run} is not clearly better or worse.",
         });
+    }
+
+    private RowsFit CheckFit(ModelRows before)
+    {
+        int[] all = [.. Enumerable.Range(0, own.Lines.Length).Where(row => before.Outcomes[row] == rows.Outcomes[row])];
+        var both = PairedPredictions.Pair(
+            rows.Predict(recommended, all), before.Predict(before.Model, all), split.People.Subset(all));
+        return EarlierFit.Check(both, hasSameSites: false);
     }
 
     private bool SharesSplit(TableModel earlier) =>

@@ -115,7 +115,9 @@ internal sealed class RunSites(RunPlan plan)
             return failure;
         }
 
-        SiteVerdict[] lost = [.. Eligible.Where(IsLost).Order(StringComparer.Ordinal).Select(site => VerdictOf(site)!)];
+        // A site may have been revoked long ago, so the other causes come first.
+        SiteVerdict[] lost = [.. Eligible.Where(IsLost).OrderBy(Roster.Revoked.Contains)
+            .ThenBy(site => site, StringComparer.Ordinal).Select(site => VerdictOf(site)!)];
         int left = Eligible.Count() - lost.Length;
 #if FEDACTORS_PLANTED_BUG
         if (PlantedBugs.Selected == PlantedBug.OutageCountsAsLoss) left = Available;

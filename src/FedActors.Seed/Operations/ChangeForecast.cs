@@ -71,7 +71,10 @@ internal sealed class ChangeForecast(FederationStore store, SiteDirectory sites)
     private (CohortPlan Plan, ChangeDecisions Decisions)? Foresee(FederationOptions run, bool mayLeaveOut)
     {
         bool isGuarded = run is StudyOptions ? run.PersonPrivacy is null : run.Run.Encryption is not null;
-        if (!isGuarded || EarlierCohort.Find(store, run) is not { } earlier || !MayShareCells(earlier, run))
+
+        // A comparison has the sites of its successor.
+        if (!isGuarded || run.Link is { IsOfSuccessor: false } || EarlierCohort.Find(store, run) is not { } earlier
+            || !MayShareCells(earlier, run))
         {
             return null;
         }

@@ -40,13 +40,18 @@ internal sealed class SuccessorGate(TrainedRun successor, TrainedRun predecessor
     private RunVerdict Conclude(LossVerdict loss, PairedLosses? sums) => loss switch
     {
         LossVerdict.Better => new(VerdictKind.Accepted, $"The model is clearly better than that of run {predecessor.Name}."),
+        LossVerdict.Similar when sums!.Squares == 0 => new(VerdictKind.Accepted,
+            $"The model predicts exactly as that of run {predecessor.Name}. Check whether the sites have new exports."),
+        LossVerdict.Similar when sums!.EstimateDifference().Lower > 0 => new(VerdictKind.Accepted,
+            $"The model is slightly worse than that of run {predecessor.Name}, but within the tolerance."),
         LossVerdict.Similar => new(VerdictKind.Accepted, $"The model is about as good as that of run {predecessor.Name}."),
         LossVerdict.Worse => new(VerdictKind.Rejected, $"The model is clearly worse than that of run {predecessor.Name}."),
         LossVerdict.Doubtful => new(VerdictKind.NotJudged,
             $"The model seems worse than that of run {predecessor.Name}, but the rows are too few to be sure."),
         _ when sums is null => new(VerdictKind.NotJudged,
-            "Too few sites could score both models. A site needs as many test rows that neither has seen as its "
-            + "node.policy.cell-min, and \"test-scores\" in node.policy.metrics."),
+            "No site could score both models, or the sums would reveal a site that withholds its own scores. A site needs as "
+            + "many test rows that neither has seen as its node.policy.cell-min, and \"test-scores\" in node.policy.metrics. "
+            + "If a node has lost its state, begin a new line with `fedactors start`."),
         _ => new(VerdictKind.NotJudged,
             $"The sites have {sums.Rows} test rows that neither model has seen. A comparison needs {ComparisonRule.RowsMin}, of "
             + $"at least {ComparisonRule.PeopleMin} people."),

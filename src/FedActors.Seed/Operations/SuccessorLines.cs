@@ -28,13 +28,17 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
             successors.LastOrDefault(entry => FindVerdict(entry.Run.RunId)?.Kind == VerdictKind.Accepted)?.Run.RunId ?? first;
         try
         {
-            FederationOptions options = ReadRepeatable(accepted);
+            // A successor that was restarted without a site has other sites and a first model, which must not be handed down.
+            FederationOptions latest = ReadRepeatable(accepted);
+            FederationOptions options = runs.Find(first) is { } stored && StoredColumns.OptionsOf(stored) is { } original
+                ? original with { Name = latest.Name, Data = latest.Data }
+                : latest;
             var settings = new SuccessorSettings(runs.Store, roster);
             string name = NextRun.NameAfter($"{ShownText.Shorten(first, StemMax, "")}-1", IsTaken);
             return new RunLine(first, accepted, settings.Derive(options, name, first))
             {
                 Changes = settings.Changes is [] ? null : settings.Changes,
-                Open = successors is [.., { Record: { } latest }] ? DescribeOpen(latest, members, roster) : null,
+                Open = successors is [.., { Record: { } last }] ? DescribeOpen(last, members, roster) : null,
             };
         }
         catch (MalformedInputException error)

@@ -42,6 +42,17 @@ internal sealed class SuccessorSettings(FederationStore store, SiteRoster roster
         }));
     }
 
+    /// <summary>A line must not lose its masks because a site has left.</summary>
+    private static void RequireMasks(FederationOptions run, int sitesBefore, int sites)
+    {
+        if (sites < SecAggSetting.CohortMin && sites < sitesBefore && run.IsMaskedWith(sitesBefore))
+        {
+            throw new MalformedInputException(
+                $"run {run.Name}", $"it was masked, but masks need {SecAggSetting.CohortMin} sites, and {sites} are left. "
+                    + "Add a site, or begin a new line with `fedactors start --set aggregation.encryption=none`.");
+        }
+    }
+
     /// <summary>States the agreed kinds of the features. Columns that the run has not used may still change.</summary>
     private ColumnTable? FixKinds(FederationOptions run)
     {
@@ -59,6 +70,7 @@ internal sealed class SuccessorSettings(FederationStore store, SiteRoster roster
         RunOptions run = options.Run;
         if (run.Sites.Where(roster.Revoked.Contains).ToArray() is [_, ..] revoked)
         {
+            RequireMasks(options, run.Sites.Count, run.Sites.Count - revoked.Length);
             _changes.Add($"The run leaves out the revoked sites in run.sites: {string.Join(", ", revoked)}.");
             return options with { Run = run with { Sites = [.. run.Sites.Except(revoked)] } };
         }
@@ -71,18 +83,24 @@ internal sealed class SuccessorSettings(FederationStore store, SiteRoster roster
 
         IReadOnlyList<string>? listed = options.Project is { } project ? StoredProjects.Find(store, project)?.Sites : null;
         int sites = Math.Max(SitesMin, listed?.Except(roster.Revoked).Count() ?? roster.Valid.Count());
+        RequireMasks(options, run.MembersExpected.Value, sites);
         if (Math.Max(run.UploadsMin, run.MembersMin) > sites)
         {
             _changes.Add($"The run's quorum is lowered to the {sites} sites that are left.");
         }
 
+        // Like a first run, training in rounds begins with the sites that are online, if they form a quorum.
+        int online = (listed ?? [.. roster.Valid]).Intersect(roster.Connected).Count();
+        int quorum = Math.Max(Math.Min(Math.Max(run.UploadsMin, run.MembersMin), sites), Steering.MaskedMin(run));
+        bool mayBegin = options is TrainingOptions && online >= Math.Max(quorum, SitesMin);
         bool asksAll = options is TrainingOptions && run.CohortSize >= Math.Min(options.Data.Centres, sites);
         return options with
         {
             Data = options.Data with { Centres = sites },
             Run = run with
             {
-                MembersExpected = sites, MembersMin = Math.Min(run.MembersMin, sites),
+                MembersExpected = mayBegin ? online : sites,
+                MembersMin = Math.Min(run.MembersMin, sites),
                 UploadsMin = Math.Min(run.UploadsMin, sites), ShiftMin = run.ShiftMin > sites ? sites : run.ShiftMin,
                 CohortSize = asksAll ? sites : run.CohortSize,
             },

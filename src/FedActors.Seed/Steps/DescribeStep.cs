@@ -95,6 +95,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             bool hasSettled = time.GetElapsedTime(changed) >= ShiftQuorum.SettleTime;
             run.FirstShift = hasSettled && IsShift(run, sites, needed) ? sites : null;
             sites = successor.Admit(run.FirstShift is null ? sites : tables.Visitors);
+            successor.RequireNewcomersFit(sites);
 
             // Every site of a standing federation is known, so nobody else is expected.
             bool isComplete = run.Record.SitesAtSubmission > 1

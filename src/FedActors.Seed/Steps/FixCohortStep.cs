@@ -117,13 +117,14 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             case (_, not null):
                 return Wait(run, notice, need);
             case (CohortPlan.Refuse refuse, _):
-                throw new MalformedInputException(
-                    $"run {run.Name}", $"{_decisions.Explain(refuse.Objections)}. After that, start a new run.");
+                string next = options.Link is null ? " After that, start a new run." : "";
+                throw new MalformedInputException($"run {run.Name}", $"{_decisions.Explain(refuse.Objections)}.{next}");
             case (CohortPlan.Begin { LeftOut: [_, ..] newcomers }, _):
                 // The run now promises fewer sites, so the others may have to decide again.
                 _leftOut = [.. _leftOut, .. newcomers];
                 return null;
             default:
+                successor.RequireNewcomersFit(ready);
                 return Merge(run, needs, ready, need);
         }
     }
@@ -305,7 +306,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
 
     private void KeepForForecasts(RunScope run, Study study)
     {
-        if (study.Privacy is null && !options.Run.IsRegion)
+        if (study.Privacy is null && !options.Run.IsRegion && options.Link is not { IsOfSuccessor: false })
         {
             IEnumerable<ReportedTable> sites = run.Lane.Tables.Visitors.Where(site => study.Sites.Contains(site.Site));
             EarlierCohort.OfStudy(study, ListTerms(sites)).Save(run.Store, options);

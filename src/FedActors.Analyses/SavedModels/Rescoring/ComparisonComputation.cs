@@ -9,12 +9,13 @@ internal sealed record ComparisonQuery(byte[] Models, bool AsksLosses);
 
 /// <summary>
 /// Compares two saved models. The first round counts the sites that can score their test rows, and those that the earlier model
-/// no longer fits. The second sums the losses, unless the masks would then hide too few sites.
+/// no longer fits. The second sums the losses, unless that would reveal a site that withholds its own scores.
 /// </summary>
 internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSettings settings, Study study)
     : IComputation<ComparisonState, ComparisonQuery>
 {
-    private const string Scoring = "sites that score", Fits = "sites by fit of the earlier model";
+    private const string Scoring = "sites that score", Silent = "sites that scored only in training";
+    private const string Unlisted = "sites that score only in a total", Fits = "sites by fit of the earlier model";
     private const string OwnChange = "own change of rows", Rows = "test rows", People = "test people", Losses = "paired losses";
 
     // The fourth power of a larger value could overflow a sum.
@@ -34,7 +35,8 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
     public SumLayout Layout(ComparisonQuery query) => query.AsksLosses
         ? new SumLayout().Count(SumTopic.PairedLosses, Rows).Count(SumTopic.PairedLosses, People)
             .Exact(SumTopic.PairedLosses, Losses, 5)
-        : new SumLayout().Fixed(SumTopic.Presence, Scoring).Fixed(SumTopic.EarlierFit, Fits, Enum.GetValues<RowsFit>().Length)
+        : new SumLayout().Fixed(SumTopic.Presence, Scoring).Fixed(SumTopic.Presence, Silent)
+            .Fixed(SumTopic.Presence, Unlisted).Fixed(SumTopic.EarlierFit, Fits, Enum.GetValues<RowsFit>().Length)
             .Fixed(SumTopic.OwnEarlierFit, OwnChange, study.Sites.Count);
 
     public void Answer(ComparisonQuery query, ISiteData data, SumWriter sum)
@@ -45,6 +47,8 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
             bool isListed =
                 data.Permits(SitePermissions.FiguresBySite) && study.Regions?.Contains(study.Sites[data.Site]) != true;
             sum.Integers(Scoring)[0] = losses is null ? 0 : 1;
+            sum.Integers(Unlisted)[0] = losses is not null && !isListed ? 1 : 0;
+            sum.Integers(Silent)[0] = losses is null && !isListed && MayHaveScored(data) ? 1 : 0;
             sum.Integers(Fits)[(int)fit] = 1;
             sum.Integers(OwnChange)[data.Site] = isListed && fit is (RowsFit.Changed or RowsFit.Reversed) ? 1 : 0;
         }
@@ -72,7 +76,12 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
             PairedPredictions.NameLoss(Classes), fits[(int)RowsFit.Fitting], fits[(int)RowsFit.Changed] + reversed, reversed,
             [.. study.Sites.Where((_, site) => changes[site] > 0)]);
         int sitesMin = study.IsMasked && study.CellMin > 1 ? study.MaskedSitesMin : 1;
-        return new(comparison, NeedsLosses: total.Integers(Scoring)[0] >= sitesMin);
+        long scoring = total.Integers(Scoring)[0];
+
+        // The losses of the sites that scored only in training follow by subtraction, so there must be none or enough.
+        bool revealsSite = (scoring < sitesMin && total.Integers(Unlisted)[0] > 0)
+            || Threshold.IsFew(total.Integers(Silent)[0], sitesMin);
+        return new(comparison, NeedsLosses: scoring > 0 && !revealsSite);
     }
 
     public AnalysisResult Finish(ComparisonState state)
@@ -96,6 +105,9 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
         return result with { Tables = [table] };
     }
 
+    private static bool MayHaveScored(ISiteData data) => data.Permits(SitePermissions.TestScores)
+        && (data.Times is null ? data.People.Count(row => data.Sides?[row] != Side.Training) : data.People.All) >= data.CellMin;
+
     private SiteAnswer Evaluate(byte[] sent, ISiteData data)
     {
         if (PageStore.KeyOf(sent) != Digest || ScoredModel.FromBytes(sent).Pair is not [var first, var second])
@@ -108,19 +120,17 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
             return new(Losses: null, RowsFit.Unclear);
         }
 
-        (Dictionary<int, double[]> newer, int[] newerTest) = Predict(first, data);
-        (Dictionary<int, double[]> earlier, int[] earlierTest) = Predict(second, data);
-        PairedPredictions Select(IEnumerable<int> wanted)
-        {
-            double[] labels = data.ArrayOf(_label.Name);
-            int[] rows = [.. wanted.Where(row => newer.ContainsKey(row) && earlier.ContainsKey(row))
-                .Where(row => Math.Abs(labels[row]) < ValueMax)];
-            return new(
-                Classes, Array.ConvertAll(rows, row => labels[row]), Array.ConvertAll(rows, row => newer[row]),
-                Array.ConvertAll(rows, row => earlier[row]), data.People.Subset(rows));
-        }
+        (Dictionary<int, double[]> newer, ScoredRows ofNewer) = Predict(first, data);
+        (Dictionary<int, double[]> earlier, ScoredRows ofEarlier) = Predict(second, data);
+        double[] labels = data.ArrayOf(_label.Name);
+        bool IsScored(int row) => newer.ContainsKey(row) && earlier.ContainsKey(row) && Math.Abs(labels[row]) < ValueMax;
+        PairedPredictions Select(int[] rows) => new(
+            Classes, Array.ConvertAll(rows, row => labels[row]), Array.ConvertAll(rows, row => newer[row]),
+            Array.ConvertAll(rows, row => earlier[row]), data.People.Subset(rows));
 
-        PairedPredictions test = Select(newerTest.Intersect(earlierTest)), all = Select(Enumerable.Range(0, data.Rows));
+        int[] shared = [.. ofNewer.Test.Intersect(ofEarlier.Test).Where(IsScored)];
+        PairedPredictions test = Select(KeepApart(shared, ofNewer.Drawn, data));
+        PairedPredictions all = Select([.. Enumerable.Range(0, data.Rows).Where(IsScored)]);
         IReadOnlyList<string> earlierSites = settings.Texts(ComparisonMethod.EarlierSites);
         bool isChecked = earlierSites.Contains(study.Sites[data.Site]) && all.People.All >= data.CellMin;
         return new(
@@ -128,13 +138,22 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
             isChecked ? EarlierFit.Check(all, earlierSites.ToHashSet().SetEquals(study.Sites)) : RowsFit.Unclear);
     }
 
+    /// <summary>The new model's run has disclosed its loss on all its test rows, so these must not lack only a few.</summary>
+    private static int[] KeepApart(int[] rows, int[] disclosed, ISiteData data)
+    {
+        HashSet<int> lacking = [.. disclosed.Except(rows).Select(row => data.People[row])];
+        int more = Threshold.IsFew(lacking.Count, data.CellMin) ? data.CellMin - lacking.Count : 0;
+        HashSet<int> dropped = [.. rows.Select(row => data.People[row]).Except(lacking).Take(more)];
+        return Array.FindAll(rows, row => !dropped.Contains(data.People[row]));
+    }
+
     /// <summary>Without masks, a site's sums are its own, so its threshold applies to each class too.</summary>
     private bool MayScore(PairedPredictions test, ISiteData data) => test.People.All >= data.CellMin
         && (data.IsMasked || Classes == 0
             || test.People.CountBy(row => test.Outcomes[row]).All(label => label.Value >= data.CellMin));
 
-    /// <summary>Returns a model's finite predictions by row, for the classes of the pair, and its test rows.</summary>
-    private (Dictionary<int, double[]> Predictions, int[] Test) Predict(ScoredModel model, ISiteData data)
+    /// <summary>Returns a model's finite predictions by row, for the classes of the pair, and its rows.</summary>
+    private (Dictionary<int, double[]> Predictions, ScoredRows Rows) Predict(ScoredModel model, ISiteData data)
     {
         Study own = study with { Columns = model.Columns, Label = model.Label };
         StudyColumn label = own.Column(model.Label!);
@@ -146,7 +165,7 @@ internal sealed class ComparisonComputation(IAnalysisMethod fitter, AnalysisSett
         double[] Read(int at) => Classes == 0 ? [predicted.Values[at]] : [.. places.Select(place => FindProbability(at, place))];
         Dictionary<int, double[]> predictions = rows.Usable.Select((row, at) => (Row: row, Values: Read(at)))
             .Where(each => each.Values.All(value => Math.Abs(value) < ValueMax)).ToDictionary();
-        return (predictions, rows.Test);
+        return (predictions, rows);
     }
 
     /// <param name="Losses">Null if the site may not score its test rows.</param>

@@ -9,6 +9,9 @@ namespace FedActors.Analyses.SavedModels.Rescoring;
 /// <param name="Predict">Predicts some of the usable rows.</param>
 internal sealed record ScoredRows(int[] Usable, int[] Test, Func<int[], Predicted> Predict)
 {
+    /// <summary>The test rows on which the model's own run would score it, including those that another model has seen.</summary>
+    public int[] Drawn { get; private init; } = [];
+
     /// <summary>Leaves out the rows that the site withholds.</summary>
     /// <param name="study">A study of the model's own columns.</param>
     public static ScoredRows Read(
@@ -22,7 +25,11 @@ internal sealed record ScoredRows(int[] Usable, int[] Test, Func<int[], Predicte
 
         // Among the latest rows, a node marks those that no scored model has seen as its test rows.
         bool MayTest(int row) => data.Times is null ? IsOffered(row) : data.Sides?[row] is null or Side.Test;
-        return all with { Usable = Array.FindAll(all.Usable, IsOffered), Test = Array.FindAll(all.Test, MayTest) };
+        return all with
+        {
+            Usable = Array.FindAll(all.Usable, IsOffered), Test = Array.FindAll(all.Test, MayTest),
+            Drawn = Array.FindAll(all.Test, IsOffered),
+        };
     }
 
     /// <summary>A forecast reads all rows as history, and is tested on the latest ones that have enough of it.</summary>

@@ -7,6 +7,8 @@ internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>
 {
     private const int MisfitsMax = 10;
 
+    public bool IsNewcomer(string site) => before?.All(earlier => earlier.Site != site) == true;
+
     /// <summary>Returns a description without the columns that the predecessor has not used.</summary>
     public SiteTable Restrict(SiteTable table) => columns is null ? table : table with
     {
@@ -21,7 +23,7 @@ internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>
         IEnumerable<string> unread =
             from verdict in objections
             where verdict.Cause is DeclineCause.NoColumn or DeclineCause.Misfit
-            where before?.Any(earlier => earlier.Site == verdict.Site) != false
+            where !IsNewcomer(verdict.Site)
             select $"{verdict.Site} can no longer read its table as in run {predecessor}: {verdict.Text?.TrimEnd('.')}. The site "
                 + "must correct its export, or map other names and values with data.csv.spellings.";
         return [.. unread.Concat(Unfold(sites).SelectMany(each => ListMisfits(each.Site, each.Table))).Take(MisfitsMax)];

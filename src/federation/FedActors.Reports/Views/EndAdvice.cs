@@ -121,6 +121,8 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
         Advice resume = $"{new NextStep.Resume()} then continues with round {committed + 1}";
         return _end switch
         {
+            _ when committed == 0 && options?.Link is { } link =>
+                $"remove the cause, and call `fedactors retrain {link.Line}` again",
             { Reason: RunEndReason.UnmaskingsSpent } =>
                 $"check the sites' connections with {new NextStep.ListMembers()}, "
                 + $"and start the run with another name and random seed",

@@ -164,7 +164,8 @@ internal abstract partial record RunNotice
 
         public override Advice Next =>
             $"start the missing nodes, or ask {string.Join(" and ", Exposed)} to consent with `fedactors site consent`, "
-            + $"which needs no running node. The end of run.wait-max does not replace that consent";
+            + $"which needs no running node. The end of run.wait-max does not replace that consent. If a site has left for good, "
+            + $"run `fedactors revoke`; the other stewards can then approve runs without it";
     }
 
     /// <summary>A run of analyses has fewer sites than it requires.</summary>

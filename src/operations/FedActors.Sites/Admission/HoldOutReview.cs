@@ -25,9 +25,9 @@ internal sealed class HoldOutReview(SiteLedgers ledgers, NodeOptions options, bo
         Side[] kept = ledgers.HoldOuts(options).Guard(rows, sides, changes);
         if (kept.Zip(sides).Count(row => row.First != row.Second) is > 0 and var count)
         {
-            log.Event(LogLevel.Warning, "data", $"{Figures.Count(count, "row")} withheld from training and testing: a side "
-                + $"differs from that of an earlier run by fewer than {options.Rules.CellMin} (node.policy.cell-min). They "
-                + "will be used when more rows have changed");
+            log.Event(LogLevel.Warning, "data", $"{Figures.Count(count, "row")} withheld from training and testing: the "
+                + $"training or test rows differ from an earlier run's by fewer than {options.Rules.CellMin} "
+                + "(node.policy.cell-min). They will be used when more rows have changed");
         }
 
         return kept;

@@ -98,7 +98,7 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
             : [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
         bool isMasked = description.Protection.IsMasked;
         string selected = RowHistory.Digest(selectsNone ? [] : rows.Fingerprints);
-        var entry = new AnsweredStudy(description.Run, selected, columns, isMasked, !isMasked || UsesSite)
+        var entry = new AnsweredStudy(description.Run, selected, NameSubjects(columns), isMasked, !isMasked || UsesSite)
         {
             Rows = table.Incomplete == 0 && !plan.CountsPeople ? selected : RowHistory.Digest(table.Fingerprints),
             Revision = recognised.Revision,
@@ -113,6 +113,15 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
             Opened = description.Data is { Where: null, Derive: null } && Needs.Expressions.Count == 0 ? null : rows,
         };
     }
+
+    /// <summary>
+    /// Returns what decides which earlier studies this one is compared with. Any round of training can have other sites, so the
+    /// comparison of a model that this site has trained in rounds is held only to repetitions of itself.
+    /// </summary>
+    private string[] NameSubjects(string[] columns) =>
+        plan.ScoredRuns is [var run, ..] && new ModelFolders(site.Options.State).FindLatest(run) is [{ Record.Study: null }, ..]
+            ? [$"model of {run}"]
+            : columns;
 
     /// <summary>Adds the site-specific details of the analyses to an approval request.</summary>
     /// <param name="hasRows">False if the row filter was rejected and the study's rows were read unfiltered.</param>

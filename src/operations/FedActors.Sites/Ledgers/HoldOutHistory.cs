@@ -63,11 +63,12 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
 
     private Side[] Withhold(ulong[] rows, Side[] sides, Side side, string folder, RowChanges? changes)
     {
-        const string Problem = "comparing the run's training or test rows with those of two earlier runs could reveal a few "
-            + "rows (node.policy.cell-min). Change data.where or data.test-share";
+        const string Problem = "comparing the run's training rows with those of two earlier runs could reveal a few rows "
+            + "(node.policy.cell-min). Change data.where or data.test-share";
         RowHistory earlier = history.OpenAnother(Path.Combine(_directory, folder));
         ulong[] wanted = Select(rows, sides, side);
         ulong[] usable = earlier.Usable(wanted, filter: null, changes: changes)
+            ?? (side == Side.Test ? earlier.Reduce(wanted, changes) : null)
             ?? throw new DataRequestException("data.split", Problem, Problem);
         earlier.Add(usable, filter: null, changes: changes);
         if (usable.Length == wanted.Length)

@@ -95,6 +95,17 @@ internal sealed class RowHistory(string directory, int cellMin)
     }
 
     /// <summary>
+    /// Withholds people from rows that are not <see cref="Usable"/>, until they are. The test rows that two models have not seen
+    /// can be close to the difference of two earlier sets without anybody's choice, so no other setting would help.
+    /// </summary>
+    public ulong[] Reduce(ulong[] fingerprints, RowChanges? changes)
+    {
+        ulong[] rows = Sorted(fingerprints);
+        ulong[] fewer = [.. rows.Except(Owners.OfMorePeople(rows, [], cellMin))];
+        return Usable(fewer, filter: null, changes: changes) ?? Reduce(fewer, changes);
+    }
+
+    /// <summary>
     /// Withholds people until no earlier answer can be subtracted to leave a few corrected values, or a few doubtful rows.
     /// </summary>
     /// <param name="rows">The sorted rows, which are returned if they are safe.</param>

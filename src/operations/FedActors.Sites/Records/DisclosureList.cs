@@ -53,7 +53,7 @@ internal static class DisclosureList
             None, "if node.policy.cell-min-scope is all-sites, also small test counts in a masked sum of at least three sites, "
                 + "from which the seed node or an operator can work them out by subtracting the other sites' unmasked reports"),
         new(Automatic.IfAllowed(SiteMetrics.TestLoss), Hidden,
-            "the validation loss of each round's model, or of an earlier best one, which the store keeps")
+            "the loss on validation rows of each round's model, or of an earlier best one, which the store keeps")
         {
             Remark = "It is the mean over about a seventh of the training rows. Without masks, the store has each site's own",
         },
@@ -177,7 +177,10 @@ internal static class DisclosureList
         SumTopic.Correlations => new(SendingRuns.Forecasts.IfAllowed(SiteMetrics.TestScores), Hidden,
             "the correlation of each planned column with the label on the test rows"),
         SumTopic.PairedLosses => new(SendingRuns.Comparisons.IfAllowed(SiteMetrics.TestScores), Hidden,
-            "the numbers of test rows and people that neither of two models has seen, and sums of both models' losses on them"),
+            "the numbers of test rows and people that neither of two models has seen, and sums of both models' losses on them")
+        {
+            Remark = "A sum can have fewer than three sites if all of them allow their own scores",
+        },
         SumTopic.EarlierFit => new(SendingRuns.Comparisons.IfAllowed(SiteMetrics.TestScores), Hidden,
             "whether the earlier model still fits the site's rows, or predicts the opposite"),
         SumTopic.OwnEarlierFit => new(SendingRuns.Comparisons.IfAllowed(SiteMetrics.TestScores), OwnSlot,
