@@ -65,7 +65,7 @@ public sealed partial class MarkerTests
         using WireTap tap = opened!;
         write(0, study.PathOf(""));
         Site[] nodes = [.. Enumerable.Range(0, Sites)
-            .Select(site => study.Node(site, [$"node.seeds=[\"{tap.Address}\"]", .. settings]))];
+            .Select(site => study.Node(site, [$"node.seeds=[\"{tap.Address}\"]", Key, .. settings]))];
         List<string> found = [];
         int finished = 0;
         for (int number = 0; number < count; number++)

@@ -13,6 +13,9 @@ public sealed partial class MarkerTests
 {
     private const int Sites = 4, FederationsDefault = 24;
     private const double Number = 7391.437;
+
+    // Without a key, a node cannot tell a new federation's rows from changed ones, and withholds some that might have markers.
+    private const string Key = "data.table.stay.role=row-key";
     private const string Run = """
         name = study-0
         run { rounds = 1, cohort = 4, uploads-min = 3, members-min = 4, deadline = 60 s }
@@ -90,7 +93,7 @@ public sealed partial class MarkerTests
         Site[] nodes =
         [
             .. Enumerable.Range(0, Sites).Select(site => cluster.Node(site,
-                [.. PatientTables.Data(TableOf(directory, site)), "data.csv.test-share=0.25",
+                [.. PatientTables.Data(TableOf(directory, site)), "data.csv.test-share=0.25", Key,
                     $"node.seeds=[\"{tap.Address}\"]", .. settings])),
         ];
         var found = new List<string>();
@@ -233,7 +236,8 @@ public sealed partial class MarkerTests
 
             // Replace the file atomically, because its node may be reading it.
             string table = TableOf(directory, site);
-            File.WriteAllLines($"{table}.new", rows.Prepend(Header).Select(row => string.Join(',', row)));
+            IEnumerable<string> keys = rows.Select((_, row) => $"s{string.Join('-', sizes)}-{row}").Prepend("stay");
+            File.WriteAllLines($"{table}.new", rows.Prepend(Header).Zip(keys, (row, key) => $"{string.Join(',', row)},{key}"));
             File.Move($"{table}.new", table, overwrite: true);
         }
     }
