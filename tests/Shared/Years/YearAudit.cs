@@ -14,9 +14,15 @@ internal sealed class YearAudit(string site, YearTotals totals)
     /// <param name="columns">The columns whose sums over these patients the answer discloses.</param>
     public void AddAnswer(string name, string[] columns, Patient[] patients)
     {
+        // A site discloses no sum over so few people.
+        if (patients.Length < CellMin)
+        {
+            return;
+        }
+
         int[] read = Array.ConvertAll(columns, column => Array.IndexOf(DrawnTable.Read, column));
         Dictionary<int, Patient> rows = patients.ToDictionary(patient => patient.Number);
-        foreach ((string earlier, int[] before, Dictionary<int, Patient> others) in _answers.Where(_ => rows.Count >= CellMin))
+        foreach ((string earlier, int[] before, Dictionary<int, Patient> others) in _answers)
         {
             totals.Pairs++;
             totals.ClosePairs.AddRange(read.Intersect(before).Where(column => Compare(rows, others, column) is > 0 and < CellMin)
