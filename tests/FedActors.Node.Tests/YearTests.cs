@@ -22,6 +22,17 @@ public sealed class YearTests
     }
 
     [Fact]
+    public void A_row_that_was_absent_when_the_state_was_lost_does_not_return_as_unseen()
+    {
+        var totals = new YearTotals();
+        using var year = new PlayedYear(seed: 35, totals);
+        Array.ForEach([1, 2, 3], month => year.PlayMonth(month));
+
+        Assert.NotEqual(0, totals.ReportedLosses);
+        Assert.Empty(totals.SeenRows);
+    }
+
+    [Fact]
     public void The_audit_finds_a_corrected_age_among_risen_ones()
     {
         var totals = new YearTotals();

@@ -88,7 +88,7 @@ public sealed class SiteLogCommandTests
         site.Log(Release(0, "=1+1", " @SUM(A1), \"so\"", """{"mean":-1.5,"ward":"Säugling"}""") with
         {
             DataSet = "+icu", Round = 3, Decision = "-x", Bytes = 88, Digest = "ab12", Masked = false,
-            Project = "heart", By = "anna", Noise = ReleaseNoise.None,
+            Project = "heart", By = "anna", Noise = ReleaseNoise.None, Contents = ["sums", "counts"],
         });
 
         Says(site.Run("log", "--csv", "left.csv").Output, "Wrote 1 entry");
@@ -99,7 +99,7 @@ public sealed class SiteLogCommandTests
         [
             "2020-03-01T09:00:00.0000000Z", "release", "column-sums", "'=1+1", "'+icu", "3", "'-x", "' @SUM(A1), \"so\"", "88",
             "ab12", "false",
-            """{"mean":-1.5,"ward":"Säugling"}""", "heart", "anna", "none",
+            """{"mean":-1.5,"ward":"Säugling"}""", "heart", "anna", "none", "sums; counts",
         ];
         Assert.Equal(expected, table.ReadFields());
         Assert.True(table.EndOfData);

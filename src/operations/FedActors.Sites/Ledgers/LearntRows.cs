@@ -19,6 +19,9 @@ internal sealed record LearntRows(int Revision, int Known, byte[] Bits)
     /// <summary>A run that the site has answered before this one, and of which it has lost the record; null if none.</summary>
     public string? LostRun { get; init; }
 
+    /// <summary>Whether the run's list is lost. Even a row that seems new may then have been absent only for a while.</summary>
+    public bool IsForgotten { get; init; }
+
     private bool IsEmpty => !Bits.AsSpan().ContainsAnyExcept((byte)0);
 
     public static LearntRows Create(KnownRows known, IEnumerable<int> places)
@@ -74,9 +77,15 @@ internal sealed record LearntRows(int Revision, int Known, byte[] Bits)
         }
 
         bool addsNothing = later.IsEmpty || bits.SequenceEqual(Bits);
-        return addsNothing && later.LostRun is null
-            ? this
-            : (IsEmpty ? later : this) with { Bits = bits, LostRun = later.LostRun ?? LostRun };
+        if (addsNothing && later is { LostRun: null, IsForgotten: false })
+        {
+            return this;
+        }
+
+        return (IsEmpty ? later : this) with
+        {
+            Bits = bits, LostRun = later.LostRun ?? LostRun, IsForgotten = IsForgotten || later.IsForgotten,
+        };
     }
 
     public LearntRows Without(IEnumerable<int> places)

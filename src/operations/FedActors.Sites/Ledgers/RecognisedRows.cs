@@ -71,7 +71,7 @@ internal sealed class RecognisedRows(RowRecord record, KnownRows known, SourceRo
                 known.DoubtedAt[places[row]] > learnt.Revision || (!isKnownToHoldOut && learnt.Contains(places[row]));
         }
 
-        return new(line => !isSeen[_people[FindRow(line)]], line => FindPlace(line) >= learnt.Known);
+        return new(line => !learnt.IsForgotten && !isSeen[_people[FindRow(line)]], line => FindPlace(line) >= learnt.Known);
     }
 
     private int FindRow(long line) => Array.BinarySearch(_lines, line);

@@ -86,9 +86,9 @@ internal sealed class RowRecord(string state, bool isTrial = false)
             return null;
         }
 
-        // Runs that the record does not know may have learnt from any row so far.
+        // Runs that the record does not know may have learnt from any row.
         LearntRows? unknown = _lost is null ? null
-            : LearntRows.Create(_latest, Enumerable.Range(0, _latest.Ids.Length)) with { LostRun = _lost };
+            : LearntRows.Create(_latest, Enumerable.Range(0, _latest.Ids.Length)) with { LostRun = _lost, IsForgotten = true };
         unknown?.Write(state, LearntRows.UnknownRuns);
         rows = rows with { LostRun = _lost };
         LearntRows? before = LearntRows.Read(state, run);

@@ -5,7 +5,7 @@ namespace FedActors.Sites.Records;
 /// </summary>
 internal static class SiteLogCsv
 {
-    private const string Noise = "noise";
+    private const string Noise = "noise", Contents = "contents";
 
     private static readonly (string Name, Func<SiteLogEntry, string?> Cell)[] Columns =
     [
@@ -16,7 +16,7 @@ internal static class SiteLogCsv
         ("data_set", entry => entry.DataSet),
         ("round", entry => entry.Round?.ToString(CultureInfo.InvariantCulture)),
         ("decision", entry => entry.Decision),
-        ("summary", entry => string.Join("; ", (entry.Contents ?? []).Prepend(entry.Summary))),
+        ("summary", entry => entry.Summary),
         ("bytes", entry => entry.Bytes?.ToString(CultureInfo.InvariantCulture)),
         ("digest", entry => entry.Digest),
         ("masked", entry => entry.Masked is { } masked ? masked ? "true" : "false" : null),
@@ -24,13 +24,14 @@ internal static class SiteLogCsv
         ("project", entry => entry.Project),
         ("by", entry => entry.By),
         (Noise, entry => entry.Noise is { } noise ? SettingType.Kebab(noise) : null),
+        (Contents, entry => string.Join("; ", entry.Contents ?? [])),
     ];
 
     /// <summary>Returns the header and the entries, each with its line terminator.</summary>
     /// <param name="withNoise">False for a seed node's audit log, whose entries are no releases of a site.</param>
     public static IEnumerable<string> Lines(IEnumerable<SiteLogEntry> entries, bool withNoise = true)
     {
-        var columns = Array.FindAll(Columns, column => withNoise || column.Name != Noise);
+        var columns = Array.FindAll(Columns, column => withNoise || column.Name is not (Noise or Contents));
         return entries.Select(entry => Line(columns.Select(column => column.Cell(entry))))
             .Prepend(Line(columns.Select(column => column.Name)));
     }
