@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Core;
 using FedActors.Data.Sources;
+using FedActors.Data.Values;
 using FedActors.Sites.Recognition;
 
 namespace FedActors.Node.Tests;
@@ -260,6 +261,22 @@ public sealed class RowRecordTests : IDisposable
         var codes = new CellCodes(secret: 1, "bill", new(null));
 
         Assert.Equal(isSame, codes.Encode(one) == codes.Encode(other));
+    }
+
+    [Fact]
+    public void A_plain_number_has_the_code_of_its_text()
+    {
+        (var codes, var random) = (new CellCodes(secret: 1, "bill", new(null)), new Random(1));
+        for (int trial = 0; trial < 20_000; trial++)
+        {
+            string text = string.Concat(Enumerable.Range(0, random.Next(1, 14)).Select(_ => Math.Max(0, random.Next(-3, 10))));
+            text = random.Next(3) == 0 ? text : text.Insert(random.Next(text.Length), random.Next(2) == 0 ? "." : ",");
+            text = random.Next(3) == 0 ? $"-{text}" : text;
+
+            double number = PlainNumber.Read(ref text.PadRight(PlainNumber.Room).ToCharArray()[0], text.Length, out _);
+
+            Assert.Equal((text, codes.Encode(text)), (text, codes.TryEncode(number)));
+        }
     }
 
     private static void Train(RecognisedRows rows, string run, int count) => rows.Learn(

@@ -15,10 +15,8 @@ internal static class RowFingerprints
     public static ulong[] Of(Table table) => Number(HashContents(table));
 
     /// <summary>Returns a hash of each row, which identical rows share.</summary>
-    /// <param name="rows">The table's rows, if the caller reads them in the same pass.</param>
-    public static ulong[] HashContents(Table table, IEnumerable<CellRows>? rows = null) => HashContents(
-        table.Layout.Names.Index().Where(name => table.Profile.Find(name.Item) is not null), table.Options,
-        rows ?? table.EachRow());
+    public static ulong[] HashContents(Table table) => HashContents(
+        table.Layout.Names.Index().Where(name => table.Profile.Find(name.Item) is not null), table.Options, table.EachRow());
 
     /// <summary>Returns the hashes of rows with the given columns.</summary>
     public static ulong[] HashContents(IEnumerable<(int Index, string Item)> names, TableOptions options, IEnumerable<CellRows> rows)

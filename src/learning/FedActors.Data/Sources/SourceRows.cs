@@ -109,26 +109,6 @@ internal sealed class SourceRows : IDisposable
         return new(source, directory, options, isCopied: false, isReadNext);
     }
 
-    /// <summary>Shows each row to a reader with its number. Fingerprints that are still needed take no further pass.</summary>
-    public void Visit(Action<CellRows, int> read)
-    {
-        IEnumerable<CellRows> rows = Table.EachRow().Take(Table.Lines.Length);
-        if (_contents is null && _early is null)
-        {
-            _contents = RowFingerprints.HashContents(Table, rows.Select((cells, row) =>
-            {
-                read(cells, row);
-                return cells;
-            }));
-            return;
-        }
-
-        foreach ((int row, CellRows cells) in rows.Index())
-        {
-            read(cells, row);
-        }
-    }
-
     /// <summary>Selects from one value for each row.</summary>
     /// <param name="lines">A subset of the table's line numbers, in ascending order.</param>
     public ulong[] Select(ulong[] values, long[] lines) =>

@@ -43,7 +43,7 @@ internal sealed class RowRecord(string state, bool isTrial = false)
 
         KnownRows known = KnownRowsFile.Read(_path)
             ?? KnownRows.Begin(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)), RowHistory.FindLatestRevision(state));
-        var export = TableExport.Read(source.Scanned, known.Secret);
+        (TableExport export, RowPairs pairs, ulong[] fingerprints) = Match(source.Scanned, known);
         if (needsKey && export.KeyProblem is { } problem)
         {
             throw new DataRequestException(
@@ -52,10 +52,9 @@ internal sealed class RowRecord(string state, bool isTrial = false)
                 "its row key is missing, or has empty or repeated values; the site's log names the column and the line.");
         }
 
-        RowPairs pairs = RowMatcher.Match(known, export);
         EarlierRows? earlier = known.Ids is [] ? EarlierRows.Find(state, source) : null;
         earlier?.MarkDoubts(pairs.IsDoubtful);
-        KnownRows next = known.Add(export, pairs, out int[] places);
+        KnownRows next = known.Add(export, pairs, fingerprints, out int[] places);
         if (!isTrial && !ReferenceEquals(next, known))
         {
             if (known.Ids is [])
@@ -117,6 +116,17 @@ internal sealed class RowRecord(string state, bool isTrial = false)
     /// <summary>Returns null if the site has certainly not taken part in the run.</summary>
     public LearntRows? Find(string run) =>
         _gate.Read(() => LearntRows.Read(state, run) ?? LearntRows.Read(state, LearntRows.UnknownRuns));
+
+    /// <summary>The fingerprints need a pass of their own, which runs beside the matching.</summary>
+    private static (TableExport Export, RowPairs Pairs, ulong[] Fingerprints) Match(SourceRows source, KnownRows known)
+    {
+#pragma warning disable RS0030 // The fingerprints depend only on the rows.
+        Task<ulong[]> hashing = Task.Factory.StartNew(
+            () => source.Fingerprints, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+#pragma warning restore RS0030
+        var export = TableExport.Read(source.Table, known.Secret);
+        return (export, RowMatcher.Match(known, export), hashing.GetAwaiter().GetResult());
+    }
 
     private void Begin(KnownRows first, EarlierRows? earlier)
     {

@@ -12,24 +12,45 @@ internal readonly struct CellCodes(ulong secret, string column, Cells words)
     public static bool IsNumber(uint code) => (code & 1) == 1;
 
     /// <summary>Returns the codes after a step was added to every number.</summary>
-    public static uint[] Shift(uint[] codes, uint step) =>
-        step == 0 ? codes : Array.ConvertAll(codes, code => IsNumber(code) ? code + step : code);
+    public static uint[] Shift(uint[] codes, uint step)
+    {
+        uint Add(uint code) => IsNumber(code) ? code + step : code;
+        return step == 0 ? codes : Array.ConvertAll(codes, Add);
+    }
 
     public uint Encode(ReadOnlySpan<char> cell)
     {
-        if (!TryReadDecimal(cell, out ulong digits, out int decimals))
+        if (TryReadDecimal(cell, out ulong digits, out int decimals))
         {
-            return words.IsMissing(cell) ? 0 : MakeEven(RowFingerprints.Hash(cell, _key));
+            return Encode(digits, decimals);
         }
 
-        return decimals switch
-        {
-            0 => (uint)((200 * digits * _key) + 1),
-            1 => (uint)((20 * digits * _key) + 1),
-            2 => (uint)((2 * digits * _key) + 1),
-            _ => MakeEven(RowFingerprints.Mix((digits * _key) + (ulong)decimals)),
-        };
+        return words.IsMissing(cell) ? 0 : MakeEven(RowFingerprints.Hash(cell, _key));
     }
+
+    /// <summary>Returns the code of a cell from its <see cref="PlainNumber"/>, which is faster. Returns null for NaN.</summary>
+    public uint? TryEncode(double number)
+    {
+        for (int decimals = 0; decimals < PlainNumber.Powers.Length && !double.IsNaN(number); decimals++)
+        {
+            // A plain number has at most 15 digits, so only its own digits divide to exactly its value.
+            double digits = Math.Round(number * PlainNumber.Powers[decimals]);
+            if (digits / PlainNumber.Powers[decimals] == number)
+            {
+                return Encode((ulong)(long)digits, decimals);
+            }
+        }
+
+        return null;
+    }
+
+    private uint Encode(ulong digits, int decimals) => decimals switch
+    {
+        0 => (uint)((200 * digits * _key) + 1),
+        1 => (uint)((20 * digits * _key) + 1),
+        2 => (uint)((2 * digits * _key) + 1),
+        _ => MakeEven(RowFingerprints.Mix((digits * _key) + (ulong)decimals)),
+    };
 
     private static uint MakeEven(ulong hash) => Math.Max(2, (uint)hash << 1);
 

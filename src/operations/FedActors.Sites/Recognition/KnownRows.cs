@@ -34,8 +34,9 @@ internal sealed record KnownRows(ulong Secret, int Revision, ulong[] Ids, int[] 
     public KnownRows WithoutCodes() => this with { Columns = Array.ConvertAll(Columns, column => column with { Codes = [] }) };
 
     /// <summary>Returns the rows with an export added, or this instance if the export equals the latest revision.</summary>
+    /// <param name="fingerprints">The <see cref="RowFingerprints"/> of the export's rows.</param>
     /// <param name="places">The position of each of the export's rows.</param>
-    public KnownRows Add(TableExport export, RowPairs pairs, out int[] places)
+    public KnownRows Add(TableExport export, RowPairs pairs, ulong[] fingerprints, out int[] places)
     {
         int rows = Ids.Length, revision = Revision + 1;
         places = Array.ConvertAll(pairs.Places, place => place == RowPairs.None ? rows++ : place);
@@ -54,7 +55,7 @@ internal sealed record KnownRows(ulong Secret, int Revision, ulong[] Ids, int[] 
             int place = places[row];
             next.SeenAt[place] = revision;
             next.DoubtedAt[place] = isUnrecognised || pairs.IsDoubtful[row] ? revision : next.DoubtedAt[place];
-            next.Ids[place] = place < Ids.Length ? Ids[place] : Reserve(export.Fingerprints[row], taken);
+            next.Ids[place] = place < Ids.Length ? Ids[place] : Reserve(fingerprints[row], taken);
         }
 
         return next;
@@ -81,9 +82,11 @@ internal sealed record KnownRows(ulong Secret, int Revision, ulong[] Ids, int[] 
     private KnownColumn[] ReviseColumns(TableExport export, int[] places, int rows)
     {
         Dictionary<string, uint[]> cells = export.Columns.ToDictionary(column => column.Name, column => column.Codes);
+        KnownColumn Lengthen(KnownColumn column) =>
+            rows == Ids.Length ? column : column with { Codes = Extend(column.Codes, rows) };
         KnownColumn Revise(KnownColumn column) => cells.TryGetValue(column.Name, out uint[]? own)
             ? column.Revise(own, places, rows, Revision + 1)
-            : column with { Codes = rows == Ids.Length ? column.Codes : Extend(column.Codes, rows) };
+            : Lengthen(column);
 
         IEnumerable<KnownColumn> added = export.Columns.ExceptBy(Columns.Select(column => column.Name), column => column.Name)
             .Select(column => new KnownColumn(column.Name, KnownColumn.Place([], column.Codes, places, rows), [], ShiftedAt: 0));

@@ -177,17 +177,11 @@ internal sealed class RowMatcher
         (int[] few, int[] many) = samplesKnown ? (places, rows) : (rows, places);
         uint[] Read(SharedColumn column, bool isKnown) => isKnown ? column.Known : column.Export.Codes;
         uint[][] candidates = Array.ConvertAll(_columns, column => SharedColumn.Gather(Read(column, !samplesKnown), many));
-        (uint[] weights, uint[] scores) = (ListWeights(), new uint[many.Length]);
-        Neighbours FindNearest(int own)
-        {
-            uint[] cells = Array.ConvertAll(_columns, column => Read(column, samplesKnown)[own]);
-            SharedColumn.Score(candidates, cells, weights, scores);
-            int best = many[Array.IndexOf(scores, scores.Max())];
-            return samplesKnown ? new(own, best, many.Length) : new(best, own, many.Length);
-        }
-
         long count = Math.Clamp(ComparisonsMax / many.Length / _columns.Length, SampleMin, SampleMax);
-        return Array.ConvertAll(ColumnEvidence.Sample(few, count), FindNearest);
+        int[] sample = ColumnEvidence.Sample(few, count);
+        uint[][] wanted = Array.ConvertAll(sample, own => Array.ConvertAll(_columns, column => Read(column, samplesKnown)[own]));
+        Neighbours Pair(int own, int best) => samplesKnown ? new(own, many[best], many.Length) : new(many[best], own, many.Length);
+        return [.. sample.Zip(SharedColumn.FindBest(candidates, wanted, ListWeights()), Pair)];
     }
 
     /// <summary>A row with an unknown key is new. Without a key, it may be a row that has just gone missing.</summary>

@@ -1,17 +1,13 @@
 namespace FedActors.Sites.Recognition;
 
 /// <summary>The present contents of a site's table, as <see cref="CellCodes"/>.</summary>
-/// <param name="Fingerprints">See <see cref="RowFingerprints"/>.</param>
-internal sealed record TableExport(ExportColumn[] Columns, ulong[] Fingerprints)
+internal sealed record TableExport(ExportColumn[] Columns, int Rows)
 {
-    public int Rows => Fingerprints.Length;
-
     /// <summary>Why the site's key does not identify the rows, as a sentence; null if it does, or if there is none.</summary>
     public string? KeyProblem { get; private init; }
 
-    public static TableExport Read(SourceRows source, ulong secret)
+    public static TableExport Read(Table table, ulong secret)
     {
-        Table table = source.Table;
         string[] key = table.Options.Columns.ListStated(ColumnUse.RowKey);
         string[] names = [.. table.Profile.Columns.Select(column => column.Name)
             .Where(name => !RowIndex.IsIndexName(name) || DataRequest.Names(key, name)).DistinctBy(Wording.Key)];
@@ -20,14 +16,16 @@ internal sealed record TableExport(ExportColumn[] Columns, ulong[] Fingerprints)
         CellCodes[] coders = Array.ConvertAll(names, name => new CellCodes(secret, Wording.Key(name), words));
         uint[][] codes = Array.ConvertAll(names, _ => new uint[table.Lines.Length]);
         var check = new KeyCheck(table, key, words);
-        source.Visit((cells, row) =>
+        (double[] numbers, NumberSigns[] signs) = (new double[places.Length], new NumberSigns[places.Length]);
+        foreach ((int row, CellRows cells) in table.EachRow().Take(table.Lines.Length).Index())
         {
             check.Add(cells);
+            cells.ReadPlain(places, numbers, signs);
             for (int column = 0; column < places.Length; column++)
             {
-                codes[column][row] = coders[column].Encode(cells[places[column]]);
+                codes[column][row] = coders[column].TryEncode(numbers[column]) ?? coders[column].Encode(cells[places[column]]);
             }
-        });
+        }
 
         ExportColumn Describe(string name, uint[] own) => new(Wording.Key(name), own)
         {
@@ -35,7 +33,7 @@ internal sealed record TableExport(ExportColumn[] Columns, ulong[] Fingerprints)
             IsKey = check.Problem is null && DataRequest.Names(key, name),
         };
 
-        return new([.. names.Zip(codes, Describe)], source.Fingerprints) { KeyProblem = check.Problem };
+        return new([.. names.Zip(codes, Describe)], table.Lines.Length) { KeyProblem = check.Problem };
     }
 
     /// <summary>Finds the first row whose key is empty or repeated.</summary>
