@@ -7,6 +7,9 @@ namespace FedActors.Sites.Ledgers;
 /// <param name="countsOverAllSites">If false, other sites' rows count only between runs that select the same rows here.</param>
 internal sealed class Differences(IReadOnlyList<SummedRows> earlier, int cellMin, bool countsOverAllSites)
 {
+    private readonly SizeIndex<SummedRows> _bySize = new(earlier, run => run.Own.Count);
+    private readonly IReadOnlyList<SummedRows> _earlier = earlier;
+
     public RowOwners Owners { get; init; } = RowOwners.None;
 
     public bool RevealFew(SummedRows study) => RowsToDrop(study) is not null;
@@ -44,14 +47,16 @@ internal sealed class Differences(IReadOnlyList<SummedRows> earlier, int cellMin
             yield return ([study], []);
         }
 
-        foreach (SummedRows one in earlier.Where(one =>
+        foreach (SummedRows one in _earlier.Where(one =>
             Math.Abs(one.Own.Count - study.Own.Count) < rowsMin && one.Own.Digest != study.Own.Digest))
         {
             yield return ([study], [one]);
         }
 
-        foreach ((SummedRows one, SummedRows other) in
-            earlier.SelectMany(one => earlier.Where(other => !ReferenceEquals(one, other)), (one, other) => (one, other)))
+        IEnumerable<SummedRows> ListPartners(SummedRows one) => _bySize
+            .FindNear(study.Own.Count - one.Own.Count, one.Own.Count - study.Own.Count, 2L * rowsMin)
+            .Where(other => !ReferenceEquals(one, other));
+        foreach ((SummedRows one, SummedRows other) in _earlier.SelectMany(ListPartners, (one, other) => (one, other)))
         {
             if (IsClose(study, one, other))
             {

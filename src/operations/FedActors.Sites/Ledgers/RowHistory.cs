@@ -9,15 +9,14 @@ namespace FedActors.Sites.Ledgers;
 /// </summary>
 internal sealed class RowHistory(string directory, int cellMin)
 {
-    private const string Folder = "answered-rows", Extension = ".rows";
-
-    // Marks rows that were safe only within a total over all sites. Other runs are compared with them, but cannot repeat them.
-    private const string PooledExtension = ".pooled";
+    private const string Folder = "answered-rows";
 
     private static readonly ConditionalWeakTable<ulong[], ulong[]> SortedCopies = [];
 
     private readonly Lock _gate = new();
     private readonly List<RowClaim> _claims = [];
+    private readonly AnswerFolder _folder = new(directory);
+    private readonly Dictionary<string, RowHistory> _others = [];
 
     /// <summary>The people behind the rows, as far as <see cref="Identify"/> has been told.</summary>
     public RowOwners Owners { get; private set; } = RowOwners.None;
@@ -29,17 +28,21 @@ internal sealed class RowHistory(string directory, int cellMin)
     public static RowHistory In(string state, int cellMin) => new(Path.Combine(state, Folder), cellMin);
 
     /// <summary>Returns the latest revision of the table that a data set's answers name, or 0.</summary>
-    public static int FindLatestRevision(string state) => Path.Combine(state, Folder) is var folder && Directory.Exists(folder)
-        ? Directory.GetFiles(folder, "*.revisions").SelectMany(ReadNumbers).DefaultIfEmpty().Max()
-        : 0;
+    public static int FindLatestRevision(string state) => new AnswerFolder(Path.Combine(state, Folder)).FindLatestRevision();
 
     /// <summary>Opens a separate history of the same people.</summary>
-    public RowHistory OpenAnother(string folder) => new(folder, cellMin) { Owners = Owners };
+    public RowHistory OpenAnother(string folder)
+    {
+        using Lock.Scope turn = _gate.EnterScope();
+        RowHistory other = _others[folder] = _others.GetValueOrDefault(folder) ?? new(folder, cellMin);
+        other.Owners = Owners;
+        return other;
+    }
 
     /// <summary>Records the person of each row of a table with groups. Call it before checking a run on that table.</summary>
     public void Identify(IEnumerable<(ulong Row, ulong Person)> rows)
     {
-        string path = Path.Combine(directory, "people");
+        string path = _folder.Locate("people");
         using Lock.Scope turn = _gate.EnterScope();
         Owners = (Owners == RowOwners.None ? RowOwners.Read(path) : Owners).With(rows, path);
     }
@@ -82,8 +85,9 @@ internal sealed class RowHistory(string directory, int cellMin)
             return filter is null ? rows : null;
         }
 
-        Answer[] earlier = [.. Answers().Where(answer => ignores?.Invoke(answer.Rows) != true)];
-        Answer[] sameFilter = [.. earlier.Where(answer => answer.Filter == DigestOf(filter))];
+        RowAnswer[] earlier = [.. Answers().Where(answer => ignores?.Invoke(answer.Rows) != true)];
+        string ownFilter = DigestOf(filter);
+        RowAnswer[] sameFilter = [.. earlier.Where(answer => answer.Filter == ownFilter)];
         for (int count = -1; count != rows.Length;)
         {
             count = rows.Length;
@@ -111,7 +115,7 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// <param name="rows">The sorted rows, which are returned if they are safe.</param>
     public ulong[] HideChanges(ulong[] rows, RowChanges? changes)
     {
-        Answer[] earlier = changes is null ? [] : Answers();
+        RowAnswer[] earlier = changes is null ? [] : Answers();
         while (PeopleIn(rows) >= cellMin && Revealing(rows, earlier, changes).Any())
         {
             rows = [.. rows.Except(Owners.OfMorePeople(rows, [], cellMin))];
@@ -125,7 +129,7 @@ internal sealed class RowHistory(string directory, int cellMin)
     public RowClaim ClaimAll(ulong[] fingerprints, string? filter, RowChanges? changes, out string[] close)
     {
         using Lock.Scope turn = _gate.EnterScope();
-        (ulong[] rows, Answer[] earlier) = (Sorted(fingerprints), Answers());
+        (ulong[] rows, RowAnswer[] earlier) = (Sorted(fingerprints), Answers());
         close = [.. Near(rows, earlier).Where(answer => HasDrifted(rows, answer.Read()))
             .Concat(Isolating(rows, earlier).Concat(Revealing(rows, earlier, changes)).SelectMany(answers => answers))
             .Select(answer => answer.Rows).Distinct()];
@@ -148,30 +152,17 @@ internal sealed class RowHistory(string directory, int cellMin)
         .ToDictionary(answer => answer.Rows, answer => new RowSet(answer.Rows, answer.Count, new(answer.Read)));
 
     /// <summary>Whether column statistics have been disclosed for the rows with the given digest.</summary>
-    public bool HasFigures(string digest) => File.Exists(FiguresPath(digest));
+    public bool HasFigures(string digest) => _folder.Contains(NameFigures(digest));
 
     /// <summary>Durably records that a run uses these rows.</summary>
     /// <param name="isPooled">Whether the rows are safe only within a total over all sites.</param>
     public void Add(ulong[] fingerprints, string? filter, bool isPooled = false, RowChanges? changes = null)
     {
         ulong[] rows = Sorted(fingerprints);
-        string path = Path.Combine(
-            directory, $"{rows.Length}-{DigestOf(rows)}-{DigestOf(filter)}{(isPooled ? PooledExtension : Extension)}");
         using Lock.Scope turn = _gate.EnterScope();
-        if (!isPooled && PeopleIn(rows) < cellMin)
+        if (isPooled || PeopleIn(rows) >= cellMin)
         {
-            return;
-        }
-
-        DurableFile.CreateDirectory(directory);
-        if (changes is not null)
-        {
-            AddRevision(DigestOf(rows), changes.Revision);
-        }
-
-        if (!File.Exists(path))
-        {
-            DurableFile.Replace(path, file => file.Write(MemoryMarshal.AsBytes(rows.AsSpan())));
+            _folder.Add(rows, DigestOf(rows), DigestOf(filter), isPooled, changes?.Revision);
         }
     }
 
@@ -189,8 +180,7 @@ internal sealed class RowHistory(string directory, int cellMin)
         int rowsMin = RowsMin;
         ColumnProfile[] columns = [.. profile.Columns.Select(
             column => Dominance.Remove(column, Math.Clamp(column.Sample.Count / 2, cellMin, rowsMin)))];
-        foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows)
-            .Where(answer => File.Exists(FiguresPath(answer.Rows))))
+        foreach (RowAnswer answer in Answers().DistinctBy(answer => answer.Rows).Where(answer => HasFigures(answer.Rows)))
         {
             ILookup<string, ColumnFigures> before = ReadFigures(answer.Rows)
                 .ToLookup(each => each.Key.LastIndexOf('\n') is >= 0 and var end ? each.Key[..end] : each.Key, each => each.Value);
@@ -215,37 +205,19 @@ internal sealed class RowHistory(string directory, int cellMin)
             figures[$"{column.Name}\n{column.Present}"] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
         }
 
-        DurableFile.CreateDirectory(directory);
-        DurableFile.Replace(FiguresPath(digest), file => JsonSerializer.Serialize(file, figures, RowHistoryJson.Default.DictionaryStringColumnFigures));
+        _folder.Replace(
+            NameFigures(digest), file => JsonSerializer.Serialize(file, figures, RowHistoryJson.Default.DictionaryStringColumnFigures));
         return profile with { Columns = columns };
     }
 
     /// <summary>Returns a sorted copy. It is kept for later checks, so neither array may change.</summary>
     public static ulong[] Sorted(ulong[] fingerprints) => SortedCopies.GetValue(fingerprints, rows => [.. rows.Order()]);
 
-    private static int[] ReadNumbers(string path) => MemoryMarshal.Cast<byte, int>(File.ReadAllBytes(path).AsSpan()).ToArray();
-
-    private string RevisionsPath(string rows) => Path.Combine(directory, $"{rows}.revisions");
-
-    /// <summary>Returns the table's revisions in which some rows were answered. Earlier releases count as revision 0.</summary>
-    private int[] ReadRevisions(string rows) => File.Exists(RevisionsPath(rows))
-        ? ReadNumbers(RevisionsPath(rows))
-        : [.. Directory.EnumerateFiles(directory, $"*-{rows}-*").Take(1).Select(_ => 0)];
-
-    private void AddRevision(string rows, int revision)
-    {
-        if (ReadRevisions(rows) is var known && !known.Contains(revision))
-        {
-            int[] all = [.. known, revision];
-            DurableFile.Replace(RevisionsPath(rows), file => file.Write(MemoryMarshal.AsBytes(all.AsSpan())));
-        }
-    }
-
-    private string FiguresPath(string rows) => Path.Combine(directory, $"{rows}.figures.json");
+    private static string NameFigures(string rows) => $"{rows}.figures.json";
 
     private Dictionary<string, ColumnFigures> ReadFigures(string rows)
     {
-        string path = FiguresPath(rows);
+        string path = _folder.Locate(NameFigures(rows));
         try
         {
             return File.Exists(path) ? JsonSerializer.Deserialize(File.ReadAllBytes(path), RowHistoryJson.Default.DictionaryStringColumnFigures) ?? [] : [];
@@ -258,7 +230,7 @@ internal sealed class RowHistory(string directory, int cellMin)
     }
 
     /// <summary>Withholds a few new rows, or further rows if a few were removed, beside the runs with the same filter.</summary>
-    private ulong[] HideDrift(ulong[] rows, Answer[] earlier, Answer[] sameFilter)
+    private ulong[] HideDrift(ulong[] rows, RowAnswer[] earlier, RowAnswer[] sameFilter)
     {
         while (!IsAmong(rows, earlier) && Near(rows, sameFilter).Select(answer => answer.Read())
                 .FirstOrDefault(other => PeopleIn(other) >= cellMin && HasDrifted(rows, other)) is { } before)
@@ -274,14 +246,14 @@ internal sealed class RowHistory(string directory, int cellMin)
     private bool HasDrifted(ulong[] rows, ulong[] before) =>
         Threshold.IsFew(Math.Max(CountMissing(before, rows), CountMissing(rows, before)), cellMin);
 
-    private IEnumerable<Answer> Near(ulong[] rows, Answer[] answers) =>
+    private IEnumerable<RowAnswer> Near(ulong[] rows, RowAnswer[] answers) =>
         answers.Where(answer => Math.Abs(answer.Count - rows.Length) < RowsMin);
 
     /// <summary>
     /// Returns each earlier answer from whose rows these differ by only a few, and each two answers whose sum or difference
     /// does.
     /// </summary>
-    private IEnumerable<Answer[]> Isolating(ulong[] rows, Answer[] earlier)
+    private IEnumerable<RowAnswer[]> Isolating(ulong[] rows, RowAnswer[] earlier)
     {
         // Subtracting a row set from itself leaves only the third answer, which has been checked before.
         string own = DigestOf(rows);
@@ -294,7 +266,7 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// Returns the earlier answers whose rows cancel these, although a few values have been corrected since. Where rows are
     /// doubtful, only the number of rows is certain to differ.
     /// </summary>
-    private IEnumerable<Answer[]> Revealing(ulong[] rows, Answer[] earlier, RowChanges? changes)
+    private IEnumerable<RowAnswer[]> Revealing(ulong[] rows, RowAnswer[] earlier, RowChanges? changes)
     {
         if (changes is null)
         {
@@ -321,26 +293,28 @@ internal sealed class RowHistory(string directory, int cellMin)
     }
 
     /// <summary>Lists the ways in which the sizes of one or two earlier answers nearly cancel that of these rows.</summary>
-    private IEnumerable<Subtraction> Combine(ulong[] rows, Answer[] earlier)
+    private IEnumerable<Subtraction> Combine(ulong[] rows, RowAnswer[] earlier)
     {
         // Comparing the sizes rules out almost all pairs without reading their files. Each differing row changes the size
         // difference by at most 2.
         long sizeMax = 2L * RowsMin;
-        foreach (Answer one in Near(rows, earlier))
+        foreach (RowAnswer one in Near(rows, earlier))
         {
             yield return new([one], rows, one.Read(), []);
         }
 
-        foreach (Answer one in earlier)
+        var bySize = new SizeIndex<RowAnswer>(earlier, answer => answer.Count);
+        foreach (RowAnswer one in earlier)
         {
-            foreach (Answer other in earlier.Where(other => other.Rows != one.Rows))
+            long rest = rows.Length - one.Count;
+            foreach (RowAnswer other in bySize.FindNear(rest, -rest, sizeMax).Where(other => other.Rows != one.Rows))
             {
-                if (Math.Abs((long)rows.Length - one.Count - other.Count) < sizeMax)
+                if (Math.Abs(rest - other.Count) < sizeMax)
                 {
                     yield return new([one, other], rows, one.Read(), other.Read());
                 }
 
-                if (Math.Abs((long)one.Count - rows.Length - other.Count) < sizeMax)
+                if (Math.Abs(-rest - other.Count) < sizeMax)
                 {
                     yield return new([one, other], one.Read(), rows, other.Read());
                 }
@@ -366,46 +340,29 @@ internal sealed class RowHistory(string directory, int cellMin)
     private static IEnumerable<ulong> Missing(ulong[] rows, ulong[] sorted) =>
         rows.Where(row => Array.BinarySearch(sorted, row) < 0);
 
-    private static bool IsAmong(ulong[] rows, Answer[] answers) =>
+    private static bool IsAmong(ulong[] rows, RowAnswer[] answers) =>
         DigestOf(rows) is var digest && answers.Any(answer => answer.Rows == digest && !answer.IsPooled);
 
     private static string DigestOf(ulong[] rows) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(rows.AsSpan())), 0, 16);
 
     private static string DigestOf(string? filter) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(filter ?? "")), 0, 8);
 
-    private Answer[] Answers()
+    private RowAnswer[] Answers()
     {
         lock (_gate)
         {
-            IEnumerable<Answer> claimed = _claims.Where(claim => PeopleIn(claim.Rows) >= cellMin)
-                .Select(claim => new Answer(
+            IEnumerable<RowAnswer> claimed = _claims.Where(claim => PeopleIn(claim.Rows) >= cellMin)
+                .Select(claim => new RowAnswer(
                     () => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter), claim.IsPooled)
                 {
                     Revisions = () => [claim.Changes?.Revision ?? 0],
                 });
-            return [.. Recorded(Extension), .. Recorded(PooledExtension).Select(each => each with { IsPooled = true }),
-                .. claimed];
+            return [.. _folder.ListAnswers(), .. claimed];
         }
     }
 
-    private Answer[] Recorded(string extension) => !Directory.Exists(directory) ? []
-        : [.. Directory.GetFiles(directory, $"*{extension}").Order(StringComparer.Ordinal).Select(path =>
-        Path.GetFileNameWithoutExtension(path).Split('-') is [var size, var rows, var filter]
-        && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && new FileInfo(path).Length == (long)count * sizeof(ulong)
-            ? new Answer(() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(path).AsSpan()).ToArray(), count, rows, filter)
-            {
-                Revisions = () => ReadRevisions(rows),
-            }
-            : throw new MalformedInputException(path, "this file, which records the rows that a run has used, is damaged. "
-                + "Restore it from a backup, or delete it to discard the record."))];
-
-    private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter, bool IsPooled = false)
-    {
-        public required Func<int[]> Revisions { get; init; }
-    }
-
     /// <summary>A whole minus two parts, one of which is the present run's rows. The others are those of the answers.</summary>
-    private sealed record Subtraction(Answer[] Answers, ulong[] Whole, ulong[] Part, ulong[] OtherPart);
+    private sealed record Subtraction(RowAnswer[] Answers, ulong[] Whole, ulong[] Part, ulong[] OtherPart);
 
     /// <summary>The sorted rows that are reserved for an active run.</summary>
     internal sealed class RowClaim(RowHistory history, ulong[] rows, string? filter) : IDisposable

@@ -23,6 +23,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     private readonly string _path = Path.Combine(state, FileName);
     private readonly Dictionary<string, AnsweredStudy> _lastByRun = [];
 
+    // The records by the digest of their rows; null after a change.
+    private ILookup<string, AnsweredStudy>? _byRows;
+
     // The studies that have settled their rows but sent no sums yet. Concurrent studies must keep their distance from them.
     private readonly Dictionary<string, AnsweredStudy> _settled = [];
 
@@ -33,6 +36,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     private List<AnsweredStudy> All =>
         field ??= JsonLines.Read(_path, RowHistoryJson.Default.AnsweredStudy).OfType<AnsweredStudy>()
             .Aggregate(new List<AnsweredStudy>(), Remember);
+
+    private ILookup<string, AnsweredStudy> ByRows => _byRows ??= All.ToLookup(each => each.Rows);
 
     public static IEnumerable<string> ListRuns(string state) =>
         JsonLines.Read(Path.Combine(state, FileName), RowHistoryJson.Default.AnsweredStudy)
@@ -219,7 +224,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     /// </summary>
     private bool IsIgnored(AnsweredStudy study, string answered, bool trustsTotals)
     {
-        AnsweredStudy[] earlier = [.. All.Where(each => each.Rows == answered)];
+        AnsweredStudy[] earlier = [.. ByRows[answered]];
         if (answered == study.Rows)
         {
             // RowHistory always allows a previously answered row set to be reused, so include the earlier answer only if it
@@ -234,9 +239,9 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
     }
 
     private bool WasOnlyCounted(string digest) =>
-        !WasTrainedOn(digest) && !All.Any(earlier => earlier.Rows == digest && earlier.Total is not null);
+        !WasTrainedOn(digest) && !ByRows[digest].Any(earlier => earlier.Total is not null);
 
-    private bool WasTrainedOn(string digest) => rows.HasFigures(digest) || !All.Any(earlier => earlier.Rows == digest);
+    private bool WasTrainedOn(string digest) => !ByRows.Contains(digest) || rows.HasFigures(digest);
 
     private void Append(AnsweredStudy study)
     {
@@ -254,7 +259,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin, i
         }
 
         all.Add(study);
-        _lastByRun[study.Run] = study;
+        (_lastByRun[study.Run], _byRows) = (study, null);
         return all;
     }
 }
