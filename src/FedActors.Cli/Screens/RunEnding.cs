@@ -132,7 +132,7 @@ internal static class RunEnding
         }
 
         say(MetricText.Line(metrics));
-        if (metrics.Classes is not { } classes)
+        if (metrics is not { Classes: { } classes, ErrorsRoundedTo: null })
         {
             return;
         }

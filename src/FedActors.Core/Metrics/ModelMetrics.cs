@@ -64,8 +64,8 @@ internal sealed record ModelMetrics
     public long? RarestClassExamples { get; init; }
 
     /// <summary>
-    /// Whether <see cref="Auc"/> and <see cref="CalibrationError"/> were computed from merged bins. All other metrics are exact
-    /// or absent.
+    /// Whether <see cref="Auc"/> and <see cref="CalibrationError"/> were computed from merged bins. The other overall metrics
+    /// are exact or absent.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsApproximate { get; init; }
@@ -73,6 +73,10 @@ internal sealed record ModelMetrics
     /// <summary>The per-class metrics; null for regression, or if only overall metrics are disclosed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ClassMetrics>? Classes { get; init; }
+
+    /// <summary>The multiple to which the errors in <see cref="Classes"/> are rounded; null if they are exact.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ErrorsRoundedTo { get; init; }
 
     /// <summary>
     /// The confusion matrix, indexed by true class and then predicted class; null for regression, or if it is not disclosed.
@@ -82,7 +86,7 @@ internal sealed record ModelMetrics
 
     /// <summary>These metrics without the per-class details.</summary>
     [JsonIgnore]
-    public ModelMetrics Whole => this with { Classes = null, Confusion = null };
+    public ModelMetrics Whole => this with { Classes = null, ErrorsRoundedTo = null, Confusion = null };
 
     /// <summary>Computes the metrics from the counts.</summary>
     /// <param name="names">The class names in the data; null if unknown.</param>

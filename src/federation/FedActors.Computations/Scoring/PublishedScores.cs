@@ -13,6 +13,12 @@ internal sealed record PublishedScores(ModelMetrics? Metrics, int Sites, double?
         ModelMetrics? metrics = ScoreDisclosure.Limit(summed.Counts, cellMin) is { } counts
             ? ModelMetrics.Of(counts, classNames) with { Accuracy = accuracy }
             : accuracy is not null && exact.Examples >= cellMin ? new ModelMetrics { Examples = exact.Examples, Accuracy = accuracy } : null;
+        if (metrics is { Auc: not null, Classes: null } && exact.Classes is { Count: > 2 } classes
+            && RoundedClasses.Publish(classes, cellMin) is { } rounded)
+        {
+            metrics = metrics with { Classes = rounded, ErrorsRoundedTo = cellMin };
+        }
+
         return new PublishedScores(metrics, summed.Sites, metrics is null ? null : summed.WorstFrom,
             ModelSummaries.Of(summed.Counts, cellMin, classNames), cellMin);
     }
