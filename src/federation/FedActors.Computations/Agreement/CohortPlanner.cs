@@ -61,8 +61,9 @@ internal sealed class CohortPlanner(IReadOnlyDictionary<string, SiteConsent?> pr
     {
         // A node of an earlier release does not name the sites of its latest run.
         string[] all = [.. present.Keys];
+        (string[] masked, string[] unmasked) = isMasked ? (all, []) : (Array.Empty<string>(), all);
         return history.Latest is null
-            ? decisions.ListObjections(site, history, isMasked ? all : [], isMasked ? [] : all, terms.AllowsRepeats)
+            ? decisions.ListObjections(site, history, masked, unmasked, terms.AllowsRepeats)
             : history.ListHidden().Where(other => !decisions.Covers(site, other, terms.AllowsRepeats));
     }
 

@@ -14,8 +14,13 @@ internal sealed class UnseenRows(IReadOnlyList<string> runs, RecognisedRows know
     /// <summary>Marks as test rows all that may be scored if they are among the latest.</summary>
     public StudyTable RestrictLatest(StudyTable table)
     {
+        if (runs is [])
+        {
+            return table;
+        }
+
         bool[] isSeen = FindSeen(table, run => run == runs[0] ? TestRowsOf.SameRun : TestRowsOf.OtherSplit);
-        return runs is [] ? table : table.WithSides(Array.ConvertAll(isSeen, seen => seen ? Side.Training : Side.Test));
+        return table.WithSides(Array.ConvertAll(isSeen, seen => seen ? Side.Training : Side.Test));
     }
 
     private bool SharedHoldOut(string run) =>
