@@ -54,8 +54,8 @@ public sealed partial class ExitTests
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] =
-            "Calendar Choice HasNewWords HasOffsets HasOther IsBinary IsLongList IsPercent IsText IsTicked Kind Magnitude Name "
-            + "PassedOver SeemsMisspelt Slot Unit Words",
+            "Calendar Choice HasNewWords HasOffsets HasOther IsBinary IsLongList IsPercent IsStamp IsText IsTicked Kind "
+            + "Magnitude Name PassedOver SeemsMisspelt Slot Unit Words",
         [typeof(SiteColumn).GetProperty("Choice")!.PropertyType] = "IsShortScale Kinds",
         [typeof(SiteColumn).GetProperty("Slot")!.PropertyType] = "Index Length Name Vector",
         [typeof(JudgedModel)] =

@@ -32,6 +32,18 @@ public sealed class SchemaMergeTests
         Assert.Contains("no column in common", Refused(("anna", Of("age,y\n1,a\n2,b\n")), ("ben", Of("weight,y\n1,a\n2,b\n"))), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("2027-01-01", "2027-01-01", false), InlineData("2027-01-03", "2027-01-03", false)]
+    [InlineData("2027-01-03", "2027-01-04", true)]
+    public void A_date_is_no_feature_if_each_site_has_only_one(string first, string second, bool isFeature)
+    {
+        static SiteTable Stamp(string one, string other) => Of($"age,exported,y\n31,{one},a\n45,{other},b\n");
+
+        SchemaDraft draft = Merge(("anna", Stamp("2027-01-01", "2027-01-01")), ("ben", Stamp(first, second)));
+
+        Assert.Equal(isFeature, draft.Schema.Columns.Any(column => column.Name == "exported"));
+    }
+
     [Fact]
     public void Codes_that_begin_with_0_at_some_sites_only_are_numbers_nowhere()
     {

@@ -32,6 +32,18 @@ public sealed class ContestTests
         Assert.InRange(trained.Result.Training.Importance[^1].Share, 0, 0.05);
     }
 
+    [Theory]
+    [InlineData("", false), InlineData("data.columns = [age, exported]", true)]
+    public void The_dates_of_the_exports_are_no_feature_unless_the_run_names_them(string setting, bool isFeature)
+    {
+        static string Export(int day) => ContestTrial.Table(
+            "age,exported,y", Enumerable.Range(0, 90).Select(row => $"{20 + (7 * row % 61)},2027-01-0{day},{row % 2}"));
+
+        var trial = new ContestTrial($"model.candidates = [linear]\n{setting}", Export(1), Export(2), Export(4));
+
+        Assert.Equal(isFeature, trial.Run().Model.Plan.Inputs.Any(column => column.Name == "exported"));
+    }
+
     [Fact]
     public void The_test_rows_are_those_of_boosted_trees()
     {

@@ -113,11 +113,12 @@ internal sealed class FeatureMerge(
                 + "it with data.csv.spellings, or add an empty column to the site's table",
             _ when against is [var first, ..] =>
                 $"at {SchemaMerge.Names(against.Select(each => each.Site))} {first.Column!.PassedOver}",
+            _ when plan.HoldsOut && SiteColumn.DescribeStamp(found.Select(each => each.Column!)) is { } stamp => stamp,
             _ => DescribeMixedText(found),
         };
         if (reason is not null)
         {
-            bool isOfUse = found.Any(each => each.Column is { PassedOver: null, IsEmpty: false });
+            bool isOfUse = found.Any(each => each.Column is { PassedOver: null, IsEmpty: false, IsStamp: false });
             onColumns.Skip(isOfUse ? ColumnTopic.Lost : ColumnTopic.Unused, name, reason);
         }
 

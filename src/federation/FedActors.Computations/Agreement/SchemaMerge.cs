@@ -53,7 +53,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             if (ReasonAgainst(group) is { } reason)
             {
-                bool isOfUse = group.Filled.Any(found => found.Column.PassedOver is null);
+                bool isOfUse = group.Filled.Any(found => found.Column is { PassedOver: null, IsStamp: false });
                 OnColumns.Skip(isOfUse ? ColumnTopic.Lost : ColumnTopic.Unused, group.Name, reason);
                 ignored.Add(group.Name);
                 continue;
@@ -351,6 +351,11 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         if (against.Length > 0)
         {
             return $"at {Names(against.Select(found => found.Site))} {against[0].Column.PassedOver}";
+        }
+
+        if (SiteColumn.DescribeStamp(group.Found.Select(found => found.Column)) is { } stamp)
+        {
+            return stamp;
         }
 
         // Find the sites where the column holds codes with a leading 0. Postal codes start with 0 only in some areas, so other

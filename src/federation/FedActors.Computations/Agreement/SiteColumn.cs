@@ -45,6 +45,10 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     /// <summary>Whether all numbers are 0 or 1, which another site may write as "no" and "yes".</summary>
     public bool IsBinary { get; init; }
 
+    /// <summary>Whether all rows have the same date, such as that of the export, and no setting asks for the column.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStamp { get; init; }
+
     /// <summary>Whether an empty cell means "no", as in a column of tick marks.</summary>
     public bool IsTicked { get; init; }
 
@@ -125,6 +129,24 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
         bool varies = disclosed.Quantiles is [var least, .., var greatest] && least < greatest;
         return this with { Slot = varies ? slot : slot with { Name = null } };
     }
+
+    /// <summary>Sets <see cref="IsStamp"/>. A few other dates do not count, because they must not show.</summary>
+    public SiteColumn MarkStamp(ColumnProfile column, TableOptions options, int rowsMin)
+    {
+        if (Kind != ColumnKind.Date || ColumnRole.Of([Name], options)[0].IsNamed)
+        {
+            return this;
+        }
+
+        ColumnProfile disclosed = NumberDisclosure.Limit(column, column.Present, rowsMin, isMasked: false);
+        return this with { IsStamp = disclosed.Quantiles is [var least, .., var greatest] && least == greatest };
+    }
+
+    /// <summary>Returns why a column that is a stamp wherever it has values is no feature; null for another column.</summary>
+    internal static string? DescribeStamp(IEnumerable<SiteColumn> found) =>
+        found.Where(column => !column.IsEmpty).ToArray() is [_, ..] filled && Array.TrueForAll(filled, column => column.IsStamp)
+            ? "all rows of a site have the same date, such as that of its export"
+            : null;
 
     /// <summary>Returns the levels or classes that a site may disclose.</summary>
     internal static IReadOnlyList<string> Named(ColumnProfile column, int cellMin, IReadOnlyList<string>? declared) =>

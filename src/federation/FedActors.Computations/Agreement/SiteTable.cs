@@ -150,7 +150,8 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         ColumnProfile answer = SchemaFit.Require(profile, options.Label!);
         bool isSmall = profile.Rows < cellMin;
         SiteColumn Describe(ColumnProfile column) => isSmall && column is { Kind: ColumnKind.Number or ColumnKind.Date, Present: > 0 }
-            ? new SiteColumn(column.Name, column.Kind) : SiteColumn.Of(column, cellMin, SchemaFit.ValuesOf(options, column.Name));
+            ? new SiteColumn(column.Name, column.Kind)
+            : SiteColumn.Of(column, cellMin, SchemaFit.ValuesOf(options, column.Name)).MarkStamp(column, options, cellMin);
         IReadOnlyList<string>? classes =
             options.IsRegression ? null : SiteColumn.Named(answer, cellMin, SchemaFit.ValuesOf(options, answer.Name));
         var named = new CategoryIndex(classes ?? []);

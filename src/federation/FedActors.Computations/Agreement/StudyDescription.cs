@@ -83,8 +83,9 @@ internal static class StudyDescription
         ColumnProfile profile = PeopleProfile.OfColumn(complete, table.People, cellMin) with { PassedOver = null };
         if (column.Words is null)
         {
+            int rowsMin = table.AllPeople.RowsMin(cellMin);
             return SiteColumn.Of(CapPeople(profile, complete.Values, table.People, cellMin), cellMin)
-                .WithSlot(column.Slot, profile, table.AllPeople.RowsMin(cellMin)) with
+                .WithSlot(column.Slot, profile, rowsMin).MarkStamp(profile, table.Options, rowsMin) with
             {
                 HasOffsets = column.HasOffsets, Calendar = profile.Present >= cellMin ? column.Calendar : null,
             };
