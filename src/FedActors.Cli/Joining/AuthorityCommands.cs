@@ -40,6 +40,12 @@ internal static class AuthorityCommands
                     issued is not [{ Role: PeerRole.Seed }, ..] ? [] : [$"the confirmation of {who} itself proves nothing. "
                     + "Unless another seed node is listed above, repeat this command with --seed and its address."]);
             }
+
+            if (issued is [{ Role: PeerRole.Node }, ..])
+            {
+                Console.Out.WriteLine($"If {who} has been in masked runs and has not consented to its absence, each other site's "
+                    + $"steward must approve runs without it: {CommandText.Of("site", "approve", "--without", who)}");
+            }
         });
     }
 

@@ -66,6 +66,10 @@ internal abstract record LifecycleState
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? MissingDecision { get; init; }
 
+        /// <summary>Returns the sites whose revocation has ended the run, or null if it has another cause.</summary>
+        public IReadOnlyList<string>? ListRevoked() =>
+            Lost is [_, ..] && Lost.All(site => site.Cause == DeclineCause.Revoked) ? [.. Lost.Select(site => site.Site)] : null;
+
         /// <summary>Whether the run's last model is delivered and scored, as a complete or a partial result.</summary>
         [JsonIgnore]
         public bool Delivers => !IsResumable || Reason.IsCutShort();

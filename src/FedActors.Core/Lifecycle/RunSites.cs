@@ -133,10 +133,12 @@ internal sealed class RunSites(RunPlan plan)
             return null;
         }
 
+        bool IsCause(SiteVerdict verdict) =>
+            verdict.Cause != DeclineCause.Revoked || Required.Count > 0 || Core.Contains(verdict.Site) || !Core.Any(IsLost);
         bool isDeclined = lost.Any(site => site.Cause is DeclineCause.Policy or DeclineCause.Rejected);
         return new LifecycleState.Ended(isDeclined ? RunOutcome.Declined : RunOutcome.Failed, RunEndReason.Failed)
         {
-            Lost = [.. lost.Take(NamedMax)],
+            Lost = [.. lost.Where(IsCause).Take(NamedMax)],
             SitesLeft = isMistyped ? 0 : left,
         };
     }

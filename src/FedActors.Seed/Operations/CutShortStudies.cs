@@ -35,9 +35,9 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunC
     public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run)
     {
         LifecycleState.Ended end = record.End!;
-        if (run is StudyOptions && end.Wait is { For: WaitReason.Sites } wait)
+        if (run is StudyOptions && (end.Wait is { For: WaitReason.Sites } wait ? wait.Parties : end.ListRevoked()) is { } gone)
         {
-            end = end with { MissingDecision = new ChangeForecast(runs.Store, sites).ExplainAbsence(run, wait.Parties) };
+            end = end with { MissingDecision = new ChangeForecast(runs.Store, sites).ExplainAbsence(run, gone) };
         }
 
         if (record.Kind == RunKind.Trees)

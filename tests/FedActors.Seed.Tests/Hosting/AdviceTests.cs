@@ -1,4 +1,6 @@
 using System.Reflection;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
 using FedActors.Core.Lifecycle;
 using FedActors.Core.Rounds;
@@ -52,6 +54,28 @@ public sealed class AdviceTests
         Assert.Equal(new NextStep.Stop("trial"), Assert.Single(view.NextSteps));
         Assert.Contains("`fedactors stop --run trial --yes`", view.Advice!.Render("a"), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData(null, "start the run under a new name, to run with the other sites")]
+    [InlineData("ask west", "a run with the other sites needs a decision: ask west. After that, start the run under a new name")]
+    public void A_study_that_lost_a_revoked_site_before_it_began_is_not_told_to_resume(string? decision, string expected)
+    {
+        var end = new LifecycleState.Ended(RunOutcome.Failed, RunEndReason.Failed)
+        {
+            Lost = [new("east", Acceptance.Declined, DeclineCause.Revoked)], SitesLeft = 3, MissingDecision = decision,
+        };
+        FederationOptions run = FederationReader.ReadText("model.kind = auto\ndata.label = y", "run.conf");
+
+        var advice = new EndAdvice(new RunRecord("a", RunKind.Trees) { State = end }, run, committed: 0);
+
+        Assert.Equal(expected, advice.Advise(isSealed: false).Render("a"));
+    }
+
+    [Theory]
+    [InlineData("east", true), InlineData("west", false)]
+    public void A_revocation_is_advised_only_if_the_absent_site_itself_would_be_exposed(string exposed, bool isAdvised) =>
+        Assert.Equal(isAdvised, new RunNotice.ConsentMissing(["east"], [exposed]).Next.Render("a")
+            .Contains("`fedactors revoke`", StringComparison.Ordinal));
 
     [Fact]
     public void A_command_in_a_sites_message_is_no_next_step_and_stays_as_it_is()

@@ -76,8 +76,8 @@ internal sealed class ChangeDecisions(
         foreach (string site in exposed.Where(removed.ContainsKey))
         {
             IEnumerable<string> stewards = objections.Where(each => each.Exposed == site).Select(each => each.Answering);
-            sentences.Add($"Because {site} is revoked, the steward of each of {string.Join(", ", stewards)} must approve that "
-                + $"once, with `fedactors site approve --without {site}`");
+            sentences.Add($"Because {site} is revoked, each other site's steward must approve that once, with `fedactors site "
+                + $"approve --without {site}`. That is still needed at {string.Join(", ", stewards)}");
         }
 
         return string.Join(". ", sentences);

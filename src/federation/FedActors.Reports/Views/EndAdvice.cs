@@ -96,6 +96,11 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
 
     private Advice AdviseContinuing()
     {
+        if (committed == 0 && options is StudyOptions { Run.Sites: [] } && _end.ListRevoked() is not null)
+        {
+            return AdviseAfterRevocation();
+        }
+
         Advice repair = AdviseRepair();
         if (_end.MissingDecision is { } decision)
         {
@@ -114,6 +119,19 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
         }
 
         return $"{fewer}. Alternatively, {repair}";
+    }
+
+    /// <summary>A run that has not begun cannot be restarted without a revoked site, but a new run does not invite it.</summary>
+    private Advice AdviseAfterRevocation()
+    {
+        string again =
+            options!.Link is { } link ? $"call `fedactors retrain {link.Line}` again" : "start the run under a new name";
+        if (_end.MissingDecision is { } decision)
+        {
+            return $"a run with the other sites needs a decision: {decision}. After that, {again}";
+        }
+
+        return $"{again}, to run with the other sites";
     }
 
     private Advice AdviseRepair()

@@ -164,8 +164,11 @@ internal abstract partial record RunNotice
 
         public override Advice Next =>
             $"start the missing nodes, or ask {string.Join(" and ", Exposed)} to consent with `fedactors site consent`, "
-            + $"which needs no running node. The end of run.wait-max does not replace that consent. If a site has left for good, "
-            + $"run `fedactors revoke`; the other stewards can then approve runs without it";
+            + $"which needs no running node. The end of run.wait-max does not replace that consent. {Departure}";
+
+        private string Departure => Exposed.All(Sites.Contains)
+            ? "If a site has left for good, run `fedactors revoke`; the other stewards can then approve runs without it"
+            : "Nor does a revocation: too few of the sites that have been in the same sums would stay to hide each other";
     }
 
     /// <summary>A run of analyses has fewer sites than it requires.</summary>
