@@ -60,7 +60,17 @@ public sealed class InProcessQueriesTests
     public void Two_sites_cannot_mask() =>
         Assert.Contains("Secure aggregation needs 3 or more sites", Assert.Throws<ArgumentException>(() => Run(new Counting(1), 2, isMasked: true)).Message);
 
-    private QueryOutcome Run(Counting source, int sites, bool isMasked, int threads = 2, CancellationTokenSource? stop = null)
+    [Fact]
+    public void A_rehearsal_without_the_cipher_gives_the_same_sum()
+    {
+        QueryOutcome outcome = Run(new Counting(rounds: 2) { Length = 9 }, sites: 60, isMasked: true, skipsPairMasks: true);
+
+        Assert.Equal((1 + 2) * (60 * 61 / 2), BitConverter.ToInt64(outcome.Result));
+    }
+
+    private QueryOutcome Run(
+        Counting source, int sites, bool isMasked, int threads = 2, CancellationTokenSource? stop = null,
+        bool skipsPairMasks = false)
     {
         RunOptions run = new RunOptions { RunId = "sums", Seed = 1, RoundsMax = 1, CohortSize = 1 }
             .ForQueries(new QueryOptions([.. Enumerable.Range(0, sites).Select(site => new ClientId(site))], isMasked));
@@ -73,7 +83,8 @@ public sealed class InProcessQueriesTests
         }
 
         return InProcessQueries.Run(
-            run, default, source, site => new Multiplying(site.Value + 1), threads, _journal, _models, Observe, stop?.Token ?? default);
+            run, default, source, site => new Multiplying(site.Value + 1), threads, _journal, _models, Observe, stop?.Token ?? default,
+            skipsPairMasks: skipsPairMasks);
     }
 
     /// <summary>

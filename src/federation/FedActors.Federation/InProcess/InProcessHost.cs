@@ -20,7 +20,7 @@ internal sealed class InProcessHost : IDisposable
     private readonly ILocalJournal _journal;
     private readonly UpdateStore _updateStore = new();
     private readonly InProcessLinks _links = new();
-    private readonly LocalSites _identities = new();
+    private readonly LocalSites _identities;
     private readonly WorkPool _aggregatorWork = new(1);
     private readonly TrainingPool _siteWork;
     private readonly List<Func<Task>> _actors = [];
@@ -34,7 +34,7 @@ internal sealed class InProcessHost : IDisposable
         // sign receipts only if the run requires them, because signatures prove nothing when one process holds all keys.
         ReceiptDemand receipts = run.Receipts == ReceiptDemand.Required ? ReceiptDemand.Required : ReceiptDemand.Off;
         _run = run with { Receipts = receipts, RetryDelay = RetryDelay, SilenceMax = TimeSpan.Zero };
-        (_sites, _journal) = (sites, journal);
+        (_sites, _journal, _identities) = (sites, journal, new(sites.SkipsPairMasks));
         _siteWork = new TrainingPool(sites.WorkOf, sites.Threads, waitingMax: Math.Max(1024, sites.Count));
     }
 
@@ -182,4 +182,7 @@ internal sealed record InProcessSites(int Count, Func<ClientId, long> ExamplesOf
 
     /// <summary>Returns the sums that a site accepts, or null if it accepts any.</summary>
     public Func<ClientId, QuerySite?>? FindTerms { get; init; }
+
+    /// <inheritdoc cref="ISiteTrust.SkipsPairMasks"/>
+    public bool SkipsPairMasks { get; init; }
 }

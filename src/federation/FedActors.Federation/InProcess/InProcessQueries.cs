@@ -14,10 +14,13 @@ internal static class InProcessQueries
     public static QueryOutcome Run(
         RunOptions run, Sha256Digest configuration, IQuerySource source, Func<ClientId, IQueryAnswerer> answererOf, int threads,
         ILocalJournal journal, IModelStore models, Action<Instant, RunEvent>? observe, CancellationToken stop,
-        Func<ClientId, QuerySite?>? findTerms = null)
+        Func<ClientId, QuerySite?>? findTerms = null, bool skipsPairMasks = false)
     {
         QueryWork[] work = [.. run.Queries!.Cohort.Select(site => new QueryWork(answererOf(site), run.Queries.IsMasked))];
-        var sites = new InProcessSites(work.Length, _ => 1, site => work[site.Value], threads) { FindTerms = findTerms };
+        var sites = new InProcessSites(work.Length, _ => 1, site => work[site.Value], threads)
+        {
+            FindTerms = findTerms, SkipsPairMasks = skipsPairMasks,
+        };
         using var host = new InProcessHost(run, sites, journal);
         host.RequireConfiguration(configuration);
         AggregatorPorts ports = host.Ports(models, new FedAvg(), () => QueryBlob.Pack([])) with

@@ -78,6 +78,9 @@ internal sealed record ClusterOptions
     /// </summary>
     internal KnownAgreements? Agreements { get; init; }
 
+    /// <inheritdoc cref="ISiteTrust.SkipsPairMasks"/>
+    internal bool SkipsPairMasks { get; init; }
+
     /// <summary>The number of models that the store retains.</summary>
     public int ModelsKept { get; init; } = 4;
 }

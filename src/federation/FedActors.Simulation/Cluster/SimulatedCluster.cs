@@ -72,7 +72,7 @@ internal sealed class SimulatedCluster : IDisposable
 
     public RegionPlace? Place { get; }
 
-    public LocalSites Sites { get; } = new();
+    public LocalSites Sites => field ??= new(Options.SkipsPairMasks);
 
     public KnownAgreements Agreements => field ??= Options.Agreements ?? new KnownAgreements();
 

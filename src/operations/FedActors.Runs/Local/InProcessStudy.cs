@@ -126,7 +126,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
 
         QueryOutcome outcome = InProcessQueries.Run(
             run, options.Configuration, source, study.FindAnswerer, options.ThreadCount, journal,
-            stored?.Models ?? new MemoryModelStore(), observe, stop, study.FindTerms);
+            stored?.Models ?? new MemoryModelStore(), observe, stop, study.FindTerms, skipsPairMasks: true);
         progress?.End(outcome);
         return outcome;
     }

@@ -80,7 +80,7 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
             observe += progress.Observe;
         }
 
-        _simulated = SimulatedQueries.Run(_cluster!, computation, observe, stop);
+        _simulated = SimulatedQueries.Run(_cluster! with { SkipsPairMasks = true }, computation, observe, stop);
         progress?.End(_simulated.Outcome);
         return _simulated.Checkpoint is { } checkpoint
             ? _simulated.Outcome with { Result = study.Source.FinishEarly(checkpoint) }

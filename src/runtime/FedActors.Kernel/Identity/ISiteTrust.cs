@@ -8,6 +8,12 @@ public interface ISiteTrust : ISiteSigner
     /// </summary>
     byte[] Certificate { get; }
 
+    /// <summary>
+    /// Whether all sites are rehearsed in this process. The masks of a query would then cancel exactly and hide nothing, so its
+    /// answers keep their rules and lengths without them.
+    /// </summary>
+    internal bool SkipsPairMasks => false;
+
     /// <summary>Creates an empty registry that maps cohort slots to sites.</summary>
     ISiteBook OpenBook();
 }

@@ -7,7 +7,8 @@ namespace FedActors.Security.Keys;
 /// number and a signature is an HMAC, which is a hundred times faster than a real signature but cannot be verified outside the
 /// process.
 /// </summary>
-internal sealed class LocalSites : IDisposable
+/// <param name="skipsPairMasks">See <see cref="ISiteTrust.SkipsPairMasks"/>.</param>
+internal sealed class LocalSites(bool skipsPairMasks = false) : IDisposable
 {
     private const int KeyLength = 32;
 
@@ -23,7 +24,7 @@ internal sealed class LocalSites : IDisposable
         return number;
     }
 
-    public ISiteTrust Of(ClientId client) => new Site(this, client);
+    public ISiteTrust Of(ClientId client) => new Site(this, client, skipsPairMasks);
 
     public ISiteBook OpenBook() => new Book(this);
 
@@ -38,8 +39,10 @@ internal sealed class LocalSites : IDisposable
     private byte[] SignatureOf(ClientId client, ReadOnlySpan<byte> text) =>
         HMACSHA512.HashData(_keys.GetOrAdd(client, static _ => RandomNumberGenerator.GetBytes(KeyLength)), text);
 
-    private sealed class Site(LocalSites sites, ClientId client) : ISiteTrust
+    private sealed class Site(LocalSites sites, ClientId client, bool skipsPairMasks) : ISiteTrust
     {
+        bool ISiteTrust.SkipsPairMasks => skipsPairMasks;
+
         public byte[] Certificate => CertificateOf(client);
 
         public byte[] Sign(ReadOnlySpan<byte> text) => sites.SignatureOf(client, text);
@@ -50,6 +53,7 @@ internal sealed class LocalSites : IDisposable
     private sealed class Book(LocalSites sites) : ISiteBook
     {
         private readonly Dictionary<int, ClientId> _slots = [];
+        private readonly HashSet<ClientId> _noted = [];
 
         public ClientId Note(int slot, ReadOnlySpan<byte> certificate, out string? refusal)
         {
@@ -61,7 +65,7 @@ internal sealed class LocalSites : IDisposable
             }
 
             var client = new ClientId(BinaryPrimitives.ReadInt32LittleEndian(certificate));
-            if (_slots.TryGetValue(slot, out ClientId known) ? known != client : _slots.ContainsValue(client))
+            if (_slots.TryGetValue(slot, out ClientId known) ? known != client : !_noted.Add(client))
             {
                 refusal = $"site {client} already has another slot, or slot {slot} belongs to another site";
                 return default;

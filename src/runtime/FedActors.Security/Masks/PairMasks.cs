@@ -143,6 +143,13 @@ internal sealed class PairMasks : IDisposable
     /// </summary>
     private void WriteMasked(ReadOnlySpan<long> answer, byte[] label, Span<long> body)
     {
+        body[^1] = QueryTask.TagOf(Keys!.Value);
+        if (_trust.SkipsPairMasks)
+        {
+            answer.CopyTo(body);
+            return;
+        }
+
         const int ChunkValues = MaskStream.ChunkLength / sizeof(long);
         int chunkValues = Math.Min(answer.Length, ChunkValues);
         if (_scratch is null || _chunk.Length < chunkValues)
@@ -165,7 +172,6 @@ internal sealed class PairMasks : IDisposable
         }
 
         Array.ForEach(masks, mask => mask.Dispose());
-        body[^1] = QueryTask.TagOf(Keys!.Value);
     }
 
     private MaskStream StreamOf(byte[] secret, byte[] label)
@@ -179,6 +185,9 @@ internal sealed class PairMasks : IDisposable
 
     private byte[] WriteSignedText(KeyAdvertisement keys) => [.. CohortContext.AdvertisementText(keys), .. _signedCore];
 
+    private bool IsSigned(ISiteBook book, KeyAdvertisement keys) =>
+        book.Verify(keys.Slot, WriteSignedText(keys with { Context = Offer.Advertisement.Context }), keys.Signature);
+
     private string? Agree(Func<CertifiedSite[], string?> admit)
     {
         var cohort = new CertifiedSite[_sites];
@@ -187,7 +196,8 @@ internal sealed class PairMasks : IDisposable
             return refusal;
         }
 
-        KeyAdvertisement[] others = [.. List!.Cohort.Advertised.Where(keys => keys.Slot != Task.Slot)];
+        KeyAdvertisement[] others =
+            _trust.SkipsPairMasks ? [] : [.. List!.Cohort.Advertised.Where(keys => keys.Slot != Task.Slot)];
         var context = new CohortContext(Offer.Advertisement.Context, Keys!.Value);
         byte[][] agreed = _key.Agree([.. others.Select(keys => keys.MaskKey)]);
         Volatile.Write(ref _secrets, [.. others.Select((keys, at) => context.PairKey(agreed[at], Task.Slot, keys.Slot))]);
@@ -211,8 +221,7 @@ internal sealed class PairMasks : IDisposable
         {
             ClientId client = book.Note(slot, List.Certificates[slot], out string? untrusted);
             cohort[slot] = new CertifiedSite(client, book.FindName(slot) ?? $"{client}");
-            byte[] text = WriteSignedText(listed[slot] with { Context = Offer.Advertisement.Context });
-            if (untrusted is not null || listed[slot].Slot != slot || !book.Verify(slot, text, listed[slot].Signature))
+            if (untrusted is not null || listed[slot].Slot != slot || !(_trust.SkipsPairMasks || IsSigned(book, listed[slot])))
             {
                 return $"the key in slot {slot} is not valid: {untrusted ?? "its site has not signed it for this attempt"}";
             }
