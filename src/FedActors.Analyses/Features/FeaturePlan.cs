@@ -77,10 +77,12 @@ internal sealed record FeaturePlan(
             return "the forecast has no horizon or an invalid season";
         }
 
-        return Features.All(IsValid) ? null : "a feature does not fit the columns";
+        HashSet<string> cells = [.. Inputs.Where(column => !column.IsText).Select(column => column.Name)];
+        bool areValid = Features.All(feature => IsValid(feature, readsInput: cells.Contains(feature.Column)));
+        return areValid ? null : "a feature does not fit the columns";
     }
 
-    private bool IsValid(PlannedFeature feature)
+    private bool IsValid(PlannedFeature feature, bool readsInput)
     {
         if (feature.NeedsSmoothing && Smoothing is null)
         {
@@ -89,7 +91,6 @@ internal sealed record FeaturePlan(
 
         bool readsOnlyPast = feature.ReadsPast && feature.Kind < FeatureKind.Departure;
         bool readsLabel = feature.Column == Label.Column.Name && readsOnlyPast && Series is { Horizon: > 0 };
-        bool readsInput = Inputs.Any(column => !column.IsText && column.Name == feature.Column);
         bool looksBack = feature is { Lag: >= 0, Length: >= 0, Season: >= 0 } && (!feature.ReadsPast || Series is not null);
         bool isBounded = feature.Levels is >= 0 and <= short.MaxValue
             && (feature.Kind != FeatureKind.SeasonalMean || feature.Length <= SeasonsMax);

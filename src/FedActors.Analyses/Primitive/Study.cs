@@ -146,8 +146,7 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     /// <summary>
     /// Returns the column with the given name, ignoring differences in spelling, or null if there is no such column.
     /// </summary>
-    public StudyColumn? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
-        ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
+    public StudyColumn? Find(string name) => NameIndex.Find(Columns, column => column.Name, name);
 
     internal bool Uses(Capability capability) => Edition.Has(capability);
 

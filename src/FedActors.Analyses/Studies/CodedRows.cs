@@ -16,7 +16,7 @@ internal sealed class CodedRows
         MissingPeople = new long[count];
         foreach ((int i, StudyColumn column) in study.Columns.Index())
         {
-            int own = table.Columns.ToList().FindIndex(each => Wording.Key(each.Name) == Wording.Key(column.Name));
+            int own = NameIndex.FindAll(table.Columns, each => each.Name, column.Name).FirstOrDefault(-1);
             if (own >= 0 && table.Columns[own].Texts is { } cells)
             {
                 texts[column.Name] = column.IsText

@@ -41,9 +41,10 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         bool IsTaken(ColumnProfile column) => needs.UsesAllColumns
             || (needs.FollowsOtherAnalyses && column is { PassedOver: null, LongList: null })
             || (needs.UsesFeatures && WhyNoFeature(column) is null);
+        HashSet<string> taken = [.. rest.Where(IsTaken).Select(column => column.Name)];
         return
         [
-            .. _offered.Where(column => DataRequest.Names(named, column.Name) || (rest.Contains(column) && IsTaken(column)))
+            .. _offered.Where(column => DataRequest.Names(named, column.Name) || taken.Contains(column.Name))
                 .Select(column => (column, DataRequest.Names(needs.Columns, column.Name)
                     || (needs.UsesAllColumns && !StudyNeeds.IsSite(column.Name)))),
         ];

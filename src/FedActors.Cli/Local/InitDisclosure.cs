@@ -26,7 +26,7 @@ internal static class InitDisclosure
 
         // A node refuses to ignore a column that it lacks.
         ILookup<bool, string> isEverywhere = compared.ToLookup(name => plan.Sites.Count == tables.Count(
-            table => table.Description.Columns.Any(column => DataRequest.Names([name], column.Name))));
+            table => table.Description.Find(name) is not null));
         if (isEverywhere.Contains(true))
         {
             plan.Withhold(isEverywhere[true]);

@@ -17,7 +17,8 @@ internal sealed class PlanFeatures : ModelFeatures
         (Plan, WrittenColumns, _compute) = (plan, written, rows => PlannedRows.Compute(plan, ToData(rows)));
         Sources =
             [.. base.Sources.Union(plan.Words.Select(each => each.Column)).Union(plan.Features.Select(each => each.Column))];
-        SourceIndices = [.. plan.Features.Select(feature => Array.IndexOf(Sources, feature.Column))];
+        Dictionary<string, int> places = Sources.Index().ToDictionary(source => source.Item, source => source.Index);
+        SourceIndices = [.. plan.Features.Select(feature => places[feature.Column])];
         _isCell = [.. plan.Features.Select(feature => feature.Kind == FeatureKind.Value)];
         _keyCount = plan is { ReadsPast: true, Series: { } series } ? series.KeyColumns.Count : 0;
     }

@@ -35,10 +35,11 @@ internal sealed class FeatureMerge(
         List<string> order = sites
             .Select(each => each.Table.Columns.Select(column => Wording.Key(column.Name)).Except(skipped).ToList())
             .GroupBy(keys => string.Join('\n', keys)).MaxBy(same => same.Count())!.First();
+        Dictionary<string, int> places = order.Index().ToDictionary(key => key.Item, key => key.Index);
         return [.. sites.Select(each => (each.Site, each.Table with
         {
             Columns = [.. each.Table.Columns.IntersectBy(order, column => Wording.Key(column.Name))
-                .OrderBy(column => order.IndexOf(Wording.Key(column.Name)))],
+                .OrderBy(column => places[Wording.Key(column.Name)])],
         }))];
     }
 
@@ -87,22 +88,18 @@ internal sealed class FeatureMerge(
 
     private StudyColumn Shorten(StudyColumn column)
     {
-        SiteColumn[] found =
-            [.. sites.SelectMany(each => each.Table.Columns).Where(own => DataRequest.Names([own.Name], column.Name))];
+        SiteColumn[] found = [.. sites.Select(each => each.Table.Find(column.Name)).OfType<SiteColumn>()];
         bool isOpen = column is { Levels: not null, IsAuxiliary: false } && StudyNeeds.For(plan.Levels, column.Name) is null;
         return isOpen && SiteColumn.Shorten(column.Levels!, found) is var (levels, other)
             ? column with { Levels = levels, OtherLevel = other }
             : column;
     }
 
-    private bool HasRareLevel(string name) =>
-        sites.SelectMany(each => each.Table.Columns).Any(column => column.HasOther && DataRequest.Names([column.Name], name));
+    private bool HasRareLevel(string name) => sites.Any(each => each.Table.Find(name) is { HasOther: true });
 
     private bool IsSkipped(string name)
     {
-        string key = Wording.Key(name);
-        (string Site, SiteColumn? Column)[] found = [.. sites.Select(each =>
-            (each.Site, each.Table.Columns.FirstOrDefault(column => Wording.Key(column.Name) == key)))];
+        (string Site, SiteColumn? Column)[] found = [.. sites.Select(each => (each.Site, each.Table.Find(name)))];
         string[] without = [.. found.Where(each => each.Column is null).Select(each => each.Site)];
         (string Site, SiteColumn? Column)[] against = [.. found.Where(each => each.Column?.PassedOver is not null)];
         string? reason = found switch

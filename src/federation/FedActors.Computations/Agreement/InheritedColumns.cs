@@ -12,7 +12,7 @@ internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>
     /// <summary>Returns a description without the columns that the predecessor has not used.</summary>
     public SiteTable Restrict(SiteTable table) => columns is null ? table : table with
     {
-        Columns = [.. table.Columns.Where(column => DataRequest.Names(columns, column.Name))],
+        Columns = [.. table.Columns.Where(column => NameIndex.FindAll(columns, name => name, column.Name).Any())],
         Parts = table.Parts?.ToDictionary(part => part.Key, part => Restrict(part.Value)),
     };
 
@@ -44,7 +44,7 @@ internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>
         SiteOutline? earlier = before?.FirstOrDefault(each => each.Site == site);
         string? Explain(string name)
         {
-            SiteColumn? column = table.Columns.FirstOrDefault(own => DataRequest.Names([name], own.Name));
+            SiteColumn? column = table.Find(name);
             if (column is null && !DataRequest.Names([table.Label], name))
             {
                 return $"{site} has no column \"{name}\", which run {predecessor} used. If it has a new name there, the site "

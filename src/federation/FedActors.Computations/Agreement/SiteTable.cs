@@ -180,6 +180,9 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
             : null,
     };
 
+    /// <summary>Returns the column with the given name, ignoring differences in spelling, or null.</summary>
+    public SiteColumn? Find(string name) => NameIndex.Find(Columns, column => column.Name, name);
+
     /// <summary>Returns the terms that the site has stated, whether or not its sites may change.</summary>
     public SiteConsent? FindTerms() => Consent ?? IdleConsent ?? FixedTerms;
 

@@ -46,7 +46,7 @@ internal static class StudyDescription
 
     private static string? FindOnlyClass(SiteTable table)
     {
-        SiteColumn? label = table.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], table.Label));
+        SiteColumn? label = table.Find(table.Label);
         return table.Classes is not null && label is { Words: [var only], HasOther: false } ? CategoryKey.Of(only) : null;
     }
 

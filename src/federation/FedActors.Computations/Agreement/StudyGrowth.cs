@@ -58,7 +58,7 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
 
     private static SiteColumn Match(StudyColumn agreed, SiteTable table)
     {
-        SiteColumn own = table.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], agreed.Name))
+        SiteColumn own = table.Find(agreed.Name)
             ?? throw new AgreementException($"its table has no column \"{agreed.Name}\". Map the site's name for it with "
                 + "data.csv.spellings, or add an empty column, and restart the node.");
         if (own.PassedOver is { } reason)

@@ -148,7 +148,7 @@ internal sealed class StudyMerge
     }
 
     private (string Site, SiteColumn Column)[] Found(string name) =>
-        [.. _sites.SelectMany(each => each.Table.Columns.Where(column => DataRequest.Names([column.Name], name)).Select(column => (each.Site, column)))];
+        [.. from each in _sites let column = each.Table.Find(name) where column is not null select (each.Site, column)];
 
     private SiteColumn ForMerge(SiteColumn column)
     {

@@ -32,9 +32,9 @@ internal sealed class ValueReader
         object KeyOf(ColumnEncoder each) =>
             (_table.CacheKey, each.Place, each.Column.Kind, CachedFile.KeyOf(each.Column.Categories), SkipsInvalid);
         ColumnEncoder[] absent = Array.FindAll(_encoders, each => cache.Find<ValueColumn>(KeyOf(each)) is null);
-        ValueColumn[] parsed = absent is [] ? [] : Parse(absent);
+        Dictionary<ColumnEncoder, ValueColumn> parsed = absent is [] ? [] : absent.Zip(Parse(absent)).ToDictionary();
         return Array.ConvertAll(_encoders, each =>
-            cache.Get(KeyOf(each), () => parsed[Array.IndexOf(absent, each)],
+            cache.Get(KeyOf(each), () => parsed[each],
                 column => 8L * (column.Values.Length + (column.LocalTimes?.Length ?? 0))));
     }
 

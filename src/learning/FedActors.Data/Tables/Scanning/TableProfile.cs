@@ -42,6 +42,5 @@ internal sealed record TableProfile
     public IReadOnlyList<string> MissingWords { get; init; } = [];
 
     /// <summary>Returns the column with the given name, ignoring differences in spelling, or null if there is none.</summary>
-    public ColumnProfile? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
-        ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
+    public ColumnProfile? Find(string name) => NameIndex.Find(Columns, column => column.Name, name);
 }
