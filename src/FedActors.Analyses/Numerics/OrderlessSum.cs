@@ -9,6 +9,9 @@ internal struct OrderlessSum
 
     public readonly double Value => (double)_sum / Unit;
 
+    public static double Total(IEnumerable<OrderlessSum> parts) =>
+        new OrderlessSum { _sum = parts.Aggregate(Int128.Zero, (sum, part) => sum + part._sum) }.Value;
+
     /// <summary>A term that is too large or not a number counts as the largest.</summary>
     public void Add(double term) => _sum += (long)(Unit * (Math.Abs(term) < TermMax ? term : TermMax));
 }

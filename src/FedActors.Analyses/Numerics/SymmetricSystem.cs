@@ -1,3 +1,6 @@
+using System.Numerics.Tensors;
+using System.Runtime.Intrinsics;
+
 namespace FedActors.Analyses.Numerics;
 
 /// <summary>
@@ -6,6 +9,8 @@ namespace FedActors.Analyses.Numerics;
 /// </summary>
 internal sealed class SymmetricSystem
 {
+    private const int BlockRows = 4;
+
     private readonly double[] _factor;
     private readonly bool[] _isDropped;
 
@@ -18,10 +23,15 @@ internal sealed class SymmetricSystem
     {
         Invariant.Require(packed.Length == PackedLength(size));
         (Size, _factor, _isDropped) = (size, new double[packed.Length], new bool[size]);
-        for (int row = 0; row < size; row++)
+        for (int row = 0, known = 0; row < size; row++)
         {
+            if (row % BlockRows == 0)
+            {
+                known = row + BlockRows <= size ? FactoriseBlock(packed, row) : 0;
+            }
+
             Span<double> own = _factor.AsSpan(At(row, 0), row + 1);
-            for (int column = 0; column < row; column++)
+            for (int column = known; column < row; column++)
             {
                 own[column] = _isDropped[column] ? 0
                     : (packed[At(row, column)] - Dot(own, Row(column), column)) / _factor[At(column, column)];
@@ -54,10 +64,7 @@ internal sealed class SymmetricSystem
         for (int row = Size - 1; row >= 0; row--)
         {
             solution[row] = _isDropped[row] ? 0 : solution[row] / _factor[At(row, row)];
-            for (int column = 0; column < row; column++)
-            {
-                solution[column] -= _factor[At(row, column)] * solution[row];
-            }
+            TensorPrimitives.MultiplyAdd(Row(row)[..row], -solution[row], solution.AsSpan(0, row), solution);
         }
 
         return solution;
@@ -77,6 +84,37 @@ internal sealed class SymmetricSystem
         }
 
         return sum;
+    }
+
+    /// <summary>
+    /// Computes the columns before a block for all its rows at once, and returns their number. Each sum keeps its order, but the
+    /// processor need not wait for one before it adds to the next.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private int FactoriseBlock(ReadOnlySpan<double> packed, int first)
+    {
+        var block = new Vector256<double>[first];
+        for (int column = 0; column < first; column++)
+        {
+            ReadOnlySpan<double> above = Row(column);
+            Vector256<double> sums = default;
+            for (int at = 0; at < column; at++)
+            {
+                sums += block[at] * above[at];
+            }
+
+            for (int row = 0; row < BlockRows && !_isDropped[column]; row++)
+            {
+                int at = At(first + row, column);
+                _factor[at] = (packed[at] - sums[row]) / above[column];
+            }
+
+            block[column] = Vector256.Create(
+                _factor[At(first, column)], _factor[At(first + 1, column)], _factor[At(first + 2, column)],
+                _factor[At(first + 3, column)]);
+        }
+
+        return first;
     }
 
     private ReadOnlySpan<double> Row(int row) => _factor.AsSpan(At(row, 0), row + 1);

@@ -21,14 +21,16 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
     public static void Add(SparseRows design, int[] rows, Func<int, long> weigh, int dense, Span<long> sums)
     {
         int squaresAt = SymmetricSystem.PackedLength(dense) - dense;
+        TermRow own = design.CreateRow();
+        var values = new int[own.Values.Length];
         foreach (int row in rows)
         {
-            ReadOnlySpan<int> terms = design.TermsOf(row);
-            ReadOnlySpan<short> values = design.ValuesOf(row);
+            design.Read(row, own);
+            ReadOnlySpan<int> terms = own.Terms.AsSpan(0, own.Count);
             long weight = weigh(row);
             for (int at = 0; at < terms.Length; at++)
             {
-                long value = weight * values[at];
+                long value = weight * (values[at] = (int)own.Values[at]);
                 if (terms[at] >= dense)
                 {
                     sums[squaresAt + terms[at]] += value * values[at];
@@ -36,7 +38,7 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
                 }
 
                 Span<long> line = sums[SymmetricSystem.At(terms[at], 0)..];
-                for (int other = 0; other <= at; other++)
+                for (int other = 0; value != 0 && other <= at; other++)
                 {
                     line[terms[other]] += value * values[other];
                 }

@@ -80,7 +80,9 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
         PlannedRows own = rows.Planned.Subset(sample), other = rows.Planned.Subset([.. sample[1..], sample[0]]);
         double[] labels = rows.SelectLabels(sample);
         double intact = scorer.Measure(own, labels);
-        foreach ((int at, string column) in ListColumns(plan).Index())
+        Func<int[], double> swap = scorer.PrepareSwaps(own, other, labels);
+        ILookup<string, int> features = Enumerable.Range(0, plan.Features.Count).ToLookup(at => plan.Features[at].Column);
+        double MeasureWhole(string column)
         {
             var shuffled = new PlannedRows(
                 own.Count,
@@ -92,7 +94,14 @@ internal sealed record Appraisal(long Rows, double[] Rises, double LastValue, do
             double[] targets = column == plan.Label.Column.Name && own.Simple is { } simple
                 ? [.. labels.Select((label, row) => label - simple[row].ToCorrection(other.Simple![row].Smoothed))]
                 : labels;
-            rises[at] = (scorer.Measure(shuffled, targets) - intact) * test.Length / sample.Length;
+            return scorer.Measure(shuffled, targets);
+        }
+
+        foreach ((int at, string column) in ListColumns(plan).Index())
+        {
+            bool hasOnlyFeatures = column != plan.Label.Column.Name && !own.Texts.ContainsKey(column);
+            double shuffled = hasOnlyFeatures ? swap([.. features[column]]) : MeasureWhole(column);
+            rises[at] = (shuffled - intact) * test.Length / sample.Length;
         }
     }
 

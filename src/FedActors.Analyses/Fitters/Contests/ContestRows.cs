@@ -60,7 +60,7 @@ internal sealed class ContestRows
     public int[] Training => Divide(NoFold).Training;
 
     /// <summary>A site that hides small cells leaves out the terms that only a few of its people have.</summary>
-    public SparseRows Design => field ??= new SparseRows(Basis, Planned, _hidesSmallCells ? FindRareTerms() : null);
+    public SparseRows Design => field ??= CreateDesign();
 
     /// <summary>
     /// The features for pooled statistics. One extreme value enters the windows of many rows, where it would no longer look
@@ -136,7 +136,7 @@ internal sealed class ContestRows
         double first = times.OrderDescending().ElementAt(wanted - 1);
         double share = (double)times.Count(time => time >= first) / times.Length;
         return share > raw.Options.TestShare && share <= TestShareMax
-            ? new TreeProblem(raw.Options with { TestShare = share }, raw.Study)
+            ? new TreeProblem(raw.Options with { TestShare = share }, raw.Study, growsTrees: false)
             : raw;
     }
 
@@ -204,13 +204,21 @@ internal sealed class ContestRows
         ];
     }
 
-    private bool[] FindRareTerms()
+    private SparseRows CreateDesign()
     {
-        var all = new SparseRows(Basis, Planned);
+        var design = new SparseRows(Basis, Planned);
+        design.Omitted = _hidesSmallCells ? FindRareTerms(design) : null;
+        return design;
+    }
+
+    private bool[] FindRareTerms(SparseRows all)
+    {
         int[] people = new int[all.Width], lastPerson = [.. Enumerable.Repeat(-1, all.Width)];
+        TermRow own = all.CreateRow();
         foreach (int row in Training.OrderBy(row => Data.People[row]))
         {
-            foreach (int term in all.TermsOf(row))
+            all.Read(row, own);
+            foreach (int term in own.Terms.Take(own.Count).Where((_, at) => own.Values[at] != 0))
             {
                 people[term] += lastPerson[term] == Data.People[row] ? 0 : 1;
                 lastPerson[term] = Data.People[row];

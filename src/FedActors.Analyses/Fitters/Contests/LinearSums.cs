@@ -1,3 +1,4 @@
+using System.Numerics.Tensors;
 using FedActors.Analyses.Fitters.Additive;
 using FedActors.Analyses.Numerics;
 using FedActors.Analyses.SavedModels.AutoModels;
@@ -9,8 +10,8 @@ internal sealed class LinearSums(ContestProblem problem)
 {
     private const string Losses = "losses", Gradient = "gradient", Curvature = "curvature";
 
-    // Each row's derivative is rounded to this unit, so that the gradient is the same in any order of the rows.
-    private const double Unit = 1 << 20, DerivativeMax = 1 << 14;
+    // For fewer products of a term and an output, another thread saves no time.
+    private const long ProductsPerThread = 1 << 21;
 
     /// <summary>The final fit takes few rounds and decides the model, so only the folds are sampled.</summary>
     public SumLayout Layout(FoldModel[] fits) => fits.Index().Aggregate(
@@ -19,32 +20,30 @@ internal sealed class LinearSums(ContestProblem problem)
 
     public void Answer(FoldModel[] fits, ContestRows rows, int stride, SumWriter sum)
     {
-        (int[] Rows, double Weight) Sample(int[] all, int fold)
+        Dictionary<int, FoldRows> folds = fits.Select(fit => fit.Fold).Distinct()
+            .ToDictionary(fold => fold, fold => DrawRows(rows, fold, stride));
+        (int width, int outputs, int count) = (rows.Basis.Width, rows.Basis.Plan.Label.Outputs, rows.Planned.Count);
+        Memory<long>[] gradients =
+        [
+            .. from fit in fits.Index()
+               from output in Enumerable.Range(0, outputs)
+               select sum.Part($"{fit.Index}").Memory(Gradient).Slice(output * width, width),
+        ];
+        var weights = new WeightBatch(width, Array.ConvertAll(fits, fit => fit.Model.Weights));
+        if (weights.Outputs != gradients.Length)
         {
-            int[] sample = rows.Sample(all, fold, stride);
-            return (sample, sample is [] ? 1 : (double)all.Length / sample.Length);
+            throw new DisclosureException("the query's models do not fit its plan");
         }
 
-        // The rows and the writer are not thread-safe, so the threads get what they need in advance.
-        SparseRows design = rows.Design;
-        var work = fits.Select((fit, at) => (
-            fit.Model, Training: Sample(rows.Divide(fit.Fold).Training, fit.Fold),
-            Validation: Sample(rows.SelectValidation(fit.Fold), fit.Fold), Gradient: sum.Part($"{at}").Memory(Gradient),
-            Curvature: problem.HasFixedSites ? default : sum.Part($"{at}").Memory(Curvature))).ToArray();
-        var losses = new (double Training, double Validation)[fits.Length];
-        rows.Data.Threads.Run(fits.Length, at =>
+        long products = (long)count * gradients.Length * rows.Basis.Plan.Features.Count;
+        (RowUse[][] uses, Lock gate) = (Array.ConvertAll(fits, fit => folds[fit.Fold].Uses), new());
+        LinearPass[] passes = [.. Enumerable.Range(0, (int)Math.Clamp(products / ProductsPerThread, 1, rows.Data.Threads.Width))
+            .Select(_ => new LinearPass(fits, uses, rows, weights, new GradientBatch(gradients, width, gate)))];
+        int Start(int pass) => (int)((long)count * pass / passes.Length);
+        rows.Data.Threads.Run(passes.Length, pass => passes[pass].Run(Start(pass), Start(pass + 1)));
+        foreach ((int at, FoldModel fit) in fits.Index())
         {
-            var (model, training, validation, gradient, curvature) = work[at];
-            losses[at] = (
-                training.Weight * AddGradient(model, rows, design, training.Rows, gradient.Span, curvature.Span),
-                validation.Weight * Measure(model, rows, design, validation.Rows));
-            Scale(gradient.Span, training.Weight);
-            Scale(curvature.Span, training.Weight);
-        });
-        for (int at = 0; at < fits.Length; at++)
-        {
-            Span<double> values = sum.Part($"{at}").Values(Losses);
-            (values[0], values[1]) = losses[at];
+            Write(passes, at, folds[fit.Fold], sum.Part($"{at}"));
         }
     }
 
@@ -53,10 +52,11 @@ internal sealed class LinearSums(ContestProblem problem)
     {
         SumReader own = total.Part($"{at}");
         double[] losses = own.Values(Losses);
-        float[] gradient = Array.ConvertAll(own.Integers(Gradient), sum => (float)(sum / Unit / SparseRows.One));
+        float[] gradient = Array.ConvertAll(own.Integers(Gradient), sum => (float)(sum / LinearPass.Unit / SparseRows.One));
         return new LossPoint(weights, losses[0], gradient, losses[1])
         {
-            Curvature = problem.HasFixedSites ? null : Array.ConvertAll(own.Integers(Curvature), sum => (float)(sum / Unit)),
+            Curvature = problem.HasFixedSites ? null
+                : Array.ConvertAll(own.Integers(Curvature), sum => (float)(sum / LinearPass.Unit)),
         };
     }
 
@@ -75,57 +75,34 @@ internal sealed class LinearSums(ContestProblem problem)
         }
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static double AddGradient(
-        PlannedModel model, ContestRows rows, SparseRows design, int[] training, Span<long> gradient, Span<long> curvature)
+    private static FoldRows DrawRows(ContestRows rows, int fold, int stride)
     {
-        var loss = new ModelLoss(rows.Basis.Plan.Label, model.Link);
-        double[] margins = new double[model.BaseMargins.Length];
-        double[]? levels = rows.Planned.Levels;
-        OrderlessSum sum = default;
-        foreach (int row in training)
+        var uses = new RowUse[rows.Planned.Count];
+        double Mark(int[] all, RowUse use)
         {
-            ComputeMargins(model, design, row, levels, margins);
-            sum.Add(loss.Differentiate(margins, rows.Labels[row]));
-            for (int output = 0; output < margins.Length; output++)
-            {
-                long factor = (long)Math.Round(Unit * Math.Clamp(margins[output], -DerivativeMax, DerivativeMax));
-                design.AddTo(row, factor, gradient.Slice(output * design.Width, design.Width));
-                if (!curvature.IsEmpty)
-                {
-                    curvature[output] +=
-                        (long)(Unit * Math.Min(loss.EstimateCurvature(margins[output], rows.Labels[row]), DerivativeMax));
-                }
-            }
+            int[] sample = rows.Sample(all, fold, stride);
+            Array.ForEach(sample, row => uses[row] = use);
+            return sample is [] ? 1 : (double)all.Length / sample.Length;
         }
 
-        return sum.Value;
+        return new(uses, Mark(rows.Divide(fold).Training, RowUse.Training), Mark(rows.SelectValidation(fold), RowUse.Validation));
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static double Measure(PlannedModel model, ContestRows rows, SparseRows design, int[] validation)
+    private void Write(LinearPass[] passes, int fit, FoldRows rows, SumWriter sum)
     {
-        var loss = new ModelLoss(rows.Basis.Plan.Label, model.Link);
-        double[] margins = new double[model.BaseMargins.Length];
-        double[]? levels = rows.Planned.Levels;
-        OrderlessSum sum = default;
-        foreach (int row in validation)
+        Span<double> losses = sum.Values(Losses);
+        losses[0] = rows.TrainingWeight * OrderlessSum.Total(passes.Select(pass => pass.Training[fit]));
+        losses[1] = rows.ValidationWeight * OrderlessSum.Total(passes.Select(pass => pass.Validation[fit]));
+        Span<long> curvature = problem.HasFixedSites ? [] : sum.Integers(Curvature);
+        foreach (LinearPass pass in passes)
         {
-            ComputeMargins(model, design, row, levels, margins);
-            loss.Predict(margins);
-            sum.Add(loss.Measure(margins, rows.Labels[row]));
+            TensorPrimitives.Add(curvature, pass.Curvature.AsSpan(fit * curvature.Length, curvature.Length), curvature);
         }
 
-        return sum.Value;
+        Scale(sum.Integers(Gradient), rows.TrainingWeight);
+        Scale(curvature, rows.TrainingWeight);
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void ComputeMargins(PlannedModel model, SparseRows design, int row, double[]? levels, double[] margins)
-    {
-        for (int output = 0; output < margins.Length; output++)
-        {
-            ReadOnlySpan<float> weights = model.Weights.AsSpan(output * design.Width, design.Width);
-            margins[output] = (levels?[row] ?? 0) + model.BaseMargins[output] + design.Multiply(row, weights);
-        }
-    }
+    /// <summary>A fold's rows. The weights scale a straggler's sample up to all its rows.</summary>
+    private sealed record FoldRows(RowUse[] Uses, double TrainingWeight, double ValidationWeight);
 }

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Fitters.Additive;
 using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.TreeModels;
@@ -34,15 +35,14 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
         return false;
     }
 
-    private static double[] ComputeOffsets(ContestRows rows, PlannedModel start, int output)
+    /// <summary>Returns the offsets by output and row.</summary>
+    private static IEnumerable<double[]> ComputeOffsets(ContestRows rows, PlannedModel start)
     {
-        double[] offsets = [.. rows.Planned.Levels ?? new double[rows.Planned.Count]];
-        for (int row = 0; row < offsets.Length && start.Weights is not []; row++)
-        {
-            offsets[row] += rows.Design.Multiply(row, start.Weights.AsSpan(output * rows.Basis.Width, rows.Basis.Width));
-        }
-
-        return offsets;
+        (int count, int outputs, double[]? levels) = (rows.Planned.Count, rows.Basis.Plan.Label.Outputs, rows.Planned.Levels);
+        double[]? linear =
+            start.Weights is [] ? null : new WeightBatch(rows.Basis.Width, start.Weights).Multiply(rows.Design, count);
+        return Enumerable.Range(0, outputs).Select(output =>
+            Enumerable.Range(0, count).Select(row => (levels?[row] ?? 0) + (linear?[(row * outputs) + output] ?? 0)).ToArray());
     }
 
     private void Prepare(ContestQuery query, GrowthQuery growth, PlannedModel start)
@@ -69,9 +69,9 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
         TreeProblem trees = TreeRecipe.Create(problem.Study, rows.Basis.Plan, start.Link, allRows, growth.IsStacked);
         Dictionary<string, double[]> columns = rows.Planned.NameFeatures();
         columns[trees.Label.Name] = rows.Labels;
-        for (int output = 0; output < trees.Outputs && trees.Options.HasOffsets; output++)
+        foreach ((int output, double[] offsets) in trees.Options.HasOffsets ? ComputeOffsets(rows, start).Index() : [])
         {
-            columns[TreeOptions.NameOffsets(output)] = ComputeOffsets(rows, start, output);
+            columns[TreeOptions.NameOffsets(output)] = offsets;
         }
 
         var planned = new SiteData(rows.Planned.Count, columns) { Threads = data.Threads };

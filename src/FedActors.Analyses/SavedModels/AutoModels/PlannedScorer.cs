@@ -12,6 +12,8 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
 
     public ModelLoss Loss { get; } = new(plan.Label, model.Link);
 
+    private WeightBatch Weights => field ??= new(_basis.Width, model.Weights);
+
     /// <summary>Returns numbers in the label's unit or probabilities, row by row.</summary>
     public double[] Predict(PlannedRows rows)
     {
@@ -19,21 +21,67 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
         return rows.Simple?.Zip(values, (row, correction) => row.Correct(model.Start, correction)).ToArray() ?? values;
     }
 
-    /// <summary>Returns the values of <see cref="ModelLoss.Predict"/>, row by row. For a forecast they are corrections.</summary>
-    private double[] PredictTargets(PlannedRows rows)
+    /// <summary>Returns the sum of the rows' measures.</summary>
+    public double Measure(PlannedRows rows, double[] labels) => Measure(PredictTargets(rows), labels);
+
+    /// <summary>
+    /// Returns a function that gives <see cref="Measure(PlannedRows, double[])"/> if some features are taken from other rows. It
+    /// computes only what depends on those features.
+    /// </summary>
+    public Func<int[], double> PrepareSwaps(PlannedRows own, PlannedRows other, double[] labels)
     {
-        int outputs = plan.Label.Outputs;
-        float[][] ofTrees = _trees.Margins(new SiteData(rows.Count, rows.NameFeatures()), model.BaseMargins);
-        SparseRows? design = model.Weights is [] ? null : new SparseRows(_basis, rows);
-        double[]? levels = rows.Levels;
+        (double[]? linear, float[][] ofTrees, int[] ofSplit) = (ComputeLinear(own), ComputeTrees(own), plan.SelectForTrees());
+        HashSet<int> split =
+            [.. model.Trees.SelectMany(tree => tree.Nodes).Where(node => !node.IsLeaf).Select(node => ofSplit[node.Feature])];
+        PlannedRows Swap(int[] features) =>
+            own with { Features = [.. own.Features.Select((cells, at) => features.Contains(at) ? other.Features[at] : cells)] };
+        return features => Measure(
+            Combine(
+                own, linear is null ? null : SwapTerms(linear, features, own, other),
+                split.Overlaps(features) ? ComputeTrees(Swap(features)) : ofTrees),
+            labels);
+    }
+
+    /// <summary>Returns the values of <see cref="ModelLoss.Predict"/>, row by row. For a forecast they are corrections.</summary>
+    private double[] PredictTargets(PlannedRows rows) => Combine(rows, ComputeLinear(rows), ComputeTrees(rows));
+
+    private double[]? ComputeLinear(PlannedRows rows) =>
+        model.Weights is [] ? null : Weights.Multiply(new SparseRows(_basis, rows), rows.Count);
+
+    private float[][] ComputeTrees(PlannedRows rows) =>
+        _trees.Margins(new SiteData(rows.Count, rows.NameFeatures()), model.BaseMargins);
+
+    private double[] SwapTerms(double[] linear, int[] features, PlannedRows own, PlannedRows other)
+    {
+        var part = new AdditiveBasis(plan with { Features = Array.ConvertAll(features, at => plan.Features[at]), Words = [] });
+        var weights = new float[part.Width * plan.Label.Outputs];
+        for (int output = 0; output < plan.Label.Outputs; output++)
+        {
+            foreach ((int feature, int start) in features.Zip(part.Starts))
+            {
+                model.Weights
+                    .AsSpan((output * _basis.Width) + _basis.Starts[feature], AdditiveBasis.WidthOf(plan.Features[feature]))
+                    .CopyTo(weights.AsSpan((output * part.Width) + start));
+            }
+        }
+
+        var batch = new WeightBatch(part.Width, weights);
+        double[] Multiply(PlannedRows rows) => batch.Multiply(
+            new SparseRows(part, rows with { Features = Array.ConvertAll(features, at => rows.Features[at]) }), rows.Count);
+        (double[] removed, double[] added) = (Multiply(own), Multiply(other));
+        return [.. linear.Select((sum, at) => sum + (added[at] - removed[at]))];
+    }
+
+    private double[] Combine(PlannedRows rows, double[]? linear, float[][] ofTrees)
+    {
+        (int outputs, double[]? levels) = (plan.Label.Outputs, rows.Levels);
         var values = new double[rows.Count * outputs];
         for (int row = 0; row < rows.Count; row++)
         {
             Span<double> margins = values.AsSpan(row * outputs, outputs);
             for (int output = 0; output < outputs; output++)
             {
-                double linear = design?.Multiply(row, model.Weights.AsSpan(output * _basis.Width, _basis.Width)) ?? 0;
-                margins[output] = (levels?[row] ?? 0) + linear + ofTrees[output][row];
+                margins[output] = (levels?[row] ?? 0) + (linear?[(row * outputs) + output] ?? 0) + ofTrees[output][row];
             }
 
             Loss.Predict(margins);
@@ -42,12 +90,11 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
         return values;
     }
 
-    /// <summary>Returns the sum of the rows' measures.</summary>
-    public double Measure(PlannedRows rows, double[] labels)
+    private double Measure(double[] values, double[] labels)
     {
-        (double[] values, int outputs) = (PredictTargets(rows), plan.Label.Outputs);
+        int outputs = plan.Label.Outputs;
         Numerics.OrderlessSum sum = default;
-        for (int row = 0; row < rows.Count; row++)
+        for (int row = 0; row < values.Length / outputs; row++)
         {
             sum.Add(Loss.Measure(values.AsSpan(row * outputs, outputs), labels[row]));
         }

@@ -13,23 +13,16 @@ internal sealed class SplineTerms(PlanFeatures planned, float[] weights) : IMode
 
     public string ExplanationNote => "linear terms are compared with a mean number, an average level and an empty text";
 
+    private WeightBatch Batch => field ??= new(_basis.Width, weights);
+
     /// <summary>For each term, the index of its column among the sources. The intercept has the index of the bias.</summary>
     private int[] Owners => field ??= ListOwners();
 
     /// <summary>The columns' parts of each margin in the reference row.</summary>
     private double[][] Reference => field ??= ComputeReference();
 
-    public double[] ComputeMargins(InputBlock rows)
-    {
-        var design = new SparseRows(_basis, planned.Compute(rows));
-        var margins = new double[rows.Count * _outputs];
-        for (int at = 0; at < margins.Length; at++)
-        {
-            margins[at] = design.Multiply(at / _outputs, weights.AsSpan(at % _outputs * _basis.Width, _basis.Width));
-        }
-
-        return margins;
-    }
+    public double[] ComputeMargins(InputBlock rows) =>
+        Batch.Multiply(new SparseRows(_basis, planned.Compute(rows)), rows.Count);
 
     public void AddContributions(InputBlock rows, int row, double[][] sums)
     {
@@ -55,15 +48,16 @@ internal sealed class SplineTerms(PlanFeatures planned, float[] weights) : IMode
     private double[] ReadWeights(int term) =>
         [.. Enumerable.Range(0, _outputs).Select(output => weights[(output * _basis.Width) + term])];
 
-    private void AddTerms(SparseRows row, double[][] sums)
+    private void AddTerms(SparseRows design, double[][] sums)
     {
-        ReadOnlySpan<int> terms = row.TermsOf(0);
-        for (int at = 0; at < terms.Length; at++)
+        TermRow row = design.CreateRow();
+        design.Read(0, row);
+        for (int at = 0; at < row.Count; at++)
         {
             for (int output = 0; output < _outputs; output++)
             {
-                sums[output][Owners[terms[at]]] +=
-                    weights[(output * _basis.Width) + terms[at]] * row.ValuesOf(0)[at] / SparseRows.One;
+                sums[output][Owners[row.Terms[at]]] +=
+                    weights[(output * _basis.Width) + row.Terms[at]] * row.Values[at] / SparseRows.One;
             }
         }
     }
@@ -93,7 +87,7 @@ internal sealed class SplineTerms(PlanFeatures planned, float[] weights) : IMode
             1, [.. _plan.Features.Select(feature => new[] { feature.Levels > 0 ? double.NaN : feature.Mean })],
             _plan.Words.ToDictionary(words => words.Column, _ => (string[])[""]), Levels: null);
         double[][] sums = [.. Enumerable.Range(0, _outputs).Select(_ => new double[planned.Sources.Length + 1])];
-        AddTerms(new SparseRows(_basis, row, omitted), sums);
+        AddTerms(new SparseRows(_basis, row) { Omitted = omitted }, sums);
         return sums;
     }
 

@@ -32,6 +32,15 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
 
     public int Bins { get; init; } = BinsMax;
 
+    /// <summary>
+    /// The merged bins of a number at the root of a staggered tree. Each level halves them. With 0, all levels have the same
+    /// bins. This property is not a setting.
+    /// </summary>
+    public int RootBins { get; init; }
+
+    /// <summary>Whether the trees of a staggered iteration have the same splits. This property is not a setting.</summary>
+    public bool SharesSplits { get; init; }
+
     public double RowShare { get; init; } = 1;
 
     public double ColumnShare { get; init; } = 1;

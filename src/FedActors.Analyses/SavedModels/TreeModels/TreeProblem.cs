@@ -6,15 +6,22 @@ namespace FedActors.Analyses.SavedModels.TreeModels;
 internal sealed class TreeProblem
 {
     /// <exception cref="AnalysisException">The options do not match the study's columns.</exception>
-    public TreeProblem(TreeOptions options, Study study)
+    /// <param name="growsTrees">False if the problem only describes a contest's table, which may be too large for trees.</param>
+    public TreeProblem(TreeOptions options, Study study, bool growsTrees = true)
     {
         (Options, Study, Label) = (options, study, study.Column(options.Label));
         Features = [.. study.Columns.Where(column =>
             column != Label && !column.IsAuxiliary && Wording.Key(column.Name) != Study.SiteColumn)];
-        if (Features.Count is 0 or > TreeOptions.FeaturesMax)
+        if (Features.Count == 0 || (growsTrees && Features.Count > TreeOptions.FeaturesMax))
         {
             throw new AnalysisException($"trees need 1 to {TreeOptions.FeaturesMax} feature columns besides \"{Label.Name}\", "
-                + $"found {Features.Count}. Check data.ignored.");
+                + $"found {Features.Count}. Check data.ignored{(Features.Count > 0 ? ", or use model.kind = auto" : "")}.");
+        }
+
+        if (growsTrees && !options.IsRegression && Classes > TreeOptions.ClassesMax)
+        {
+            throw new AnalysisException($"trees need 2 to {TreeOptions.ClassesMax} classes in \"{Label.Name}\", found {Classes}. "
+                + "Use model.kind = auto, or set data.csv.regression = true to predict a number.");
         }
 
         Objective = ObjectiveOf(options, Label);
@@ -43,6 +50,9 @@ internal sealed class TreeProblem
     /// <summary>The number of margins per row, which is also the number of trees per iteration.</summary>
     public int Outputs { get; }
 
+    /// <summary>The number of trees whose splits are searched for in an iteration.</summary>
+    public int GrownTrees => Options.SharesSplits ? 1 : Outputs;
+
     /// <summary>The number of classes, or 0 for regression.</summary>
     public int Classes => Label.Levels?.Count ?? 0;
 
@@ -60,7 +70,7 @@ internal sealed class TreeProblem
         (true, { } levels) => throw new AnalysisException(
             $"regression needs numbers in \"{label.Name}\", found {Cells.List(levels)}. Set data.csv.regression = false."),
         (false, { Count: 2 }) => TreeObjective.Logistic,
-        (false, { Count: > 2 and <= TreeOptions.ClassesMax }) => TreeObjective.Softmax,
+        (false, { Count: > 2 }) => TreeObjective.Softmax,
         (false, var levels) => throw new AnalysisException(
             $"trees need 2 to {TreeOptions.ClassesMax} classes in \"{label.Name}\", found {levels?.Count ?? 0}. "
             + "To predict a number, set data.csv.regression = true."),
