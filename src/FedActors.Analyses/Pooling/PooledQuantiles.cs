@@ -36,16 +36,18 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
         ];
     }
 
-    public SumLayout AddTo(SumLayout layout, EdgeQuery[] queries)
+    public SumLayout AddTo(SumLayout layout, EdgeQuery[] queries, CountPacking packing = default)
     {
-        int cells = queries.Sum(query => query.Length);
-        layout = layout.Fixed(SumTopic.Quantiles, Counts, cells);
+        int values = queries.Sum(query => packing.CountValues(query.Length));
+        layout = layout.Fixed(SumTopic.Quantiles, Counts, values);
         layout.IsSampled |= IsSampled(queries);
-        return _countsPeople ? layout.Fixed(SumTopic.Quantiles, Beyond, 2 * cells) : layout;
+        return _countsPeople ? layout.Fixed(SumTopic.Quantiles, Beyond, 2 * values) : layout;
     }
 
     /// <param name="readFeature">Returns a feature's values in all rows of the data. Several threads call it.</param>
-    public void Answer(EdgeQuery[] queries, Func<int, double[]> readFeature, int[] rows, ISiteData data, SumWriter sum)
+    public void Answer(
+        EdgeQuery[] queries, Func<int, double[]> readFeature, int[] rows, ISiteData data, SumWriter sum,
+        CountPacking packing = default)
     {
         Memory<long> counts = sum.Memory(Counts), beyond = _countsPeople ? sum.Memory(Beyond) : default;
         bool coarsens = HidesSmallCells(data) && data.CellMin > 1;
@@ -55,30 +57,33 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
         }
 
         int end = 0;
-        int[] starts = [.. queries.Select(query => (end += query.Length) - query.Length)];
+        int[] ends = [.. queries.Select(query => end += packing.CountValues(query.Length))];
         data.Threads.Run(queries.Length, at =>
         {
-            EdgeQuery query = queries[at];
+            (EdgeQuery query, int start) = (queries[at], at == 0 ? 0 : ends[at - 1]);
             double[] values = coarsens ? Extremes.Coarsen(readFeature(query.Feature), rows, data) : readFeature(query.Feature);
-            query.Answer(values, rows, counts.Span.Slice(starts[at], query.Length));
+            var own = new long[query.Length];
+            query.Answer(values, rows, own);
+            packing.Pack(own, counts.Span[start..]);
             if (_countsPeople)
             {
-                CountBeyond(query, SiteValues.Select(values, data.People, rows), beyond.Span[(2 * starts[at])..]);
+                packing.Pack(CountBeyond(query, SiteValues.Select(values, data.People, rows)), beyond.Span[(2 * start)..]);
             }
         });
     }
 
     /// <param name="rows">The number of rows, including those without a value.</param>
-    public EdgeSearch[] Update(EdgeSearch[] searches, SumReader total, int bins, long rows)
+    public EdgeSearch[] Update(EdgeSearch[] searches, SumReader total, int bins, long rows, CountPacking packing = default)
     {
         Dictionary<int, EdgeSearch> next = searches.ToDictionary(search => search.Feature);
         int rowsMin = _countsPeople ? _threshold : Threshold.RowsMin(_threshold, study.RowsPerPerson), start = 0;
         foreach (EdgeQuery query in Ask(searches))
         {
-            bool[]? isExtreme = _countsPeople ? FindExtremes(total.Span(Beyond).Slice(2 * start, 2 * query.Length)) : null;
-            ReadOnlySpan<long> counts = total.Span(Counts).Slice(start, query.Length);
+            bool[]? isExtreme =
+                _countsPeople ? FindExtremes(packing.Unpack(total.Span(Beyond)[(2 * start)..], 2 * query.Length)) : null;
+            long[] counts = packing.Unpack(total.Span(Counts)[start..], query.Length);
             next[query.Feature] = next[query.Feature].Update(counts, bins, rows, rowsMin, isExtreme);
-            start += query.Length;
+            start += packing.CountValues(query.Length);
         }
 
         return [.. next.Values];
@@ -113,12 +118,12 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
     private bool IsSampled(EdgeQuery[] queries) =>
         AllowsSampling && queries is not [] && queries.All(query => query.Shift < EdgeQuery.FirstShift);
 
-    private bool[] FindExtremes(ReadOnlySpan<long> beyond) =>
-        [.. beyond.ToArray().Chunk(2).Select(sides => sides.Min() < _threshold)];
+    private bool[] FindExtremes(long[] beyond) => [.. beyond.Chunk(2).Select(sides => sides.Min() < _threshold)];
 
     /// <summary>Counts the people in or below each cell, and those in or above it, but only up to the threshold.</summary>
-    private void CountBeyond(EdgeQuery query, SiteValues column, Span<long> beyond)
+    private long[] CountBeyond(EdgeQuery query, SiteValues column)
     {
+        var beyond = new long[2 * query.Length];
         (double[] least, double[] greatest) = column.SortExtremes();
         foreach ((double low, double high) in least.Take(_threshold).Zip(greatest.TakeLast(_threshold)))
         {
@@ -128,5 +133,7 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
                 beyond[(2 * cell) + 1] += query.Compare(high, cell) >= 0 ? 1 : 0;
             }
         }
+
+        return beyond;
     }
 }

@@ -32,4 +32,7 @@ internal enum Capability
 
     /// <summary>A forecast's year has the calendar's week 53 and leap day, and a Parquet time keeps its zone.</summary>
     LocalCalendar,
+
+    /// <summary>A contest packs its quantile counts, merges bins by depth, and shares the splits of many classes.</summary>
+    CheapContest,
 }

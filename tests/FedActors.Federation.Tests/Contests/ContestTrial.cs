@@ -36,6 +36,9 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     public bool StaggersTrees { get; init; } = true;
 
+    /// <summary>Whether a node lacks <see cref="Capability.CheapContest"/>.</summary>
+    public bool LacksCheapContest { get; init; }
+
     /// <summary>Whether a node of release 0.6.0 takes part in a forecast.</summary>
     public bool HasOlderNode { get; init; }
 
@@ -81,7 +84,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
         string[] names = [.. tables.Select((_, at) => $"s{at}")];
         Study Merge(IEnumerable<string> sites) => StudyMerge.Run(
             plan, needs, [.. sites.Select(site => (site, StudyDescription.Of(tables[Array.IndexOf(names, site)], CellMin)))]);
-        Study study = Merge(names.Take(Founders))
+        Study agreed = Merge(names.Take(Founders));
+        Study study = agreed.With(Capability.CheapContest, agreed.Uses(Capability.CheapContest) && !LacksCheapContest)
             .With(Capability.ProtectedEdges, ProtectsEdges)
             .With(Capability.StaggeredTrees, StaggersTrees)
             .With(Capability.LocalCalendar, plan.Forecasts && !HasOlderNode && !LacksLocalCalendar)

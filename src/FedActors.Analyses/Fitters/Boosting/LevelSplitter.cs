@@ -7,11 +7,12 @@ namespace FedActors.Analyses.Fitters.Boosting;
 /// Splits the tree nodes of one round. Each split node's histogram is cached, so the sites sum only one child and the sibling
 /// is derived by subtraction. Sums are exact, so losing a cached histogram costs one extra round but does not change the tree.
 /// </summary>
-internal sealed class LevelSplitter(SplitFinder finder)
+/// <param name="perNode">The number of histograms of a node, which follow each other.</param>
+internal sealed class LevelSplitter(SplitFinder finder, int perNode)
 {
     private const long KeptValuesMax = 1 << 24;
 
-    private readonly Dictionary<(int Iteration, int Output, int Node), long[]> _kept = [];
+    private readonly Dictionary<(int Iteration, int Output, int Node), (long[] Values, HistogramLayout Layout)> _kept = [];
 
     /// <summary>Splits the nodes of a batch and queues their children.</summary>
     /// <param name="histograms">The summed histograms of the batch's requested nodes, in order.</param>
@@ -27,20 +28,20 @@ internal sealed class LevelSplitter(SplitFinder finder)
         }
 
         growth.Open.RemoveRange(0, batch.Length);
+        int length = perNode * layout.Length;
         foreach (OpenSiblings open in batch)
         {
             int[] asked = growth.AskedOf(open);
             foreach (int node in growth.NodesOf(open))
             {
-                long[] histogram = ArrayPool<long>.Shared.Rent(layout.Length);
+                long[] histogram = ArrayPool<long>.Shared.Rent(length);
                 if (Array.IndexOf(asked, node) is >= 0 and var at)
                 {
-                    histograms.Slice(at * layout.Length, layout.Length).CopyTo(histogram);
+                    histograms.Slice(at * length, length).CopyTo(histogram);
                 }
                 else
                 {
-                    long[] parent = _kept[(iteration, open.Output, open.Parent)];
-                    TensorPrimitives.Subtract(parent.AsSpan(0, layout.Length), histograms[..layout.Length], histogram);
+                    Subtract(_kept[(iteration, open.Output, open.Parent)], histograms[..length], layout, histogram);
                 }
 
                 if (!SplitNode(growth, (iteration, open.Output, node), histogram, layout, spansChange))
@@ -49,8 +50,19 @@ internal sealed class LevelSplitter(SplitFinder finder)
                 }
             }
 
-            histograms = histograms[(asked.Length * layout.Length)..];
+            histograms = histograms[(asked.Length * length)..];
         }
+    }
+
+    private void Subtract(
+        (long[] Values, HistogramLayout Layout) parent, ReadOnlySpan<long> sibling, HistogramLayout layout, Span<long> rest)
+    {
+        for (int part = 0; part < perNode; part++)
+        {
+            layout.Coarsen(parent.Layout, parent.Values.AsSpan(part * parent.Layout.Length), rest[(part * layout.Length)..]);
+        }
+
+        TensorPrimitives.Subtract(rest[..sibling.Length], sibling, rest);
     }
 
     /// <summary>Splits a node if its best split has enough gain. Returns whether the node's histogram is cached.</summary>
@@ -84,13 +96,13 @@ internal sealed class LevelSplitter(SplitFinder finder)
 
         bool hasRoom = _kept.ContainsKey(key) || (_kept.Count + 1L) * histogram.Length <= KeptValuesMax;
         growth.Open.Add(new OpenSiblings(key.Output, key.Node, hasRoom ? 0 : 1));
-        return hasRoom && _kept.TryAdd(key, histogram);
+        return hasRoom && _kept.TryAdd(key, (histogram, layout));
     }
 
     /// <summary>Keeps only this round's parent histograms, which are needed again if the round's commit fails.</summary>
     public void Release(HashSet<(int, int, int)> needed)
     {
-        foreach (((int, int, int) key, long[] histogram) in _kept)
+        foreach (((int, int, int) key, (long[] histogram, _)) in _kept)
         {
             if (!needed.Contains(key) && _kept.Remove(key))
             {

@@ -31,7 +31,7 @@ internal sealed class SeedBooster(
 
     public static TrainingState Start(string setupKey, TreeProblem problem, LabelCensus labels) => new(setupKey)
     {
-        Growth = new TreeGrowth(problem.Outputs).Save(), StartsIteration = true, Resends = true,
+        Growth = new TreeGrowth(problem.GrownTrees).Save(), StartsIteration = true, Resends = true,
         Cohort = problem.Study.Core is not null && problem.Study.Uses(Capability.StaggeredTrees)
             ? new(labels.Rows, labels.Classes, labels.Rows) : null,
     };

@@ -167,8 +167,8 @@ internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISit
     private void AddLanes(LevelQuery query, int stride, Memory<long> sums)
     {
         LaneQuery[] lanes = query.Lanes ?? [new(LaneTask.Histograms, query.Growing, query.Nodes)];
-        HistogramLayout[] layouts =
-            [.. lanes.Select((lane, at) => new HistogramLayout(problem, _setup!, query.Iteration + at, new(lane.Packing)))];
+        HistogramLayout[] layouts = [.. lanes.Select(
+            (lane, at) => new HistogramLayout(problem, _setup!, query.Iteration + at, new(lane.Packing), lane.Depth))];
         Memory<long> histograms = sums[..lanes.Zip(layouts, (lane, layout) => lane.CountValues(layout)).Sum()];
         _threads.Run(_shards.Length - 1, shard =>
         {

@@ -52,6 +52,29 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     /// <summary>Returns the best split, with its child index not yet set, or null if no split has enough gain.</summary>
     public (TreeNode Split, NodeTotals Left, NodeTotals Right)? Find(NodeTotals node, ReadOnlySpan<long> histogram, HistogramLayout layout)
     {
+        (TreeNode best, GradientSum bestLeft, double relativeGain) = problem.Options.SharesSplits
+            ? new SharedSplitSearch(problem, setup, _hessianMin, _rowsMin).Run(histogram, layout)
+            : Search(node, histogram, layout);
+        double square = setup.GradientBound * setup.GradientBound, gain = relativeGain * square;
+        if (gain <= GainMin * Math.Min(1, square) || gain < problem.Options.MinGain)
+        {
+            return null;
+        }
+
+        NodeTotals left = node with { Sum = bestLeft, Depth = node.Depth + 1 }, right = left with { Sum = node.Sum - bestLeft };
+        float middle = (Weight(left.Sum, node) + Weight(right.Sum, node)) / 2;
+        best = best with { Gain = (float)Math.Min(gain, float.MaxValue), Cover = LeafOf(node).Cover };
+        return problem.Monotone[best.Feature] switch
+        {
+            > 0 => (best, left with { Upper = middle }, right with { Lower = middle }),
+            < 0 => (best, left with { Lower = middle }, right with { Upper = middle }),
+            _ => (best, left, right),
+        };
+    }
+
+    private (TreeNode Split, GradientSum Left, double Gain) Search(
+        NodeTotals node, ReadOnlySpan<long> histogram, HistogramLayout layout)
+    {
         (_node, _bestGain, _nodeScore) = (node, 0, Score(node.Sum, Weight(node.Sum, node)));
         TreeNode best = TreeNode.Leaf(0);
         foreach (int feature in layout.Features)
@@ -62,21 +85,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
                 : ScanLevels(feature, bins, layout.Format)) ?? best;
         }
 
-        double square = setup.GradientBound * setup.GradientBound, gain = _bestGain * square;
-        if (gain <= GainMin * Math.Min(1, square) || gain < problem.Options.MinGain)
-        {
-            return null;
-        }
-
-        NodeTotals left = node with { Sum = _bestLeft, Depth = node.Depth + 1 }, right = left with { Sum = node.Sum - _bestLeft };
-        float middle = (Weight(left.Sum, node) + Weight(right.Sum, node)) / 2;
-        best = best with { Gain = (float)Math.Min(gain, float.MaxValue), Cover = LeafOf(node).Cover };
-        return problem.Monotone[best.Feature] switch
-        {
-            > 0 => (best, left with { Upper = middle }, right with { Lower = middle }),
-            < 0 => (best, left with { Lower = middle }, right with { Upper = middle }),
-            _ => (best, left, right),
-        };
+        return (best, _bestLeft, _bestGain);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -21,6 +21,7 @@ internal sealed class TreeGrowth
     private readonly List<TreeNode>[] _nodes;
     private readonly List<NodeTotals>[] _totals;
 
+    /// <param name="outputs">The number of trees. A single one can serve several outputs.</param>
     public TreeGrowth(int outputs)
     {
         var root = new NodeTotals(default, float.NegativeInfinity, float.PositiveInfinity, 0);
@@ -50,6 +51,9 @@ internal sealed class TreeGrowth
     /// <summary>The queue of nodes to split. The trees are finished when it is empty.</summary>
     public List<OpenSiblings> Open { get; }
 
+    /// <summary>The depth of the next nodes to split.</summary>
+    public int OpenDepth => Open is [var next, ..] ? DepthOf(next) : 0;
+
     /// <summary>
     /// The partially grown trees. Leaves have no values yet, because a leaf may later be split, and the values of inner nodes
     /// must not be disclosed to the sites.
@@ -70,9 +74,9 @@ internal sealed class TreeGrowth
     }
 
     public int[] ListLeaves(int output) =>
-        [.. Enumerable.Range(0, _nodes[output].Count).Where(node => _nodes[output][node].IsLeaf)];
+        [.. _nodes[FindTree(output)].Index().Where(node => node.Item.IsLeaf).Select(node => node.Index)];
 
-    public NodeTotals TotalsOf(int output, int node) => _totals[output][node];
+    public NodeTotals TotalsOf(int output, int node) => _totals[FindTree(output)][node];
 
     public void SetRoot(int output, GradientSum sum) => _totals[output][0] = _totals[output][0] with { Sum = sum };
 
@@ -95,10 +99,12 @@ internal sealed class TreeGrowth
     /// Returns the next batch of entries from the front of the split queue. One round requests the histograms of one batch.
     /// </summary>
     /// <param name="histogramsMax">The number of histograms that fit in one answer; at least 2.</param>
-    public OpenSiblings[] Batch(int histogramsMax)
+    /// <param name="isOneLevel">Whether all nodes must have the <see cref="OpenDepth"/>.</param>
+    public OpenSiblings[] Batch(int histogramsMax, bool isOneLevel)
     {
         int histograms = 0;
-        return [.. Open.TakeWhile(open => (histograms += open.Parent < 0 ? 1 : 1 + open.AsksBoth) <= histogramsMax)];
+        return [.. Open.TakeWhile(open => !isOneLevel || DepthOf(open) == OpenDepth)
+            .TakeWhile(open => (histograms += open.Parent < 0 ? 1 : 1 + open.AsksBoth) <= histogramsMax)];
     }
 
     public void Split(int output, int node, TreeNode split, NodeTotals left, NodeTotals right)
@@ -111,7 +117,7 @@ internal sealed class TreeGrowth
     /// <summary>Returns a tree whose leaves are valued from other sums than those that chose its splits.</summary>
     public Tree Revalue(int output, SplitFinder finder, GradientSum[] leaves)
     {
-        TreeNode[] nodes = [.. _nodes[output]];
+        TreeNode[] nodes = [.. _nodes[FindTree(output)]];
         for (int index = nodes.Length - 1, leaf = leaves.Length; index >= 0; index--)
         {
             TreeNode node = nodes[index];
@@ -129,4 +135,8 @@ internal sealed class TreeGrowth
         .. _nodes.Select((nodes, output) =>
             new Tree([.. nodes.Select((node, index) => node.IsLeaf ? finder.LeafOf(TotalsOf(output, index)) : node)])),
     ];
+
+    private int FindTree(int output) => _nodes.Length == 1 ? 0 : output;
+
+    private int DepthOf(OpenSiblings open) => open.Parent < 0 ? 0 : 1 + (int)TotalsOf(open.Output, open.Parent).Depth;
 }

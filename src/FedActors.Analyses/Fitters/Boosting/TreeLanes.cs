@@ -18,7 +18,9 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
     private readonly Lock _gate = new();
     private (TrainingState State, Lane[] Lanes)? _asked;
 
-    private LevelSplitter Splitter => field ??= new LevelSplitter(_finder);
+    private LevelSplitter Splitter => field ??= new LevelSplitter(_finder, HistogramsPerNode);
+
+    private int HistogramsPerNode => GradientSketch.CountGradients(problem) / problem.GrownTrees;
 
     private int AnswerBudget => Math.Min(AnswerLengthMax, problem.Study.AnswerBudget / (2 * models));
 
@@ -67,7 +69,7 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
 
             (CohortState? cohort, Tree[]? finished) = Finish(state, lanes[0], sums);
             GrowthState[] growing = [.. lanes.Skip(finished is null ? 0 : 1).Select(lane => lane.Growth.Save())];
-            GrowthState oldest = growing.FirstOrDefault() ?? new TreeGrowth(problem.Outputs).Save();
+            GrowthState oldest = growing.FirstOrDefault() ?? new TreeGrowth(problem.GrownTrees).Save();
             return (state with { Growth = oldest, Later = growing.Length > 1 ? growing[1..] : null, Cohort = cohort }, finished);
         }
     }
@@ -82,16 +84,19 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
         List<TreeGrowth> growing = [new(state.Growth), .. (state.Later ?? []).Select(saved => new TreeGrowth(saved))];
         if (growing.Count <= setup.Lead && state.Iteration + growing.Count < problem.Options.Count)
         {
-            growing.Add(new TreeGrowth(problem.Outputs));
+            growing.Add(new TreeGrowth(problem.GrownTrees));
         }
 
         var lanes = new Lane[growing.Count];
         for (int at = 0, room = AnswerBudget; at < lanes.Length; at++)
         {
             TreeGrowth growth = growing[at];
-            var layout = new HistogramLayout(problem, setup, state.Iteration + at, new BinPacking(growth.Packing ?? 0));
-            OpenSiblings[] batch = growth.Batch(Math.Max(at == 0 ? 2 : 0, room / layout.Length));
-            lanes[at] = new Lane(state.Iteration + at, growth, layout, batch, ChooseQuery(growth, batch, isOldest: at == 0));
+            int depth = problem.Options.RootBins > 0 ? growth.OpenDepth : 0;
+            var layout = new HistogramLayout(problem, setup, state.Iteration + at, new BinPacking(growth.Packing ?? 0), depth);
+            int nodesMax = Math.Max(at == 0 ? 2 : 0, room / layout.Length / HistogramsPerNode);
+            OpenSiblings[] batch = growth.Batch(nodesMax, layout.IsNested);
+            LaneQuery query = ChooseQuery(growth, batch, isOldest: at == 0) with { Depth = depth };
+            lanes[at] = new Lane(state.Iteration + at, growth, layout, batch, query);
             room -= lanes[at].Query.CountValues(layout);
         }
 
@@ -113,10 +118,19 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
             return new(LaneTask.Histograms, [], []);
         }
 
-        return setup.IsStaggered && growth.Packing is null
-            ? new(LaneTask.Magnitudes, Encode(), [.. outputs.SelectMany(output => Pair(output, [0]))])
-            : new(LaneTask.Histograms, Encode(), [.. batch.SelectMany(open => Pair(open.Output, growth.AskedOf(open)))],
-                growth.Packing ?? 0);
+        if (setup.IsStaggered && growth.Packing is null)
+        {
+            IEnumerable<int> gradients = Enumerable.Range(0, GradientSketch.CountGradients(problem));
+            return new(LaneTask.Magnitudes, Encode(), [.. gradients.SelectMany(gradient => Pair(gradient, [0]))]);
+        }
+
+        IEnumerable<int> pairs =
+            from open in batch
+            from node in growth.AskedOf(open)
+            from gradient in Enumerable.Range(open.Output, HistogramsPerNode)
+            from index in Pair(gradient, [node])
+            select index;
+        return new(LaneTask.Histograms, Encode(), [.. pairs], growth.Packing ?? 0);
     }
 
     /// <summary>

@@ -68,7 +68,7 @@ internal sealed class TreeRegrouping(TreeProblem problem, PageStore pages, Cohor
         return state with
         {
             Iteration = kept, Trees = pages.Truncate(state.Trees, kept), History = pages.Truncate(state.History, kept),
-            Growth = new TreeGrowth(problem.Outputs).Save(), Later = null, StartsIteration = true,
+            Growth = new TreeGrowth(problem.GrownTrees).Save(), Later = null, StartsIteration = true,
         };
     }
 
@@ -86,7 +86,7 @@ internal sealed class TreeRegrouping(TreeProblem problem, PageStore pages, Cohor
         shift = shift is null ? null : shift with { Weights = Widen(shift.Weights, (weight, _) => weight, 1) };
         return state with
         {
-            Trees = trees, Growth = state.Growth is null ? null : new TreeGrowth(problem.Outputs).Save(), Later = null,
+            Trees = trees, Growth = state.Growth is null ? null : new TreeGrowth(problem.GrownTrees).Save(), Later = null,
             Cohort = state.Cohort with { Shift = shift },
         };
     }

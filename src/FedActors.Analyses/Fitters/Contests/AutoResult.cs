@@ -163,6 +163,11 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
             yield return $"Trees were left out, because {obstacle}.";
         }
 
+        if (problem.IsWide)
+        {
+            yield return $"Numbers have no splines in a table of {problem.Raw.Features.Count} columns.";
+        }
+
         foreach (StudyColumn column in problem.Raw.Features.ExceptBy(_plan.Inputs.Select(each => each.Name), each => each.Name))
         {
             yield return $"The text in {column.Name} was left out, because model.known does not list it.";

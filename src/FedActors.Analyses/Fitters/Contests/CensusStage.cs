@@ -89,7 +89,10 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         };
         string key = problem.Store(plan);
         FoldTrial[] folds = ChooseFolds(problem.LoadBasis(key).Width, labels.Rows, total.Integers(Folds));
-        EdgeSearch[] searches = [.. plan.SelectNumbers().Select(EdgeSearch.Start)];
+
+        // A wide table needs only the quantiles that stand in for a deviation.
+        EdgeSearch[] searches =
+            [.. plan.SelectNumbers().Where(at => !problem.IsWide || plan.Features[at].Deviation == 0).Select(EdgeSearch.Start)];
         SiteRoll? roll = problem.HasFixedSites ? null : new SiteRoll(problem.ListPresent(), labels.Rows, labels.Classes);
         if (plan.Smoothing is not null && folds is [] && (problem.Options.Known is [] || AreFew(labels.Rows)))
         {

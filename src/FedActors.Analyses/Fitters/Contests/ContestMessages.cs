@@ -19,6 +19,9 @@ internal sealed record ContestQuery(ContestStage Stage)
 
     public EdgeQuery[]? Edges { get; init; }
 
+    /// <inheritdoc cref="CountPacking.Bits"/>
+    public int CountBits { get; init; }
+
     /// <inheritdoc cref="CrossProducts.Dense"/>
     public int Dense { get; init; }
 

@@ -29,7 +29,7 @@ internal sealed class ContestProblem
         {
             TestShare = options.TestShare,  SplitsByTimeAlone = options.Horizon is not null,
         };
-        Raw = new TreeProblem(split, study);
+        Raw = new TreeProblem(split, study, growsTrees: false);
         if (Raw.Features.Count(column => column.IsText) > TextColumnsMax)
         {
             throw new AnalysisException(
@@ -50,6 +50,9 @@ internal sealed class ContestProblem
     public StudyColumn? Time { get; }
 
     public PageStore Pages { get; }
+
+    /// <summary>Whether the table has too many columns for trees. Splines alone would not be worth their quantiles.</summary>
+    public bool IsWide => Raw.Features.Count > TreeOptions.FeaturesMax;
 
     public bool HasFixedSites => Study.Core is null;
 

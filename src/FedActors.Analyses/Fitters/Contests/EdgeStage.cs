@@ -21,20 +21,31 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
 
     public string Describe(FindingEdges state) => "finding the bin edges";
 
-    public ContestQuery Ask(FindingEdges state) =>
-        problem.AskWithPlan(state.Stage, state.Plan, state.Survey) with { Edges = _quantiles.Ask(state.Searches) };
+    public ContestQuery Ask(FindingEdges state) => problem.AskWithPlan(state.Stage, state.Plan, state.Survey) with
+    {
+        Edges = _quantiles.Ask(state.Searches), CountBits = ChoosePacking(state).Bits,
+    };
 
-    public SumLayout Layout(ContestQuery query) => _quantiles.AddTo(new SumLayout(), query.Edges!);
+    public SumLayout Layout(ContestQuery query) => _quantiles.AddTo(new SumLayout(), query.Edges!, new(query.CountBits));
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {
         ContestRows rows = problem.RowsOf(query, data);
         double[][] features = rows.PooledFeatures;
-        _quantiles.Answer(query.Edges!, feature => features[feature], rows.Training, rows.Data, sum);
+        _quantiles.Answer(query.Edges!, feature => features[feature], rows.Training, rows.Data, sum, new(query.CountBits));
     }
 
-    public ContestState Update(FindingEdges state, SumReader total) => Continue(
-        problem, state with { Searches = _quantiles.Update(state.Searches, total, TreeOptions.BinsMax, state.Labels.Rows) });
+    public ContestState Update(FindingEdges state, SumReader total) => Continue(problem, state with
+    {
+        Searches = _quantiles.Update(state.Searches, total, TreeOptions.BinsMax, state.Labels.Rows, ChoosePacking(state)),
+    });
+
+    /// <summary>The census bounds the counts, unless a site has missed it.</summary>
+    private CountPacking ChoosePacking(FindingEdges state)
+    {
+        bool isBounded = state.Survey.Roll is not { } roll || !problem.ListPresent().Except(roll.Sites).Any();
+        return isBounded && TreeRecipe.IsCheap(problem.Study) ? CountPacking.Choose(state.Labels.Rows) : default;
+    }
 
     private static ContestSetup CreateSetup(ContestProblem problem, FindingEdges state)
     {
@@ -50,7 +61,8 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
             (float mean, float deviation) = own.Deviation > 0 ? (own.Mean, own.Deviation) : PooledMoments.Estimate(search);
             float[]? knots = quantiles.ChooseKnots(search, knotsMax);
             features[search.Feature] = own with { Mean = mean, Deviation = deviation, Knots = knots };
-            edges[search.Feature] = TreeRecipe.ThinEdges(search.Edges(), state.Labels.Rows);
+            edges[search.Feature] =
+                TreeRecipe.IsCheap(problem.Study) ? search.Edges() : TreeRecipe.ThinEdges(search.Edges(), state.Labels.Rows);
         }
 
         return new ContestSetup(

@@ -1,5 +1,7 @@
+using System.Numerics;
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Contests.States;
+using FedActors.Analyses.Fitters.Histograms;
 using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.TreeModels;
 
@@ -13,8 +15,15 @@ internal static class TreeRecipe
 
     private const string Label = "(label)";
 
+    // A small or wide table has fewer bins at the root.
+    private const int RootBinsMin = 32, RootBinsMax = 128, SharedRootBins = 16, RowsPerRootBin = 50, NarrowFeaturesMax = 100;
+
+    /// <summary>Whether all nodes know <see cref="Capability.CheapContest"/>, which builds on staggered trees.</summary>
+    public static bool IsCheap(Study study) => study.Uses(Capability.CheapContest) && study.Uses(Capability.StaggeredTrees);
+
     /// <summary>
-    /// Keeps fewer of a column's edges for a small table. A column that is mostly zero has few, and keeps them all.
+    /// Keeps fewer of a column's edges for a small table, if deep levels cannot merge them. A column that is mostly zero has few,
+    /// and keeps them all.
     /// </summary>
     public static float[] ThinEdges(float[] edges, long rows)
     {
@@ -37,6 +46,11 @@ internal static class TreeRecipe
         {
             return $"the run has no masks, and {Sites(setup.Survey.HidingSites)} not grant unmasked-histograms in "
                 + "node.policy.permissions";
+        }
+
+        if (plan.Label.Classes > TreeOptions.ClassesMax)
+        {
+            return $"there are more than {TreeOptions.ClassesMax} classes";
         }
 
         return plan.SelectForTrees().Length switch
@@ -66,6 +80,20 @@ internal static class TreeRecipe
             IsPoisson = link == Link.Log,
             HasOffsets = isStacked || plan.HasLevel,
         };
+        options = IsCheap(study) ? Economise(options, plan, rows) : options;
         return new TreeProblem(options, study with { Columns = [plan.Label.Column with { Name = Label }, .. features] });
+    }
+
+    private static TreeOptions Economise(TreeOptions options, FeaturePlan plan, long rows)
+    {
+        if (plan.Label.Outputs > GradientSketch.Projections)
+        {
+            // Shared splits suit each class less well than its own would, so the steps are longer.
+            return options with { SharesSplits = true, RootBins = SharedRootBins, LearningRate = 2 * options.LearningRate };
+        }
+
+        long wanted = plan.Features.Count > NarrowFeaturesMax ? RootBinsMin : rows / RowsPerRootBin;
+        uint bins = BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(wanted, RootBinsMin, RootBinsMax));
+        return options with { RootBins = (int)bins };
     }
 }

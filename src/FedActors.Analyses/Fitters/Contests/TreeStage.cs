@@ -23,6 +23,9 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     // Trees are dropped if this many further spans of patience, at their present pace, would leave them clearly behind.
     private const double SpansAhead = 10, LeadMin = 0.1;
 
+    // Stacked trees that lower the linear model's loss by less have found nothing.
+    private const double StackedGainMin = 0.01;
+
     private readonly TreeGrower _grower = new(problem);
 
     public static ContestState BeginRace(ContestProblem problem, ContestSetup setup, Link link, LinearFit? linear)
@@ -236,6 +239,25 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
             return entry with { End = GrowthEnd.Converged };
         }
 
-        return lowest - (SpansAhead * pace) > (1 + LeadMin) * leader ? entry with { End = GrowthEnd.Dropped } : entry;
+        bool isHopeless = lowest - (SpansAhead * pace) > (1 + LeadMin) * leader || IsOfNoUse(state, losses, pace, leader);
+        return isHopeless ? entry with { End = GrowthEnd.Dropped } : entry;
+    }
+
+    /// <summary>
+    /// Trees that cannot win often improve the average. They are given up sooner only if the stacked trees have found nothing,
+    /// and if they will miss a clear share of what the leader explains. A falling pace adds at most twice its geometric series.
+    /// </summary>
+    private bool IsOfNoUse(WithTrees state, double[] losses, double pace, double leader)
+    {
+        bool IsIdle(TreeEntry entry) => entry is { IsStacked: true, End: GrowthEnd.Converged }
+            && entry.Loss > (1 - StackedGainMin) * _grower.ListLosses(state, entry)[0];
+        if (losses.Length <= 2 * Patience || !TreeRecipe.IsCheap(problem.Study) || !state.Trees.Any(IsIdle))
+        {
+            return false;
+        }
+
+        double before = losses[..^(2 * Patience)].Min() - losses[..^Patience].Min();
+        double reachable = losses.Min() - (2 * pace * pace / (before - pace));
+        return before > pace && reachable - leader > LeadMin * Math.Max(leader, losses[0] - leader);
     }
 }

@@ -41,6 +41,16 @@ internal readonly record struct BinPacking(int Code)
     public long Pack(long gradient, long hessian, long rows) =>
         (((gradient >> GradientShift << SumBits) + (hessian >> HessianShift)) << CountBits) + rows;
 
+    /// <summary>Rounds a row's gradient to the nearest unit. Its Hessian is rounded up, so that it stays positive.</summary>
+    /// <param name="pair">See <see cref="Gradients.Compute"/>. A row that is not sampled has 0.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public long PackRow(ulong pair, int weight)
+    {
+        long gradient = ((int)pair + ((1L << GradientShift) / 2)) >> GradientShift;
+        long hessian = ((long)(pair >> 32) + (1L << HessianShift) - 1) >> HessianShift;
+        return ((weight * ((gradient << SumBits) + hessian)) << CountBits) + (pair != 0 ? 1 : 0);
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public GradientSum Unpack(long bin) => new(
         bin >> (CountBits + SumBits) << GradientShift,

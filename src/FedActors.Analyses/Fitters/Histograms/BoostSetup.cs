@@ -52,7 +52,7 @@ internal sealed record BoostSetup(
     /// </summary>
     public BoostSetup Stagger(TreeProblem problem, long rows) => this with
     {
-        Lead = (int)Math.Clamp(LeadRowsMax / rows / problem.Outputs, 1, problem.Options.Depth + 1),
+        Lead = (int)Math.Clamp(LeadRowsMax / rows / GradientSketch.CountGradients(problem), 1, problem.Options.Depth + 1),
         CountsRows = true,
         HasFewRows = false,
     };

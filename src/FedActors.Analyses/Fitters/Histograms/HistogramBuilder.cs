@@ -206,7 +206,7 @@ internal sealed unsafe class HistogramBuilder
             total += _cells[code];
         }
 
-        AddCells([total], layout, new MergedBins(Count: 1, Step: 1, Phase: 0), first: 0, weight, histogram);
+        AddCells([total], layout, new MergedBins(Parts: 1, Step: 1, Phase: 0), first: 0, weight, histogram);
         for (int index = 0; index < _rows.Slots.Count; index++)
         {
             BinSlot slot = _rows.Slots[index];

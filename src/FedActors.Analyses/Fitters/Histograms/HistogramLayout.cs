@@ -1,3 +1,4 @@
+using System.Numerics;
 using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Histograms;
@@ -5,9 +6,12 @@ namespace FedActors.Analyses.Fitters.Histograms;
 /// <summary>
 /// A feature's bins in a histogram, each of which holds <paramref name="Step"/> neighbouring bins of the setup.
 /// </summary>
+/// <param name="Parts">The number of the setup's bins.</param>
 /// <param name="Phase">The number of those that the first one lacks.</param>
-internal readonly record struct MergedBins(int Count, int Step, int Phase)
+internal readonly record struct MergedBins(int Parts, int Step, int Phase)
 {
+    public int Count { get; } = (Parts + Phase + Step - 1) / Step;
+
     /// <summary>Returns the first of the setup's bins in a merged bin.</summary>
     public int FindFirst(int merged) => (merged * Step) - Phase;
 }
@@ -23,7 +27,11 @@ internal sealed class HistogramLayout
     private const int NarrowFeaturesMax = 5, MergedBinsMin = 16;
     private const double StaggeredShare = 0.7;
 
-    public HistogramLayout(TreeProblem problem, BoostSetup setup, int iteration, BinPacking packing = default)
+    // See TreeOptions.RootBins. Deep levels have most of a tree's nodes, but their few rows need no fine bins.
+    private const int NestedBinsMin = 8;
+
+    /// <param name="depth">That of the nodes. It matters only if the bins are nested.</param>
+    public HistogramLayout(TreeProblem problem, BoostSetup setup, int iteration, BinPacking packing = default, int depth = 0)
     {
         int count = problem.Features.Count;
         ulong salt = RowFingerprints.Mix(RowFingerprints.Mix(problem.Study.Seed + 3) + (ulong)iteration);
@@ -38,12 +46,24 @@ internal sealed class HistogramLayout
                 .Take(Math.Max(1, (int)Math.Round(share * count))).Order()];
         Format = packing == default ? setup.Format : new BinFormat(Width: 1, CountShift: 0, packing);
         (Offsets, Bins, Length) = ([.. Enumerable.Repeat(-1, count)], new MergedBins[count], Format.Width);
-        IsStaggered = setup.IsStaggered;
-        foreach (int feature in Features)
+        (IsStaggered, IsNested) = (setup.IsStaggered, problem.Options.RootBins > 0);
+        MergedBins Merge(int feature)
         {
             int step = Math.Clamp(setup.Edges[feature].Length / MergedBinsMin, 1, stepMax);
-            int phase = (iteration + feature) % step;
-            Bins[feature] = new MergedBins((setup.BinsOf(problem, feature) + phase + step - 1) / step, step, phase);
+            return new(setup.BinsOf(problem, feature), step, Phase: (iteration + feature) % step);
+        }
+
+        // Each level's step is a multiple of its parent's, and their edges coincide, so a sibling still follows by subtraction.
+        MergedBins Nest(int feature)
+        {
+            int wanted = Math.Max(NestedBinsMin, problem.Options.RootBins >> depth);
+            uint step = BitOperations.RoundUpToPowerOf2((uint)((setup.Edges[feature].Length / wanted) + 1));
+            return new(setup.BinsOf(problem, feature), (int)step, (int)(RowFingerprints.Mix(~salt + (ulong)feature) % step));
+        }
+
+        foreach (int feature in Features)
+        {
+            Bins[feature] = IsNested ? Nest(feature) : Merge(feature);
             Offsets[feature] = Length;
             Length += Bins[feature].Count * Format.Width;
         }
@@ -62,4 +82,30 @@ internal sealed class HistogramLayout
     public BinFormat Format { get; }
 
     public int Length { get; }
+
+    /// <summary>Whether the bins of each level are merged from those of the level above.</summary>
+    public bool IsNested { get; }
+
+    /// <summary>Writes a histogram of an earlier level of the same tree in this layout.</summary>
+    public void Coarsen(HistogramLayout finer, ReadOnlySpan<long> source, Span<long> target)
+    {
+        if (finer.Bins.AsSpan().SequenceEqual(Bins))
+        {
+            source[..Length].CopyTo(target);
+            return;
+        }
+
+        int width = Format.Width;
+        target[..Length].Clear();
+        source[..width].CopyTo(target);
+        foreach (int feature in Features)
+        {
+            (MergedBins from, MergedBins to) = (finer.Bins[feature], Bins[feature]);
+            for (int at = 0; at < from.Count * width; at++)
+            {
+                int bin = (Math.Max(0, from.FindFirst(at / width)) + to.Phase) / to.Step;
+                target[Offsets[feature] + (bin * width) + (at % width)] += source[finer.Offsets[feature] + at];
+            }
+        }
+    }
 }

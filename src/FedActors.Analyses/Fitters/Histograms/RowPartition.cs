@@ -22,6 +22,23 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
         Reset();
     }
 
+    /// <summary>Finishes one tree for each output. Trees that share their splits need only one partition.</summary>
+    public void Finish(IReadOnlyList<Tree> trees, float[][] margins)
+    {
+        foreach ((int output, Tree tree) in trees.Index())
+        {
+            if (output > 0 && !tree.HasSplitsOf(trees[output - 1]))
+            {
+                Reset();
+            }
+
+            Follow(tree);
+            Walk(tree, margins[output]);
+        }
+
+        Reset();
+    }
+
     public void Reset() => _nodes.Clear();
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -14,6 +14,9 @@ internal sealed class Shard
     // Iteration i uses the lane i modulo their number.
     private readonly RowPartition[][] _partitions;
     private readonly ulong[][]?[] _pairs;
+
+    // Each output's gradients after all finished trees.
+    private ulong[][] _newest = [];
     private BoostSetup _setup;
     private float[]? _weights;
     private float[][]? _shifted;
@@ -34,8 +37,8 @@ internal sealed class Shard
 
         (_scratch, _pairs) = (new int[rows.Length], new ulong[lanes][][]);
         Margins = [.. setup.BaseMargins.Select(_ => new float[Labels.Length])];
-        _partitions =
-            [.. _pairs.Select(_ => Array.ConvertAll(Margins, _ => new RowPartition(Binned, setup, problem, _scratch)))];
+        _partitions = Array.ConvertAll(_pairs, _ =>
+            Enumerable.Range(0, problem.GrownTrees).Select(_ => new RowPartition(Binned, setup, problem, _scratch)).ToArray());
     }
 
     public BinnedRows Binned { get; }
@@ -60,10 +63,10 @@ internal sealed class Shard
     public void Restart(BoostSetup setup)
     {
         (_setup, _weights) = (setup, null);
+        Array.ForEach(_partitions, lane => Array.ForEach(lane, partition => partition.Reset()));
         for (int output = 0; output < Margins.Length; output++)
         {
             Margins[output].AsSpan().Fill(_setup.BaseMargins[output]);
-            Array.ForEach(_partitions, lane => lane[output].Reset());
             if (_problem.Options.HasOffsets)
             {
                 AddOffsets(_data[TreeOptions.NameOffsets(output)], Margins[output]);
@@ -79,6 +82,12 @@ internal sealed class Shard
     /// <summary>Adds the finished trees of one iteration to the margins.</summary>
     public void Finish(int iteration, IReadOnlyList<Tree> trees)
     {
+        if (_problem.Options.SharesSplits)
+        {
+            _partitions[iteration % _pairs.Length][0].Finish(trees, Margins);
+            return;
+        }
+
         for (int output = 0; output < Margins.Length; output++)
         {
             _partitions[iteration % _pairs.Length][output].Finish(trees[output], Margins[output]);
@@ -88,8 +97,23 @@ internal sealed class Shard
     /// <summary>Fixes an iteration's gradients at the present margins.</summary>
     public void Begin(int iteration, float[]? intercepts)
     {
-        ulong[][] pairs = _pairs[iteration % _pairs.Length] ??= [.. Margins.Select(margins => new ulong[margins.Length])];
-        Gradients.Compute(_problem.Objective, Shift(Margins, intercepts), Labels, Weights, pairs);
+        ulong[][] Create(int count) => [.. Enumerable.Range(0, count).Select(_ => new ulong[Labels.Length])];
+        ulong[][] pairs = _pairs[iteration % _pairs.Length] ??= Create(GradientSketch.CountGradients(_problem));
+        if (!_problem.Options.SharesSplits)
+        {
+            _newest = pairs;
+        }
+        else if (_newest is [])
+        {
+            _newest = Create(Margins.Length);
+        }
+
+        Gradients.Compute(_problem.Objective, Shift(Margins, intercepts), Labels, Weights, _newest);
+        if (_problem.Options.SharesSplits)
+        {
+            GradientSketch.Project(_problem.Study.Seed, iteration, _newest, pairs);
+        }
+
         Sample(iteration, pairs);
     }
 
@@ -124,19 +148,23 @@ internal sealed class Shard
 
         // The full weight would let a few sampled rows decide the splits. A lower one does not bias the leaves.
         int weight = (int)Math.Ceiling(Math.Sqrt(stride));
-        ulong[][] own = _pairs[iteration % _pairs.Length]!, newest = _pairs[(iteration + _setup.Lead) % _pairs.Length]!;
+        ulong[][] own = _pairs[iteration % _pairs.Length]!;
         Span<GradientSum> totals = MemoryMarshal.Cast<long, GradientSum>(sums);
         for (int i = 0; i < query.Nodes.Length / 2; i++)
         {
             int output = query.Nodes[2 * i];
-            ReadOnlySpan<int> rows = partitions[output].RowsOf(query.Nodes[(2 * i) + 1]);
+            ReadOnlySpan<int> rows = partitions[_problem.Options.SharesSplits ? 0 : output].RowsOf(query.Nodes[(2 * i) + 1]);
             switch (query.Task)
             {
                 case LaneTask.Leaves:
-                    totals[i] += Sum(rows, newest[output], weight: 1, dropsSigns: false);
+                    totals[i] += Sum(rows, _newest[output], weight: 1, dropsSigns: false);
                     break;
                 case LaneTask.Magnitudes:
                     totals[i] += Sum(Thin(rows, iteration, stride), own[output], weight, dropsSigns: true);
+                    break;
+                case LaneTask.Histograms when layout is { IsNested: true, Format.Width: 1 }:
+                    Span<long> histogram = sums[(i * layout.Length)..];
+                    PackedHistograms.Add(Binned, Thin(rows, iteration, stride), own[output], weight, layout, histogram);
                     break;
                 default:
                     Builder.Add(Thin(rows, iteration, stride), own[output], weight, layout, sums[(i * layout.Length)..]);

@@ -39,6 +39,13 @@ internal sealed record Tree(TreeNode[] Nodes)
     public Tree MapLeaves(Func<float, float> map) =>
         new(Array.ConvertAll(Nodes, node => node.IsLeaf ? node with { Value = map(node.Value) } : node));
 
+    public bool HasSplitsOf(Tree other)
+    {
+        static bool AreSame(TreeNode a, TreeNode b) => a.Feature == b.Feature && (a.IsLeaf
+            || ((a.Value, a.MissingGoesLeft) == (b.Value, b.MissingGoesLeft) && a.RightLevels.SequenceEqual(b.RightLevels)));
+        return Nodes.Length == other.Nodes.Length && Nodes.Zip(other.Nodes, AreSame).All(isSame => isSame);
+    }
+
     /// <summary>Returns the value of the leaf that a row reaches.</summary>
     public float Predict(ReadOnlySpan<float> row)
     {

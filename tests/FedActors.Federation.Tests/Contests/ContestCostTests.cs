@@ -1,0 +1,115 @@
+using FedActors.Analyses.Primitive;
+using FedActors.Analyses.Results;
+using FedActors.Analyses.SavedModels.TreeModels;
+using FedActors.Core.Findings;
+using static FedActors.Federation.Tests.Contests.MadeUpTables;
+
+namespace FedActors.Federation.Tests.Contests;
+
+public sealed class ContestCostTests
+{
+    private static readonly ContestTrial OfSectors = new("data.test-share = 0.3", AtSites(Sectors));
+    private static readonly Lazy<(ContestTrial.Trained Trained, long Values)> Shared = new(() => Measure(OfSectors));
+
+    [Fact]
+    public void Many_classes_share_their_splits_and_send_far_less_for_the_same_loss()
+    {
+        (ContestTrial.Trained earlier, long earlierValues) = Measure(OfSectors with { LacksCheapContest = true });
+        (ContestTrial.Trained trained, long values) = Shared.Value;
+
+        Tree[] first = [.. trained.Model.Model.Trees.Take(6)];
+        Assert.All(first, tree => Assert.True(tree.Nodes.Length > 1 && tree.HasSplitsOf(first[0])));
+        Assert.InRange(values, 1, earlierValues / 2);
+        Assert.InRange(FindLoss(trained), 0, 1.03 * FindLoss(earlier));
+    }
+
+    [Fact]
+    public void Shared_splits_do_not_depend_on_restarts() =>
+        Assert.Equal(Shared.Value.Trained.Model.Digest, (OfSectors with { RestartEvery = 11 }).Run().Model.Digest);
+
+    [Fact]
+    public void Trees_that_trail_a_true_linear_model_are_dropped_early()
+    {
+        static string Draw(int seed)
+        {
+            (Random centres, Random random) = (new(0), new(seed));
+            double[] shifts = [.. Enumerable.Range(0, 16 * 20).Select(_ => 0.8 * centres.NextDouble())];
+            string DrawRow(int kind) => string.Concat(shifts.Skip(20 * kind).Take(20)
+                .Select(shift => $"{shift + Enumerable.Range(0, 4).Sum(_ => random.NextDouble()):F2},")) + $"k{kind}";
+            return ContestTrial.Table(
+                string.Concat(Enumerable.Range(0, 20).Select(column => $"m{column},")) + "y",
+                Enumerable.Range(0, 192).Select(row => DrawRow(row % 16)));
+        }
+
+        ContestResult contest = new ContestTrial("", AtSites(Draw)).Run().Contest;
+
+        Candidate trees = contest.Candidates.Single(each => each.Kind == CandidateKind.Trees);
+        Assert.Equal(GrowthEnd.Dropped, trees.End);
+        Assert.InRange(trees.Trees, 1, 80);
+    }
+
+    [Theory]
+    [InlineData(null), InlineData("person")]
+    public void Packed_counts_give_the_same_quantiles_in_less_than_half_the_values(string? group)
+    {
+        static string Draw(int seed) => ContestTrial.Table(
+            "person,a,b,y",
+            from row in Enumerable.Range(0, 200)
+            let rank = row * (seed + 3) % 47
+            select $"p{seed}x{row / 2},{Math.Exp(rank / 9.0):F3},{row % 7},{rank / 24}");
+        var trial = new ContestTrial("model.candidates = [linear]", AtSites(Draw)) { Group = group };
+
+        (ContestTrial.Trained packed, long values) = Measure(trial, SumTopic.Quantiles);
+        (ContestTrial.Trained plain, long plainValues) =
+            Measure(trial with { LacksCheapContest = true }, SumTopic.Quantiles);
+
+        Assert.Equal(plain.Model.Digest, packed.Model.Digest);
+        Assert.InRange(values, 1, plainValues / 2);
+    }
+
+    [Theory]
+    [InlineData(TreeOptions.FeaturesMax + 1, 2, 40, "2000 features")]
+    [InlineData(2, TreeOptions.ClassesMax + 1, 606, "100 classes")]
+    public void A_table_that_is_too_large_for_trees_loses_only_them(int columns, int classes, int rows, string cause)
+    {
+        string Draw(int seed)
+        {
+            var random = new Random(seed);
+            string DrawRow(int kind) => string.Concat(Enumerable.Range(0, columns)
+                .Select(column => $"{(column < 200 ? kind : 0) + random.NextDouble():F2},")) + $"k{kind}";
+            return ContestTrial.Table(
+                string.Concat(Enumerable.Range(0, columns).Select(column => $"m{column},")) + "y",
+                Enumerable.Range(0, rows).Select(row => DrawRow(row % classes)));
+        }
+
+        ContestTrial.Trained trained = new ContestTrial("data.test-share = 0.3", AtSites(Draw)).Run();
+
+        Assert.True(trained.Contest.Winner.Kind < CandidateKind.Trees);
+        Assert.Contains($"left out, because there are more than {cause}.", trained.Result.Method, StringComparison.Ordinal);
+        Assert.InRange(FindLoss(trained), 0, Math.Log(classes) / 2);
+    }
+
+    private static double FindLoss(ContestTrial.Trained trained) => trained.Summary.Find(SummaryMetric.LogLoss)!.Estimate;
+
+    private static (ContestTrial.Trained Trained, long Values) Measure(ContestTrial trial, SumTopic? topic = null)
+    {
+        long values = 0;
+        void Count(SumLayout layout, long[] answer) => values +=
+            topic is null ? answer.Length : layout.Fields.Where(field => field.Topic == topic).Sum(field => field.Length);
+        return ((trial with { Answered = Count }).Run(), values);
+    }
+
+    /// <summary>Six classes, which depend on a product of signs, on a category and on whether a number is missing.</summary>
+    private static string Sectors(int seed)
+    {
+        var random = new Random(seed);
+        return ContestTrial.Table("a,b,c,ward,y", Enumerable.Range(0, 350).Select(_ =>
+        {
+            (double a, double b, int ward) = (random.NextDouble() - 0.5, random.NextDouble() - 0.5, random.Next(5));
+            bool isMissing = random.Next(4) == 0;
+            int usual = (a * b > 0 ? 3 : 0) + ((ward + (isMissing ? 1 : 0)) % 3);
+            int kind = random.Next(6) == 0 ? random.Next(6) : usual;
+            return $"{a:F3},{b:F3},{(isMissing ? "" : $"{random.NextDouble():F2}")},ward {(char)('a' + ward)},k{kind}";
+        }));
+    }
+}
