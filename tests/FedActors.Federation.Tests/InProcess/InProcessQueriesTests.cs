@@ -83,8 +83,8 @@ public sealed class InProcessQueriesTests
         }
 
         return InProcessQueries.Run(
-            run, default, source, site => new Multiplying(site.Value + 1), threads, _journal, _models, Observe, stop?.Token ?? default,
-            skipsPairMasks: skipsPairMasks);
+            run, default, source, site => new Multiplying(site.Value + 1), threads, _journal, _models, Observe,
+            stop?.Token ?? default, skipsPairMasks: skipsPairMasks);
     }
 
     /// <summary>

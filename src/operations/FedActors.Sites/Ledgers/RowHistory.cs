@@ -205,8 +205,8 @@ internal sealed class RowHistory(string directory, int cellMin)
             figures[$"{column.Name}\n{column.Present}"] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
         }
 
-        _folder.Replace(
-            NameFigures(digest), file => JsonSerializer.Serialize(file, figures, RowHistoryJson.Default.DictionaryStringColumnFigures));
+        _folder.Replace(NameFigures(digest), file =>
+            JsonSerializer.Serialize(file, figures, RowHistoryJson.Default.DictionaryStringColumnFigures));
         return profile with { Columns = columns };
     }
 

@@ -180,7 +180,8 @@ internal sealed class RowMatcher
         long count = Math.Clamp(ComparisonsMax / many.Length / _columns.Length, SampleMin, SampleMax);
         int[] sample = ColumnEvidence.Sample(few, count);
         uint[][] wanted = Array.ConvertAll(sample, own => Array.ConvertAll(_columns, column => Read(column, samplesKnown)[own]));
-        Neighbours Pair(int own, int best) => samplesKnown ? new(own, many[best], many.Length) : new(many[best], own, many.Length);
+        Neighbours Pair(int own, int best) =>
+            samplesKnown ? new(own, many[best], many.Length) : new(many[best], own, many.Length);
         return [.. sample.Zip(SharedColumn.FindBest(candidates, wanted, ListWeights()), Pair)];
     }
 
