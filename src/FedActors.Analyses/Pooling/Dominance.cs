@@ -23,7 +23,9 @@ internal static class Dominance
         double[] sorted = [column.Quantiles[0], .. column.Sample.Skip(1).SkipLast(1).Select(value => (double)value), column.Quantiles[^1]];
         ReadOnlySpan<double> rest = Trim(sorted, column.Mean, column.Squares, column.Present, cellMin);
         (double mean, double squares) = rest.Length < sorted.Length ? Moments(rest, column.Present) : (column.Mean, column.Squares);
-        (double least, double greatest) = (rest[0], rest[^1]);
+
+        // The ends are exact and the sample is rounded, so equal values can seem out of order.
+        (double least, double greatest) = (Math.Min(rest[0], rest[^1]), Math.Max(rest[0], rest[^1]));
         return column with
         {
             Mean = mean, Squares = squares, Quantiles = [.. column.Quantiles.Select(value => Math.Clamp(value, least, greatest))], Sample = [],

@@ -133,6 +133,7 @@ internal sealed class RunSites(RunPlan plan)
             return null;
         }
 
+        // If the core has lost a site, an earlier revocation outside it is not the cause.
         bool IsCause(SiteVerdict verdict) =>
             verdict.Cause != DeclineCause.Revoked || Required.Count > 0 || Core.Contains(verdict.Site) || !Core.Any(IsLost);
         bool isDeclined = lost.Any(site => site.Cause is DeclineCause.Policy or DeclineCause.Rejected);

@@ -4,24 +4,36 @@ namespace FedActors.Core.Tests.Metrics;
 
 public sealed class RoundedClassesTests
 {
-    private const int CellMin = 3, Size = 40, CellMax = 7;
+    private const int CellMin = 3, Size = 40, ErrorsMax = 16;
 
     /// <summary>Tries every confusion matrix of three classes with few errors, and groups them by what is published.</summary>
     [Fact]
-    public void No_published_counts_show_that_a_class_has_few_misses_or_false_alarms()
+    public void No_published_counts_show_that_a_margin_or_a_cell_is_small()
     {
-        var published =
-            from code in Enumerable.Range(0, (int)Math.Pow(CellMax, 6))
-            let exact = Count([.. Enumerable.Range(0, 6).Select(cell => code / (int)Math.Pow(CellMax, cell) % CellMax)])
-            let errors = exact.Sum(one => one.Examples - one.Found)
-            let rounded = RoundedClasses.Publish(exact, CellMin)
-            where errors < CellMax && rounded is not null
-            group ListErrors(exact) by $"{errors} {string.Join(' ', ListErrors(rounded))}";
+        static IEnumerable<int[]> ListCells(int count, int sumMax) => count == 0 ? [[]]
+            : Enumerable.Range(0, sumMax + 1)
+                .SelectMany(cell => ListCells(count - 1, sumMax - cell), (cell, rest) => (int[])[cell, .. rest]);
 
-        Assert.True(published.Count() > 20);
-        Assert.All(published, alike => Assert.DoesNotContain(
-            Enumerable.Range(0, 6), at => alike.All(errors => Threshold.IsFew(errors[at], CellMin))));
+        IGrouping<string, long[]>[] published =
+        [
+            .. from cells in ListCells(6, ErrorsMax)
+               let exact = Count(cells)
+               let rounded = RoundedClasses.Publish(exact, CellMin)
+               where rounded is not null
+               group (long[])[.. ListErrors(exact), .. cells] by $"{cells.Sum()} {string.Join(' ', ListErrors(rounded))}",
+        ];
+
+        Assert.True(published.Length > 100);
+        Assert.Empty(
+            from alike in published
+            from at in Enumerable.Range(0, 12)
+            where alike.All(counts => Threshold.IsFew(counts[at], CellMin))
+            select $"{alike.Key}: {at}");
     }
+
+    [Fact]
+    public void Nothing_is_published_if_the_accuracy_fixes_the_margins_and_they_fix_a_small_cell() =>
+        Assert.Null(RoundedClasses.Publish(Count([1, 7, 0, 0, 7, 6]), cellMin: 5));
 
     [Fact]
     public void Errors_are_rounded_to_the_nearest_multiple_of_the_threshold()

@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Computations.Agreement;
 using FedActors.Data.Schemas;
 using FedActors.Data.Tables;
+using FedActors.Data.Tables.Columns;
 using FedActors.Data.Tables.Options;
 using FedActors.Learning.Tables;
 
@@ -34,7 +35,7 @@ public sealed class SchemaMergeTests
 
     [Theory]
     [InlineData("2027-01-01", "2027-01-01", false), InlineData("2027-01-03", "2027-01-03", false)]
-    [InlineData("2027-01-03", "2027-01-04", true)]
+    [InlineData("2027-01-03", "2027-01-04", true), InlineData("2027-01-01", "", true)]
     public void A_date_is_no_feature_if_each_site_has_only_one(string first, string second, bool isFeature)
     {
         static SiteTable Stamp(string one, string other) => Of($"age,exported,y\n31,{one},a\n45,{other},b\n");
@@ -42,6 +43,19 @@ public sealed class SchemaMergeTests
         SchemaDraft draft = Merge(("anna", Stamp("2027-01-01", "2027-01-01")), ("ben", Stamp(first, second)));
 
         Assert.Equal(isFeature, draft.Schema.Columns.Any(column => column.Name == "exported"));
+    }
+
+    [Fact]
+    public void A_column_with_one_outlier_among_equal_fractions_can_be_described()
+    {
+        double[] quantiles = [.. Enumerable.Repeat(0.7, 19), 100];
+        var column = new ColumnProfile("dose", ColumnKind.Number)
+        {
+            Present = 20, Missing = 0, Mean = quantiles.Average(), Squares = 0.95 * 99.3 * 99.3, Quantiles = quantiles,
+            Sample = Array.ConvertAll(quantiles, value => (float)value),
+        };
+
+        Assert.Equal(0, SiteColumn.Of(column, cellMin: 5).Magnitude);
     }
 
     [Fact]

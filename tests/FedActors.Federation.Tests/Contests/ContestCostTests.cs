@@ -24,6 +24,20 @@ public sealed class ContestCostTests
     }
 
     [Fact]
+    public void A_shared_split_can_separate_a_missing_level_and_its_file_predicts_that()
+    {
+        static string Draw(int seed) => ContestTrial.Table(
+            "age,ward,y",
+            from row in Enumerable.Range(seed, 120)
+            select row % 4 == 0 ? $"{row % 7},,k0" : $"{row % 7},ward {(char)('a' + (row % 5))},k{1 + (row % 3)}");
+
+        ContestTrial.Trained trained = new ContestTrial("model.candidates = [trees]", AtSites(Draw)).Run();
+
+        Assert.Contains(trained.Model.Model.Trees.SelectMany(tree => tree.Nodes), node => node.RightLevels is { Length: 5 });
+        Assert.InRange(trained.Predict("age,ward,y\n1,,k0\n2,ward a,k1")[0].Scores[0], 0.9, 1);
+    }
+
+    [Fact]
     public void Shared_splits_do_not_depend_on_restarts() =>
         Assert.Equal(Shared.Value.Trained.Model.Digest, (OfSectors with { RestartEvery = 11 }).Run().Model.Digest);
 

@@ -37,7 +37,7 @@ internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, l
 
     private TreeNode? SplitNumbers(int feature, ReadOnlySpan<Sums> bins, MergedBins merged)
     {
-        if (Scan(bins) is not var (lefts, missingGoesLeft))
+        if (Scan(bins, bins.Length) is not var (lefts, missingGoesLeft))
         {
             return null;
         }
@@ -46,15 +46,17 @@ internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, l
         return new TreeNode(feature, edge, -1) { MissingGoesLeft = missingGoesLeft };
     }
 
-    /// <summary>Each projection orders the levels in its own way.</summary>
+    /// <summary>Each projection orders the levels in its own way. A model file needs at least one level on the right.</summary>
     private TreeNode? SplitLevels(int feature, Sums[] levels)
     {
-        TreeNode? best = null;
+        TreeNode? best = Improves(FindMissing(levels))
+            ? new TreeNode(feature, 0, -1) { MissingGoesLeft = true, RightLevels = [.. Enumerable.Range(0, levels.Length)] }
+            : null;
         for (int projection = 0; projection < GradientSketch.Projections; projection++)
         {
             double Weigh(int level) => levels[level].Gradient(projection) / (levels[level].First.Hessian + _l2);
             int[] order = [.. Enumerable.Range(0, levels.Length).OrderBy(Weigh)];
-            if (Scan(Array.ConvertAll(order, level => levels[level])) is var (lefts, missingGoesLeft))
+            if (Scan(Array.ConvertAll(order, level => levels[level]), levels.Length - 1) is var (lefts, missingGoesLeft))
             {
                 int[] right = [.. order[lefts..].Order()];
                 best = new TreeNode(feature, 0, -1) { MissingGoesLeft = missingGoesLeft, RightLevels = right };
@@ -66,16 +68,11 @@ internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, l
 
     /// <summary>Returns how many of the first bins should go left, or null unless that beats the best split so far.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private (int Lefts, bool MissingGoesLeft)? Scan(ReadOnlySpan<Sums> bins)
+    private (int Lefts, bool MissingGoesLeft)? Scan(ReadOnlySpan<Sums> bins, int leftsMax)
     {
-        (Sums missing, Sums left) = (_node, default);
-        foreach (Sums bin in bins)
-        {
-            missing -= bin;
-        }
-
+        (Sums missing, Sums left) = (FindMissing(bins), default);
         (int, bool)? best = null;
-        for (int bin = 0; bin < bins.Length; bin++)
+        for (int bin = 0; bin < leftsMax; bin++)
         {
             left += bins[bin];
             best = Improves(left) ? (bin + 1, false) : best;
@@ -83,6 +80,18 @@ internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, l
         }
 
         return best;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Sums FindMissing(ReadOnlySpan<Sums> bins)
+    {
+        Sums missing = _node;
+        foreach (Sums bin in bins)
+        {
+            missing -= bin;
+        }
+
+        return missing;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

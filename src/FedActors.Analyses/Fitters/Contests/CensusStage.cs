@@ -91,8 +91,9 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         FoldTrial[] folds = ChooseFolds(problem.LoadBasis(key).Width, labels.Rows, total.Integers(Folds));
 
         // A wide table needs only the quantiles that stand in for a deviation.
+        bool isWide = problem.IsWide;
         EdgeSearch[] searches =
-            [.. plan.SelectNumbers().Where(at => !problem.IsWide || plan.Features[at].Deviation == 0).Select(EdgeSearch.Start)];
+            [.. plan.SelectNumbers().Where(at => !isWide || plan.Features[at].Deviation == 0).Select(EdgeSearch.Start)];
         SiteRoll? roll = problem.HasFixedSites ? null : new SiteRoll(problem.ListPresent(), labels.Rows, labels.Classes);
         if (plan.Smoothing is not null && folds is [] && (problem.Options.Known is [] || AreFew(labels.Rows)))
         {

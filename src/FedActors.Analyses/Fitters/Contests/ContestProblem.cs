@@ -52,7 +52,7 @@ internal sealed class ContestProblem
     public PageStore Pages { get; }
 
     /// <summary>Whether the table has too many columns for trees. Splines alone would not be worth their quantiles.</summary>
-    public bool IsWide => Raw.Features.Count > TreeOptions.FeaturesMax;
+    public bool IsWide => Raw.Features.Count(column => !column.IsText) > TreeOptions.FeaturesMax;
 
     public bool HasFixedSites => Study.Core is null;
 

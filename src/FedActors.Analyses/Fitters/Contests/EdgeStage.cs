@@ -55,6 +55,7 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
         EdgeSearch[] varying = Array.FindAll(state.Searches, search => search.Edges() is not []);
         var quantiles = new PooledQuantiles(problem.Study);
         int knotsMax = Math.Min(AdditiveBasis.LimitKnots(varying.Length), (int)Math.Clamp(Math.Cbrt(state.Labels.Rows), 5, 25));
+        knotsMax = problem.IsWide ? 0 : knotsMax;
         foreach (EdgeSearch search in varying)
         {
             PlannedFeature own = features[search.Feature];

@@ -1,4 +1,5 @@
 using FedActors.Analyses.Fitters.Contests.States;
+using FedActors.Analyses.SavedModels.TreeModels;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Fitters.Contests;
@@ -40,6 +41,10 @@ internal sealed class Reopening(ContestProblem problem)
             var widening = new ContestWidening(problem, state.Setup);
             linear = linear is null ? null : widening.Widen(linear);
             race = race is null ? null : race with { Setup = widening.Setup };
+            if (race is not null && problem.Raw.Classes > TreeOptions.ClassesMax)
+            {
+                return null;
+            }
         }
 
         WithTrees? trees = race is null ? null : (WithTrees?)_trees.Regroup(race, change);

@@ -42,7 +42,8 @@ internal sealed record Tree(TreeNode[] Nodes)
     public bool HasSplitsOf(Tree other)
     {
         static bool AreSame(TreeNode a, TreeNode b) => a.Feature == b.Feature && (a.IsLeaf
-            || ((a.Value, a.MissingGoesLeft) == (b.Value, b.MissingGoesLeft) && a.RightLevels.SequenceEqual(b.RightLevels)));
+            || ((a.Value, a.MissingGoesLeft) == (b.Value, b.MissingGoesLeft)
+                && a.RightLevels.AsSpan().SequenceEqual(b.RightLevels)));
         return Nodes.Length == other.Nodes.Length && Nodes.Zip(other.Nodes, AreSame).All(isSame => isSame);
     }
 

@@ -130,16 +130,18 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
         return this with { Slot = varies ? slot : slot with { Name = null } };
     }
 
-    /// <summary>Sets <see cref="IsStamp"/>. A few other dates do not count, because they must not show.</summary>
+    /// <summary>Sets <see cref="IsStamp"/>. A few other or missing dates do not count, because they must not show.</summary>
     public SiteColumn MarkStamp(ColumnProfile column, TableOptions options, int rowsMin)
     {
-        if (Kind != ColumnKind.Date || ColumnRole.Of([Name], options)[0].IsNamed)
+        if (Kind != ColumnKind.Date || column.Missing >= rowsMin || ColumnRole.Of([Name], options)[0].IsNamed)
         {
             return this;
         }
 
         ColumnProfile disclosed = NumberDisclosure.Limit(column, column.Present, rowsMin, isMasked: false);
-        return this with { IsStamp = disclosed.Quantiles is [var least, .., var greatest] && least == greatest };
+
+        // The mean of equal times of day can be rounded.
+        return this with { IsStamp = disclosed.Squares < 1e-12 * disclosed.Present };
     }
 
     /// <summary>Returns why a column that is a stamp wherever it has values is no feature; null for another column.</summary>

@@ -78,7 +78,7 @@ internal sealed class DisclosedScores
         HashSet<int> covered = [.. pooled.Sites.Select(site => site.Value)];
         return sites with
         {
-            Metrics = UseExactAuc(pooled),
+            Metrics = Complete(pooled),
             MetricsCentres = pooled.Sites.Count,
             MetricsSites = [.. scored.Where(row => covered.Contains(row.Centre)).Select(row => row.Name!)],
             MetricsRound = pooled.Round,
@@ -183,12 +183,24 @@ internal sealed class DisclosedScores
         return metrics with { Loss = metrics.MeanSquaredError ?? summed.Summary.Find(SummaryMetric.LogLoss)?.Estimate };
     }
 
-    /// <summary>A site's merged counts can overstate the AUC. The summary discloses the masked sum's AUC in any case.</summary>
-    private ModelMetrics UseExactAuc(ReportedScores pooled)
+    /// <summary>
+    /// A site's merged counts can overstate the AUC, and lack the classes. The summary discloses the masked sum's AUC in any
+    /// case. Its errors by class are taken only if they are rounded, because the sites' own figures could be subtracted.
+    /// </summary>
+    private ModelMetrics Complete(ReportedScores pooled)
     {
-        bool isSame = pooled.Round == _exportedRound && pooled.Sites.Count == _maskedSum?.Sites;
-        return isSame && pooled.Metrics.IsApproximate && _maskedSum!.Summary.Find(SummaryMetric.Auc) is { } exact
-            ? pooled.Metrics with { Auc = exact.Estimate } : pooled.Metrics;
+        ModelMetrics metrics = pooled.Metrics;
+        if (pooled.Round != _exportedRound || pooled.Sites.Count != _maskedSum?.Sites || !metrics.IsApproximate)
+        {
+            return metrics;
+        }
+
+        if (metrics.Classes is null && _maskedSum.Metrics is { ErrorsRoundedTo: { } multiple, Classes: var rounded })
+        {
+            metrics = metrics with { Classes = rounded, ErrorsRoundedTo = multiple };
+        }
+
+        return metrics with { Auc = _maskedSum.Summary.Find(SummaryMetric.Auc)?.Estimate ?? metrics.Auc };
     }
 
     private CentreRow AddReport(CentreRow row)
