@@ -79,6 +79,29 @@ public sealed class RetrainingTests : IDisposable
         Assert.InRange(third.GetProperty("verdict").GetProperty("loss").GetProperty("rows").GetInt32(), 110, 135);
     }
 
+    [Fact]
+    public async Task A_run_that_waits_for_a_departed_site_names_the_approvals_that_its_revocation_needs()
+    {
+        Array.ForEach([.. Sites, 3], site => Export(site, 400, Header));
+        Site[] nodes = [.. Sites.Append(3).Select(site => _cluster.Node(site))];
+        Array.ForEach(nodes, node => node.Until("cluster"));
+        Run("start", "--set", "name=first", "--label", "ill", "--model", "trees", "--set", "run.rounds=2", "--wait",
+            "--kit", _cluster.Kit);
+        nodes[3].Terminate();
+        nodes[3].End();
+
+        Task<(int Code, string Errors)> waiting = Task.Run(() => Try("retrain", "first", "--kit", _cluster.Kit));
+        StandingCluster.Until(
+            "the wait", () => Run("status", "--kit", _cluster.Kit).Contains("waiting for node-3", StringComparison.Ordinal));
+        _cluster.Cluster.Revoke("node-3");
+        (int code, string errors) = await waiting;
+
+        Assert.Equal(3, code);
+        Assert.Matches(
+            "is revoked. What to do: .*site approve --without node-3`.* needed at node-0, node-1, node-2. .*retrain first",
+            errors);
+    }
+
     private static string? Text(JsonElement json, string name) => json.GetProperty(name).GetString();
 
     private Site[] Begin(string model)

@@ -40,6 +40,11 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunC
             end = end with { MissingDecision = new ChangeForecast(runs.Store, sites).ExplainAbsence(run, gone) };
         }
 
+        if (!end.Reason.IsCutShort())
+        {
+            return end;
+        }
+
         if (record.Kind == RunKind.Trees)
         {
             return end with { HasNoTrees = !HasTrees(run) };

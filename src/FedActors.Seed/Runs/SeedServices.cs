@@ -57,7 +57,9 @@ internal interface IRunKeeper
 /// <summary>Settles and reports what an ended run delivers.</summary>
 internal interface IRunResults
 {
-    /// <summary>Returns the end of a run that was cut short, completed by what follows from it. It may start a refit.</summary>
+    /// <summary>
+    /// Returns the end of a run that was cut short or has lost a revoked site, with what follows from it. It may start a refit.
+    /// </summary>
     LifecycleState.Ended Conclude(RunRecord record, FederationOptions run);
 
     /// <summary>Logs the scores of a model and warnings about it. Called after any secure aggregation of the scores.</summary>

@@ -13,7 +13,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
 
     public void Store(LoadedRun run, RunRecord record)
     {
-        if (record.End is { } end && end.Reason.IsCutShort())
+        if (record.End is { } end && (end.Reason.IsCutShort() || end.ListRevoked() is not null))
         {
             // A refit is registered before the end is stored, so that nobody takes the federation for idle in between.
             run.Conclusion ??= run.Record.End ?? _seed.Results.Conclude(record, run.Plan.Options);

@@ -34,7 +34,7 @@ public sealed class ContestCostTests
         ContestTrial.Trained trained = new ContestTrial("model.candidates = [trees]", AtSites(Draw)).Run();
 
         Assert.Contains(trained.Model.Model.Trees.SelectMany(tree => tree.Nodes), node => node.RightLevels is { Length: 5 });
-        Assert.InRange(trained.Predict("age,ward,y\n1,,k0\n2,ward a,k1")[0].Scores[0], 0.9, 1);
+        Assert.Equal([true, false], trained.Predict("age,ward,y\n1,,k0\n2,ward a,k1").Select(row => row.Class == 0));
     }
 
     [Fact]
