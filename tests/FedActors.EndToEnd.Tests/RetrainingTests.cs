@@ -91,8 +91,8 @@ public sealed class RetrainingTests : IDisposable
         nodes[3].End();
 
         Task<(int Code, string Errors)> waiting = Task.Run(() => Try("retrain", "first", "--kit", _cluster.Kit));
-        StandingCluster.Until(
-            "the wait", () => Run("status", "--kit", _cluster.Kit).Contains("waiting for node-3", StringComparison.Ordinal));
+        // A second command in this process would take the console from the first.
+        _cluster.Seed.Until("run-waiting", line => $"{line}".Contains("first-2 is waiting for node-3", StringComparison.Ordinal));
         _cluster.Cluster.Revoke("node-3");
         (int code, string errors) = await waiting;
 
