@@ -5,7 +5,7 @@ namespace FedActors.Analyses.Features;
 /// <param name="Texts">The cells of each text column, by name.</param>
 /// <param name="Levels">Each row's level as a margin; null unless predictions start from the level.</param>
 internal sealed record PlannedRows(
-    int Count, double[][] Features, IReadOnlyDictionary<string, string[]> Texts, double[]? Levels)
+    int Count, NumberColumn[] Features, IReadOnlyDictionary<string, string[]> Texts, double[]? Levels)
 {
     /// <summary>Null if the plan has no series, and for a subset.</summary>
     public SeriesHistory? History { get; private init; }
@@ -17,17 +17,17 @@ internal sealed record PlannedRows(
     public static PlannedRows Compute(FeaturePlan plan, ISiteData rows, SeriesHistory? history = null)
     {
         history ??= plan.Series is null ? null : new SeriesHistory(plan, new SeriesTable(plan, rows));
-        double[] ComputeOne(PlannedFeature feature)
+        NumberColumn ComputeOne(PlannedFeature feature)
         {
             if (feature.ReadsPast)
             {
-                return history!.Compute(feature);
+                return NumberColumn.Wrap(history!.Compute(feature));
             }
 
-            double[] cells = rows.ArrayOf(feature.Column);
+            NumberColumn cells = rows.ColumnOf(feature.Column);
             return feature.Kind == FeatureKind.Value
                 ? cells
-                : CalendarParts.Compute(feature, cells, plan.Series);
+                : NumberColumn.Wrap(CalendarParts.Compute(feature, cells.ToArray(), plan.Series));
         }
 
         Dictionary<string, string[]> texts = plan.Inputs.Where(column => column.IsText)
@@ -46,14 +46,14 @@ internal sealed record PlannedRows(
     {
         T[] Pick<T>(T[] all) => Array.ConvertAll(rows, row => all[row]);
         return new PlannedRows(
-            rows.Length, Array.ConvertAll(Features, Pick), Texts.ToDictionary(each => each.Key, each => Pick(each.Value)),
-            Levels is null ? null : Pick(Levels))
+            rows.Length, Array.ConvertAll(Features, feature => feature.Subset(rows)),
+            Texts.ToDictionary(each => each.Key, each => Pick(each.Value)), Levels is null ? null : Pick(Levels))
         {
             Simple = Simple is null ? null : Pick(Simple),
         };
     }
 
     /// <summary>Returns the features under the names that trees use.</summary>
-    public Dictionary<string, double[]> NameFeatures() =>
+    public Dictionary<string, NumberColumn> NameFeatures() =>
         Features.Index().ToDictionary(each => NameOf(each.Index), each => each.Item);
 }

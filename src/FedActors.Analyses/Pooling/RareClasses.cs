@@ -35,14 +35,14 @@ internal sealed class RareClasses(string label, int cellMin, string declaration)
     }
 
     /// <summary>Returns a column's values, with those of <see cref="Study.ScarceClasses"/> as missing values.</summary>
-    public static double[] LeaveOutScarce(Study study, StudyColumn column, double[] values)
+    public static NumberColumn LeaveOutScarce(Study study, StudyColumn column, NumberColumn values)
     {
         if (study.ScarceClasses is not { } scarce || column.Name != study.Label || column.Levels is not { } levels)
         {
             return values;
         }
 
-        return Array.ConvertAll(values, level => level >= 0 && scarce.Contains(levels[(int)level]) ? double.NaN : level);
+        return values.Convert(level => level >= 0 && scarce.Contains(levels[(int)level]) ? double.NaN : level);
     }
 
     /// <summary>Adds the other answer if the sites have a rare class, and name only "no" or only "yes".</summary>

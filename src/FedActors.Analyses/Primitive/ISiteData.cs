@@ -45,8 +45,11 @@ public interface ISiteData
     /// <summary>Whether the site's policy lists boosted trees among its analyses.</summary>
     internal bool AllowsTrees => true;
 
-    /// <summary>Returns a column as an array, which the caller must not change.</summary>
+    /// <summary>Returns a column as an array, which the caller must not change. The site then keeps it unpacked.</summary>
     internal double[] ArrayOf(string column) => this[column].ToArray();
+
+    /// <summary>Returns a column without unpacking it. A model reads its features so.</summary>
+    internal NumberColumn ColumnOf(string column) => NumberColumn.Wrap(ArrayOf(column));
 
     /// <summary>Returns the cells of a column of free text; null if the site has no text in it.</summary>
     internal string[]? TextsOf(string column) => null;

@@ -1,14 +1,19 @@
 namespace FedActors.Analyses.Primitive;
 
 /// <summary>A site's columns in memory.</summary>
-internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> columns) : ISiteData
+internal sealed class SiteData(int rows, IReadOnlyDictionary<string, NumberColumn> columns) : ISiteData
 {
     private readonly ConcurrentDictionary<object, object> _cache = new();
 
+    public SiteData(int rows, IReadOnlyDictionary<string, double[]> columns)
+        : this(rows, columns.ToDictionary(column => column.Key, column => NumberColumn.Wrap(column.Value)))
+    {
+    }
+
     public int Rows => rows;
 
-    public People People =>
-        field ??= columns.TryGetValue(Study.GroupColumn, out double[]? groups) ? People.Of(groups) : People.OnePerRow(rows);
+    public People People => field ??=
+        columns.GetValueOrDefault(Study.GroupColumn) is { } groups ? People.Of(groups.ToArray()) : People.OnePerRow(rows);
 
     public double[]? Times { get; init; }
 
@@ -38,10 +43,12 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
 
     public ReadOnlySpan<double> this[string column] => ArrayOf(column);
 
-    public double[] ArrayOf(string column) => columns.GetValueOrDefault(column) ?? column switch
+    public double[] ArrayOf(string column) => ColumnOf(column).Unpack();
+
+    public NumberColumn ColumnOf(string column) => columns.GetValueOrDefault(column) ?? column switch
     {
-        Study.GroupColumn => [.. Enumerable.Range(0, rows).Select(row => (double)row)],
-        Study.SeriesColumn => new double[rows],
+        Study.GroupColumn => NumberColumn.Wrap([.. Enumerable.Range(0, rows).Select(row => (double)row)]),
+        Study.SeriesColumn => NumberColumn.Pack(new double[rows]),
         _ => throw new DisclosureException(
             $"the query reads the column \"{column}\", which is not listed in the run's description"),
     };
@@ -53,7 +60,7 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
     public ISiteData Subset(ReadOnlySpan<int> rows)
     {
         int[] chosen = rows.ToArray();
-        var subset = columns.ToDictionary(column => column.Key, column => Array.ConvertAll(chosen, row => column.Value[row]));
+        var subset = columns.ToDictionary(column => column.Key, column => column.Value.Subset(chosen));
         return new SiteData(chosen.Length, subset)
         {
             Site = Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions, Keep = Keep, Threads = Threads,

@@ -9,9 +9,9 @@ internal sealed class CodedRows
     public CodedRows(StudyTable table, Study study, StudySite site)
     {
         int position = study.Sites.ToList().IndexOf(site.Name), count = study.Columns.Count;
-        var coded = new double[count][];
+        var coded = new NumberColumn[count];
         Dictionary<string, string[]> texts = [];
-        List<double[]> required = [.. table.Columns.Where((_, i) => table.IsRequired[i]).Select(column => column.Values)];
+        List<NumberColumn> required = [];
         (Missing, IsUnlisted) = (new long[count], new bool[count]);
         MissingPeople = new long[count];
         foreach ((int i, StudyColumn column) in study.Columns.Index())
@@ -28,36 +28,37 @@ internal sealed class CodedRows
                 : SiteValues(column, site.Name, table.AllRows);
             if (IsUnlisted[i] && ToleratesUnlisted(study, column))
             {
-                if (2 * coded[i].AsSpan().Count(-1) > Math.Max(table.AllRows, 2 * table.AllPeople.RowsMin(site.CellMin)))
+                int unlisted = coded[i].ToArray().AsSpan().Count(-1);
+                if (2 * unlisted > Math.Max(table.AllRows, 2 * table.AllPeople.RowsMin(site.CellMin)))
                 {
                     MostlyUnlisted ??= column.Name;
                 }
 
-                coded[i].AsSpan().Replace(-1, double.NaN);
+                coded[i] = coded[i].Convert(level => level == -1 ? double.NaN : level);
             }
 
             coded[i] = RareClasses.LeaveOutScarce(study, column, coded[i]);
             if (own >= 0 && table.IsRequired[own])
             {
-                Missing[i] = coded[i].Count(double.IsNaN);
-                MissingPeople[i] = Missing[i] == 0 ? 0 : table.AllPeople.Count(row => double.IsNaN(coded[i][row]));
+                double[] values = coded[i].ToArray();
+                Missing[i] = values.Count(double.IsNaN);
+                MissingPeople[i] = Missing[i] == 0 ? 0 : table.AllPeople.Count(row => double.IsNaN(values[row]));
                 required.Add(coded[i]);
             }
         }
 
         HasErrors = study.Columns.Where((column, i) => IsUnlisted[i] && !ToleratesUnlisted(study, column)).Any();
-        int[] rows = Positions = StudyTable.CompleteAmong(required.Distinct().Concat(table.Terms), table.AllRows);
-        Dictionary<string, double[]> columns = study.Columns.Index().ToDictionary(
-            each => each.Item.Name, each =>
-                rows.Length == table.AllRows ? coded[each.Index] : Array.ConvertAll(rows, row => coded[each.Index][row]));
+        int[] rows = Positions = table.FindComplete(required);
+        Dictionary<string, NumberColumn> columns = study.Columns.Index().ToDictionary(
+            each => each.Item.Name, each => rows.Length == table.AllRows ? coded[each.Index] : coded[each.Index].Subset(rows));
         if (table.Groups is { } groups)
         {
-            columns[Study.GroupColumn] = GroupsOf(groups, rows);
+            columns[Study.GroupColumn] = NumberColumn.Pack(GroupsOf(groups, rows));
         }
 
         if (table.Series is { } series)
         {
-            columns[Study.SeriesColumn] = Array.ConvertAll(rows, row => series[row]);
+            columns[Study.SeriesColumn] = NumberColumn.Wrap(series).Subset(rows);
         }
 
         (Incomplete, HoldsBack) = (table.AllRows - rows.Length, table.HoldsBack);
@@ -109,16 +110,16 @@ internal sealed class CodedRows
     public static bool ToleratesUnlisted(Study study, StudyColumn column) =>
         study.Label is not null && column is { Levels: not null, IsAuxiliary: false };
 
-    private static double[] SiteValues(StudyColumn column, string site, int rows) =>
+    private static NumberColumn SiteValues(StudyColumn column, string site, int rows) =>
         StudyNeeds.IsSite(column.Name) && column.Levels?.ToList().IndexOf(site) is >= 0 and var level
-            ? [.. Enumerable.Repeat((double)level, rows)]
+            ? NumberColumn.Pack([.. Enumerable.Repeat((double)level, rows)])
             : throw new DisclosureException(
                 $"the query uses the column \"{column.Name}\", which is not in the run's description");
 
     private static ValueColumn ChooseClock(ValueColumn own, Study study) =>
         own.HasStatedZone && !study.Uses(Capability.LocalCalendar) ? own with { LocalTimes = null } : own;
 
-    private static double[] Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
+    private static NumberColumn Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
     {
         if (agreed.Slot?.FindMisfit(own.Slot) is { } misfit)
         {
@@ -127,11 +128,11 @@ internal sealed class CodedRows
 
         if (agreed.Levels is null && own.Words is null)
         {
-            own = agreed.IsLocalTime ? own with { Values = own.LocalTimes ?? own.Values } : own;
+            own = agreed.IsLocalTime && own.LocalTimes is { } local ? own with { Values = NumberColumn.Wrap(local) } : own;
             bool isDate = own.Profile.Kind == ColumnKind.Date || (agreed.IsLocalTime && own.Calendar is not null);
             isUnlisted = agreed.IsDate != isDate && complete.Any(row => !double.IsNaN(own.Values[row]));
             return agreed.Unit == SchemaColumn.Percent && own.Profile.IsPercent
-                ? Array.ConvertAll(own.Values, share => 100 * share) : own.Values;
+                ? own.Values.Convert(share => 100 * share) : own.Values;
         }
 
         // In a numeric column, text such as "not measured" is a missing value.
@@ -139,8 +140,8 @@ internal sealed class CodedRows
         double[] levels = agreed.Levels is null
             ? [.. own.Words!.Select(word => Cells.Usual.IsMissingNumber(word) ? double.NaN : -1)]
             : LevelsOf(own, agreed.Levels, agreed.OtherLevel);
-        double[] values = levels.Index().All(each => each.Item == each.Index) ? own.Values
-            : Array.ConvertAll(own.Values, word => double.IsNaN(word) ? word : levels[(int)word]);
+        NumberColumn values = levels.Index().All(each => each.Item == each.Index) ? own.Values
+            : own.Values.Convert(word => double.IsNaN(word) ? word : levels[(int)word]);
         isUnlisted = levels.Contains(-1) && complete.Any(row => values[row] == -1);
         return values;
     }

@@ -13,8 +13,7 @@ internal sealed class StudyTable
     {
         (Columns, IsRequired, _lines, Groups, _fingerprints) = (columns, isRequired, lines, groups, fingerprints);
         Terms = terms;
-        CompleteRows =
-            CompleteAmong(columns.Where((_, i) => isRequired[i]).Select(column => column.Values).Concat(terms), lines.Length);
+        CompleteRows = FindComplete([]);
     }
 
     public IReadOnlyList<ValueColumn> Columns { get; }
@@ -48,7 +47,7 @@ internal sealed class StudyTable
     public int Incomplete => AllRows - Rows;
 
     /// <summary>The line numbers of the complete rows.</summary>
-    public long[] Lines => field ??= Array.ConvertAll(CompleteRows, row => _lines[row]);
+    public long[] Lines => field ??= Incomplete == 0 ? _lines : Array.ConvertAll(CompleteRows, row => _lines[row]);
 
     /// <summary>
     /// The fingerprints of the complete rows. The <see cref="SiteRows"/> must still be open when this property is first read.
@@ -169,11 +168,12 @@ internal sealed class StudyTable
             Options = new TableOptions(), TestShare = testShare,
         };
 
-    /// <summary>Returns the indices of the rows that have a value in every given column.</summary>
-    public static int[] CompleteAmong(IEnumerable<double[]> columns, int rows)
+    /// <summary>Returns the indices of the rows that have a value in every required column, and in some further ones.</summary>
+    public int[] FindComplete(IEnumerable<NumberColumn> further)
     {
-        var lacks = new bool[rows];
-        foreach (double[] values in columns)
+        (int rows, bool[] lacks) = (AllRows, new bool[AllRows]);
+        IEnumerable<NumberColumn> required = Columns.Where((_, i) => IsRequired[i]).Select(column => column.Values);
+        foreach (double[] values in required.Union(further).Select(column => column.ToArray()).Concat(Terms))
         {
             for (int row = 0; row < lacks.Length; row++)
             {

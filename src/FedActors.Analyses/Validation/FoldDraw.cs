@@ -34,21 +34,26 @@ internal static class FoldDraw
     /// </summary>
     public static ulong[] ContentsOf(Study study, ISiteData data)
     {
-        var contents = new ulong[data.Rows];
+        (ulong[] contents, double[] values) = (new ulong[data.Rows], new double[data.Rows]);
         foreach (StudyColumn column in study.Columns.Where(column => column.Name != Study.SiteColumn))
         {
             ulong name = RowFingerprints.Hash(Wording.Key(column.Name));
             ulong[]? levels = column.Levels?.Select(level => RowFingerprints.Hash(Wording.Key(level))).ToArray();
-            ReadOnlySpan<double> values = data[column.Name];
-            for (int row = 0; row < contents.Length; row++)
-            {
-                contents[row] += double.IsNaN(values[row]) ? 0
-                    : RowFingerprints.Mix(
-                    name ^ (levels?[(int)values[row]] ?? BitConverter.DoubleToUInt64Bits(values[row] + 0.0)));
-            }
+            data.ColumnOf(column.Name).CopyTo(0, values);
+            AddHashes(name, levels, values, contents);
         }
 
         return contents;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void AddHashes(ulong name, ulong[]? levels, double[] values, ulong[] contents)
+    {
+        for (int row = 0; row < contents.Length; row++)
+        {
+            contents[row] += double.IsNaN(values[row]) ? 0
+                : RowFingerprints.Mix(name ^ (levels?[(int)values[row]] ?? BitConverter.DoubleToUInt64Bits(values[row] + 0.0)));
+        }
     }
 
     /// <summary>Returns the units' numbers by stratum, and within a stratum by key.</summary>

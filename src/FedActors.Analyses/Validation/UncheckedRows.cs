@@ -24,6 +24,8 @@ internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteDat
 
     public double[] ArrayOf(string column) => rows.ArrayOf(column);
 
+    public NumberColumn ColumnOf(string column) => rows.ColumnOf(column);
+
     public string[]? TextsOf(string column) => rows.TextsOf(column);
 
     public bool Permits(SitePermissions permission) => staysAtSite || rows.Permits(permission);

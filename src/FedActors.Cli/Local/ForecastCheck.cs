@@ -21,7 +21,7 @@ internal sealed class ForecastCheck
     {
         ValueColumn Find(string name) => table.Columns.First(column => DataRequest.Names([name], column.Name));
         (_rows, _options, _time) = (rows, run.Model.Auto, Find(rows.TimeColumn!));
-        (_labels, _series) = (Find(table.Options.Label!).Values, table.Series ?? new double[table.AllRows]);
+        (_labels, _series) = (Find(table.Options.Label!).Values.ToArray(), table.Series ?? new double[table.AllRows]);
     }
 
     /// <summary>Returns the spacing of the site's times, or null if the run is no forecast.</summary>
@@ -48,7 +48,7 @@ internal sealed class ForecastCheck
 
     private SiteSpacing Require()
     {
-        double[] times = _time.LocalTimes ?? _time.Values;
+        double[] times = _time.LocalTimes ?? _time.Values.ToArray();
         if (AreRepeated(times, _series))
         {
             throw new UsageException($"{_rows.Table.Profile.Source}: many rows have the same \"{_time.Name}\" as another row, "

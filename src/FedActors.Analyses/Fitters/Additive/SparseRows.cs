@@ -26,24 +26,32 @@ internal sealed class SparseRows
     private readonly Word[][]? _words;
 
     public SparseRows(AdditiveBasis basis, PlannedRows rows)
+        : this(basis, rows, offset: 0, rows.Count)
+    {
+    }
+
+    /// <summary>Takes some consecutive rows, and numbers them from 0.</summary>
+    public SparseRows(AdditiveBasis basis, PlannedRows rows, int offset, int length)
     {
         IReadOnlyList<PlannedFeature> features = basis.Plan.Features;
         int[] order = [.. Enumerable.Range(0, features.Count).OrderBy(feature => basis.Starts[feature])];
         (Width, _blockRows) = (basis.Width, Math.Max(1, BlockCells / Math.Max(1, order.Length)));
         _features = Array.ConvertAll(order, at => (basis.Starts[at], features[at] is { Levels: 0, Knots: [_, _, ..] }));
-        _blocks = new Cell[(rows.Count + _blockRows - 1) / _blockRows][];
+        _blocks = new Cell[(length + _blockRows - 1) / _blockRows][];
+        var buffer = new double[Math.Min(_blockRows, length)];
         for (int block = 0; block < _blocks.Length; block++)
         {
-            int first = block * _blockRows, count = Math.Min(_blockRows, rows.Count - first);
+            int first = block * _blockRows, count = Math.Min(_blockRows, length - first);
             _blocks[block] = new Cell[count * order.Length];
             for (int at = 0; at < order.Length; at++)
             {
-                ReadOnlySpan<double> values = rows.Features[order[at]].AsSpan(first, count);
+                Span<double> values = buffer.AsSpan(0, count);
+                rows.Features[order[at]].CopyTo(offset + first, values);
                 Encode(features[order[at]], values, _blocks[block].AsSpan(at), order.Length);
             }
         }
 
-        _words = basis.WordStarts is [] ? null : [.. Enumerable.Range(0, rows.Count).Select(row => ListWords(basis, rows, row))];
+        _words = basis.WordStarts is [] ? null : [.. Enumerable.Range(offset, length).Select(row => ListWords(basis, rows, row))];
     }
 
     public int Width { get; }

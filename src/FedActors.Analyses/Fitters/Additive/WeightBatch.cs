@@ -1,4 +1,5 @@
 using System.Numerics;
+using FedActors.Analyses.Features;
 
 namespace FedActors.Analyses.Fitters.Additive;
 
@@ -61,15 +62,21 @@ internal sealed class WeightBatch
         }
     }
 
-    /// <summary>Returns the weighted sums of the first rows, row by row.</summary>
-    public double[] Multiply(SparseRows design, int rows)
+    /// <summary>Returns the weighted sums of some rows, row by row. It keeps the terms of only one block at a time.</summary>
+    public double[] Multiply(AdditiveBasis basis, PlannedRows rows)
     {
-        (TermRow terms, double[] sums, double[] all) = (design.CreateRow(), CreateSums(), new double[checked(rows * Outputs)]);
-        for (int row = 0; row < rows; row++)
+        (double[] sums, double[] all) = (CreateSums(), new double[checked(rows.Count * Outputs)]);
+        for (int first = 0; first < rows.Count; first += NumberColumn.BlockRows)
         {
-            design.Read(row, terms);
-            Multiply(terms, sums);
-            sums.AsSpan(0, Outputs).CopyTo(all.AsSpan(row * Outputs));
+            int count = Math.Min(NumberColumn.BlockRows, rows.Count - first);
+            var design = new SparseRows(basis, rows, first, count);
+            TermRow terms = design.CreateRow();
+            for (int row = 0; row < count; row++)
+            {
+                design.Read(row, terms);
+                Multiply(terms, sums);
+                sums.AsSpan(0, Outputs).CopyTo(all.AsSpan((first + row) * Outputs));
+            }
         }
 
         return all;

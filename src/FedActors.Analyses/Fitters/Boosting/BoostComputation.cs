@@ -261,7 +261,7 @@ internal sealed class BoostComputation(TreeProblem problem, Func<BoostOutcome, A
     private void CountValues(BinningQuery query, ISiteData data, SumWriter sum)
     {
         int[] rows = TrainingRows.Of(problem, data).Training;
-        _quantiles.Answer(query.Columns, feature => data.ArrayOf(problem.Features[feature].Name), rows, data, sum);
+        _quantiles.Answer(query.Columns, feature => data.ColumnOf(problem.Features[feature].Name).ToArray(), rows, data, sum);
         sum.Integers(LabelSum)[0] = query.LabelBound is { } bound ? LabelCensus.SumOfLabels(data[problem.Label.Name], rows, bound) : 0;
     }
 

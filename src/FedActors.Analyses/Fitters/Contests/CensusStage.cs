@@ -57,7 +57,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         Span<double> moments = sum.Values(Moments);
         foreach (int at in plan.SelectNumbers())
         {
-            PooledMoments.AddFeature(rows.PooledFeatures[at], rows.Training, rows.Data, moments[(PooledMoments.Length * at)..]);
+            double[] values = rows.PooledFeatures[at].ToArray();
+            PooledMoments.AddFeature(values, rows.Training, rows.Data, moments[(PooledMoments.Length * at)..]);
         }
 
         if (plan.Label.Classes == 0)

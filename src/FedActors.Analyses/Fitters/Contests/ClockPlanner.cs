@@ -48,7 +48,8 @@ internal sealed class ClockPlanner(ContestProblem problem, SeriesSurvey survey)
         var time = new StudyColumn(own.Name) { IsDate = own.Calendar is not null, Calendar = own.Calendar };
         Dictionary<string, double[]> columns = new()
         {
-            [time.Name] = own.LocalTimes ?? own.Values, [Study.SeriesColumn] = series ?? new double[own.Values.Length],
+            [time.Name] = own.LocalTimes ?? own.Values.ToArray(),
+            [Study.SeriesColumn] = series ?? new double[own.Values.Length],
         };
         var sums = new double[SeriesSurvey.Length];
 

@@ -19,6 +19,7 @@ internal sealed class ContestRows
     private readonly ISiteData _table, _columns;
     private readonly double[] _labels;
     private readonly bool _hidesSmallCells;
+    private SparseRows? _design;
 
     /// <param name="labels">The labels of the whole table, which may be capped. They do not decide a row's side.</param>
     public ContestRows(TreeProblem raw, AdditiveBasis basis, ISiteData data, double[] labels)
@@ -60,13 +61,16 @@ internal sealed class ContestRows
     public int[] Training => Divide(NoFold).Training;
 
     /// <summary>A site that hides small cells leaves out the terms that only a few of its people have.</summary>
-    public SparseRows Design => field ??= CreateDesign();
+    public SparseRows Design => _design ??= CreateDesign();
 
     /// <summary>
     /// The features for pooled statistics. One extreme value enters the windows of many rows, where it would no longer look
     /// rare, so the past is read from capped columns.
     /// </summary>
-    public double[][] PooledFeatures => field ??= CapPast();
+    public NumberColumn[] PooledFeatures => field ??= CapPast();
+
+    /// <summary>Makes room for the trees. The design is made again if a newcomer reopens the linear fits.</summary>
+    public void ReleaseDesign() => _design = null;
 
     public bool Matches(AdditiveBasis basis, double[] labels) => Basis == basis && _labels == labels;
 
@@ -165,9 +169,9 @@ internal sealed class ContestRows
         return Sources.Length == all.Count ? all : all.Subset(Sources);
     }
 
-    private double[] ReadColumn(string name) => name == _raw.Label.Name ? _labels : _table.ArrayOf(name);
+    private NumberColumn ReadColumn(string name) => name == _raw.Label.Name ? NumberColumn.Wrap(_labels) : _table.ColumnOf(name);
 
-    private SiteData SelectColumns(Func<string, double[]> read)
+    private SiteData SelectColumns(Func<string, NumberColumn> read)
     {
         string[] names = [.. Basis.Plan.Inputs.Select(column => column.Name).Union([_raw.Label.Name, Study.SeriesColumn])];
         return new SiteData(_table.Rows, names.ToDictionary(name => name, read))
@@ -177,17 +181,18 @@ internal sealed class ContestRows
         };
     }
 
-    private double[][] CapPast()
+    private NumberColumn[] CapPast()
     {
         Dictionary<string, double[]> capped = Basis.Plan.Features.Where(feature => feature.ReadsPast)
             .Select(feature => feature.Column).Distinct().Where(name => _raw.Study.Column(name).Levels is null)
-            .ToDictionary(name => name, name => Extremes.Cap(ReadColumn(name), _table));
-        if (capped.All(column => column.Value == ReadColumn(column.Key)))
+            .ToDictionary(name => name, name => Extremes.Cap(ReadColumn(name).Unpack(), _table));
+        if (capped.All(column => column.Value == ReadColumn(column.Key).Unpack()))
         {
             return Planned.Features;
         }
 
-        SiteData columns = SelectColumns(name => capped.GetValueOrDefault(name) ?? ReadColumn(name));
+        SiteData columns =
+            SelectColumns(name => capped.GetValueOrDefault(name) is { } cells ? NumberColumn.Wrap(cells) : ReadColumn(name));
         PlannedRows past = ComputeFeatures(columns, DrawOrigins(new SeriesTable(Basis.Plan, columns)));
         return [.. Basis.Plan.Features.Select((feature, at) => (feature.ReadsPast ? past : Planned).Features[at])];
     }

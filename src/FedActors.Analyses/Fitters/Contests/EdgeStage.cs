@@ -31,8 +31,9 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {
         ContestRows rows = problem.RowsOf(query, data);
-        double[][] features = rows.PooledFeatures;
-        _quantiles.Answer(query.Edges!, feature => features[feature], rows.Training, rows.Data, sum, new(query.CountBits));
+        NumberColumn[] features = rows.PooledFeatures;
+        _quantiles.Answer(
+            query.Edges!, feature => features[feature].ToArray(), rows.Training, rows.Data, sum, new(query.CountBits));
     }
 
     public ContestState Update(FindingEdges state, SumReader total) => Continue(problem, state with

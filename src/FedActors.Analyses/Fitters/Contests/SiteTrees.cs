@@ -35,19 +35,28 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
         return false;
     }
 
-    /// <summary>Returns the offsets by output and row.</summary>
-    private static IEnumerable<double[]> ComputeOffsets(ContestRows rows, PlannedModel start)
+    /// <summary>Returns the offsets of each output. They are rounded as the margins are.</summary>
+    private static IEnumerable<NumberColumn> ComputeOffsets(ContestRows rows, PlannedModel start)
     {
         (int count, int outputs, double[]? levels) = (rows.Planned.Count, rows.Basis.Plan.Label.Outputs, rows.Planned.Levels);
         double[]? linear =
-            start.Weights is [] ? null : new WeightBatch(rows.Basis.Width, start.Weights).Multiply(rows.Design, count);
-        return Enumerable.Range(0, outputs).Select(output =>
-            Enumerable.Range(0, count).Select(row => (levels?[row] ?? 0) + (linear?[(row * outputs) + output] ?? 0)).ToArray());
+            start.Weights is [] ? null : new WeightBatch(rows.Basis.Width, start.Weights).Multiply(rows.Basis, rows.Planned);
+        for (int output = 0; output < outputs; output++)
+        {
+            var offsets = new NumberColumn.Builder(count);
+            for (int row = 0; row < count; row++)
+            {
+                offsets.Add((float)((levels?[row] ?? 0) + (linear?[(row * outputs) + output] ?? 0)));
+            }
+
+            yield return offsets.Build();
+        }
     }
 
     private void Prepare(ContestQuery query, GrowthQuery growth, PlannedModel start)
     {
         ContestRows rows = problem.RowsOf(query, data);
+        rows.ReleaseDesign();
         (bool, int) key = (growth.IsStacked, growth.Fold);
         if (_boosters.GetValueOrDefault(key) is { } known && known.Rows == rows && known.Start.Link == start.Link
             && known.Start.Weights.SequenceEqual(start.Weights))
@@ -67,9 +76,9 @@ internal sealed class SiteTrees(ContestProblem problem, ISiteData data)
     private SiteBooster CreateBooster(ContestRows rows, long allRows, GrowthQuery growth, PlannedModel start)
     {
         TreeProblem trees = TreeRecipe.Create(problem.Study, rows.Basis.Plan, start.Link, allRows, growth.IsStacked);
-        Dictionary<string, double[]> columns = rows.Planned.NameFeatures();
-        columns[trees.Label.Name] = rows.Labels;
-        foreach ((int output, double[] offsets) in trees.Options.HasOffsets ? ComputeOffsets(rows, start).Index() : [])
+        Dictionary<string, NumberColumn> columns = rows.Planned.NameFeatures();
+        columns[trees.Label.Name] = NumberColumn.Wrap(rows.Labels);
+        foreach ((int output, NumberColumn offsets) in trees.Options.HasOffsets ? ComputeOffsets(rows, start).Index() : [])
         {
             columns[TreeOptions.NameOffsets(output)] = offsets;
         }

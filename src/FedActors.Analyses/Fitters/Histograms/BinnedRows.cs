@@ -10,15 +10,15 @@ namespace FedActors.Analyses.Fitters.Histograms;
 internal readonly record struct BinSlot(int Feature, int FirstBin, int Bins);
 
 /// <summary>
-/// A subset of a site's rows with each feature value replaced by its bin. The bins are stored twice: by column for partitioning
-/// rows, and in groups of slots (ranges of up to 256 bins) for building histograms.
+/// A subset of a site's rows with each feature value replaced by its bin. The bins are stored by column. Trees that read most
+/// features also get them in groups of slots (ranges of up to 256 bins).
 /// </summary>
 internal sealed class BinnedRows
 {
     /// <summary>The number of slots (ranges of up to 256 bins) whose histograms fit in the L1 cache together.</summary>
     public const int GroupSlots = 7;
 
-    private const int SlotBins = byte.MaxValue;
+    private const int SlotBins = byte.MaxValue, ReadRows = 256;
 
     private readonly List<BinSlot> _slots = [];
     private readonly List<byte[]> _codes = [];
@@ -31,7 +31,7 @@ internal sealed class BinnedRows
         foreach ((int feature, StudyColumn column) in problem.Features.Index())
         {
             int count = setup.BinsOf(problem, feature);
-            Encode(data[column.Name], rows, column.Levels is null ? setup.Edges[feature] : null, count, bins);
+            Encode(data.ColumnOf(column.Name), rows, column.Levels is null ? setup.Edges[feature] : null, count, bins);
             if (count <= SlotBins || (count == SlotBins + 1 && !bins.Contains((ushort)count)))
             {
                 Narrow[feature] = AddSlot(new BinSlot(feature, 0, count), bins);
@@ -49,6 +49,9 @@ internal sealed class BinnedRows
     public int Count { get; }
 
     public IReadOnlyList<BinSlot> Slots => _slots;
+
+    /// <summary>The code of each row, by slot.</summary>
+    public IReadOnlyList<byte[]> Codes => _codes;
 
     /// <summary>
     /// For each feature, the one-byte bin code of each row, or null if the feature's bin codes do not fit in one byte.
@@ -70,12 +73,18 @@ internal sealed class BinnedRows
     public ReadOnlySpan<ulong> Words => (_words ??= Interleave()).Span;
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void Encode(ReadOnlySpan<double> column, ReadOnlySpan<int> rows, float[]? edges, int missing, Span<ushort> bins)
+    private static void Encode(NumberColumn column, ReadOnlySpan<int> rows, float[]? edges, int missing, Span<ushort> bins)
     {
         var search = new KeySearch(Array.ConvertAll(edges ?? [], FloatKey.Of));
+        Span<double> cells = stackalloc double[ReadRows];
         for (int i = 0; i < rows.Length; i++)
         {
-            double cell = column[rows[i]];
+            if (i % ReadRows == 0)
+            {
+                column.Gather(rows.Slice(i, Math.Min(ReadRows, rows.Length - i)), cells);
+            }
+
+            double cell = cells[i % ReadRows];
             bins[i] = (ushort)(edges is null ? (cell >= 0 && cell < missing ? (int)cell : missing)
                 : double.IsNaN(cell) ? missing : search.Rank(FloatKey.Of(TreeModel.FeatureValue(cell))));
         }

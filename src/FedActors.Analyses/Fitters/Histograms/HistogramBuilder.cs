@@ -18,6 +18,9 @@ internal sealed unsafe class HistogramBuilder
     // before the Hessian sum can overflow into the count.
     private const int CountShift = BinFormat.PackedShift, BatchBits = CountShift - BoostSetup.HessianBits - 1;
 
+    // A tree that reads at most this share of the features is faster from the bins by column, and needs no copy by row.
+    private const double ColumnShareMax = 2.0 / 3;
+
     private readonly BinnedRows _rows;
     private readonly int _groups;
 
@@ -47,23 +50,103 @@ internal sealed unsafe class HistogramBuilder
     /// <param name="weight">The factor of a staggered tree's gradients and Hessians. Each row still counts once.</param>
     public void Add(ReadOnlySpan<int> rows, ulong[] pairs, int weight, HistogramLayout layout, Span<long> histogram)
     {
+        bool readsColumns = layout.Features.Length <= ColumnShareMax * layout.Offsets.Length;
+        int[] slots =
+            [.. Enumerable.Range(0, _rows.Slots.Count).Where(at => !readsColumns || layout.Offsets[_rows.Slots[at].Feature] >= 0)];
         for (int start = 0; start < rows.Length; start += ChunkRows)
         {
             int end = Math.Min(start + ChunkRows, rows.Length);
-            int count = Gather(rows[start..], end - start, pairs, layout.Format.Packing);
-            for (int group = 0; group < _groups; group++)
+            if (readsColumns)
             {
-                int slots = Math.Min(BinnedRows.GroupSlots, _rows.Slots.Count - (group * BinnedRows.GroupSlots));
-                Accumulate((byte*)(_chunkWords + (group * ChunkStride)), _chunkPairs, count, _cells + (group * GroupStride), slots);
+                AddColumns(rows[start..end], pairs, layout.Format.Packing, slots);
+            }
+            else
+            {
+                AddGroups(Gather(rows[start..], end - start, pairs, layout.Format.Packing));
             }
 
             if (end == rows.Length || end % (1 << BatchBits) == 0)
             {
-                Drain(layout, weight, histogram);
+                Drain(layout, weight, slots, histogram);
             }
         }
 
         GC.KeepAlive(_memory);
+    }
+
+    /// <summary>A gradient is rounded to the nearest unit. A Hessian is rounded up, so that it stays positive.</summary>
+    private static (Vector128<long> Added, Vector128<long> Kept) ChooseRounding(BinPacking packing)
+    {
+        Vector128<long> kept = Vector128.Create(-1L << packing.GradientShift, -1L << packing.HessianShift);
+        return (Vector128.Create(-kept[0] / 2, (1L << CountShift) + ~kept[1]), kept);
+    }
+
+    private void AddGroups(int count)
+    {
+        for (int group = 0; group < _groups; group++)
+        {
+            int slots = Math.Min(BinnedRows.GroupSlots, _rows.Slots.Count - (group * BinnedRows.GroupSlots));
+            Accumulate((byte*)(_chunkWords + (group * ChunkStride)), _chunkPairs, count, _cells + (group * GroupStride), slots);
+        }
+    }
+
+    /// <summary>Adds a chunk of rows to some slots, three at a time, from the bins by column.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void AddColumns(ReadOnlySpan<int> rows, ulong[] allPairs, BinPacking packing, int[] slots)
+    {
+        (Vector128<long> added, Vector128<long> kept) = ChooseRounding(packing);
+        Vector128<long>* chunkPairs = _chunkPairs;
+        int* sampled = (int*)_chunkWords;
+        int count = 0;
+        foreach (int row in rows)
+        {
+            ulong pair = allPairs[row];
+            chunkPairs[count] = (Vector128.WidenLower(Vector128.CreateScalarUnsafe(pair).AsInt32()) + added) & kept;
+            sampled[count] = row;
+            count += pair != 0 ? 1 : 0;
+        }
+
+        int next = 0;
+        for (; next + 3 <= slots.Length; next += 3)
+        {
+            AddThreeSlots(sampled, count, slots[next], slots[next + 1], slots[next + 2]);
+        }
+
+        for (; next < slots.Length; next++)
+        {
+            AddSlot(sampled, count, slots[next]);
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private void AddThreeSlots(int* rows, nint count, int first, int second, int third)
+    {
+        Vector128<long>* pairs = _chunkPairs;
+        Vector128<long>* a = _cells + (first * SlotStride), b = _cells + (second * SlotStride), c = _cells + (third * SlotStride);
+        fixed (byte* ofA = _rows.Codes[first], ofB = _rows.Codes[second], ofC = _rows.Codes[third])
+        {
+            for (nint at = 0; at < count; at++)
+            {
+                nint row = rows[at];
+                Vector128<long> pair = pairs[at];
+                Bump(a, ofA + row, 0, pair);
+                Bump(b, ofB + row, 0, pair);
+                Bump(c, ofC + row, 0, pair);
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private void AddSlot(int* rows, nint count, int slot)
+    {
+        Vector128<long>* pairs = _chunkPairs, cells = _cells + (slot * SlotStride);
+        fixed (byte* codes = _rows.Codes[slot])
+        {
+            for (nint at = 0; at < count; at++)
+            {
+                Bump(cells, codes + rows[at], 0, pairs[at]);
+            }
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
@@ -162,9 +245,7 @@ internal sealed unsafe class HistogramBuilder
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private int Gather(ReadOnlySpan<int> rows, int length, ulong[] allPairs, BinPacking packing)
     {
-        // A gradient is rounded to the nearest unit. A Hessian is rounded up, so that it stays positive.
-        Vector128<long> kept = Vector128.Create(-1L << packing.GradientShift, -1L << packing.HessianShift);
-        Vector128<long> added = Vector128.Create(-kept[0] / 2, (1L << CountShift) + ~kept[1]);
+        (Vector128<long> added, Vector128<long> kept) = ChooseRounding(packing);
         Vector128<long>* chunkPairs = _chunkPairs;
         ulong* chunkWords = _chunkWords;
         nint groups = _groups, count = 0, prefetched = rows.Length - Lookahead;
@@ -198,16 +279,17 @@ internal sealed unsafe class HistogramBuilder
 
     /// <summary>Adds the accumulated sums to the histogram, and then clears the accumulators.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void Drain(HistogramLayout layout, int weight, Span<long> histogram)
+    private void Drain(HistogramLayout layout, int weight, int[] slots, Span<long> histogram)
     {
-        Vector128<long> total = _cells[byte.MaxValue];
-        for (int code = Math.Min(_rows.Slots[0].Bins, byte.MaxValue) - 1; code >= 0; code--)
+        Vector128<long>* first = _cells + (slots[0] * SlotStride);
+        Vector128<long> total = first[byte.MaxValue];
+        for (int code = Math.Min(_rows.Slots[slots[0]].Bins, byte.MaxValue) - 1; code >= 0; code--)
         {
-            total += _cells[code];
+            total += first[code];
         }
 
         AddCells([total], layout, new MergedBins(Parts: 1, Step: 1, Phase: 0), first: 0, weight, histogram);
-        for (int index = 0; index < _rows.Slots.Count; index++)
+        foreach (int index in slots)
         {
             BinSlot slot = _rows.Slots[index];
             var cells = new Span<Vector128<long>>(_cells + (index * SlotStride), slot.Bins);

@@ -69,7 +69,7 @@ internal sealed class Shard
             Margins[output].AsSpan().Fill(_setup.BaseMargins[output]);
             if (_problem.Options.HasOffsets)
             {
-                AddOffsets(_data[TreeOptions.NameOffsets(output)], Margins[output]);
+                AddOffsets(_data.ColumnOf(TreeOptions.NameOffsets(output)).ToArray(), Margins[output]);
             }
         }
     }

@@ -46,7 +46,7 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
     private double[] PredictTargets(PlannedRows rows) => Combine(rows, ComputeLinear(rows), ComputeTrees(rows));
 
     private double[]? ComputeLinear(PlannedRows rows) =>
-        model.Weights is [] ? null : Weights.Multiply(new SparseRows(_basis, rows), rows.Count);
+        model.Weights is [] ? null : Weights.Multiply(_basis, rows);
 
     private float[][] ComputeTrees(PlannedRows rows) =>
         _trees.Margins(new SiteData(rows.Count, rows.NameFeatures()), model.BaseMargins);
@@ -66,8 +66,8 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
         }
 
         var batch = new WeightBatch(part.Width, weights);
-        double[] Multiply(PlannedRows rows) => batch.Multiply(
-            new SparseRows(part, rows with { Features = Array.ConvertAll(features, at => rows.Features[at]) }), rows.Count);
+        double[] Multiply(PlannedRows rows) =>
+            batch.Multiply(part, rows with { Features = Array.ConvertAll(features, at => rows.Features[at]) });
         (double[] removed, double[] added) = (Multiply(own), Multiply(other));
         return [.. linear.Select((sum, at) => sum + (added[at] - removed[at]))];
     }

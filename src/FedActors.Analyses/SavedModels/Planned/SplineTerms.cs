@@ -22,7 +22,7 @@ internal sealed class SplineTerms(PlanFeatures planned, float[] weights) : IMode
     private double[][] Reference => field ??= ComputeReference();
 
     public double[] ComputeMargins(InputBlock rows) =>
-        Batch.Multiply(new SparseRows(_basis, planned.Compute(rows)), rows.Count);
+        Batch.Multiply(_basis, planned.Compute(rows));
 
     public void AddContributions(InputBlock rows, int row, double[][] sums)
     {
@@ -84,7 +84,7 @@ internal sealed class SplineTerms(PlanFeatures planned, float[] weights) : IMode
         var omitted = new bool[_basis.Width];
         Array.ForEach(_basis.Starts, missingFlag => omitted[missingFlag] = true);
         var row = new PlannedRows(
-            1, [.. _plan.Features.Select(feature => new[] { feature.Levels > 0 ? double.NaN : feature.Mean })],
+            1, [.. _plan.Features.Select(feature => NumberColumn.Wrap([feature.Levels > 0 ? double.NaN : feature.Mean]))],
             _plan.Words.ToDictionary(words => words.Column, _ => (string[])[""]), Levels: null);
         double[][] sums = [.. Enumerable.Range(0, _outputs).Select(_ => new double[planned.Sources.Length + 1])];
         AddTerms(new SparseRows(_basis, row) { Omitted = omitted }, sums);

@@ -43,15 +43,16 @@ internal sealed class FeatureKeys(IReadOnlyList<StudyColumn> features)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Fill(ISiteData data, ReadOnlySpan<int> rows, Span<int> block)
     {
+        Span<double> cells = stackalloc double[BlockRows];
         for (int index = 0; index < _columns.Count; index++)
         {
             ((_, int missing), StudyColumn column) = _columns.GetAt(index);
-            ReadOnlySpan<double> cells = data[column.Name];
+            data.ColumnOf(column.Name).Gather(rows, cells);
             Span<int> keys = block.Slice(index * BlockRows, rows.Length);
             int levels = column.Levels?.Count ?? 0;
             for (int i = 0; i < keys.Length; i++)
             {
-                double cell = cells[rows[i]];
+                double cell = cells[i];
                 keys[i] = missing == MissingLevel ? (cell >= 0 && cell < levels ? (int)cell + 1 : missing)
                     : double.IsNaN(cell) ? missing : OfNumber(TreeModel.FeatureValue(cell));
             }

@@ -23,7 +23,7 @@ internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies, bool HasGroups
     private static ulong[] HashRows(StudyTable table)
     {
         var hashes = new ulong[table.Rows];
-        foreach (double[] values in table.Columns.Select(column => column.Values))
+        foreach (double[] values in table.Columns.Select(column => column.Values.ToArray()))
         {
             for (int at = 0; at < hashes.Length; at++)
             {

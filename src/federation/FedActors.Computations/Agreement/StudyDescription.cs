@@ -51,14 +51,14 @@ internal static class StudyDescription
     }
 
     /// <summary>A profile knows only rows, so one person with several could set a column's order of magnitude.</summary>
-    private static ColumnProfile CapPeople(ColumnProfile profile, double[] values, People people, int cellMin)
+    private static ColumnProfile CapPeople(ColumnProfile profile, NumberColumn values, People people, int cellMin)
     {
         if (!people.Repeat || cellMin == 1)
         {
             return profile;
         }
 
-        var column = SiteValues.Select(values, people);
+        var column = SiteValues.Select(values.ToArray(), people);
         if (Dominance.FindRest(column, cellMin) is not { } rest)
         {
             return profile;

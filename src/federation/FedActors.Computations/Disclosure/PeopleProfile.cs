@@ -35,7 +35,7 @@ internal static class PeopleProfile
     /// <summary>Returns a profile whose levels count people. If few people have a value, <c>Present</c> does too.</summary>
     public static ColumnProfile OfColumn(ValueColumn column, People people, int cellMin)
     {
-        double[] values = column.Values;
+        double[] values = column.Values.ToArray();
         long present = values.Contains(double.NaN) ? people.Count(row => !double.IsNaN(values[row])) : people.All;
         CategoryCount[] levels = column.Words is not { } words ? [] : [.. words
             .Zip(people.CountByCell(words.Count, row => double.IsNaN(values[row]) ? -1 : (int)values[row]),

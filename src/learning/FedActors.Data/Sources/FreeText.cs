@@ -19,7 +19,7 @@ internal static class FreeText
         where column is { Kind: ColumnKind.Category, PassedOver: not null } && !NamesPeople(column.Name)
         let cells = ReadCells(table, column.Name)
         where Sentences.AreMost(cells)
-        select new ValueColumn(column, Array.ConvertAll(cells, Hash), Words: null) { Texts = RemoveCodes(table, cells) };
+        select new ValueColumn(column, Array.ConvertAll(cells, Hash), words: null) { Texts = RemoveCodes(table, cells) };
 
     /// <summary>Returns a column's cells as they are written. A missing value is empty.</summary>
     public static string[] ReadCells(Table table, string column)

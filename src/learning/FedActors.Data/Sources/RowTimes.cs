@@ -39,7 +39,8 @@ internal sealed record RowTimes(string Name, Table Whole, CalendarColumn? Calend
     /// <summary>Returns the time in each line, as days since 1970 or as a plain number.</summary>
     public double[] Select(IEnumerable<long> lines)
     {
-        double[] times = Calendar?.Days ?? new ValueReader(Whole, [(Whole.Profile.Find(Name)!, null)]).Run()[0].Values;
+        double[] times =
+            Calendar?.Days ?? new ValueReader(Whole, [(Whole.Profile.Find(Name)!, null)]).Run()[0].Values.ToArray();
         return [.. lines.Select(line => times[Array.BinarySearch(Whole.Lines, line)])];
     }
 

@@ -191,10 +191,10 @@ internal sealed class SiteRows : IDisposable
         List<ValueColumn> read = [.. new ValueReader(Table, [.. columns.Where((_, place) => !isText || place != at)]).Run()];
         if (isText)
         {
-            read.Insert(at, new ValueColumn(time with { Kind = ColumnKind.Date, Doubt = null }, days!, Words: null));
+            read.Insert(at, new ValueColumn(time with { Kind = ColumnKind.Date, Doubt = null }, days!, words: null));
         }
 
-        days = calendar.Zone is { } zone ? Array.ConvertAll(read[at].Values, zone.ToLocal) : days;
+        days = calendar.Zone is { } zone ? Array.ConvertAll(read[at].Values.ToArray(), zone.ToLocal) : days;
         read[at] = read[at] with
         {
             Calendar = calendar.Kind, LocalTimes = days ?? read[at].LocalTimes, HasStatedZone = calendar.Zone is not null,

@@ -28,7 +28,7 @@ internal static class TimeSeries
         return columns is [] ? null
             : new ValueReader(table, [.. columns.Select(column => (column, (IReadOnlyList<string>?)null))])
                 { SkipsInvalid = true }
-                .Run().FirstOrDefault(column => IsSeries(Array.FindAll(column.Values, double.IsFinite)))?.Name;
+                .Run().FirstOrDefault(column => IsSeries(Array.FindAll(column.Values.ToArray(), double.IsFinite)))?.Name;
     }
 
     private static bool HoldsTimes(ColumnProfile column) =>

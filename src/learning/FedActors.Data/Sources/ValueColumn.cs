@@ -3,8 +3,13 @@ namespace FedActors.Data.Sources;
 /// <summary>A table column as float64 values: unscaled numbers, days since 1970 for dates, and NaN for missing values.</summary>
 /// <param name="Profile">The column's profile from the table scan.</param>
 /// <param name="Words">The levels of a category, indexed by <c>Values</c>; null for numbers and dates.</param>
-internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IReadOnlyList<string>? Words)
+internal sealed record ValueColumn(ColumnProfile Profile, NumberColumn Values, IReadOnlyList<string>? Words)
 {
+    public ValueColumn(ColumnProfile profile, double[] values, IReadOnlyList<string>? words)
+        : this(profile, NumberColumn.Wrap(values), words)
+    {
+    }
+
     public string Name => Profile.Name;
 
     /// <summary>The cells of free text, whose hashes are the values; null for any other column.</summary>
@@ -27,7 +32,7 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
 
     public ValueColumn Subset(int[] rows) => this with
     {
-        Values = Array.ConvertAll(rows, row => Values[row]),
+        Values = Values.Subset(rows),
         LocalTimes = LocalTimes is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
         Texts = Texts is { } cells ? Array.ConvertAll(rows, row => cells[row]) : null,
     };
@@ -42,7 +47,7 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
 
         var positions = new OrderedDictionary<double, int>();
         double PositionOf(double value) => positions.TryAdd(value, positions.Count) ? positions.Count - 1 : positions[value];
-        double[] values = Array.ConvertAll(Values, value => double.IsNaN(value) ? value : PositionOf(value + 0.0));
+        NumberColumn values = Values.Convert(value => double.IsNaN(value) ? value : PositionOf(value + 0.0));
         return this with { Values = values, Words = [.. positions.Keys.Select(WordFor)] };
     }
 

@@ -1,7 +1,7 @@
 namespace FedActors.Data.Sources;
 
 /// <summary>
-/// Reads columns of a table in one pass, as float64. Values are not scaled or clipped, and missing values are not filled in.
+/// Reads and packs columns of a table in one pass. Values are not scaled or clipped, and missing values are not filled in.
 /// </summary>
 internal sealed class ValueReader
 {
@@ -41,14 +41,13 @@ internal sealed class ValueReader
     private ValueColumn[] Parse(ColumnEncoder[] encoders)
     {
         int count = _table.Lines.Length, row = 0;
-        double[][] values = [.. encoders.Select(_ => GC.AllocateUninitializedArray<double>(count))];
+        NumberColumn.Builder[] values = [.. encoders.Select(_ => new NumberColumn.Builder(count))];
         int[] numeric = [.. Enumerable.Range(0, encoders.Length).Where(i => encoders[i].Column.Kind == ColumnKind.Number)];
         int[] others = [.. Enumerable.Range(0, encoders.Length).Except(numeric)],
             places = [.. numeric.Select(i => encoders[i].Place)];
         (double[] plain, NumberSigns[] signs) = (new double[numeric.Length], new NumberSigns[numeric.Length]);
         NumberSigns[] thousands = [.. places.Select(place =>
             _table.Readings[place].OpenDecimal == '.' ? NumberSigns.CommaIsOpen : NumberSigns.PointIsOpen)];
-        int[] dates = [.. others.Where(i => encoders[i].Column.Kind == ColumnKind.Date)];
         var localTimes = new double[]?[encoders.Length];
         foreach (CellRows cells in _table.EachRow())
         {
@@ -61,41 +60,40 @@ internal sealed class ValueReader
 
             for (int i = 0; i < numeric.Length; i++)
             {
-                values[numeric[i]][row] = double.IsNaN(plain[i]) || signs[i] == thousands[i]
-                    ? Read(encoders[numeric[i]], cells) : plain[i];
+                bool isPlain = !double.IsNaN(plain[i]) && signs[i] != thousands[i];
+                values[numeric[i]].Add(isPlain ? plain[i] : Read(encoders[numeric[i]], cells));
             }
 
             foreach (int column in others)
             {
-                values[column][row] = Read(encoders[column], cells);
-            }
-
-            foreach (int column in dates)
-            {
-                ReadLocalTime(encoders[column], cells, values[column], row, ref localTimes[column]);
+                double value = Read(encoders[column], cells);
+                values[column].Add(value);
+                if (encoders[column].Column.Kind == ColumnKind.Date && ReadLocalTime(encoders[column], cells, value) is { } local)
+                {
+                    (localTimes[column] ??= [.. Enumerable.Repeat(double.NaN, count)])[row] = local;
+                }
             }
 
             row++;
         }
 
         RequireUnchanged(row == count);
-        return [.. encoders.Select((encoder, i) =>
-            new ValueColumn(encoder.Profile!, values[i], encoder.Column.HasCategories ? encoder.Column.Categories : null)
-            {
-                LocalTimes = localTimes[i], Slot = _table.FindSupplied(encoder.Column.Name)?.Slot,
-            })];
+        return [.. encoders.Select((encoder, i) => Describe(encoder, values[i].Build(), localTimes[i]))];
     }
 
-    /// <param name="local">Is created at the first cell that has an offset.</param>
-    private static void ReadLocalTime(ColumnEncoder encoder, CellRows cells, double[] utc, int row, ref double[]? local)
+    /// <param name="local">NaN for a cell without an offset; null if no cell has one.</param>
+    private ValueColumn Describe(ColumnEncoder encoder, NumberColumn values, double[]? local) =>
+        new(encoder.Profile!, values, encoder.Column.HasCategories ? encoder.Column.Categories : null)
+        {
+            LocalTimes = local?.Zip(values.ToArray(), (own, utc) => double.IsNaN(own) ? utc : own).ToArray(),
+            Slot = _table.FindSupplied(encoder.Column.Name)?.Slot,
+        };
+
+    /// <summary>Returns null if the cell has no offset.</summary>
+    private static double? ReadLocalTime(ColumnEncoder encoder, CellRows cells, double utc)
     {
         ReadOnlySpan<char> cell = cells[encoder.Place], clock = DateText.RemoveOffset(cell);
-        local?[row] = utc[row];
-        if (clock.Length < cell.Length && !double.IsNaN(utc[row]) && encoder.Read(clock, out double days) == 0)
-        {
-            local ??= [.. utc];
-            local[row] = days;
-        }
+        return clock.Length < cell.Length && !double.IsNaN(utc) && encoder.Read(clock, out double days) == 0 ? days : null;
     }
 
     private void RequireUnchanged(bool holds)
