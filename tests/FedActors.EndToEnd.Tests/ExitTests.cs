@@ -45,7 +45,7 @@ public sealed partial class ExitTests
             "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin GivesSums "
             + "GroupName GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude "
             + "Memory MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin StaggersTrees "
-            + "WithholdsNewWords",
+            + "Stride WithholdsNewWords",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
         [typeof(SiteStatement)] = "Consents OwnSums Removals Time",

@@ -29,6 +29,10 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool TrainsTrees => Analyses is [{ Kind: TreesKind }];
 
+    /// <summary>Whether the run is the contest of <c>model.kind = auto</c>.</summary>
+    [JsonIgnore]
+    public bool IsContest => this is { Analyses: [{ Kind: AutoKind }], Privacy: null };
+
     /// <summary>
     /// Whether the run trains boosted trees or a private model, or holds the contest of <c>model.kind = auto</c>.
     /// </summary>

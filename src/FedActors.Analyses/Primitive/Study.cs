@@ -133,6 +133,9 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     /// <summary>Receives training progress at the seed node; null if there is no observer.</summary>
     internal Action<IterationReport>? Observe { get; init; }
 
+    /// <summary>Receives a contest's stage, costs and remaining steps at the seed node; null if there is no observer.</summary>
+    internal Action<RunOutlook>? Foresee { get; init; }
+
     /// <summary>The number of computations that share each answer, such as a model and its folds.</summary>
     internal int SideBySide { get; init; }
 

@@ -15,7 +15,8 @@ internal sealed record ColumnDrift(double[] Edges, int[] Counts, double Mean)
 
     public static ColumnDrift Measure(SchemaColumn column, double[] values)
     {
-        double[] sorted = [.. values.Where(double.IsFinite).Order()];
+        double[] sorted = column.HasCategories ? [] : Array.FindAll(values, double.IsFinite);
+        Array.Sort(sorted);
         IEnumerable<double> deciles =
             Enumerable.Range(1, sorted is [] ? 0 : Bins - 1).Select(at => sorted[sorted.Length * (long)at / Bins]);
         return Count(column.HasCategories ? [.. Enumerable.Range(0, column.Categories.Count)] : [.. deciles.Distinct()], values);
@@ -56,15 +57,18 @@ internal sealed record ColumnDrift(double[] Edges, int[] Counts, double Mean)
             : $"its mean was {TrainedRange.Format(Mean)} and is {TrainedRange.Format(later.Mean)}";
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static ColumnDrift Count(double[] edges, double[] values)
     {
         var counts = new int[edges.Length + 2];
+        double sum = 0;
         foreach (double value in values)
         {
-            int found = double.IsFinite(value) ? Array.BinarySearch(edges, value) : edges.Length + 1;
+            int found = double.IsFinite(value) ? edges.AsSpan().BinarySearch(value) : edges.Length + 1;
+            sum += double.IsFinite(value) ? value : 0;
             counts[found < 0 ? ~found : found]++;
         }
 
-        return new(edges, counts, values.Where(double.IsFinite).DefaultIfEmpty().Average());
+        return new(edges, counts, sum / Math.Max(1, values.Length - counts[^1]));
     }
 }

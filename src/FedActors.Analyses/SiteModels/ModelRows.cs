@@ -7,37 +7,35 @@ internal sealed class ModelRows
 {
     private const int BlockRows = 1024;
 
-    private readonly InputBlock _all;
+    private readonly PackedInputs _all;
 
     /// <exception cref="MalformedInputException">The table lacks a column of the model, or has changed.</exception>
     public ModelRows(TableModel model, Table table, OwnRows own, CancellationToken cancellation)
     {
-        (Model, _all) = (model, new InputBlock(model.Features));
         table = JoinedTime.AddForModel(table.By(model.Schema, isReadNext: false), model.Schema);
         if (table.PlaceOf(Study.SiteColumn) is null && model.Schema.Columns.Any(column => StudyNeeds.IsSite(column.Name)))
         {
             table = table.With(table.Options, [Study.SiteColumn], (_, _) => own.Site);
         }
 
-        var encoder = new RowEncoder(table, model, kept: []);
-        foreach (CellRows cells in table.EachRow().Where(cells => Array.BinarySearch(own.Lines, cells.Line) >= 0))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            encoder.Add(cells, _all);
-        }
-
-        if (_all.Count != own.Lines.Length)
-        {
-            throw new MalformedInputException(table.Profile.Source, "the file has changed since the run read it.");
-        }
+        (Model, _all) = (model, new(model.Features, own.Lines.Length, ReadBlocks(model, table, own.Lines, cancellation)));
     }
 
     public TableModel Model { get; }
 
     /// <summary>Each row's class or value; NaN if it has none, or if the model cannot score the row.</summary>
-    public double[] Outcomes => field ??= [.. Divide(Enumerable.Range(0, _all.Count)).SelectMany(block =>
+    public double[] Outcomes => field ??= [.. Divide(Enumerable.Range(0, _all.Truths.Length)).SelectMany(block =>
     {
-        Model.Score(block);
+        // Trees and splines give any row a finite score, and take long to compute.
+        if (Model.Features.Gaps == GapPolicy.Keep)
+        {
+            Model.Features.Prepare(block);
+        }
+        else
+        {
+            Model.Score(block);
+        }
+
         return block.Truths.Zip(block.Problems, (truth, problem) => problem is null ? truth : double.NaN);
     })];
 
@@ -50,7 +48,7 @@ internal sealed class ModelRows
         return Model.Features.Label is { } label ? inputs.Append((label, [.. _all.Truths])) : inputs;
     }
 
-    public InputBlock Select(int[] rows) => _all.Subset(rows);
+    public InputBlock Select(int[] rows) => _all.Select(rows);
 
     /// <summary>Returns each row's value, or the position of its class among some classes.</summary>
     public double[] CodeOutcomes(int[] rows, int[] classes) =>
@@ -69,6 +67,26 @@ internal sealed class ModelRows
     {
         double[] values = target.Kind == PredictionKind.Probability ? [.. scores.Where((_, at) => at % 2 == 1)] : scores;
         return HeldOut.Of(target, [new Predicted(values, outcomes)]);
+    }
+
+    private static IEnumerable<InputBlock> ReadBlocks(TableModel model, Table table, long[] lines, CancellationToken cancellation)
+    {
+        (RowEncoder encoder, InputBlock block, int next) = (new(table, model, kept: []), new(model.Features), 0);
+        foreach (CellRows cells in table.EachRow().Where(cells => next < lines.Length && cells.Line == lines[next]))
+        {
+            encoder.Add(cells, block);
+            if (++next == lines.Length || block.Count == BlockRows)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                yield return block;
+                block.Clear();
+            }
+        }
+
+        if (next != lines.Length)
+        {
+            throw new MalformedInputException(table.Profile.Source, "the file has changed since the run read it.");
+        }
     }
 
     private IEnumerable<InputBlock> Divide(IEnumerable<int> rows) => rows.Chunk(BlockRows).Select(Select);

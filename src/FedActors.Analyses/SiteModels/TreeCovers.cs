@@ -48,14 +48,19 @@ internal static class TreeCovers
     {
         var planned = (PlanFeatures)model.Features;
         int[] all = [.. Enumerable.Range(0, own.Lines.Length)], features = planned.Plan.SelectForTrees();
-        InputBlock block = new ModelRows(model, own.Source.Table, own, cancellation).Select(all);
 
         // A fixed stride could pick one weekday or one series.
-        return
-        [
-            .. all.OrderBy(row => RowFingerprints.Mix((ulong)row)).Take(RowsMax)
-                .Select(row => Array.ConvertAll(features, at => TreeModel.FeatureValue(planned.Read(block, row, at)))),
-        ];
+        int[] chosen = [.. all.OrderBy(row => RowFingerprints.Mix((ulong)row)).Take(RowsMax).Order()];
+        if (planned.Plan.Series is null)
+        {
+            // No feature reads another row.
+            own = own with { Lines = Array.ConvertAll(chosen, row => own.Lines[row]) };
+            chosen = all = all[..chosen.Length];
+        }
+
+        InputBlock block = new ModelRows(model, own.Source.Table, own, cancellation).Select(all);
+        return Array.ConvertAll(
+            chosen, row => Array.ConvertAll(features, at => TreeModel.FeatureValue(planned.Read(block, row, at))));
     }
 
     private static Tree Count(Tree tree, float[][] rows)

@@ -50,9 +50,10 @@ internal static class StartCommand
             }
 
             Print(parsed, run.Row, isStudy: run.Options is StudyOptions, isPrivate: run.Options.PersonPrivacy is not null);
-            if (run.Options is StudyOptions { Run.SelectsAll: true } && !parsed.WantsJson)
+            if (run.Options is StudyOptions { Run.SelectsAll: true, Plan: var plan } && !parsed.WantsJson)
             {
-                run.AwaitCore(isQueued: run.Row is not ({ IsConcurrent: true } or { IsFirstInQueue: true }));
+                bool isQueued = run.Row is not ({ IsConcurrent: true } or { IsFirstInQueue: true });
+                run.AwaitCore(isQueued, hasCost: plan.IsContest);
             }
 
             if (run.Options.Model.CodeDemand == CodeDemand.Same && File.Exists(LocalCode.PathOf(run.Options.Model)))

@@ -107,6 +107,7 @@ internal static class InitCommand
             return Check(plan, hasDistinctClasses);
         }
 
+        InitCosts.RequireLimits(plan);
         var columns = new InitColumns(plan.Run, plan.Sites, plan.NodeOf);
         plan.ReadBy(columns.Kinds);
         int settings = plan.Sites.Sum(site => site.Settings.Count);
@@ -218,7 +219,7 @@ internal static class InitCommand
             yield return "With --model auto, a run plans its features and compares several models, which often predicts better.";
         }
 
-        foreach (string line in PermissionNotice.DescribeVisibility(plan.Run))
+        foreach (string line in plan.Costs.Concat(PermissionNotice.DescribeVisibility(plan.Run)))
         {
             yield return line;
         }

@@ -75,6 +75,9 @@ internal sealed class InitPlan
     /// <summary>Whether the seed node starts the run. If not, the run file is only an example.</summary>
     public bool HasRun { get; init; } = true;
 
+    /// <summary>What <see cref="InitCosts"/> says about the run, once the sites have agreed.</summary>
+    public IReadOnlyList<string> Costs { get; set; } = [];
+
     /// <summary>
     /// Whether the nodes need the run file, which is the case if it describes their data or names their script or network.
     /// </summary>

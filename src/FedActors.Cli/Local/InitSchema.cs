@@ -62,13 +62,14 @@ internal static class InitSchema
                     [.. ListDescriptions(plan, tables).OrderBy(each => each.Site, StringComparer.Ordinal)]);
                 _ = run.QueriesFor(study);
                 RequireOneLeaf(run, study, tables);
+                plan.Costs = InitCosts.Describe(run, study, tables);
             }
             else if (plan.Run.SitesAgreeOnColumns)
             {
                 _ = Agree(plan, tables);
             }
         }
-        catch (Exception error) when (error is AgreementException or AnalysisFailedException)
+        catch (Exception error) when (error is AgreementException or AnalysisFailedException or AnalysisException)
         {
             throw new MalformedInputException($"run {plan.Run.Name}", $"{error.Message} With init, use --set 'SETTING=VALUE'.");
         }

@@ -85,7 +85,7 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
         "network" when Field(entry, "text").Contains($" {LocalFederation.OperatorName} ", StringComparison.Ordinal) => false,
         "round" when isOfSeed => IsRoundDue(Field(entry, "run")),
         "joined" or "left" or "silent" or "heard" or "cohort" when isOfSeed => true,
-        "columns" or "resumed" or "next-run" or "validation" when isOfSeed => true,
+        "columns" or "resumed" or "next-run" or "validation" or "cost" when isOfSeed => true,
         _ => IsWarning(entry),
     };
 

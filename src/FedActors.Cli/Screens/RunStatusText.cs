@@ -17,6 +17,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         .. sites?.Missing?.Describe() ?? [],
         .. DescribeWarnings(),
         .. DescribePrivacy(),
+        .. run.Cost is { } cost ? [$"{cost}"] : (string[])[],
         .. DescribeOpenRound(),
         .. run.TimeLeft is { } left ? [$"{left}"] : (string[])[],
     ];

@@ -5,6 +5,7 @@ namespace FedActors.Core.Findings;
 [JsonDerivedType(typeof(EarlierSplit), "earlier-split")]
 [JsonDerivedType(typeof(LostRecord), "lost-record")]
 [JsonDerivedType(typeof(UnrecognisedRows), "unrecognised-rows")]
+[JsonDerivedType(typeof(SampledRows), "sampled-rows")]
 [JsonDerivedType(typeof(SeenRows), "seen-rows")]
 internal partial record Finding
 {
@@ -47,6 +48,14 @@ internal partial record Finding
         public override string Describe() =>
             $"the rows of earlier runs cannot be recognised in the present table of {string.Join(", ", Sites)}, so earlier "
             + "models may have been trained on the test rows there. Ask the steward to check the export, or to declare a key.";
+    }
+
+    /// <summary>A node lacks the memory for its table, and uses one in so many rows.</summary>
+    public sealed record SampledRows(string Site, int Stride) : Finding
+    {
+        public override string Describe() =>
+            $"{Site} takes part with one in {Stride} of its rows, because its node lacks the memory for all. The model and its "
+            + "scores give that site less weight. Ask the steward for more memory, or use fewer columns.";
     }
 
     /// <summary>The model in <c>model.from</c> had other test rows than this run.</summary>

@@ -44,7 +44,8 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
         }
 
         return plan.Privacy is null
-            ? StudyReview.OpenRows(plan, StudyNeeds.Of(plan, Federation.Methods), Federation.Data, _request, site.Tables)
+            ? StudyReview.OpenRows(
+                plan, StudyNeeds.Of(plan, Federation.Methods), Federation.Data, _request, site.Tables, _record.Stride ?? 1)
             : SiteRows.OpenForStudy(PrivateTable.Source(Federation.Data), DataRequest.None, []);
     }
 

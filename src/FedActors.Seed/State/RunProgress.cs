@@ -15,6 +15,7 @@ internal sealed class RunProgress
     private QueryOptions? _cohort;
     private ClientId[]? _attending;
     private IterationReport? _iteration;
+    private (RunCost? Cost, TimeLeft? Left) _outlook;
     private Alarm.StoreTrouble? _storeTrouble;
 
     // The epoch in which this seed node leads; null if it does not.
@@ -154,6 +155,9 @@ internal sealed class RunProgress
 
     /// <summary>Updates the status with the number of trees and their test metrics.</summary>
     public void Show(IterationReport report) => _gate.Read(() => _iteration = report);
+
+    /// <summary>Updates the status with what a contest costs, and how long it still takes.</summary>
+    public void Foresee(RunCost? cost, TimeLeft? left) => _gate.Read(() => _outlook = (cost, left));
 
     public void Lead(Epoch epoch)
     {
@@ -318,6 +322,7 @@ internal sealed class RunProgress
             {
                 Cohort = _cohort?.NamesOf(_attending ?? _cohort.Cohort), Core = _cohort?.Core?.Select(_cohort.NameOf).ToArray(),
                 Verdicts = verdicts, Refusing = refusing, Awaited = FindAwaited(findName), Iteration = _iteration,
+                Cost = _outlook.Cost, TimeLeft = _outlook.Left,
             };
             return new RunSnapshot(_activity, AddAbsences(cluster, findName), FindAnnouncedRecord(), _clock())
             {

@@ -34,6 +34,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             Next = view.Advice?.Render(run.RunId),
             DetailForSites = Activity.Notice?.CauseForSites,
             TimeLeft = view.TimeLeft,
+            Cost = Activity.End is null ? Cluster.Cost : null,
             ValidationEnd = Activity.ValidationEnd,
             AwaitsSilentSite = state.Notice is RunNotice.SilentSites,
             IsFailing = state.IsFailing,

@@ -15,12 +15,19 @@ internal sealed class ComputeStep(StudyOptions options) : IRunStep
         RunBrief brief = RunBrief.ForStudy(run.Name, study) with { Evidence = ListEvidence(run), LeftOut = run.Cohort.LeftOut };
         run.Aggregator.LeftOut = run.Cohort.LeftOut?.Count ?? 0;
         StudyLines? lines = null;
+        var clock = new OutlookClock(TimeProvider.System);
         IQuerySource source = options.QueriesFor(study with
         {
             Observe = report =>
             {
                 run.Progress.Iterate(report);
                 lines?.Observe(report);
+            },
+            Foresee = outlook =>
+            {
+                TimeLeft? left = clock.Observe(outlook);
+                run.Progress.Foresee(outlook.Cost, left);
+                lines?.Foresee(outlook.Cost, left);
             },
         });
         run.Progress.Fix(cohort);

@@ -14,6 +14,8 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
     private int _queries;
     private long? _loggedAt;
     private volatile IterationReport? _iteration;
+    private volatile TimeLeft? _left;
+    private RunCost? _cost;
 
     public static void LogWait(RunScope run, RunNotice notice)
     {
@@ -24,6 +26,17 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 
     /// <summary>Keeps the test metrics for the next log line. May be called on any thread.</summary>
     public void Observe(IterationReport report) => _iteration = report;
+
+    /// <summary>Logs a contest's costs once, and keeps the time for the next line. May be called on any thread.</summary>
+    public void Foresee(RunCost? cost, TimeLeft? left)
+    {
+        _left = left;
+        if (cost is not null && Interlocked.Exchange(ref _cost, cost) is null)
+        {
+            run.Log.Event(LogLevel.Information, "cost", $"run {run.Name}: {cost}",
+                ("run", run.Name), ("uploadBytes", cost.UploadBytes), ("memoryBytes", cost.MemoryBytes));
+        }
+    }
 
     /// <summary>Counts a follow-up that all sites have answered.</summary>
     public void Observe(Query followUp, FollowUpEnd end) =>
@@ -84,7 +97,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
         run.Log.Event(isRoutine ? LogLevel.Debug : LogLevel.Information, "round",
             $"round {record.Round}  {_purpose}  {Figures.Count(record.Accepted.Count, "answer")}  {Figures.Seconds(seconds)}"
-                + IterationText.Metrics(_iteration),
+                + IterationText.Metrics(_iteration) + (_left is { } left ? $"  {left}" : ""),
             ("round", record.Round.Value), ("purpose", _purpose), ("counted", record.Accepted.Count), ("seconds", seconds),
             ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("queries", _queries));
     }

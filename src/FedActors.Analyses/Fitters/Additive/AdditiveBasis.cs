@@ -8,8 +8,8 @@ namespace FedActors.Analyses.Fitters.Additive;
 /// </summary>
 internal sealed class AdditiveBasis
 {
-    // The seed node factorises the cross products of at most this many terms.
-    private const int DenseMax = 700;
+    /// <summary>The seed node factorises the cross products of at most this many terms.</summary>
+    public const int DenseMax = 700;
 
     public AdditiveBasis(FeaturePlan plan)
     {
@@ -45,9 +45,6 @@ internal sealed class AdditiveBasis
     /// <summary>The first term and the number of terms of each spline.</summary>
     public IEnumerable<(int Start, int Length)> Splines => Plan.Features.Index()
         .Where(each => each.Item.Knots is not null).Select(each => (Starts[each.Index] + 2, each.Item.Knots!.Length));
-
-    /// <summary>Returns the most knots that each of some numbers can have.</summary>
-    public static int LimitKnots(int numbers) => Math.Max(4, ((DenseMax - 100) / Math.Max(1, numbers)) - 2);
 
     /// <summary>Returns for each term whether a model of this form keeps its weight at zero.</summary>
     public bool[] FindUnused(bool hasSplines)

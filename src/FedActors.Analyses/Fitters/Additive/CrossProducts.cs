@@ -1,3 +1,4 @@
+using System.Numerics.Tensors;
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Numerics;
 
@@ -14,33 +15,33 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
     // The sums are rounded to float32, which must not make collinear terms look indefinite.
     private const double Inflation = 1 + 1e-5;
 
+    private const int ChunkRows = 64;
+
     public static int LengthOf(int dense, int width) => SymmetricSystem.PackedLength(dense) + width - dense;
 
     /// <param name="weigh">Returns a row's weight.</param>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static void Add(SparseRows design, int[] rows, Func<int, long> weigh, int dense, Span<long> sums)
+    public static void Add(SparseRows design, ReadOnlySpan<int> rows, Func<int, long> weigh, int dense, Span<long> sums)
     {
-        int squaresAt = SymmetricSystem.PackedLength(dense) - dense;
-        TermRow own = design.CreateRow();
-        var values = new int[own.Values.Length];
-        foreach (int row in rows)
+        ArgumentOutOfRangeException.ThrowIfLessThan(sums.Length, LengthOf(dense, design.Width), nameof(sums));
+        TermRow[] chunk = [.. Enumerable.Range(0, Math.Min(ChunkRows, rows.Length)).Select(_ => design.CreateRow())];
+        int[][] values = Array.ConvertAll(chunk, row => new int[row.Values.Length]);
+        var weights = new long[chunk.Length];
+        for (; !rows.IsEmpty; rows = rows[Math.Min(ChunkRows, rows.Length)..])
         {
-            design.Read(row, own);
-            ReadOnlySpan<int> terms = own.Terms.AsSpan(0, own.Count);
-            long weight = weigh(row);
-            for (int at = 0; at < terms.Length; at++)
+            (int count, int longest) = (Math.Min(ChunkRows, rows.Length), 0);
+            for (int row = 0; row < count; row++)
             {
-                long value = weight * (values[at] = (int)own.Values[at]);
-                if (terms[at] >= dense)
-                {
-                    sums[squaresAt + terms[at]] += value * values[at];
-                    continue;
-                }
+                design.Read(rows[row], chunk[row]);
+                TensorPrimitives.ConvertToIntegerNative<float, int>(chunk[row].Values, values[row]);
+                (weights[row], longest) = (weigh(rows[row]), Math.Max(longest, chunk[row].Count));
+            }
 
-                Span<long> line = sums[SymmetricSystem.At(terms[at], 0)..];
-                for (int other = 0; value != 0 && other <= at; other++)
+            // The same position of all rows belongs to one feature, whose lines stay in the processor's cache.
+            for (int at = 0; at < longest; at++)
+            {
+                for (int row = 0; row < count; row++)
                 {
-                    line[terms[other]] += value * values[other];
+                    AddLine(chunk[row], values[row], at, weights[row], dense, sums);
                 }
             }
         }
@@ -123,5 +124,32 @@ internal sealed record CrossProducts(int Dense, float[] Sums)
 
             return solution;
         };
+    }
+
+    /// <summary>Adds the products of one of a row's terms with itself and those before it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static unsafe void AddLine(TermRow row, int[] values, int at, long weight, int dense, Span<long> sums)
+    {
+        if (at >= row.Count || values[at] == 0)
+        {
+            return;
+        }
+
+        (int term, long value) = (row.Terms[at], weight * values[at]);
+        if (term >= dense)
+        {
+            sums[SymmetricSystem.PackedLength(dense) - dense + term] += value * values[at];
+            return;
+        }
+
+        // A row's terms ascend, so the earlier ones lie within this term's line.
+        fixed (long* line = sums[SymmetricSystem.At(term, 0)..])
+        fixed (int* terms = row.Terms, others = values)
+        {
+            for (nint other = 0; other <= at; other++)
+            {
+                line[terms[other]] += value * others[other];
+            }
+        }
     }
 }

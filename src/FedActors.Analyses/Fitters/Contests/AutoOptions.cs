@@ -32,6 +32,9 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
     /// <summary>Decides the link; null to infer it from the labels. This property is not a setting.</summary>
     public LabelKind? LabelKind { get; init; }
 
+    /// <inheritdoc cref="Read(AnalysisSettings)"/>
+    public static AutoOptions Read(StudyPlan contest) => Read(new AnalysisSettings(contest.Analyses[0].Settings));
+
     /// <exception cref="AnalysisException">A setting is invalid.</exception>
     public static AutoOptions Read(AnalysisSettings settings)
     {

@@ -158,7 +158,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
 
     private IEnumerable<string> ExplainAbsence()
     {
-        if (problem.Options.Candidates.Contains(AutoOptions.Trees) && TreeRecipe.FindObstacle(state, _plan) is { } obstacle)
+        if (problem.Options.Candidates.Contains(AutoOptions.Trees) && TreeRecipe.FindObstacle(problem, state) is { } obstacle)
         {
             yield return $"Trees were left out, because {obstacle}.";
         }

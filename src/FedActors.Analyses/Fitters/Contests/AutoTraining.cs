@@ -1,3 +1,4 @@
+using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.SavedModels.AutoModels;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
@@ -32,6 +33,7 @@ internal sealed class AutoTraining(ContestProblem problem)
 
     private readonly Contest _contest =
         new(problem, _ => throw new InvariantBrokenException("The training describes the result."));
+    private readonly ContestOutlook _outlook = new(problem);
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Raw.Classes);
 
     public AutoTrainingState Start() =>
@@ -57,7 +59,7 @@ internal sealed class AutoTraining(ContestProblem problem)
             : new(plan, LoadWinner(state.Decided).ForSites(), next) { AlsoAppraises = appraises && next is not null };
     }
 
-    public string? Progress(AutoTrainingState state) => _contest.Progress(state.Contest) ?? "scoring the test rows";
+    public string Progress(AutoTrainingState state) => DescribeStage(state.Contest);
 
     public SumLayout Layout(AutoTrainingQuery query) => query switch
     {
@@ -102,6 +104,7 @@ internal sealed class AutoTraining(ContestProblem problem)
         if (state.Scores is not { } scores)
         {
             ContestState next = _contest.Update(state.Contest, total);
+            problem.Study.Foresee?.Invoke(_outlook.Find(next, DescribeStage(next)));
             return Enter(next) with { Fits = state.Fits?.Add(problem, state.Contest, next) };
         }
 
@@ -162,6 +165,8 @@ internal sealed class AutoTraining(ContestProblem problem)
         long rows = state.Decided.Setup.Labels.TestRows;
         return scoring.Ask(scores) is null && rows > 0 && scoring.Summarise(scores, problem.Raw.Label.Levels).Rows >= rows;
     }
+
+    private string DescribeStage(ContestState state) => _contest.Progress(state) ?? "scoring the test rows";
 
     private AutoTrainingState Enter(ContestState contest) =>
         new(contest, contest is Decided && problem.Options.TestShare > 0 ? CreateScoring().Start() : null, null);

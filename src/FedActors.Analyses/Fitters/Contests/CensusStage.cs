@@ -1,5 +1,6 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
 using FedActors.Analyses.Pooling.Binning;
@@ -12,13 +13,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 internal sealed class CensusStage(ContestProblem problem) : IContestStage<TakingCensus>
 {
     private const string Folds = "validation rows", Moments = "moments";
-    private const int RowsMin = 20, ValidationRowsWanted = 2000;
-
-    // Neighbouring rows of a series have similar errors, so one period is too little to choose a forecast.
-    private const int ForecastFolds = 3, ForecastRowsWanted = 20_000;
-
-    // Bound the buckets of all text columns, and the weights of all folds, because the seed node's state holds many copies.
-    private const int BucketsMax = 30_000, WordWeightsMax = 100_000, FoldWeightsMax = 30_000;
+    private const int RowsMin = 20;
 
     public static void CountLabels(ContestProblem problem, ContestRows rows, SumWriter sum)
     {
@@ -78,8 +73,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         LabelCensus labels = ReadLabels(plan, total);
         (float Mean, float Deviation)[] moments =
             [.. total.Values(Moments).Chunk(PooledMoments.Length).Select(PooledMoments.Read)];
-        int bucketsMax = Math.Min(BucketsMax, WordWeightsMax / plan.Label.Outputs) / Math.Max(1, ListTexts(plan).Count());
-        int rowsMin = Math.Max(2, problem.Study.RowsMin);
+        CostPlan costs = problem.PlanCosts(labels.Rows);
+        (int bucketsMax, int rowsMin) = (problem.PlanCosts(plan, labels.Rows).BucketsPerText, Math.Max(2, problem.Study.RowsMin));
         plan = plan with
         {
             Label = plan.Label with { Mean = moments[^1].Mean, Deviation = moments[^1].Deviation },
@@ -89,7 +84,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
                 column => WordList.Choose(column, total.Integers(NameWords(column)), labels.Rows, rowsMin, bucketsMax))],
         };
         string key = problem.Store(plan);
-        FoldTrial[] folds = ChooseFolds(problem.LoadBasis(key).Width, labels.Rows, total.Integers(Folds));
+        FoldTrial[] folds = ChooseFolds(costs, problem.LoadBasis(key).Width, total.Integers(Folds));
 
         // A wide table needs only the quantiles that stand in for a deviation.
         bool isWide = problem.IsWide;
@@ -159,15 +154,10 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
     }
 
     /// <summary>Takes folds whose scores may be disclosed, until they have enough rows to tell the candidates apart.</summary>
-    private FoldTrial[] ChooseFolds(int terms, long trainingRows, long[] counts)
+    private FoldTrial[] ChooseFolds(CostPlan costs, int terms, long[] counts)
     {
-        int foldsMax = Math.Max(1, FoldWeightsMax / terms / problem.Raw.Outputs);
-        int rowsWanted = ValidationRowsWanted;
-        if (problem.Options.Horizon is not null)
-        {
-            (rowsWanted, foldsMax) = (ForecastRowsWanted, Math.Min(foldsMax, ForecastFolds));
-        }
-
+        bool forecasts = problem.Options.Horizon is not null;
+        (int rowsWanted, int foldsMax) = (CostPlan.CountValidationRows(forecasts), costs.LimitFolds(terms, forecasts));
         List<FoldTrial> folds = [];
         foreach ((int fold, long[] sizes) in counts.Chunk(3).Index())
         {
@@ -175,7 +165,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
             bool isExposed = people < problem.Study.CellMin
                 || (problem.Study is { IsMasked: true, CellMin: > 1 } && sites < problem.Study.MaskedSitesMin);
             bool isNeeded = folds.Sum(each => each.Rows) < rowsWanted && folds.Count < foldsMax;
-            if (!isExposed && isNeeded && !AreFew(trainingRows - rows))
+            if (!isExposed && isNeeded && !AreFew(costs.Size.Rows - rows))
             {
                 folds.Add(new FoldTrial(fold, rows, (int)sites));
             }

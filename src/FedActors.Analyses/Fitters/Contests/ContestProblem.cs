@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
 using FedActors.Analyses.SavedModels.AutoModels;
@@ -11,7 +12,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 /// <summary>What all stages of a contest share. The seed node and all sites derive identical values.</summary>
 internal sealed class ContestProblem
 {
-    private const int TextColumnsMax = 16, RestartsMax = 3;
+    private const int RestartsMax = 3;
 
     private ReadPlan? _lastPlan;
 
@@ -30,11 +31,7 @@ internal sealed class ContestProblem
             TestShare = options.TestShare,  SplitsByTimeAlone = options.Horizon is not null,
         };
         Raw = new TreeProblem(split, study, growsTrees: false);
-        if (Raw.Features.Count(column => column.IsText) > TextColumnsMax)
-        {
-            throw new AnalysisException(
-                $"a model can read {TextColumnsMax} columns of free text. List the others in data.ignored.");
-        }
+        IsWide = PlanCosts(rows: 0).IsWide;
 
         Time = options.TimeColumn is { } time && study.Find(time) is { Levels: null, IsText: false } found ? found : null;
     }
@@ -51,8 +48,8 @@ internal sealed class ContestProblem
 
     public PageStore Pages { get; }
 
-    /// <summary>Whether the table has too many columns for trees. Splines alone would not be worth their quantiles.</summary>
-    public bool IsWide => Raw.Features.Count(column => !column.IsText) > TreeOptions.FeaturesMax;
+    /// <summary><see cref="CostPlan.IsWide"/> for the table's own columns.</summary>
+    public bool IsWide { get; }
 
     public bool HasFixedSites => Study.Core is null;
 
@@ -61,6 +58,17 @@ internal sealed class ContestProblem
 
     /// <summary>After a restart every absent site is a newcomer again, so restarts need a limit.</summary>
     public bool MayRestart => Study.Restarts < RestartsMax;
+
+    /// <summary>Returns the plan for the table's own columns, and this many training rows at all sites.</summary>
+    /// <exception cref="AnalysisException">The run is beyond the <see cref="ContestLimits"/>.</exception>
+    public CostPlan PlanCosts(long rows)
+    {
+        var size = ContestSize.Measure(Study.Sites.Count, rows, Raw.Features, Raw.Classes);
+        return ContestLimits.FindExcess(size) is { } excess ? throw new AnalysisException(excess) : new(size);
+    }
+
+    /// <summary>Returns the plan for the features that the contest has chosen.</summary>
+    public CostPlan PlanCosts(FeaturePlan plan, long rows) => new(ContestSize.Measure(Study.Sites.Count, rows, plan));
 
     public string[] ListPresent() => [.. Cohort.Select(each => each.Site)];
 

@@ -1,5 +1,4 @@
 using FedActors.Analyses.Features;
-using FedActors.Analyses.Fitters.Additive;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
 using FedActors.Analyses.Pooling.Binning;
@@ -55,8 +54,7 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
         float[][] edges = Array.ConvertAll(features, _ => Array.Empty<float>());
         EdgeSearch[] varying = Array.FindAll(state.Searches, search => search.Edges() is not []);
         var quantiles = new PooledQuantiles(problem.Study);
-        int knotsMax = Math.Min(AdditiveBasis.LimitKnots(varying.Length), (int)Math.Clamp(Math.Cbrt(state.Labels.Rows), 5, 25));
-        knotsMax = problem.IsWide ? 0 : knotsMax;
+        int knotsMax = problem.IsWide ? 0 : problem.PlanCosts(plan, state.Labels.Rows).LimitKnots(varying.Length);
         foreach (EdgeSearch search in varying)
         {
             PlannedFeature own = features[search.Feature];

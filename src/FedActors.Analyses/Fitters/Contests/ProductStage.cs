@@ -1,3 +1,4 @@
+using System.Numerics.Tensors;
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Additive;
 using FedActors.Analyses.Fitters.Contests.States;
@@ -10,7 +11,7 @@ namespace FedActors.Analyses.Fitters.Contests;
 internal sealed class ProductStage(ContestProblem problem) : IContestStage<SummingProducts>
 {
     private const string Sums = "cross products";
-    private const int WeightUnit = 64, WeightMax = 1 << 18;
+    private const int WeightUnit = 64, WeightMax = 1 << 18, RowsPerThread = 1 << 13;
 
     /// <summary>If the sites may change, <see cref="HandoverStage"/> asks each cohort for its products.</summary>
     public static ContestState Begin(ContestProblem problem, ContestSetup setup)
@@ -47,12 +48,7 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
 
         ContestRows rows = problem.RowsOf(query, data);
         int length = sum.Integers(Sums).Length;
-        rows.Data.Cached((rows, Sums, query.Dense), () =>
-        {
-            var sums = new long[length];
-            CrossProducts.Add(rows.Design, rows.Training, row => Weigh(rows, row), query.Dense, sums);
-            return sums;
-        }).CopyTo(sum.Integers(Sums));
+        rows.Data.Cached((rows, Sums, query.Dense), () => SumProducts(rows, query.Dense, length)).CopyTo(sum.Integers(Sums));
     }
 
     public ContestState Update(SummingProducts state, SumReader total) =>
@@ -63,11 +59,27 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
 
     public int CountDense(ContestSetup setup) => setup.Survey.HidingSites > 0 ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
 
+    private long[] SumProducts(ContestRows rows, int dense, int length)
+    {
+        (SparseRows design, int[] training, double[] labels) = (rows.Design, rows.Training, rows.Labels);
+        var parts = new long[Math.Clamp(training.Length / RowsPerThread, 1, rows.Data.Threads.Width)][];
+        int Start(int part) => (int)((long)training.Length * part / parts.Length);
+        rows.Data.Threads.Run(parts.Length, part => CrossProducts.Add(
+            design, training.AsSpan(Start(part)..Start(part + 1)), row => Weigh(rows, labels[row], row), dense,
+            parts[part] = new long[length]));
+        foreach (long[] part in parts.Skip(1))
+        {
+            TensorPrimitives.Add(parts[0], part, parts[0]);
+        }
+
+        return parts[0];
+    }
+
     /// <summary>The curvature of the Poisson loss grows with the label. Nodes of earlier releases weigh all rows alike.</summary>
     private bool IsWeighted(FeaturePlan plan) => !problem.HasFixedSites && plan.Label.Kind == LabelKind.Count;
 
     /// <summary>The label stands for the fitted mean. A share of the first guess gives the zeros some weight.</summary>
-    private long Weigh(ContestRows rows, int row)
+    private long Weigh(ContestRows rows, double label, int row)
     {
         if (!IsWeighted(rows.Basis.Plan))
         {
@@ -76,6 +88,6 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
 
         double mean = Math.Max(rows.Basis.Plan.Label.Mean, rows.Basis.Plan.Label.Size / 100);
         double guess = rows.Planned.Levels is { } levels ? Math.Exp(levels[row]) : mean;
-        return (long)Math.Clamp(WeightUnit * ((0.75 * rows.Labels[row]) + (0.25 * guess)) / mean, 1, WeightMax);
+        return (long)Math.Clamp(WeightUnit * ((0.75 * label) + (0.25 * guess)) / mean, 1, WeightMax);
     }
 }

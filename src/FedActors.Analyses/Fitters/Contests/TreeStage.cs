@@ -26,11 +26,14 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     // Stacked trees that lower the linear model's loss by less have found nothing.
     private const double StackedGainMin = 0.01;
 
+    // The range of the factor by which the pace is expected to shrink in each span. It shrinks fastest at the beginning.
+    private const double DecayMin = 0.4, DecayMax = 0.8;
+
     private readonly TreeGrower _grower = new(problem);
 
     public static ContestState BeginRace(ContestProblem problem, ContestSetup setup, Link link, LinearFit? linear)
     {
-        string? obstacle = TreeRecipe.FindObstacle(setup, problem.PlanOf(setup));
+        string? obstacle = TreeRecipe.FindObstacle(problem, setup);
         if (obstacle is not null && linear is null)
         {
             throw new AnalysisException($"trees are the only candidate, but {obstacle}.") { Setting = "candidates" };
@@ -69,6 +72,31 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         return ListDue(refit).Any() ? refit : Decide(problem, grower, refit);
     }
 
+    /// <summary>Estimates the iterations until a validation loss stops falling, if its pace keeps shrinking as it has.</summary>
+    /// <param name="usual">The iterations that a table of this size needs in all.</param>
+    public static double EstimateRest(double[] losses, int usual)
+    {
+        int grown = losses.Length - 1;
+        if (grown <= 2 * Patience)
+        {
+            return Math.Max(Patience, usual - grown);
+        }
+
+        (double lowest, double earlier) = (losses.Min(), losses[..^Patience].Min());
+        (double pace, double before) = (earlier - lowest, losses[..^(2 * Patience)].Min() - earlier);
+        double decay = Math.Clamp(before > 0 ? pace / before : 1, DecayMin, DecayMax);
+        int rest = 0;
+        for (; pace > FindPaceMin(grown + rest, lowest) && grown + rest < TreeRecipe.CountMax; rest++)
+        {
+            pace *= Math.Pow(decay, 1.0 / Patience);
+        }
+
+        return rest;
+    }
+
+    public static int CountRefitLeft(RefittingTrees state) =>
+        ListDue(state).Max(due => (int?)CountFinal(due.Entry) - due.Trial.Training!.Iteration) ?? 0;
+
     /// <summary>Takes any state with trees. A newcomer reopens the race, also after the comparison.</summary>
     public ContestState? Regroup(WithTrees state, CohortChange change)
     {
@@ -92,8 +120,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         }
 
         (TreeEntry longest, FoldTrial final) = ListDue(state).MaxBy(due => due.Entry.Count);
-        int count = longest.Final is null ? longest.Count : longest.FinalCount;
-        return $"final model: tree {1 + final.Training!.Iteration} of {count}";
+        return $"final model: tree {1 + final.Training!.Iteration} of {CountFinal(longest)}";
     }
 
     public ContestQuery Ask(WithTrees state)
@@ -151,6 +178,10 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         state = state with { Trees = entries };
         return ListDue(state).Any() ? state : End(state);
     }
+
+    private static int CountFinal(TreeEntry entry) => entry.Final is null ? entry.Count : entry.FinalCount;
+
+    private static double FindPaceMin(int grown, double loss) => Tolerance * Math.Max(1, grown / UsualCount) * loss;
 
     private static string NameBehind(int at) => $"{at} behind";
 
@@ -234,7 +265,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         }
 
         double pace = losses[..^Patience].Min() - lowest, leader = state.Trees.Min(each => each.Loss ?? lowest);
-        if (pace <= Tolerance * Math.Max(1, grown / UsualCount) * lowest)
+        if (pace <= FindPaceMin(grown, lowest))
         {
             return entry with { End = GrowthEnd.Converged };
         }

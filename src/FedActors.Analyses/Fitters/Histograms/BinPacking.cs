@@ -21,13 +21,16 @@ internal readonly record struct BinPacking(int Code)
 
     private int SumBits => (63 - CountBits) / 2;
 
+    /// <summary>Whether the bins of so many rows can be packed.</summary>
+    public static bool Holds(long rows) => rows < 1 << CountBitsMax;
+
     /// <summary>Returns the finest packing in which no sum over these rows can overflow.</summary>
     /// <param name="gradients">The sum of the magnitudes of the rows' weighted gradients.</param>
     public static BinPacking Choose(long rows, long gradients, long hessians)
     {
         static int CountBitsOf(long value) => 64 - BitOperations.LeadingZeroCount((ulong)value);
         var counts = new BinPacking(CountBitsOf(rows | 1));
-        if (counts.CountBits > CountBitsMax)
+        if (!Holds(rows))
         {
             return default;
         }

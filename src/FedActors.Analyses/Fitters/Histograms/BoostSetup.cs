@@ -52,10 +52,13 @@ internal sealed record BoostSetup(
     /// </summary>
     public BoostSetup Stagger(TreeProblem problem, long rows) => this with
     {
-        Lead = (int)Math.Clamp(LeadRowsMax / rows / GradientSketch.CountGradients(problem), 1, problem.Options.Depth + 1),
+        Lead = ChooseLead(rows, GradientSketch.CountGradients(problem), problem.Options.Depth),
         CountsRows = true,
         HasFewRows = false,
     };
+
+    public static int ChooseLead(long rows, int gradients, int depth) =>
+        (int)Math.Clamp(LeadRowsMax / rows / gradients, 1, depth + 1);
 
     public int BinsOf(TreeProblem problem, int feature) => problem.Features[feature].Levels?.Count ?? Edges[feature].Length + 1;
 }

@@ -25,10 +25,10 @@ internal sealed class HistogramLayout
     // Staggered trees have similar gradients, and would repeat each other's splits. So each sees only some columns of a wide
     // table, and every second or third edge. The next tree sees the next edges, so the ensemble can split at all of them.
     private const int NarrowFeaturesMax = 5, MergedBinsMin = 16;
-    private const double StaggeredShare = 0.7;
+    internal const double StaggeredShare = 0.7;
 
     // See TreeOptions.RootBins. Deep levels have most of a tree's nodes, but their few rows need no fine bins.
-    private const int NestedBinsMin = 8;
+    internal const int NestedBinsMin = 8;
 
     /// <param name="depth">That of the nodes. It matters only if the bins are nested.</param>
     public HistogramLayout(TreeProblem problem, BoostSetup setup, int iteration, BinPacking packing = default, int depth = 0)

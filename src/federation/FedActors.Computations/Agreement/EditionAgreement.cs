@@ -78,7 +78,7 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
     {
         Capability.TreeTrial => plan.ChoosesTrees,
         Capability.StaggeredTrees => plan is { TrainsModel: true, Privacy: null },
-        Capability.CheapContest => plan is { Analyses: [{ Kind: StudyPlan.AutoKind }], Privacy: null, Forecasts: false },
+        Capability.CheapContest => plan is { IsContest: true, Forecasts: false },
         Capability.OriginForecasts => plan.Forecasts,
         Capability.LocalCalendar => plan.Forecasts || plan.ScoresByLocalCalendar,
 

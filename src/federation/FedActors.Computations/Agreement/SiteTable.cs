@@ -98,6 +98,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RowMemory? Memory { get; init; }
 
+    /// <summary>The site uses one in this many rows, because its node lacks memory; null if it uses all.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Stride { get; init; }
+
     /// <summary>Whether the site lacks the permission to add classes or categories to a masked study that has begun.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WithholdsNewWords { get; init; }
@@ -200,6 +204,13 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
 
         return IsSmall ? [] : [.. found];
     }
+
+    /// <summary>Returns the findings on the sites that use only a sample. A region stands for its sites.</summary>
+    public static IEnumerable<Finding> ListSamples(IEnumerable<(string Site, SiteTable Table)> sites) =>
+        from each in sites
+        let stride = (each.Table.Parts?.Values ?? [each.Table]).Max(own => own.Stride)
+        where stride is not null
+        select new Finding.SampledRows(each.Site, stride.Value);
 
     /// <summary>Returns the warning for tables of which one looks like a time series, or null.</summary>
     public static string? SeriesWarning(IEnumerable<SiteTable?> sites) =>

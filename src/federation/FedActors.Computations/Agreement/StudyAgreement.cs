@@ -25,6 +25,7 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
         [
             .. UnknownColumns.Find(run, sites.Select(site => site.Table), features),
             .. RowMemory.Check(sites),
+            .. SiteTable.ListSamples(sites),
             .. study.Core is null ? [] : Finding.SitesIdle.Find(StudyCore.ListIdle(sites)),
         ];
         if (study.Privacy?.StoredOn is { } day)

@@ -45,8 +45,8 @@ internal static class NumberDisclosure
     private static double? DominantValue(ColumnProfile column, int cellMin)
     {
         IReadOnlyList<double> quantiles = column.Quantiles;
-        IGrouping<double, double> most = quantiles.GroupBy(value => value).MaxBy(same => same.Count())!;
-        double value = most.Key, others = quantiles.Count - most.Count();
+        (double value, int repeats) = FindLongestRun(quantiles);
+        double others = quantiles.Count - repeats;
         if (others == 0)
         {
             return null;
@@ -63,5 +63,23 @@ internal static class NumberDisclosure
         }
 
         return others < cellMin - 0.01 ? value : null;
+    }
+
+    /// <summary>Returns the least of the most frequent values.</summary>
+    private static (double Value, int Repeats) FindLongestRun(IReadOnlyList<double> values)
+    {
+        double[] sorted = [.. values];
+        Array.Sort(sorted);
+        (double Value, int Repeats) longest = (sorted[0], 0);
+        for (int start = 0, end = 1; end <= sorted.Length; end++)
+        {
+            if (end == sorted.Length || sorted[end] != sorted[start])
+            {
+                longest = end - start > longest.Repeats ? (sorted[start], end - start) : longest;
+                start = end;
+            }
+        }
+
+        return longest;
     }
 }

@@ -13,6 +13,11 @@ internal static class RemainingTime
     public static TimeLeft? Estimate(RunActivity activity, ClusterFacts cluster, RunCondition state)
     {
         bool isAdvancing = state is { Phase: RunPhase.Collecting or RunPhase.Closing, IsFailing: false };
+        if (isAdvancing && cluster.TimeLeft is { } foreseen)
+        {
+            return foreseen;
+        }
+
         if (!isAdvancing || activity.Pace.Seconds is not { } seconds || CountRounds(cluster, state.Committed) is not { } rounds)
         {
             return null;

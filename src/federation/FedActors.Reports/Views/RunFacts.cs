@@ -41,6 +41,12 @@ internal sealed record ClusterFacts(FederationOptions Options)
     /// <summary>The latest boosting iteration; null unless the run trains trees.</summary>
     public IterationReport? Iteration { get; init; }
 
+    /// <summary>Null unless the run is a contest whose pace is known.</summary>
+    public TimeLeft? TimeLeft { get; init; }
+
+    /// <summary>Null unless the run is a contest that has counted its rows.</summary>
+    public RunCost? Cost { get; init; }
+
     /// <summary>The sites that have left the run.</summary>
     public IReadOnlyList<string> Departed { get; init; } = [];
 }

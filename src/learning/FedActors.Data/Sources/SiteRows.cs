@@ -103,15 +103,16 @@ internal sealed class SiteRows : IDisposable
     /// Whether the study trains a model, so that the label is resolved as for any other training.
     /// </param>
     /// <param name="cache">Keeps a file's rows for later studies. Databases and folders are always read again.</param>
+    /// <param name="stride">See <see cref="SourceRows.Sample"/>.</param>
     /// <inheritdoc cref="Open"/>
     public static SiteRows OpenForStudy(DataOptions source, DataRequest request, IReadOnlyList<string> columns,
-        bool keepsLabel = false, TableCache? cache = null)
+        bool keepsLabel = false, TableCache? cache = null, int stride = 1)
     {
         RequireValid(request);
         (source, request) = keepsLabel ? (source, request.With(columns))
             : (WithoutLabel(source, columns), ForStudy(request, columns));
-        SiteRows From(SourceRows all) => Select(all, source, request, isForTraining: false, keepsLabel);
-        if (source.Source != DataSource.Csv || cache?.Open(source.Csv.PathIn(null)) is not { } file)
+        SiteRows From(SourceRows all) => Select(all.Sample(stride), source, request, isForTraining: false, keepsLabel);
+        if (stride > 1 || source.Source != DataSource.Csv || cache?.Open(source.Csv.PathIn(null)) is not { } file)
         {
             return From(SourceRows.Snapshot(source, isReadNext: false));
         }

@@ -3,6 +3,9 @@ namespace FedActors.Data.Sources;
 /// <summary>All rows of a source as read at one point in time, before any request is applied.</summary>
 internal sealed class SourceRows : IDisposable
 {
+    // Keeps a sample independent of the hold-out.
+    private const ulong SampleSalt = 0x5A17;
+
     private readonly SourceSnapshot? _snapshot;
 
     // The same rows under other options, whose fingerprints and people these share.
@@ -41,6 +44,9 @@ internal sealed class SourceRows : IDisposable
     }
 
     private SourceRows(Table cached, SourceRows? scanned = null) => (Table, _scanned, HasLastingOrder) = (cached, scanned, true);
+
+    private SourceRows(SourceRows all, long[] lines) => (Table, _snapshot, HasLastingOrder) =
+        (all.Table.Select(all.Table.Options, lines, isReadNext: false), all._snapshot, all.HasLastingOrder);
 
     public Table Table { get; }
 
@@ -107,6 +113,22 @@ internal sealed class SourceRows : IDisposable
         // If there is a row filter, read without the schema, because a site applies the filter before it receives the schema.
         TableOptions options = source is { SchemaInForce: { } schema, Request.Where: null } ? OptionsOf(source).By(schema) : OptionsOf(source);
         return new(source, directory, options, isCopied: false, isReadNext);
+    }
+
+    /// <summary>
+    /// Returns one in so many people as a source that replaces this one. A row stays in the sample if others are added, and if
+    /// the stride is halved.
+    /// </summary>
+    public SourceRows Sample(int stride)
+    {
+        if (stride == 1)
+        {
+            return this;
+        }
+
+        ulong[]? keys = Persons ?? (HasLastingOrder ? null : Fingerprints);
+        bool IsTaken(long line, int row) => RowFingerprints.Mix((keys?[row] ?? (ulong)row) + SampleSalt) % (ulong)stride == 0;
+        return new(this, [.. Table.Lines.Where(IsTaken)]);
     }
 
     /// <summary>Selects from one value for each row.</summary>

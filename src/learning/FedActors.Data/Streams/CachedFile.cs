@@ -1,13 +1,14 @@
 namespace FedActors.Data.Streams;
 
 /// <summary>One version of a file in a <see cref="TableCache"/>, and the values computed from it. Thread-safe.</summary>
+/// <param name="bytes">The memory that the contents take.</param>
 /// <param name="grown">Called after a value has been added.</param>
-internal sealed class CachedFile(byte[] contents, Action grown)
+internal sealed class CachedFile(SnapshotFile contents, long bytes, Action grown)
 {
     private const int BufferBytes = 1 << 16, EntryBytes = 1 << 10;
 
     private readonly ConcurrentDictionary<object, object> _values = new();
-    private long _bytes = contents.Length, _reads;
+    private long _bytes = bytes, _reads;
 
     public long Bytes => Interlocked.Read(ref _bytes);
 
@@ -17,22 +18,23 @@ internal sealed class CachedFile(byte[] contents, Action grown)
     public Stream OpenRead()
     {
         Interlocked.Increment(ref _reads);
-        return new MemoryStream(contents, writable: false);
+        return contents.OpenRead();
     }
 
     public bool HasContentsOf(Stream file)
     {
-        var buffer = new byte[BufferBytes];
-        ReadOnlySpan<byte> rest = contents;
-        for (int count; (count = file.Read(buffer)) > 0; rest = rest[count..])
+        using Stream kept = contents.OpenRead();
+        (byte[] present, byte[] known) = (new byte[BufferBytes], new byte[BufferBytes]);
+        for (int count; (count = file.Read(present)) > 0;)
         {
-            if (!rest.StartsWith(buffer.AsSpan(0, count)))
+            int found = kept.ReadAtLeast(known.AsSpan(0, count), count, throwOnEndOfStream: false);
+            if (!present.AsSpan(0, count).SequenceEqual(known.AsSpan(0, found)))
             {
                 return false;
             }
         }
 
-        return rest.IsEmpty;
+        return kept.ReadByte() < 0;
     }
 
     public T? Find<T>(object key)

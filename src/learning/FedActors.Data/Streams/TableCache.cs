@@ -1,13 +1,13 @@
 namespace FedActors.Data.Streams;
 
 /// <summary>
-/// Keeps table files in memory with what was parsed from them, for a site's next question. A file counts as unchanged only if
+/// Keeps copies of table files with what was parsed from them, for a site's next question. A file counts as unchanged only if
 /// every byte is equal. Beyond the limit, the least recently used files are dropped; runs keep what they have. Thread-safe.
 /// </summary>
 internal sealed class TableCache(long bytesMax)
 {
-    // A file's parsed values need several times its size.
-    private const int ParsedSizeRatio = 4;
+    // A file above this share of the cache is copied to a temporary file, which the garbage collector closes.
+    private const int InMemoryDivisor = 64;
 
     private readonly Lock _gate = new();
     private readonly OrderedDictionary<string, CachedFile> _files = [];
@@ -48,7 +48,7 @@ internal sealed class TableCache(long bytesMax)
 
             using var stream = new FileStream(
                 path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
-            if (!stream.CanSeek || stream.Length > bytesMax / ParsedSizeRatio)
+            if (!stream.CanSeek || stream.Length > bytesMax)
             {
                 return null;
             }
@@ -58,10 +58,10 @@ internal sealed class TableCache(long bytesMax)
                 return known;
             }
 
-            byte[] contents = GC.AllocateUninitializedArray<byte>((int)stream.Length);
             stream.Position = 0;
-            stream.ReadExactly(contents);
-            return new CachedFile(contents, Trim);
+            return stream.Length > bytesMax / InMemoryDivisor
+                ? new CachedFile(SnapshotFile.Write(stream.CopyTo), bytes: 0, Trim)
+                : new CachedFile(SnapshotFile.WriteInMemory(stream.CopyTo), stream.Length, Trim);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -65,7 +65,7 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
     /// <summary>Reads the column's cell of a row, without parsing it if the row holds a number.</summary>
     public int Decode(CellRows row, out double number)
     {
-        if (column.Kind != ColumnKind.Number || !row.TryGetNumber(place, out number))
+        if (column.Kind != ColumnKind.Number || !(row.TryGetNumber(place, out number) || TryReadPlain(row, out number)))
         {
             return Decode(row[place], out number);
         }
@@ -139,6 +139,19 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         }
 
         return rank;
+    }
+
+    /// <summary>Reads a number that needs none of the rules in <see cref="Read"/>, which is several times faster.</summary>
+    private bool TryReadPlain(CellRows row, out double number)
+    {
+        number = double.NaN;
+        NumberSigns signs = NumberSigns.None;
+        if (_unit is null && reading.Periods is null)
+        {
+            row.ReadPlain([place], new Span<double>(ref number), new Span<NumberSigns>(ref signs));
+        }
+
+        return !double.IsNaN(number) && signs != (_openDecimal == '.' ? NumberSigns.CommaIsOpen : NumberSigns.PointIsOpen);
     }
 
     /// <summary>

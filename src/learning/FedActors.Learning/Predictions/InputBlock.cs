@@ -14,6 +14,9 @@ internal sealed class InputBlock(ModelFeatures features)
 
     public int Count => Problems.Count;
 
+    /// <summary>The length of a row of <see cref="Encoded"/>.</summary>
+    public int Width => _width;
+
     public bool IsFull => !features.IsOneBlock && Count >= (_width > 0 ? EncodedRowsMax : RowsMax);
 
     /// <summary>Why each row cannot be scored; null if it can.</summary>
@@ -89,20 +92,6 @@ internal sealed class InputBlock(ModelFeatures features)
         T computed = compute(this);
         _computed.Add((compute, computed));
         return computed;
-    }
-
-    public InputBlock Subset(int[] rows)
-    {
-        var copy = new InputBlock(features);
-        foreach (int row in rows)
-        {
-            int at = copy.Add(Written[row], Truths[row]);
-            copy.Problems[at] = Problems[row];
-            GetValues(row).CopyTo(copy.GetValues(at));
-            Encoded.Slice(row * _width, _width).CopyTo(copy.Encoded[(at * _width)..]);
-        }
-
-        return copy;
     }
 
     public void Clear()

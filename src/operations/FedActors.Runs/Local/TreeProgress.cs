@@ -10,8 +10,11 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly RunExports _exports = BeginExports(run, messages);
+    private readonly OutlookClock _clock = new(TimeProvider.System);
     private long _shownAt = Stopwatch.GetTimestamp();
     private int _iteration;
+    private IterationReport? _report;
+    private bool _hasShownCost;
 
     /// <summary>Starts reporting a study's progress. Returns null if the study does not train trees.</summary>
     public static TreeProgress? Follow(StudyRehearsal study, ExportedRun run, string? progressPath, MessageSink messages)
@@ -23,7 +26,7 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
 
         ProgressFile? file = progressPath is null ? null : new ProgressFile(progressPath, messages);
         var progress = new TreeProgress(run, file, messages);
-        study.Observe = progress.Observe;
+        (study.Observe, study.Foresee) = (progress.Observe, progress.Foresee);
         return progress;
     }
 
@@ -39,11 +42,30 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
         _iteration = report.Iteration;
         _exports.Iterate(report);
         file?.Write(report);
-        if (Stopwatch.GetElapsedTime(_shownAt) >= Interval)
+        _report = report;
+
+        // A contest's lines also have its stage and the time left.
+        if (run.Options is not StudyOptions { Plan.IsContest: true } && TakeTurn())
         {
-            _shownAt = Stopwatch.GetTimestamp();
             messages.ReportProgress(IterationText.Of(report));
         }
+    }
+
+    public void Foresee(RunOutlook outlook)
+    {
+        TimeLeft? left = _clock.Observe(outlook);
+        if (!TakeTurn())
+        {
+            return;
+        }
+
+        if (!_hasShownCost && outlook.Cost is { } cost)
+        {
+            _hasShownCost = true;
+            messages.ReportProgress($"on a cluster, {cost}");
+        }
+
+        messages.ReportProgress($"{outlook.Stage}{IterationText.Metrics(_report)}{(left is null ? "" : $"  {left}")}");
     }
 
     public void End(QueryOutcome outcome) => _exports.End(outcome.End, outcome.Result is { } json ? TreeSummary.Of(json) : null);
@@ -52,6 +74,13 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
     {
         _exports.Dispose();
         file?.Dispose();
+    }
+
+    private bool TakeTurn()
+    {
+        bool isDue = Stopwatch.GetElapsedTime(_shownAt) >= Interval;
+        _shownAt = isDue ? Stopwatch.GetTimestamp() : _shownAt;
+        return isDue;
     }
 
     private static RunExports BeginExports(ExportedRun run, MessageSink messages)

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Privacy;
 using FedActors.Analyses.SiteModels;
 
@@ -71,6 +72,11 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             // Keep the key column available to analyses, because a single process does not need to hide it from other sites.
             CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
             DataOptions data = StudyNeeds.Prepare(options.Data with { Csv = csv }, options.Plan, needs);
+            if (options.Plan.IsContest)
+            {
+                ContestLimits.RequireFile(data, DataRequest.None, directory);
+            }
+
             return Note(SiteRows.OpenLocalForStudy(data, directory, needs.Columns, needs.UsesFeatures));
         }
 

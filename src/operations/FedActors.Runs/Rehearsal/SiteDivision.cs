@@ -1,10 +1,12 @@
+using FedActors.Analyses.Fitters.Contests.Costs;
+
 namespace FedActors.Runs.Rehearsal;
 
 /// <summary>Partitions one table among the sites of a study, according to the <c>partition</c> settings.</summary>
 /// <param name="count">The number of sites; null for one site per distinct value of the key column.</param>
 internal sealed class SiteDivision(FederationOptions options, Table table, int? count)
 {
-    private const int SitesMax = 1000;
+    private const int SitesMax = ContestLimits.Sites;
 
     private readonly List<string> _keys = [];
     private readonly Dictionary<string, string> _byCell = new(StringComparer.Ordinal), _byKey = new(StringComparer.Ordinal);

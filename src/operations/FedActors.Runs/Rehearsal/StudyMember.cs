@@ -93,7 +93,8 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
         }
 
         StudyTable table = data.Study!.Table;
-        SiteRows Open() => StudyReview.OpenRows(run.Plan, needs, site.Own.Data, description.Data, cache: null).Retain();
+        SiteRows Open() =>
+            StudyReview.OpenRows(run.Plan, needs, site.Own.Data, description.Data, cache: null, data.Study.Stride).Retain();
         return member with
         {
             Rows = table.Rows, ListRows = () => OwnRows.FromStudy(site.Name, Open(), table), Warnings = data.Warnings,

@@ -43,7 +43,8 @@ internal sealed class StudyRehearsal
 
         Source = options.QueriesFor(Study with
         {
-            Observe = report => Observe?.Invoke(report), Widen = (study, site) => _newcomers[site].Widen(study),
+            Observe = report => Observe?.Invoke(report), Foresee = outlook => Foresee?.Invoke(outlook),
+            Widen = (study, site) => _newcomers[site].Widen(study),
         });
         _answers = [.. sites.Select((site, number) => TakesPart(site) ? Join(site, number) : null)];
     }
@@ -60,6 +61,9 @@ internal sealed class StudyRehearsal
 
     /// <inheritdoc cref="Study.Observe"/>
     public Action<IterationReport>? Observe { get; set; }
+
+    /// <inheritdoc cref="Study.Foresee"/>
+    public Action<RunOutlook>? Foresee { get; set; }
 
     public int SiteCount => _sites.Count;
 

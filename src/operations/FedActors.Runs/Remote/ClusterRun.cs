@@ -11,7 +11,10 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     // Connected sites describe tables of a usual size within this time.
     private static readonly TimeSpan CoreWaitMax = TimeSpan.FromSeconds(5);
 
-    private bool _hasReportedCore;
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
+
+    private bool _hasReportedCore, _hasReportedCost;
+    private long _progressShownAt = TimeProvider.System.GetTimestamp();
 
     public ClusterConnection Cluster => cluster;
 
@@ -65,6 +68,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
             }
 
             ReportCore(status);
+            ReportOutlook(status);
             if (status.Phase == RunPhase.Ended)
             {
                 return new ClusterResult(status);
@@ -89,14 +93,15 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     }
 
     /// <summary>Waits briefly for the sites' terms, and reports the sites that the run cannot do without.</summary>
-    public void AwaitCore(bool isQueued)
+    /// <param name="hasCost">Whether the run will also estimate its costs.</param>
+    public void AwaitCore(bool isQueued, bool hasCost)
     {
         TimeSpan patience = isQueued ? TimeSpan.Zero : CoreWaitMax;
         long began = TimeProvider.System.GetTimestamp();
         RunStatus known = new ClusterPoller(cluster.Messages).Poll(() =>
         {
             RunStatus status = FetchStatus();
-            if (!IsOpen(status) || TimeProvider.System.GetElapsedTime(began) >= patience)
+            if (!(IsOpen(status) || LacksCost(status)) || TimeProvider.System.GetElapsedTime(began) >= patience)
             {
                 return status;
             }
@@ -105,11 +110,19 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
             return null;
         }, CancellationToken.None);
         ReportCore(known);
+        ReportOutlook(known);
+        string command = CommandText.Of("status", "--run", name);
         if (IsOpen(known))
         {
-            cluster.Messages.ReportStatus(
-                $"Once the run has begun, `{CommandText.Of("status", "--run", name)}` names any sites that it must wait for.");
+            cluster.Messages.ReportStatus($"Once the run has begun, `{command}` names any sites that it must wait for.");
         }
+
+        if (LacksCost(known))
+        {
+            cluster.Messages.ReportStatus($"Once the rows are counted, `{command}` estimates the traffic, memory and time.");
+        }
+
+        bool LacksCost(RunStatus status) => hasCost && status is { Cost: null, Phase: not RunPhase.Ended };
 
         static bool IsOpen(RunStatus status) => status is { Indispensable: null, Committed: 0, Phase: not RunPhase.Ended };
     }
@@ -232,6 +245,22 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         {
             _hasReportedCore = true;
             cluster.Messages.ReportStatus(core);
+        }
+    }
+
+    private void ReportOutlook(RunStatus status)
+    {
+        if (!_hasReportedCost && status.Cost is { } cost)
+        {
+            _hasReportedCost = true;
+            cluster.Messages.ReportStatus($"run {name}: {cost}");
+        }
+
+        if (status is { Purpose: { } stage, TimeLeft: { } left }
+            && TimeProvider.System.GetElapsedTime(_progressShownAt) >= ProgressInterval)
+        {
+            _progressShownAt = TimeProvider.System.GetTimestamp();
+            cluster.Messages.ReportStatus($"run {name}: {stage}  {left}");
         }
     }
 

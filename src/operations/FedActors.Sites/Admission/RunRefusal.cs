@@ -49,6 +49,15 @@ internal sealed record RunRefusal(DeclineCause Cause, string ForOperator, string
     /// </summary>
     public static RunRefusal OfData(Exception error, DataSetRules rules)
     {
+        if (error is InsufficientMemoryException)
+        {
+            const string Lacks = "its node has too little memory for this run; the site's log says how much it needs";
+            return OfFailure(NodeFailure.Memory) with
+            {
+                ForOperator = Lacks, ForSite = error.Message.TrimEnd('.'), Error = error,
+            };
+        }
+
         if (NodeFailures.FindShortage(error) is { } shortage)
         {
             return OfFailure(shortage) with { Error = error };

@@ -15,6 +15,9 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public TableCache Tables { get; init; } = new();
 
+    /// <summary>The limit of the node's heap, which follows from that of its container or machine.</summary>
+    public long HeapBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
     public SiteProjects Projects => field ??= new(Options.State, Approvals);
 
     /// <summary>

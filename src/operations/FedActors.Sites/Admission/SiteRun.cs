@@ -163,7 +163,8 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Tells the steward what the site's rows call for.</summary>
     public void LogWarnings(ILogger log)
     {
-        foreach (string warning in Data?.Warnings.Describe() ?? [])
+        IEnumerable<string?> warnings = [Data?.Study?.Shortage, .. Data?.Warnings.Describe() ?? []];
+        foreach (string warning in warnings.OfType<string>())
         {
             log.Event(LogLevel.Warning, "data", warning);
         }

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Fitters.Contests.Costs;
+
 namespace FedActors.Sites.Admission;
 
 /// <summary>
@@ -69,18 +71,60 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         }
     }
 
+    /// <param name="stride">See <see cref="SiteStudy.Stride"/>.</param>
     public static SiteRows OpenRows(
-        StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache? cache) =>
-        SiteRows.OpenForStudy(StudyNeeds.Prepare(data, plan, needs), request, needs.Columns, needs.UsesFeatures, cache);
+        StudyPlan plan, AnalysisNeeds needs, DataOptions data, DataRequest request, TableCache? cache, int stride = 1) =>
+        SiteRows.OpenForStudy(StudyNeeds.Prepare(data, plan, needs), request, needs.Columns, needs.UsesFeatures, cache, stride);
+
+    /// <summary>Opens as many of the rows as the node has memory for.</summary>
+    /// <param name="shortage">Says why the rows are a sample; null if they are not.</param>
+    private SiteRows OpenFitting(DataRequest request, out int stride, out string? shortage)
+    {
+        (stride, shortage) = (1, null);
+        DataOptions data = options.Federation.Data;
+        if (!plan.IsContest)
+        {
+            return OpenRows(plan, Needs, data, request, site.Tables);
+        }
+
+        ContestLimits.RequireFile(data, request);
+        SiteRows all = OpenRows(plan, Needs, data, request, site.Tables);
+        bool fits = false;
+        try
+        {
+            var fit = new TableFit(plan, all, description.Protection.UploadsMin);
+            stride = fit.ChooseStride(site.HeapBytes, FindSampleObstacle());
+            fits = stride == 1;
+            shortage = fits ? null : $"{fit.Describe(site.HeapBytes)}. It takes part with one in {stride} rows";
+        }
+        finally
+        {
+            (fits ? null : all)?.Dispose();
+        }
+
+        return fits ? all : OpenRows(plan, Needs, data, request, site.Tables, stride);
+    }
+
+    private string? FindSampleObstacle()
+    {
+        if (plan.Forecasts || Needs.SeriesColumn is not null)
+        {
+            return "A sample of the rows would leave gaps in the series.";
+        }
+
+        return options.Rules.PermitsOwnSums ? null : $"With {SiteConsent.Setting}, it would take part with a sample of its rows.";
+    }
 
     private RunData Read(DataRequest request, bool selectsNone)
     {
-        SiteRows rows = OpenRows(plan, Needs, options.Federation.Data, request, site.Tables);
+        SiteRows rows = OpenFitting(request, out int stride, out string? shortage);
         RunData? read = null;
         try
         {
             SiteRows known = RunRows.Recognise(site.Ledgers.Record(options), rows, needsKey: true, out RecognisedRows recognised);
-            return read = Read(known, recognised, selectsNone);
+            read = Read(known, recognised, selectsNone);
+            read.Study = read.Study! with { Stride = stride, Shortage = shortage };
+            return read;
         }
         finally
         {

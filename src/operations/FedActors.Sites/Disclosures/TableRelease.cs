@@ -16,11 +16,12 @@ internal static class TableRelease
             return own.Statement with { Lacks = ListLacking(part, own.Table.Offered), Memory = memory };
         }
 
-        if (part.Data?.Study is { Table: var table })
+        if (part.Data?.Study is { Table: var table, Stride: var stride })
         {
             return StudyDescription.Of(table, part.Rules.CellMin) with
             {
                 Memory = part.Data.Known?.Memory,
+                Stride = stride > 1 ? stride : null,
                 Consent = part.Consent,
                 IdleConsent = part.IdleConsent,
                 FixedTerms = part is { Consent: null, IdleConsent: null } ? part.FixedTerms : null,

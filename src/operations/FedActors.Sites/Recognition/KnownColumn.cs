@@ -39,9 +39,14 @@ internal sealed record KnownColumn(string Name, uint[] Codes, CellChange[] Chang
             step == 0 ? ShiftedAt : revision);
     }
 
-    /// <summary>Returns a copy of some codes with room for all rows, and with an export's cells in their places.</summary>
+    /// <summary>Returns the codes of all rows, with an export's cells in their places. No argument is changed.</summary>
     public static uint[] Place(uint[] codes, uint[] cells, int[] places, int rows)
     {
+        if (rows == cells.Length && IsIdentity(places))
+        {
+            return cells;
+        }
+
         var placed = new uint[rows];
         codes.CopyTo(placed, 0);
         for (int row = 0; row < cells.Length; row++)
@@ -77,6 +82,17 @@ internal sealed record KnownColumn(string Name, uint[] Codes, CellChange[] Chang
                 yield return steps;
             }
         }
+    }
+
+    private static bool IsIdentity(int[] places)
+    {
+        int row = 0;
+        while (row < places.Length && places[row] == row)
+        {
+            row++;
+        }
+
+        return row == places.Length;
     }
 
     /// <summary>Returns the step by which most numbers have moved, or 0. It uses the majority vote of Boyer and Moore.</summary>

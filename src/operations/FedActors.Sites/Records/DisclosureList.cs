@@ -84,6 +84,7 @@ internal static class DisclosureList
         new(SendingRuns.Exact, None, Variety),
         new(new("Any run on a table", request => request.Description.Study is not null || Tables.Includes(request)), None,
             "whether the node has lost its record of runs and, in an exact run, whether it recognises its rows"),
+        new(SendingRuns.Contests, None, "whether the node has the memory for its table, and otherwise the share that fits"),
         new(SendingRuns.Contests.Where("`auto` with a time column", run => run.Data.TimeColumn is not null), None,
             "the name of the site's group column"),
         new(SendingRuns.Private, None, "whether the site offers these columns, and the state of its privacy budget"),

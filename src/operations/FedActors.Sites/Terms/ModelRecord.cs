@@ -22,6 +22,10 @@ internal sealed record ModelRecord(string Run, ModelStage Stage, DateTimeOffset 
     /// <inheritdoc cref="RunDescription.Predecessor"/>
     public string? Predecessor { get; init; }
 
+    /// <summary>The <see cref="SiteStudy.Stride"/> of the run; null if it used all rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Stride { get; init; }
+
     /// <summary>Whether the model is the fit of an analysis, such as a GLM.</summary>
     [JsonIgnore]
     public bool IsOfAnalysis => Study is { TrainsModel: false };

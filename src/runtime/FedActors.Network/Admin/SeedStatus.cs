@@ -140,6 +140,10 @@ internal sealed record RunStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeLeft? TimeLeft { get; init; }
 
+    /// <summary>The estimated costs of an automatic model; null until its rows are counted, and after its end.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RunCost? Cost { get; init; }
+
     /// <summary>For the dashboard: the round after which the run no longer measures a validation loss, if there is one.</summary>
     [JsonIgnore]
     public int? ValidationEnd { get; init; }

@@ -1,0 +1,139 @@
+using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Histograms;
+using FedActors.Analyses.Numerics;
+using FedActors.Analyses.Pooling.Binning;
+
+namespace FedActors.Analyses.Fitters.Contests.Costs;
+
+/// <summary>
+/// Estimates the traffic, memory and length of a contest from its plan. The sizes of answers and arrays are counted. The numbers
+/// of queries and trees depend on the data, and are those of usual tables. The benchmark cost-of-auto checks the estimates.
+/// </summary>
+internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
+{
+    /// <summary>The queries until the linear fits begin, those of the fits, and those after the last tree.</summary>
+    public const int PlanningQueries = 7, LinearQueries = 25, ClosingQueries = 6;
+
+    /// <summary>A packed cell of a table that has not been read.</summary>
+    public const int UsualCellBytes = 3;
+
+    // A node's own objects, and the runtime's code and stacks beside its heap.
+    private const long IdleHeapBytes = 30_000_000, RuntimeBytes = 170_000_000;
+
+    // A row's line, ids, side and folds; a cell of the linear design; the settings, profiles and buffers of a column.
+    private const int RowBytes = 150, DesignCellBytes = 6, ColumnBytes = 12_000, TextBytes = 1000;
+
+    // Garbage that waits for its collection.
+    private const double HeapSlack = 1.5;
+
+    // The usual shares of a level's nodes that a tree has, and of the bins that a number fills.
+    private const double NodeShare = 0.8, BinShare = 0.8;
+
+    // The counts that find a number's edges, and the envelope of an answer.
+    private const int EdgeCounts = 20_000, EnvelopeBytes = 300;
+
+    private readonly ContestSize _size = plan.Size;
+
+    public bool FitsLinear => options.Candidates.Contains(AutoOptions.Linear);
+
+    public bool GrowsTrees => options.Candidates.Contains(AutoOptions.Trees) && plan.FindTreeObstacle(_size.Features) is null;
+
+    /// <summary>The trees that a candidate usually grows before its validation loss stops falling.</summary>
+    public int Iterations => GrowsTrees ? (int)Math.Max(40, (8 * Math.Log2(1 + _size.Rows)) - 20) : 0;
+
+    private bool Forecasts => options.Horizon is not null;
+
+    private int Folds
+    {
+        get
+        {
+            double wanted = Math.Ceiling(CostPlan.CountValidationRows(Forecasts) * TrainingRows.TrialFolds / (1.0 + _size.Rows));
+            return (int)Math.Min(wanted, Math.Min(TrainingRows.TrialFolds, plan.LimitFolds(_size.PlainTerms, Forecasts)));
+        }
+    }
+
+    private long Terms => _size.PlainTerms + ((long)_size.Texts * Math.Min(plan.BucketsPerText, _size.Rows))
+        + (plan.IsWide ? 0 : (long)_size.Numbers * plan.LimitKnots(_size.Numbers));
+
+    private bool[] TreeKinds => (GrowsTrees, FitsLinear) switch
+    {
+        (false, _) => [],
+        (true, true) => [false, true],
+        (true, false) => [false],
+    };
+
+    private int Gradients => plan.SharesSplits && !Forecasts ? GradientSketch.Projections : _size.Outputs;
+
+    /// <summary>Returns what each site sends, and the memory of a node with some rows.</summary>
+    public RunCost Estimate(long rowsAtSite)
+    {
+        double values = CountPlanningValues() + CountLinearValues() + (Iterations * CountTreeValues());
+        int queries = PlanningQueries + LinearQueries + Iterations + ClosingQueries;
+        long memory = RuntimeBytes + (long)(HeapSlack * EstimateHeap(rowsAtSite, UsualCellBytes));
+        return new((long)((sizeof(long) * values) + (queries * EnvelopeBytes)), memory, rowsAtSite);
+    }
+
+    /// <summary>Returns the heap that a node with some rows cannot do without.</summary>
+    /// <param name="cellBytes">The mean size of a packed cell.</param>
+    public long EstimateHeap(long rows, double cellBytes)
+    {
+        double table = RowBytes + (_size.Features * cellBytes) + (_size.Texts * TextBytes);
+        double linear = FitsLinear ? (_size.Features * DesignCellBytes) + (sizeof(double) * _size.Outputs) : 0;
+
+        // The record of rows holds the codes of the present export and of the last one.
+        double recognition = 2 * sizeof(uint) * _size.Columns;
+        double fit = Math.Max(linear, CountTreeBytesOfRow());
+        double answers = 4 * sizeof(long) * Math.Max(CountTreeValues(), CountLinearValues() / LinearQueries);
+        double ofRows = rows * (table + Math.Max(fit, recognition));
+        return IdleHeapBytes + ((long)_size.Columns * ColumnBytes) + (long)(answers + ofRows);
+    }
+
+    private double CountPlanningValues()
+    {
+        double edges = plan.IsWide ? 0 : (double)_size.Numbers * CountPacking.Choose(_size.Rows).CountValues(EdgeCounts);
+        double words = (double)_size.Texts * HashedWords.Buckets;
+        double products = FitsLinear ? SymmetricSystem.PackedLength((int)Math.Min(AdditiveBasis.DenseMax, Terms)) + Terms : 0;
+        return (edges * Math.Min(1, Math.Sqrt(_size.Rows / 2000.0))) + words + products;
+    }
+
+    /// <summary>The forms with and without splines end at different times.</summary>
+    private double CountLinearValues() =>
+        FitsLinear ? (plan.IsWide ? 1 : 1.5) * LinearQueries * Folds * Terms * _size.Outputs : 0;
+
+    /// <summary>Counts one iteration of the folds and the final model. A sibling follows by subtraction.</summary>
+    private double CountTreeValues()
+    {
+        double sampled = CostPlan.ChooseColumnShare(_size.Features) * HistogramLayout.StaggeredShare;
+        double CountBins(int level)
+        {
+            int ofNumber = Forecasts ? plan.RootBins : Math.Max(HistogramLayout.NestedBinsMin, plan.RootBins >> level);
+            return sampled * ((BinShare * _size.Numbers * ofNumber) + _size.Levels);
+        }
+
+        double CountTree(int depth)
+        {
+            double bins =
+                CountBins(0) + Enumerable.Range(1, depth - 1).Sum(level => NodeShare * (1 << (level - 1)) * CountBins(level));
+            int width = BinPacking.Holds(_size.Rows) ? 1 : GradientSum.Length;
+            return (Gradients * bins * width) + (NodeShare * (1 << depth) * GradientSum.Length * _size.Outputs);
+        }
+
+        return (Folds + 1) * TreeKinds.Sum(isStacked => CountTree(plan.ChooseDepth(isStacked)));
+    }
+
+    /// <summary>Each model has a row's label, weight and margins, and its place and gradients in each growing tree.</summary>
+    private double CountTreeBytesOfRow()
+    {
+        double CountModel(bool isStacked)
+        {
+            int lanes = 1 + BoostSetup.ChooseLead(Math.Max(1, _size.Rows), Gradients, plan.ChooseDepth(isStacked));
+            int newest = Gradients < _size.Outputs ? sizeof(ulong) * _size.Outputs : 0;
+            int ofLane = sizeof(int) + (sizeof(ulong) * Gradients);
+            return (sizeof(float) * (3 + _size.Outputs)) + newest + (lanes * ofLane);
+        }
+
+        return GrowsTrees ? (Folds + 1) * (_size.Features + TreeKinds.Sum(CountModel)) : 0;
+    }
+}
