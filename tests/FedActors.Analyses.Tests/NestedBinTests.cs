@@ -27,12 +27,13 @@ public sealed class NestedBinTests
         }
     }
 
-    [Fact]
-    public void Both_builders_give_the_same_packed_histogram()
+    [Theory]
+    [InlineData(1), InlineData(0.6), InlineData(0.3)]
+    public void Both_builders_give_the_same_packed_histogram(double columnShare)
     {
         for (int seed = 0; seed < 30; seed++)
         {
-            var table = new DrawnRows(seed, isPacked: true);
+            var table = new DrawnRows(seed, isPacked: true, columnShare);
             HistogramLayout layout = table.Lay(depth: seed % 6);
             var direct = new long[layout.Length];
 
@@ -63,7 +64,7 @@ public sealed class NestedBinTests
         private readonly BoostSetup _setup;
         private readonly BinPacking _packing;
 
-        public DrawnRows(int seed, bool isPacked)
+        public DrawnRows(int seed, bool isPacked, double columnShare = 1)
         {
             var random = new Random(seed);
             (int bins, int levels) = (random.Next(1, 256), random.Next(2, 400));
@@ -72,7 +73,8 @@ public sealed class NestedBinTests
             static float[] ListEdges(int count) => [.. Enumerable.Range(1, count - 1).Select(edge => (float)edge)];
             StudyColumn[] columns =
                 [new("y"), new("a"), new("b"), new("c", [.. Enumerable.Range(0, levels).Select(level => $"{level}")])];
-            _problem = new(new("y", IsRegression: true) { RootBins = 128 }, new(columns, ["site"]) { Seed = (ulong)seed });
+            var options = new TreeOptions("y", IsRegression: true) { RootBins = 128, ColumnShare = columnShare };
+            _problem = new(options, new(columns, ["site"]) { Seed = (ulong)seed });
             _setup = new BoostSetup([ListEdges(256), ListEdges(bins), []], [0], [], 1, true, false).Stagger(_problem, Rows);
             Dictionary<string, double[]> cells = new()
             {

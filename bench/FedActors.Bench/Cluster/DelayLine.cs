@@ -19,7 +19,7 @@ internal sealed class DelayLine : IAsyncDisposable
     private readonly int _target;
     private readonly Task _accepting;
     private readonly double _bytesPerSecond;
-    private long _delivered;
+    private long _delivered, _sent;
 
     /// <summary>Starts the proxy, which accepts any number of connections.</summary>
     /// <param name="delay">The one-way delay, applied in both directions.</param>
@@ -36,6 +36,9 @@ internal sealed class DelayLine : IAsyncDisposable
 
     /// <summary>The bytes that have arrived in either direction.</summary>
     public long Delivered => Interlocked.Read(ref _delivered);
+
+    /// <summary>The bytes that the clients have sent.</summary>
+    public long Sent => Interlocked.Read(ref _sent);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -71,7 +74,7 @@ internal sealed class DelayLine : IAsyncDisposable
             try
             {
                 await server.ConnectAsync(IPAddress.Loopback, _target, _stopping.Token);
-                await Task.WhenAll(PumpAsync(client, server), PumpAsync(server, client));
+                await Task.WhenAll(PumpAsync(client, server, isOfClient: true), PumpAsync(server, client, isOfClient: false));
             }
             catch (Exception error) when (error is OperationCanceledException or SocketException)
             {
@@ -81,7 +84,7 @@ internal sealed class DelayLine : IAsyncDisposable
         }
     }
 
-    private async Task PumpAsync(Socket from, Socket to)
+    private async Task PumpAsync(Socket from, Socket to, bool isOfClient)
     {
         var onTheWay = Channel.CreateUnbounded<(long Due, byte[] Bytes)>();
         Task arriving = ArriveAsync(onTheWay.Reader, to);
@@ -90,6 +93,7 @@ internal sealed class DelayLine : IAsyncDisposable
         long sentAt = 0;
         while ((count = await from.ReceiveAsync(buffer, _stopping.Token)) > 0)
         {
+            Interlocked.Add(ref _sent, isOfClient ? count : 0);
             sentAt = Math.Max(sentAt, Stopwatch.GetTimestamp()) + (long)(count / _bytesPerSecond * Stopwatch.Frequency);
             onTheWay.Writer.TryWrite((sentAt + (long)(_delay.TotalSeconds * Stopwatch.Frequency), buffer[..count]));
         }

@@ -18,10 +18,15 @@ internal sealed class SeedProcess : IDisposable
     private readonly LineLog<string> _others = new();
     private readonly WatchedProcess _process;
 
-    private SeedProcess(string name, string configuration, string program)
+    private SeedProcess(string name, string configuration, string program, int? heapBytes = null)
     {
         var start = new ProcessStartInfo("dotnet", [program, "--config", configuration, "--with-parent"]);
         start.Environment.Remove(BenchChild.YoungestGeneration);
+        if (heapBytes is not null)
+        {
+            start.Environment["DOTNET_GCHeapHardLimit"] = $"0x{heapBytes:X}";
+        }
+
         (_process, Name) = (new WatchedProcess(start, ReadLine), name);
         Running[this] = 0;
     }
@@ -48,7 +53,8 @@ internal sealed class SeedProcess : IDisposable
     public static SeedProcess Launch(string name, string configuration) => new(name, configuration, Programs.Seed);
 
     /// <summary>Starts a node without waiting for it. Nodes use the same log format as seed nodes.</summary>
-    public static SeedProcess LaunchNode(string name, string configuration) => new(name, configuration, Programs.Node);
+    public static SeedProcess LaunchNode(string name, string configuration, int? heapBytes = null) =>
+        new(name, configuration, Programs.Node, heapBytes);
 
     public void AwaitServing() => Address = Await("serving", StartMax).Word("address")!;
 

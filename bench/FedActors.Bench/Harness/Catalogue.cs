@@ -5,6 +5,7 @@ using FedActors.Bench.Churn;
 using FedActors.Bench.Cluster;
 using FedActors.Bench.Compression;
 using FedActors.Bench.Configuration;
+using FedActors.Bench.Costs;
 using FedActors.Bench.Learning;
 using FedActors.Bench.Library;
 using FedActors.Bench.Precompilation;
@@ -93,10 +94,18 @@ internal static class Catalogue
         new("auto-time", "the time of model.kind = auto over that of one run of trees", AutoQualityBench.MeasureTimes),
         new("auto-intervals", "how often the test scores' intervals hold on groups and on series", AutoLimitsBench.Intervals),
         new("auto-scale", "the time and memory of model.kind = auto for ten times the rows, with text", AutoLimitsBench.Scale),
-        new("auto-memory", "a site's memory in model.kind = auto, for a million rows", AutoLimitsBench.MeasureMemory)
+        new("auto-releases", "the loss of model.kind = auto on published tables, beside that of earlier releases",
+            AutoReleasesBench.Run),
+        new("auto-cost", "the traffic, time and memory of up with --model auto, beside a pooled program",
+            AutoCostBench.Narrow, AutoCostBench.Wide, AutoCostBench.Classes, AutoCostBench.Million)
         {
-            StartsOtherClone = true,
+            QuickParts = 1, StartsOtherClone = true,
         },
+        new("auto-nodes", "a million rows with one small node on a thin link, ten million rows, and the run's estimates",
+            AutoNodesBench.Unlike, AutoNodesBench.TenMillion) { QuickParts = 1 },
+        new("auto-sizes", "model.kind = auto at ten times each size, and with 20,000 columns, 200 classes or 500 sites",
+            AutoSizesBench.Growth, AutoSizesBench.Columns, AutoSizesBench.Classes, AutoSizesBench.Sites) { QuickParts = 1 },
+        new("masked-sites", "a site's time for the masks of a study, with up to 300 sites", CohortMasksBench.RunLargeCohorts),
         new("quality-cnn", "the default CNN with four classes at each site, compared with PyTorch", QualityBench.Cnn),
         new("quality-up", "a table of 1,500 rows from up to the model", UpBench.Run) { StartsOtherClone = true },
         new("time-to-model-tables", "from up to predictions, beside scikit-learn on the pooled rows", TimeToModelBench.Small),

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
 
 namespace FedActors.Bench.Quality;
@@ -35,24 +34,6 @@ internal static class AutoLimitsBench
             note: $"{large.Seconds:0.0} s beside {small.Seconds:0.0} s");
         report.Ours($"memory for {10 * rows} rows with text, over {rows}", large.Bytes / small.Bytes, "times", atMost: 11,
             note: $"{large.Bytes / 1e6:0} MB beside {small.Bytes / 1e6:0} MB");
-    }
-
-    /// <summary>One process holds the only site and the aggregator. Few columns make the trees' own arrays count most.</summary>
-    public static void MeasureMemory(BenchReport report)
-    {
-        int rows = report.IsQuick ? 50_000 : 1_000_000;
-        (double seconds, double bytes) = InFolder(folder => TrainOnNumbers(folder, rows));
-        report.Ours($"a site with {rows:#,0} rows of 8 numbers", bytes / 1e6, "MB", note: $"{seconds:0.0} s");
-        Programs.OtherClone = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
-        if (Programs.OtherClone is null)
-        {
-            report.Peer("another clone", null, "MB", "--beside names its folder");
-            return;
-        }
-
-        (double Seconds, double Bytes) other = InFolder(folder => TrainOnNumbers(folder, rows));
-        report.Peer("another clone", other.Bytes / 1e6, "MB", $"{other.Seconds:0.0} s");
-        report.Ours("over the other clone", bytes / other.Bytes, "times", atMost: 1.5);
     }
 
     public static T InFolder<T>(Func<string, T> work)
@@ -140,19 +121,6 @@ internal static class AutoLimitsBench
         }
 
         return Train(folder, ["site,size,age,text,y", .. Enumerable.Range(0, rows).Select(DrawRow)]);
-    }
-
-    private static (double Seconds, double Bytes) TrainOnNumbers(string folder, int rows)
-    {
-        var random = new Random(rows);
-        string DrawRow(int row)
-        {
-            int[] values = [.. Enumerable.Range(0, 8).Select(_ => random.Next(100))];
-            double risk = values[0] > 50 == values[1] > 30 ? 0.7 : 0.2;
-            return $"s0,{string.Join(',', values)},{(random.NextDouble() < risk ? "yes" : "no")}";
-        }
-
-        return Train(folder, ["site,a,b,c,d,e,f,g,h,y", .. Enumerable.Range(0, rows).Select(DrawRow)]);
     }
 
     private static (double Seconds, double Bytes) Train(string folder, string[] table)

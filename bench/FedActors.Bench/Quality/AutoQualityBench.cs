@@ -159,7 +159,7 @@ internal static class AutoQualityBench
         return auto / trees;
     }
 
-    private static string WriteRun(string folder, QualityTask task, string kind, string further)
+    public static string WriteRun(string folder, QualityTask task, string kind, string further)
     {
         string file = Path.Combine(folder, $"{kind}-{further.Length}.conf");
         File.WriteAllLines(file,

@@ -45,6 +45,19 @@ def read_table(name: str, source: str) -> DataFrame:
         return table.assign(outcome=table.outcome.map({1: "good", 0: "bad"}))
     if name in ("bank", "wine"):
         return pandas.read_csv(source, sep=";").rename(columns={"y": "outcome", "quality": "outcome"})
+    if name == "rare":
+        table = read_table("bank", source)
+        return table[(table.outcome == "no") | (table.index % 6 == 0)]
+    if name == "occupancy":
+        table = pandas.read_csv(source).drop(columns=["id", "date"])
+        return table.assign(outcome=table.pop("Occupancy").map({0: "no", 1: "yes"}))
+    if name == "tumours":
+        table = pandas.read_csv(source, na_values="?").drop(columns="id")
+        return table.assign(outcome=table.pop("class").map({2: "benign", 4: "malignant"}))
+    if name == "digits":
+        pixels, classes = tasks.read_fashion(source)
+        coarse = pixels[:12_000].reshape(-1, 7, 4, 7, 4).mean(axis=(2, 4)).reshape(-1, 49).round()
+        return DataFrame(coarse).add_prefix("pixel").assign(outcome=[f"digit {each}" for each in classes[:12_000]])
     if name == "rentals":
         table = pandas.read_csv(source, parse_dates=["datetime"]).drop(columns=["casual", "registered"])
         return table.rename(columns={"count": "outcome"})

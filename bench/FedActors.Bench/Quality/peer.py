@@ -87,7 +87,7 @@ class Contest:
         import auto_tasks
         return auto_tasks.create(task["name"], task["source"], task["rows"], self.horizon is not None, self.seed)
 
-    def score(self, predictions: pandas.DataFrame) -> dict[str, Any]:
+    def score(self, predictions: pandas.DataFrame, fits_reference: bool = True) -> dict[str, Any]:
         import auto_references
 
         labels = (self.every.outcome.map(self.classes.index) if self.classes else self.every.outcome).to_numpy()
@@ -103,6 +103,8 @@ class Contest:
             scores["lastSeason"] = auto_references.measure(self.loss, labels[self.rows:], repeated[self.rows:])
             predictions = predictions[self.rows:len(labels)]
         ours = predictions[[f"P({name})" for name in self.classes] or "prediction"].to_numpy(float)
+        if not fits_reference:
+            return {"ours": auto_references.measure(self.loss, labels[self.rows:], ours)}
         pooled, scores["reference"] = auto_references.predict(table, labels, self.rows, check, self.loss, self.seed)
         return scores | {name: auto_references.measure(self.loss, labels[self.rows:], values)
                          for name, values in {"ours": ours, "pooled": pooled}.items()}

@@ -20,17 +20,32 @@ internal static class CohortMasksBench
         foreach (int terms in (int[])[10, 50])
         {
             int length = 15 * (terms + (terms * (terms + 1) / 2) + 1), rounds = report.IsQuick ? 300 : 1000;
-            double Best(bool isMasked) => Enumerable.Range(0, 3).Min(_ => Milliseconds(length, rounds, isMasked));
+            double Best(bool isMasked) => Enumerable.Range(0, 3).Min(_ => Milliseconds(Sites, length, rounds, isMasked));
             double plain = Best(isMasked: false), masked = Best(isMasked: true);
             report.Ours($"processor time of a plain round, {Sites} sites, {terms} terms", plain, "ms");
             report.Ours("processor time of a masked round", masked, "ms", note: $"{(masked - plain) / Sites:0.000} ms more for each site");
         }
     }
 
-    private static double Milliseconds(int length, int rounds, bool isMasked)
+    /// <summary>Each site masks with every other, so its own time grows with their number.</summary>
+    public static void RunLargeCohorts(BenchReport report)
+    {
+        // An answer of a contest on a narrow table.
+        const int Length = 5000, Rounds = 10;
+        Milliseconds(Sites, Length, Rounds, isMasked: true);
+        foreach (int sites in report.IsQuick ? (int[])[30] : [30, 100, 300])
+        {
+            double first = Milliseconds(sites, Length, rounds: 1, isMasked: true);
+            double later = ((Rounds * Milliseconds(sites, Length, Rounds, isMasked: true)) - first) / (Rounds - 1);
+            report.Ours($"{sites} sites: a site's processor time for a masked answer of 40 kB", later / sites, "ms",
+                note: $"{first / sites:0} ms for the first, which agrees on the keys");
+        }
+    }
+
+    private static double Milliseconds(int sites, int length, int rounds, bool isMasked)
     {
         RunOptions run = new RunOptions { RunId = "masks", Seed = 1, RoundsMax = 1, CohortSize = 1 }
-            .ForQueries(new QueryOptions([.. Enumerable.Range(0, Sites).Select(site => new ClientId(site))], isMasked));
+            .ForQueries(new QueryOptions([.. Enumerable.Range(0, sites).Select(site => new ClientId(site))], isMasked));
         TimeSpan before = Environment.CpuUsage.TotalTime;
         QueryOutcome outcome = InProcessQueries.Run(
             run, default, new Idle(length, rounds), _ => new Idle(length, rounds), threads: 1, new MemoryJournal(), new MemoryModelStore(),

@@ -99,6 +99,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
             $"round {record.Round}  {_purpose}  {Figures.Count(record.Accepted.Count, "answer")}  {Figures.Seconds(seconds)}"
                 + IterationText.Metrics(_iteration) + (_left is { } left ? $"  {left}" : ""),
             ("round", record.Round.Value), ("purpose", _purpose), ("counted", record.Accepted.Count), ("seconds", seconds),
-            ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("queries", _queries));
+            ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("queries", _queries),
+            ("secondsLeft", _left?.Seconds));
     }
 }

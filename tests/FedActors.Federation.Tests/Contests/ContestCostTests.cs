@@ -1,7 +1,10 @@
+using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
 using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Core.Findings;
+using FedActors.Core.Metrics;
+using FedActors.Reports.Views;
 using static FedActors.Federation.Tests.Contests.MadeUpTables;
 
 namespace FedActors.Federation.Tests.Contests;
@@ -103,6 +106,53 @@ public sealed class ContestCostTests
         Assert.InRange(FindLoss(trained), 0, Math.Log(classes) / 2);
     }
 
+    [Theory]
+    [InlineData(""), InlineData("model.candidates = [linear]"), InlineData("model.candidates = [trees]")]
+    public void The_estimates_of_traffic_and_of_the_steps_left_at_half_time_are_within_a_factor_of_two(string settings)
+    {
+        List<RunOutlook> outlooks = [];
+
+        (_, long values) = Measure(OfSectors with { Settings = settings, Foreseen = outlooks.Add });
+
+        RunCost cost = outlooks.First(each => each.Cost is not null).Cost!;
+        Assert.InRange(cost.UploadBytes / (8.0 * values / OfSectors.Tables.Length), 0.5, 2);
+        Assert.InRange(outlooks[outlooks.Count / 2].Left / (CostEstimate.ClosingQueries + (outlooks.Count / 2.0)), 0.5, 2);
+    }
+
+    [Fact]
+    public void The_time_left_follows_the_recent_pace_of_the_phase()
+    {
+        var time = new SteppedTime();
+        var clock = new OutlookClock(time);
+        TimeLeft? Step(int phase, int done, double seconds)
+        {
+            time.Ticks += (long)(seconds * TimeSpan.TicksPerSecond);
+            return clock.Observe(new RunOutlook("", phase, done, Left: 100));
+        }
+
+        Assert.Null(Step(phase: 0, done: 1, seconds: 50));
+        Assert.Equal(200, Enumerable.Range(2, 9).Select(done => Step(0, done, done == 9 ? 60 : 2)).ToArray()[^1]!.Seconds);
+        Assert.Equal(200, Step(phase: 1, done: 0, seconds: 30)!.Seconds);
+        Assert.Equal(50, Enumerable.Range(1, 9).Select(done => Step(1, 2 * done, seconds: 1)).ToArray()[^1]!.Seconds);
+    }
+
+    [Theory]
+    [InlineData(1001, 0, 10, 2, "1,001 sites")]
+    [InlineData(4, 1_000_000_001, 10, 2, "1,000,000,001 rows")]
+    [InlineData(4, 0, 50_001, 2, "50,001 columns")]
+    [InlineData(4, 0, 10, 1001, "1,001 classes")]
+    [InlineData(4, 0, 20_000, 200, "8,000,200 weights")]
+    [InlineData(1000, 1_000_000_000, 50_000, 20, null)]
+    [InlineData(500, 10_000_000, 1000, 1000, null)]
+    public void A_run_beyond_a_limit_is_told_which(int sites, long rows, int columns, int classes, string? excess)
+    {
+        var size = new ContestSize(sites, rows, columns, Categories: 0, Levels: 0, Texts: 0, classes);
+
+        Assert.Equal(excess is null, ContestLimits.FindExcess(size) is null);
+        Assert.Contains(excess ?? "", ContestLimits.FindExcess(size) ?? "", StringComparison.Ordinal);
+        Assert.InRange(new CostEstimate(new(size), new("y", false)).Estimate(rows / sites).UploadBytes, 1, 1L << 40);
+    }
+
     private static double FindLoss(ContestTrial.Trained trained) => trained.Summary.Find(SummaryMetric.LogLoss)!.Estimate;
 
     private static (ContestTrial.Trained Trained, long Values) Measure(ContestTrial trial, SumTopic? topic = null)
@@ -125,5 +175,14 @@ public sealed class ContestCostTests
             int kind = random.Next(6) == 0 ? random.Next(6) : usual;
             return $"{a:F3},{b:F3},{(isMissing ? "" : $"{random.NextDouble():F2}")},ward {(char)('a' + ward)},k{kind}";
         }));
+    }
+
+    private sealed class SteppedTime : TimeProvider
+    {
+        public long Ticks { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Ticks;
     }
 }

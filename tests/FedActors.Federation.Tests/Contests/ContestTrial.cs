@@ -73,6 +73,8 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     /// <summary>Receives each query.</summary>
     public Action<JsonElement>? Asked { get; init; }
 
+    public Action<RunOutlook>? Foreseen { get; init; }
+
     public static string Table(string header, IEnumerable<string> rows) => string.Join('\n', rows.Prepend(header));
 
     public Trained Run()
@@ -91,7 +93,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
             .With(Capability.LocalCalendar, plan.Forecasts && !HasOlderNode && !LacksLocalCalendar)
             .With(Capability.OriginForecasts, plan.Forecasts && !HasOlderNode) with
         {
-            IsMasked = IsMasked, Core = Attends is null ? null : Core,
+            IsMasked = IsMasked, Core = Attends is null ? null : Core, Foresee = Foreseen,
             Widen = (known, site) => AppendLevels(known, Merge([.. known.Sites, site])),
         };
         StudyAnswerer Start(int site) => new(plan, methods, tables[site], new StudySite($"s{site}")

@@ -201,7 +201,7 @@ public sealed class ForecastTests
             double[] Observe()
             {
                 var rows = PlannedRows.Compute(plan, new SiteData(Rows, columns));
-                return [.. rows.Features.Append(rows.Levels ?? rows.Features[0]).Select(feature => feature[target])];
+                return [.. rows.Features.Select(feature => feature[target]), rows.Levels?[target] ?? rows.Features[0][target]];
             }
 
             double[] before = Observe();

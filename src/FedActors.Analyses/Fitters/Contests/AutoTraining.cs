@@ -35,6 +35,7 @@ internal sealed class AutoTraining(ContestProblem problem)
         new(problem, _ => throw new InvariantBrokenException("The training describes the result."));
     private readonly ContestOutlook _outlook = new(problem);
     private readonly PredictionTarget _target = TrainedFolds.TargetOf(problem.Raw.Classes);
+    private SharedModel? _shared;
 
     public AutoTrainingState Start() =>
         new(_contest.Start(), null, null) { Fits = problem.HasFixedSites ? null : ContestFits.None };
@@ -56,7 +57,7 @@ internal sealed class AutoTraining(ContestProblem problem)
         bool appraises = IsAppraisalDue(state);
         return next is null && !appraises
             ? null
-            : new(plan, LoadWinner(state.Decided).ForSites(), next) { AlsoAppraises = appraises && next is not null };
+            : new(plan, ShareWinner(state.Decided), next) { AlsoAppraises = appraises && next is not null };
     }
 
     public string Progress(AutoTrainingState state) => DescribeStage(state.Contest);
@@ -173,7 +174,14 @@ internal sealed class AutoTraining(ContestProblem problem)
 
     private PlannedModel LoadWinner(Decided state) => problem.Load(state.Model, ContestJson.Default.PlannedModel);
 
+    /// <summary>Every round of the scoring sends the same model.</summary>
+    private PlannedModel ShareWinner(Decided state) => _shared is { } known && known.Key == state.Model
+        ? known.Model
+        : (_shared = new(state.Model, LoadWinner(state).ForSites())).Model;
+
     /// <param name="predicted">Null at the seed node.</param>
     private HeldOutScoring CreateScoring(HeldOut? predicted = null) =>
         new(_target, problem.Study, _ => predicted!) { PoolsSmallSites = true };
+
+    private sealed record SharedModel(string Key, PlannedModel Model);
 }

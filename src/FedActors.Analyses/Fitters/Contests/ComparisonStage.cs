@@ -47,7 +47,7 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
             (PlannedRows features, double[] labels) = (rows.Planned.Subset(scored), rows.SelectLabels(scored));
             foreach ((int at, FoldModel each) in fold)
             {
-                sum.Values(Losses)[at] = new PlannedScorer(rows.Basis.Plan, each.Model).Measure(features, labels);
+                sum.Values(Losses)[at] = new PlannedScorer(rows.Basis.Plan, each.Model.Decode()).Measure(features, labels);
             }
         }
     }

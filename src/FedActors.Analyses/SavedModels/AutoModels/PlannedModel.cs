@@ -48,7 +48,10 @@ internal sealed record PlannedModel(
     };
 
     /// <summary>Removes the nodes' statistics, which would disclose other sites' rows.</summary>
-    public PlannedModel ForSites() => this with { Trees = TreeCodec.Decode(TreeCodec.ForSites(Trees)) };
+    public PlannedModel ForSites() => this with { Trees = new EncodedTrees(TreeCodec.ForSites(Trees)) };
+
+    /// <summary>Returns a copy for one use. This model's trees stay encoded, if they are.</summary>
+    public PlannedModel Decode() => Trees is EncodedTrees encoded ? this with { Trees = TreeCodec.Decode(encoded.Bytes) } : this;
 
     /// <summary>Returns the columns that the trees read.</summary>
     public static StudyColumn[] ListTreeColumns(FeaturePlan plan) =>

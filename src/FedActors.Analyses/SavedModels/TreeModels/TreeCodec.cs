@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace FedActors.Analyses.SavedModels.TreeModels;
 
 /// <summary>The binary form of trees in queries, checkpoints and results.</summary>
@@ -22,21 +24,27 @@ internal static class TreeCodec
     /// <exception cref="InvalidDataException">The bytes are not a sequence of trees.</exception>
     public static Tree[] Decode(byte[] bytes)
     {
-        using var reader = new BinaryReader(new MemoryStream(bytes));
-        var trees = new List<Tree>();
-        try
+        (List<Tree> trees, List<TreeNode> nodes) = ([], []);
+        for (var reader = new Reader(bytes); !reader.IsAtEnd;)
         {
-            while (reader.BaseStream.Position < bytes.Length)
-            {
-                trees.Add(ReadTree(reader));
-            }
-        }
-        catch (Exception error) when (error is EndOfStreamException or FormatException)
-        {
-            throw new InvalidDataException("a tree is truncated or damaged.");
+            ReadTree(ref reader, nodes);
+            trees.Add(new Tree([.. nodes]));
         }
 
         return [.. trees];
+    }
+
+    /// <summary>Checks and counts the trees, without keeping them.</summary>
+    /// <inheritdoc cref="Decode"/>
+    public static int Count(byte[] bytes)
+    {
+        (int count, List<TreeNode> nodes) = (0, []);
+        for (var reader = new Reader(bytes); !reader.IsAtEnd; count++)
+        {
+            ReadTree(ref reader, nodes);
+        }
+
+        return count;
     }
 
     private static byte[] Encode(IEnumerable<Tree> trees, Form content)
@@ -82,49 +90,81 @@ internal static class TreeCodec
         }
     }
 
-    private static Tree ReadTree(BinaryReader reader)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void ReadTree(ref Reader reader, List<TreeNode> nodes)
     {
-        var nodes = new List<TreeNode>();
+        nodes.Clear();
         for (int count = 1; nodes.Count < count;)
         {
-            var form = (Form)reader.ReadByte();
+            var form = (Form)reader.Take(1)[0];
             bool isSplit = form.HasFlag(Form.Split), hasStatistics = form.HasFlag(Form.Statistics);
             bool hasValue = (isSplit && !form.HasFlag(Form.Levels)) || !form.HasFlag(Form.NoValue);
             float value = hasValue ? reader.ReadSingle() : 0;
-            nodes.Add(new TreeNode(isSplit ? ReadIndex(reader) : -1, value, isSplit ? count : -1)
+            nodes.Add(new TreeNode(isSplit ? reader.ReadIndex() : -1, value, isSplit ? count : -1)
             {
                 MissingGoesLeft = form.HasFlag(Form.MissingLeft),
-                RightLevels = form.HasFlag(Form.Levels) ? ReadLevels(reader) : null,
+                RightLevels = form.HasFlag(Form.Levels) ? ReadLevels(ref reader) : null,
                 Cover = hasStatistics ? reader.ReadSingle() : 0,
                 Gain = hasStatistics ? reader.ReadSingle() : 0,
             });
             count += isSplit ? 2 : 0;
         }
-
-        return new Tree([.. nodes]);
     }
 
-    private static int[] ReadLevels(BinaryReader reader)
+    private static int[] ReadLevels(ref Reader reader)
     {
-        var levels = new int[ReadIndex(reader)];
+        var levels = new int[reader.ReadIndex()];
         for (int i = 0; i < levels.Length; i++)
         {
-            levels[i] = ReadIndex(reader);
+            levels[i] = reader.ReadIndex();
         }
 
         return levels;
     }
 
-    private static int ReadIndex(BinaryReader reader) =>
-        reader.Read7BitEncodedInt() is >= 0 and <= ushort.MaxValue and var index ? index : throw new FormatException();
-
     /// <summary>Writes trees as one base64 string.</summary>
     internal sealed class Converter : JsonConverter<IReadOnlyList<Tree>>
     {
         public override IReadOnlyList<Tree> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            Decode(reader.GetBytesFromBase64());
+            new EncodedTrees(reader.GetBytesFromBase64());
 
         public override void Write(Utf8JsonWriter writer, IReadOnlyList<Tree> value, JsonSerializerOptions options) =>
-            writer.WriteBase64StringValue(WithStatistics(value));
+            writer.WriteBase64StringValue((value as EncodedTrees)?.Bytes ?? WithStatistics(value));
+    }
+
+    private ref struct Reader(ReadOnlySpan<byte> bytes)
+    {
+        // An index has up to 16 bits, in groups of seven.
+        private const int IndexShiftMax = 14;
+
+        private ReadOnlySpan<byte> _rest = bytes;
+
+        public readonly bool IsAtEnd => _rest.IsEmpty;
+
+        public ReadOnlySpan<byte> Take(int count)
+        {
+            ReadOnlySpan<byte> taken = count <= _rest.Length ? _rest[..count] : throw ReportDamage();
+            _rest = _rest[count..];
+            return taken;
+        }
+
+        public float ReadSingle() => BinaryPrimitives.ReadSingleLittleEndian(Take(sizeof(float)));
+
+        public int ReadIndex()
+        {
+            for (int index = 0, shift = 0; shift <= IndexShiftMax; shift += 7)
+            {
+                byte part = Take(1)[0];
+                index |= (part & 0x7F) << shift;
+                if (part < 0x80)
+                {
+                    return index <= ushort.MaxValue ? index : throw ReportDamage();
+                }
+            }
+
+            throw ReportDamage();
+        }
+
+        private static InvalidDataException ReportDamage() => new("a tree is truncated or damaged.");
     }
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Views;
 
-/// <summary>Turns a computation's remaining steps into time, by the pace of the later half of its phase so far.</summary>
+/// <summary>Turns a computation's remaining steps into time, by the median pace of the later half of its phase so far.</summary>
 internal sealed class OutlookClock(TimeProvider time)
 {
     // The first steps of a phase prepare it, and say little about the later ones.
@@ -26,12 +26,16 @@ internal sealed class OutlookClock(TimeProvider time)
 
         if (_steps.Count > StepsMin)
         {
-            ((int from, long began), (int to, long ended)) = (_steps[(_steps.Count - 1) / 2], _steps[^1]);
-            _secondsPerStep = time.GetElapsedTime(began, ended).TotalSeconds / (to - from);
+            (int Done, long At)[] recent = [.. _steps.Skip((_steps.Count - 1) / 2)];
+            double[] paces = [.. recent.Zip(recent.Skip(1), MeasurePace).Order()];
+            _secondsPerStep = paces[(paces.Length - 1) / 2];
         }
 
         return _secondsPerStep * outlook.Left is >= 0 and var seconds
             ? new TimeLeft(Math.Max(1, Math.Round(seconds)), MayEndEarly: false)
             : null;
     }
+
+    private double MeasurePace((int Done, long At) from, (int Done, long At) to) =>
+        time.GetElapsedTime(from.At, to.At).TotalSeconds / (to.Done - from.Done);
 }

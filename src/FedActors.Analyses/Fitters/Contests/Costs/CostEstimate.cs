@@ -9,7 +9,7 @@ namespace FedActors.Analyses.Fitters.Contests.Costs;
 
 /// <summary>
 /// Estimates the traffic, memory and length of a contest from its plan. The sizes of answers and arrays are counted. The numbers
-/// of queries and trees depend on the data, and are those of usual tables. The benchmark cost-of-auto checks the estimates.
+/// of queries and trees depend on the data, and are those of usual tables. The benchmark auto-nodes checks the estimates.
 /// </summary>
 internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
 {
