@@ -69,7 +69,8 @@ internal sealed record OwnRows(string Site, SiteRows Source, long[] Lines, Side[
             var coded = new CodedRows(table, study, new StudySite(site));
             bool isRegression = study.Column(study.Label!).Levels is null;
             var options = new TreeOptions(study.Label!, isRegression) { TestShare = table.TestShare };
-            HashSet<int> test = [.. TrainingRows.Of(new(options, study), coded.Data).HeldOut.Select(row => coded.Positions[row])];
+            var problem = new TreeProblem(options, study, growsTrees: false);
+            HashSet<int> test = [.. TrainingRows.Of(problem, coded.Data).HeldOut.Select(row => coded.Positions[row])];
             return [.. table.CompleteRows.Select(row => test.Contains(row) ? Side.Test : Side.Training)];
         }
         catch (DisclosureException)

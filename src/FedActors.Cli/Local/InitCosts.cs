@@ -38,7 +38,13 @@ internal static class InitCosts
         options = options with { IsRegression = study.Column(study.Label!).Levels is null };
         long rows = (long)(tables.Sum(table => table.Rows) * (1 - run.Data.TestShare));
         CostPlan costs = new ContestProblem(options, study).PlanCosts(rows);
-        RunCost cost = new CostEstimate(costs, options).Estimate(tables.Max(table => table.Rows));
+        long largest = tables.Max(table => table.Rows);
+        if (ContestLimits.FindExcessAtSite(costs.Size with { Rows = largest }) is { } excess)
+        {
+            throw new MalformedInputException($"run {run.Name}", excess);
+        }
+
+        RunCost cost = new CostEstimate(costs, options).Estimate(largest);
         string? obstacle = options.Candidates.Contains(AutoOptions.Trees) ? costs.FindTreeObstacle(costs.Size.Features) : null;
         return [$"In this run, {cost}.", .. obstacle is null ? [] : (string[])[$"Trees will be left out, because {obstacle}."]];
     }

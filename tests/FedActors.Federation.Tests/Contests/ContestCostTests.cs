@@ -1,9 +1,14 @@
 using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.SavedModels.Planned;
 using FedActors.Analyses.SavedModels.TreeModels;
+using FedActors.Analyses.SiteModels;
+using FedActors.Analyses.Studies;
 using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
+using FedActors.Data.Sources;
+using FedActors.Learning.Tables;
 using FedActors.Reports.Views;
 using static FedActors.Federation.Tests.Contests.MadeUpTables;
 
@@ -104,6 +109,21 @@ public sealed class ContestCostTests
         Assert.True(trained.Contest.Winner.Kind < CandidateKind.Trees);
         Assert.Contains($"left out, because there are more than {cause}.", trained.Result.Method, StringComparison.Ordinal);
         Assert.InRange(FindLoss(trained), 0, Math.Log(classes) / 2);
+    }
+
+    [Fact]
+    public void A_table_that_is_too_wide_for_trees_has_test_rows_for_the_sites_own_model()
+    {
+        var random = new Random(1);
+        StudyColumn[] columns = [.. Enumerable.Range(0, TreeOptions.FeaturesMax + 2).Select(at => new StudyColumn($"m{at}"))];
+        ValueColumn Draw(StudyColumn column) =>
+            new(new(column.Name, ColumnKind.Number) { Present = 50, Missing = 0 },
+                [.. Enumerable.Range(0, 50).Select(_ => random.NextDouble())], null);
+
+        Side[]? sides =
+            OwnRows.FindSides("a", StudyTable.Of([.. columns.Select(Draw)], 0.5), new(columns, ["a"]) { Label = "m0" });
+
+        Assert.InRange(sides!.Count(side => side == Side.Test), 10, 40);
     }
 
     [Theory]

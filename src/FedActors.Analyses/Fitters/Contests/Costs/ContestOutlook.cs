@@ -61,7 +61,7 @@ internal sealed class ContestOutlook(ContestProblem problem)
             default:
                 int usual = CostEstimate.PlanningQueries + (estimate.FitsLinear ? CostEstimate.LinearQueries : 0);
                 int queries = Math.Max(LinearQueriesLeftMin, usual - state.Step);
-                return (Phase.Queries, state.Step, queries + estimate.Iterations + Closing);
+                return (Phase.Queries, state.Step, queries + (estimate.Iterations * estimate.IterationPace) + Closing);
         }
     }
 }

@@ -34,6 +34,9 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
     // The counts that find a number's edges, and the envelope of an answer.
     private const int EdgeCounts = 20_000, EnvelopeBytes = 300;
 
+    // A query's fixed cost equals a linear pass over this many cells. An iteration of the trees costs a share of such a pass.
+    private const double CellsPerQuery = 500_000, TreePassShare = 0.2;
+
     private readonly ContestSize _size = plan.Size;
 
     public bool FitsLinear => options.Candidates.Contains(AutoOptions.Linear);
@@ -41,7 +44,17 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
     public bool GrowsTrees => options.Candidates.Contains(AutoOptions.Trees) && plan.FindTreeObstacle(_size.Features) is null;
 
     /// <summary>The trees that a candidate usually grows before its validation loss stops falling.</summary>
-    public int Iterations => GrowsTrees ? (int)Math.Max(40, (8 * Math.Log2(1 + _size.Rows)) - 20) : 0;
+    public int Iterations => GrowsTrees ? (int)(20 + (8 * Math.Log2(1 + _size.Rows))) : 0;
+
+    /// <summary>The time of an iteration of the trees, over that of a query of the linear fits.</summary>
+    public double IterationPace
+    {
+        get
+        {
+            double cells = FitsLinear ? (double)_size.Rows * _size.Features / _size.Sites : 0;
+            return (CellsPerQuery + (TreePassShare * cells)) / (CellsPerQuery + cells);
+        }
+    }
 
     private bool Forecasts => options.Horizon is not null;
 
