@@ -4,7 +4,7 @@ using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Findings;
-using FedActors.Data.Tables.Formats;
+using FedActors.Data.Tables.Layout;
 using FedActors.Data.Tables.Options;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -51,6 +51,16 @@ public sealed class SmallNodeTests : IDisposable
 
         Assert.Equal([1, 2, 4, 8], samples.Select(each => each.Stride).Distinct().Take(4));
         Assert.All(samples.Zip(samples.Skip(1)), pair => Assert.Empty(pair.Second.Lines.Except(pair.First.Lines)));
+    }
+
+    [Fact]
+    public void The_sample_does_not_depend_on_the_number_of_sites()
+    {
+        using SiteRun few = Review(40_000_000, Auto, Consent);
+        using SiteRun many = Review(40_000_000, $"{Auto}, run.sites = [a, b, c, d, e, f, g, h], run.uploads-min = 8", Consent);
+
+        Assert.NotNull(few.Data!.Study!.Shortage);
+        Assert.Equal(few.Data.Study.Shortage, many.Data!.Study!.Shortage);
     }
 
     [Fact]

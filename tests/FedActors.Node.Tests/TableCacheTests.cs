@@ -102,7 +102,8 @@ public sealed class TableCacheTests : IDisposable
             .Where(column => column.Doubt is null).Select(column => (column, (IReadOnlyList<string>?)null))]).Run();
         return JsonSerializer.Serialize(new
         {
-            rows.Table.Profile, rows.Fingerprints, rows.Notes, Values = values.Select(column => string.Join(' ', column.Values.ToArray())),
+            rows.Table.Profile, rows.Fingerprints, rows.Notes,
+            Values = values.Select(column => string.Join(' ', column.Values.ToArray())),
         });
     }
 }

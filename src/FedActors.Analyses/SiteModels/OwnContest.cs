@@ -28,12 +28,16 @@ internal sealed record OwnFit(AutoModelFile File, int[] Rows, int[] Classes, int
 
 /// <summary>Holds the contest of <c>model.kind = auto</c> on one site's rows, with the global model's columns and link.</summary>
 /// <param name="growsTrees">False for a linear global model, so that the combination stays additive.</param>
-internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees)
+/// <param name="heapBytes">See <see cref="SiteModelBuilder.HeapBytes"/>.</param>
+internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees, long heapBytes = long.MaxValue)
 {
     private const int PeopleMin = 20, PeopleOfClassMin = 3;
 
     // The work is rows times columns times outputs. A text counts as this many columns.
     private const int WorkMax = 1_000_000, TextColumns = 20, SampleMin = 1000;
+
+    // A cell of the sample takes about 40 bytes, and most of a small heap holds the site's table.
+    private const int HeapBytesPerCell = 250;
 
     private readonly TableModel _global = rows.Model;
     private readonly SchemaLabel _label = rows.Model.Schema.Label;
@@ -72,7 +76,8 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
     {
         int columns = _global.Schema.Columns.Count + (TextColumns * _global.Features.WrittenColumns.Length);
         int outputs = _label.Classes.Count > 2 ? _label.Classes.Count : 1;
-        int count = Math.Max(SampleMin, WorkMax / Math.Max(1, columns) / outputs);
+        int work = (int)Math.Min(WorkMax, heapBytes / HeapBytesPerCell);
+        int count = Math.Max(SampleMin, work / Math.Max(1, columns) / outputs);
         return [.. split.Training.OrderBy(row => RowFingerprints.Mix((ulong)row)).Take(count).Order()];
     }
 

@@ -23,6 +23,9 @@ internal sealed class SiteModelBuilder
     /// <summary>Whether a run in rounds is known to have had class weights.</summary>
     public bool WeighsClasses { get; init; }
 
+    /// <summary>The limit of the node's heap. Under a small one, the site's own model learns from a smaller sample.</summary>
+    public long HeapBytes { get; init; } = long.MaxValue;
+
     /// <summary>Returns why the nature of a model allows no combination, or null.</summary>
     public static string? FindObstacle(TableModel model) => model switch
     {
@@ -69,7 +72,7 @@ internal sealed class SiteModelBuilder
         try
         {
             bool isLinear = rows.Model.Parts is [FormulaTerms or DenseLayers { IsLinear: true }];
-            OwnFit fit = new OwnContest(rows, split, growsTrees: !isLinear).Fit(cancellation);
+            OwnFit fit = new OwnContest(rows, split, growsTrees: !isLinear, HeapBytes).Fit(cancellation);
             var file = new SiteModelFile(own.Site, global, fit.File, new BlendChoice(rows, split, fit).Choose());
             var review =
                 new JoiningReview(rows, split, fit, file.Blend) { IsConstrained = Sets("increasing") || Sets("decreasing") };

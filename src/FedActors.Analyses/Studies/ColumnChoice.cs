@@ -3,8 +3,7 @@ namespace FedActors.Analyses.Studies;
 /// <summary>Finds the columns of a site's table that a study reads.</summary>
 internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key)
 {
-    private readonly ColumnProfile[] _offered = [.. table.Profile.Columns
-        .Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))
+    private readonly ColumnProfile[] _offered = [.. ListUnignored(table)
         .Where(column => !DataRequest.Names(JoinedName.ListColumns(needs.SeriesColumn), column.Name)
             || DataRequest.Names(needs.OptionalColumns, column.Name))
         .Where(column => !(key is { NamesSites: true } && StudyNeeds.IsSite(key.Name) && StudyNeeds.IsSite(column.Name)))];
@@ -76,6 +75,12 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         {
             Column = name, Problem = DataProblem.NoColumn,
         };
+    }
+
+    private static IEnumerable<ColumnProfile> ListUnignored(Table table)
+    {
+        HashSet<string> ignored = [.. table.Options.Ignored.Concat(table.Options.Owners()).Select(Wording.Key)];
+        return table.Profile.Columns.Where(column => !ignored.Contains(Wording.Key(column.Name)));
     }
 }
 

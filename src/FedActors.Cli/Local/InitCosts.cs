@@ -44,8 +44,9 @@ internal static class InitCosts
             throw new MalformedInputException($"run {run.Name}", excess);
         }
 
-        RunCost cost = new CostEstimate(costs, options).Estimate(largest);
+        RunCost cost = options.Estimate(costs).Estimate(largest);
         string? obstacle = options.Candidates.Contains(AutoOptions.Trees) ? costs.FindTreeObstacle(costs.Size.Features) : null;
-        return [$"In this run, {cost}.", .. obstacle is null ? [] : (string[])[$"Trees will be left out, because {obstacle}."]];
+        string costsSentence = $"In this run, {cost.Describe("the largest node")}.";
+        return [costsSentence, .. obstacle is null ? [] : (string[])[$"Trees will be left out, because {obstacle}."]];
     }
 }

@@ -12,6 +12,10 @@ internal sealed record RunCost(long UploadBytes, long MemoryBytes, long Rows)
         return rounded < 1e9 ? $"{Math.Max(0.1, rounded / 1e6):0.#} MB" : $"{rounded / 1e9:0.#} GB";
     }
 
-    public override string ToString() => $"each site will send about {Round(UploadBytes)}, and a node with {Rows:#,0} rows needs "
-        + $"about {Round(MemoryBytes)} of memory";
+    /// <param name="node">Which node has <see cref="Rows"/>, such as "the largest node".</param>
+    public string Describe(string node) => $"each site will send about {Round(UploadBytes)}, and {node}, with {Rows:#,0} rows, "
+        + $"needs about {Round(MemoryBytes)} of memory";
+
+    /// <summary>A run knows only the sum of the sites' rows.</summary>
+    public override string ToString() => Describe("an average node");
 }

@@ -103,8 +103,9 @@ internal sealed class ModelDelivery(SiteContext site, SiteExit exit, ILogger log
         }
         catch (Exception error) when (!cancellation.IsCancellationRequested)
         {
+            string cause = error is OutOfMemoryException ? "the node needs more memory" : error.Message.TrimEnd('.');
             _lines.ReportProblem(received, LogLevel.Warning, "This site's model could not be built or stored: "
-                + $"{error.Message.TrimEnd('.')}. The node tries again at its next start.");
+                + $"{cause}. The node tries again at its next start.");
         }
         finally
         {

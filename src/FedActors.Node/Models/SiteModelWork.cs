@@ -28,8 +28,11 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
         bool isShared = read.Data.Split == SplitKind.Shared && !rows.HoldsOutLatest && _record.Study?.Privacy is null;
         rows = rows with { MayTest = known.Recall(_record.Run, isShared ? TestRowsOf.SharedSplit : TestRowsOf.SameRun).IsUnseen };
         byte[] global = TreeCovers.Fill(DurableFile.ReadAllBytes(folder.GlobalFile), rows, cancellation);
-        var builder =
-            new SiteModelBuilder { Study = _record.Study, WeighsClasses = _record.WeighsClasses, Earlier = ListEarlier(known) };
+        var builder = new SiteModelBuilder
+        {
+            Study = _record.Study, WeighsClasses = _record.WeighsClasses, Earlier = ListEarlier(known),
+            HeapBytes = site.HeapBytes,
+        };
         SiteModel built = builder.Build(global, rows, cancellation);
         cancellation.ThrowIfCancellationRequested();
         known.HoldOut(_record.Run, built.TestLines);

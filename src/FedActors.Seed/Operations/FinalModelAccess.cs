@@ -16,7 +16,10 @@ internal sealed class FinalModelAccess(RunCatalog runs, Caller site)
         subject = record.End is null ? subject with { HasAccepted = true, IsExcluded = false } : subject;
         if (!site.Identity.May(Operation.FetchModel, subject))
         {
-            return Refuse(403, Reasons.NotInCohort, $"{site.Identity.Name} has declined run {run}, or has not approved it.");
+            string name = site.Identity.Name;
+            return Refuse(403, Reasons.NotInCohort, record.Failures?.TryGetValue(name, out NodeFailure failure) == true
+                ? $"{name} was not in run {run} at its end. Earlier, {failure.Describe()}."
+                : $"{name} has declined run {run}, or has not approved it.");
         }
 
         if (record.End is not { } end)

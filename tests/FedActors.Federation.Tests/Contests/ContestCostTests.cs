@@ -170,7 +170,8 @@ public sealed class ContestCostTests
 
         Assert.Equal(excess is null, ContestLimits.FindExcess(size) is null);
         Assert.Contains(excess ?? "", ContestLimits.FindExcess(size) ?? "", StringComparison.Ordinal);
-        Assert.InRange(new CostEstimate(new(size), new("y", false)).Estimate(rows / sites).UploadBytes, 1, 1L << 40);
+        var estimate = new CostEstimate(new(size), fitsLinear: true, wantsTrees: true, forecasts: false);
+        Assert.InRange(estimate.Estimate(rows / sites).UploadBytes, 1, 1L << 40);
     }
 
     private static double FindLoss(ContestTrial.Trained trained) => trained.Summary.Find(SummaryMetric.LogLoss)!.Estimate;

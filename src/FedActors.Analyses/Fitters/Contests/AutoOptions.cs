@@ -1,5 +1,6 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Contests.Costs;
 
 namespace FedActors.Analyses.Fitters.Contests;
 
@@ -31,6 +32,9 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
 
     /// <summary>Decides the link; null to infer it from the labels. This property is not a setting.</summary>
     public LabelKind? LabelKind { get; init; }
+
+    public CostEstimate Estimate(CostPlan plan) =>
+        new(plan, Candidates.Contains(Linear), Candidates.Contains(Trees), forecasts: Horizon is not null);
 
     /// <inheritdoc cref="Read(AnalysisSettings)"/>
     public static AutoOptions Read(StudyPlan contest) => Read(new AnalysisSettings(contest.Analyses[0].Settings));

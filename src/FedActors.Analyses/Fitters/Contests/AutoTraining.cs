@@ -1,4 +1,3 @@
-using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.SavedModels.AutoModels;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;

@@ -51,8 +51,8 @@ internal sealed unsafe class HistogramBuilder
     public void Add(ReadOnlySpan<int> rows, ulong[] pairs, int weight, HistogramLayout layout, Span<long> histogram)
     {
         bool readsColumns = layout.Features.Length <= ColumnShareMax * layout.Offsets.Length;
-        int[] slots =
-            [.. Enumerable.Range(0, _rows.Slots.Count).Where(at => !readsColumns || layout.Offsets[_rows.Slots[at].Feature] >= 0)];
+        int[] slots = [.. Enumerable.Range(0, _rows.Slots.Count)
+            .Where(at => !readsColumns || layout.Offsets[_rows.Slots[at].Feature] >= 0)];
         for (int start = 0; start < rows.Length; start += ChunkRows)
         {
             int end = Math.Min(start + ChunkRows, rows.Length);

@@ -93,8 +93,9 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
         }
         catch (MalformedInputException)
         {
-            string problem = $"the run predicts classes, but {named} has too many distinct values to be a class label. Set "
-                + "data.regression = true if it is a number.";
+            string problem = $"the run predicts classes, but {named} has too many distinct values to be a class label. The "
+                + $"limit is {FrequentLevels.CountMax:#,0} classes, each with several rows. Set data.regression = true if it is "
+                + "a number.";
             throw new DataRequestException(table.Profile.Source, problem, problem) { Problem = DataProblem.TooManyClasses };
         }
     }

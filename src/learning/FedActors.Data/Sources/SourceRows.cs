@@ -116,8 +116,8 @@ internal sealed class SourceRows : IDisposable
     }
 
     /// <summary>
-    /// Returns one in so many people as a source that replaces this one. A row stays in the sample if others are added, and if
-    /// the stride is halved.
+    /// Returns one in so many people as a source that replaces this one. A row stays in the sample if others are appended, and
+    /// if the stride is halved.
     /// </summary>
     public SourceRows Sample(int stride)
     {

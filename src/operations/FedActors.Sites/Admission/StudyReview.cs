@@ -92,7 +92,7 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
         bool fits = false;
         try
         {
-            var fit = new TableFit(plan, all, description.Protection.UploadsMin);
+            var fit = new TableFit(plan, all);
             stride = fit.ChooseStride(site.HeapBytes, FindSampleObstacle());
             fits = stride == 1;
             shortage = fits ? null : $"{fit.Describe(site.HeapBytes)}. It takes part with one in {stride} rows";

@@ -14,8 +14,7 @@ internal sealed class TableFit
     private readonly double _cellBytes;
     private readonly string _source;
 
-    /// <param name="sites">The fewest sites of the run. The others are taken to be as large as this one.</param>
-    public TableFit(StudyPlan plan, SiteRows rows, int sites)
+    public TableFit(StudyPlan plan, SiteRows rows)
     {
         (TableProfile profile, TableOptions table) = (rows.Table.Profile, rows.Table.Options);
         ColumnProfile[] used = [.. SiteTable.Offered(profile, table).Where(column => column.PassedOver is null)];
@@ -23,7 +22,7 @@ internal sealed class TableFit
         int[] levels = Array.ConvertAll(
             used, column => column.Kind == ColumnKind.Category ? Math.Min(column.Levels.Count, FrequentLevels.CountMax) : 0);
         (_options, _source) = (AutoOptions.Read(plan), profile.Source);
-        _size = ContestSize.Measure(sites, profile.Rows, levels, texts: 0, classes);
+        _size = ContestSize.Measure(sites: 1, profile.Rows, levels, texts: 0, classes);
         _cellBytes = used.Select(MeasureCell).DefaultIfEmpty().Average();
     }
 
@@ -60,10 +59,14 @@ internal sealed class TableFit
         ? NumberColumn.Pack([least, greatest]).Bytes / 2.0
         : sizeof(short);
 
+    /// <summary>
+    /// The other sites' rows are not known yet. With few of them, there are more folds, and more trees grow at once. With many,
+    /// the answers are longer.
+    /// </summary>
     private long EstimateHeap(int stride)
     {
         long rows = _size.Rows / stride;
-        var plan = new CostPlan(_size with { Rows = Math.Max(rows, _size.Rows * (_size.Sites - 1L)) });
-        return new CostEstimate(plan, _options).EstimateHeap(rows, _cellBytes);
+        long Estimate(long pooled) => _options.Estimate(new(_size with { Rows = pooled })).EstimateHeap(rows, _cellBytes);
+        return Math.Max(Estimate(rows), Estimate(ContestLimits.Rows));
     }
 }

@@ -1,3 +1,5 @@
+using FedActors.Data.Tables.Layout;
+
 namespace FedActors.Analyses.Fitters.Contests.Costs;
 
 /// <summary>The largest inputs of <c>model.kind = auto</c>. docs/models/automatic-model.md lists them.</summary>
@@ -57,7 +59,8 @@ internal static class ContestLimits
     /// <summary>Returns why a run is too large, as a sentence; null if it is not.</summary>
     public static string? FindExcess(ContestSize all) => all switch
     {
-        { Texts: > TextColumns } => $"a model can read {TextColumns} columns of free text. List the others in data.ignored.",
+        { Texts: > TextColumns } =>
+            $"a model can read {TextColumns} columns of free text, and the table has {all.Texts}. List some in data.ignored.",
         { Sites: > Sites } => $"the run has {all.Sites:#,0} sites, and the limit of model.kind = auto is {Sites:#,0}. Group them "
             + "in regions.",
         { Classes: > Classes } =>
@@ -76,6 +79,6 @@ internal static class ContestLimits
         : null;
 
     private static string DescribeRowExcess() =>
-        $"the table has more than {RowsAtSite:#,0} rows, the limit of model.kind = auto at one site. Export fewer rows, or divide "
-        + "them among several sites.";
+        $"the table has more than {RowsAtSite:#,0} rows, the limit of model.kind = auto at one site. Export fewer rows, or "
+        + "divide them among several sites.";
 }

@@ -11,7 +11,7 @@ namespace FedActors.Analyses.Fitters.Contests.Costs;
 /// Estimates the traffic, memory and length of a contest from its plan. The sizes of answers and arrays are counted. The numbers
 /// of queries and trees depend on the data, and are those of usual tables. The benchmark auto-nodes checks the estimates.
 /// </summary>
-internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
+internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTrees, bool forecasts)
 {
     /// <summary>The queries until the linear fits begin, those of the fits, and those after the last tree.</summary>
     public const int PlanningQueries = 7, LinearQueries = 25, ClosingQueries = 6;
@@ -25,8 +25,8 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
     // A row's line, ids, side and folds; a cell of the linear design; the settings, profiles and buffers of a column.
     private const int RowBytes = 150, DesignCellBytes = 6, ColumnBytes = 12_000, TextBytes = 1000;
 
-    // Garbage that waits for its collection.
-    private const double HeapSlack = 1.5;
+    // Garbage that waits for its collection: the least with which the collector can work, and what it adds without a limit.
+    private const double NeededSlack = 1.3, UsualSlack = 1.2;
 
     // The usual shares of a level's nodes that a tree has, and of the bins that a number fills.
     private const double NodeShare = 0.8, BinShare = 0.8;
@@ -39,9 +39,9 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
 
     private readonly ContestSize _size = plan.Size;
 
-    public bool FitsLinear => options.Candidates.Contains(AutoOptions.Linear);
+    public bool FitsLinear => fitsLinear;
 
-    public bool GrowsTrees => options.Candidates.Contains(AutoOptions.Trees) && plan.FindTreeObstacle(_size.Features) is null;
+    public bool GrowsTrees => wantsTrees && plan.FindTreeObstacle(_size.Features) is null;
 
     /// <summary>The trees that a candidate usually grows before its validation loss stops falling.</summary>
     public int Iterations => GrowsTrees ? (int)(20 + (8 * Math.Log2(1 + _size.Rows))) : 0;
@@ -56,14 +56,12 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
         }
     }
 
-    private bool Forecasts => options.Horizon is not null;
-
     private int Folds
     {
         get
         {
-            double wanted = Math.Ceiling(CostPlan.CountValidationRows(Forecasts) * TrainingRows.TrialFolds / (1.0 + _size.Rows));
-            return (int)Math.Min(wanted, Math.Min(TrainingRows.TrialFolds, plan.LimitFolds(_size.PlainTerms, Forecasts)));
+            double wanted = Math.Ceiling(CostPlan.CountValidationRows(forecasts) * TrainingRows.TrialFolds / (1.0 + _size.Rows));
+            return (int)Math.Min(wanted, Math.Min(TrainingRows.TrialFolds, plan.LimitFolds(_size.PlainTerms, forecasts)));
         }
     }
 
@@ -77,14 +75,14 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
         (true, false) => [false],
     };
 
-    private int Gradients => plan.SharesSplits && !Forecasts ? GradientSketch.Projections : _size.Outputs;
+    private int Gradients => plan.SharesSplits && !forecasts ? GradientSketch.Projections : _size.Outputs;
 
     /// <summary>Returns what each site sends, and the memory of a node with some rows.</summary>
     public RunCost Estimate(long rowsAtSite)
     {
         double values = CountPlanningValues() + CountLinearValues() + (Iterations * CountTreeValues());
         int queries = PlanningQueries + LinearQueries + Iterations + ClosingQueries;
-        long memory = RuntimeBytes + (long)(HeapSlack * EstimateHeap(rowsAtSite, UsualCellBytes));
+        long memory = RuntimeBytes + (long)(UsualSlack * EstimateHeap(rowsAtSite, UsualCellBytes));
         return new((long)((sizeof(long) * values) + (queries * EnvelopeBytes)), memory, rowsAtSite);
     }
 
@@ -100,7 +98,7 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
         double fit = Math.Max(linear, CountTreeBytesOfRow());
         double answers = 4 * sizeof(long) * Math.Max(CountTreeValues(), CountLinearValues() / LinearQueries);
         double ofRows = rows * (table + Math.Max(fit, recognition));
-        return IdleHeapBytes + ((long)_size.Columns * ColumnBytes) + (long)(answers + ofRows);
+        return IdleHeapBytes + ((long)_size.Columns * ColumnBytes) + (long)(NeededSlack * (answers + ofRows));
     }
 
     private double CountPlanningValues()
@@ -112,8 +110,11 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
     }
 
     /// <summary>The forms with and without splines end at different times.</summary>
-    private double CountLinearValues() =>
-        FitsLinear ? (plan.IsWide ? 1 : 1.5) * LinearQueries * Folds * Terms * _size.Outputs : 0;
+    private double CountLinearValues()
+    {
+        double forms = plan.IsWide ? 1 : 1.5;
+        return FitsLinear ? forms * LinearQueries * Folds * Terms * _size.Outputs : 0;
+    }
 
     /// <summary>Counts one iteration of the folds and the final model. A sibling follows by subtraction.</summary>
     private double CountTreeValues()
@@ -121,7 +122,7 @@ internal sealed class CostEstimate(CostPlan plan, AutoOptions options)
         double sampled = CostPlan.ChooseColumnShare(_size.Features) * HistogramLayout.StaggeredShare;
         double CountBins(int level)
         {
-            int ofNumber = Forecasts ? plan.RootBins : Math.Max(HistogramLayout.NestedBinsMin, plan.RootBins >> level);
+            int ofNumber = forecasts ? plan.RootBins : Math.Max(HistogramLayout.NestedBinsMin, plan.RootBins >> level);
             return sampled * ((BinShare * _size.Numbers * ofNumber) + _size.Levels);
         }
 

@@ -181,11 +181,13 @@ internal sealed class TableScan
             + "Quote fields that contain the delimiter, such as numbers with a decimal comma.");
     }
 
+    private HashSet<string> Unused => field ??= [.. _options.Unused];
+
     private ColumnProfile Unread(int column) => new(_layout.Names[column], ColumnKind.Category)
     {
         Present = Rows, Missing = 0, PassedOver = _options.Owners().Any(owner => Wording.Key(owner) == Wording.Key(_layout.Names[column])) ?
             "it identifies a person or other subject"
-            : _options.Unused.Contains(_layout.Names[column]) ? "the run does not use it" : "data.csv.ignored names it",
+            : Unused.Contains(_layout.Names[column]) ? "the run does not use it" : "data.csv.ignored names it",
     };
 
     private ColumnScan?[] NewColumns()

@@ -1,8 +1,9 @@
 using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Fitters.Contests.States;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
-namespace FedActors.Analyses.Fitters.Contests.Costs;
+namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>Counts the steps that a contest has left. A step is a query, or an iteration of all trees.</summary>
 internal sealed class ContestOutlook(ContestProblem problem)
@@ -36,7 +37,7 @@ internal sealed class ContestOutlook(ContestProblem problem)
         if (_last?.Rows != labels.Rows)
         {
             int sites = problem.Study.Sites.Count;
-            var created = new CostEstimate(problem.PlanCosts(problem.LoadBasis(plan).Plan, labels.Rows), problem.Options);
+            CostEstimate created = problem.Options.Estimate(problem.PlanCosts(problem.LoadBasis(plan).Plan, labels.Rows));
             _last = (labels.Rows, created, created.Estimate((labels.Rows + labels.TestRows) / sites));
         }
 

@@ -1,4 +1,4 @@
-namespace FedActors.Data.Tables.Formats;
+namespace FedActors.Data.Tables.Layout;
 
 /// <summary>What a table file shows of its size before any row is parsed.</summary>
 internal sealed record FileOutline(string Path, IReadOnlyList<string> Names, long Bytes)
