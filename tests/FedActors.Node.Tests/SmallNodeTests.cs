@@ -38,7 +38,7 @@ public sealed class SmallNodeTests : IDisposable
     public void With_consent_a_smaller_heap_gives_a_part_of_the_sample_and_the_run_is_told()
     {
         List<(int Stride, long[] Lines)> samples = [];
-        for (long spare = 24_000_000; spare > 2_000_000; spare = spare * 2 / 3)
+        for (long spare = 36_000_000; spare > 3_000_000; spare = spare * 2 / 3)
         {
             using SiteRun part = Review(30_000_000 + spare, Auto, Consent);
             int stride = part.Data!.Study!.Stride;
