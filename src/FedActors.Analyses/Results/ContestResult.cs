@@ -23,6 +23,10 @@ internal sealed record Candidate(CandidateKind Kind, double? Loss)
     /// <summary>The part of a forecast's correction that is applied; null for all. The loss is that of the whole.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Share { get; init; }
+
+    /// <summary>In an average, the weight of the trees that start from a constant; null for a half.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? TreesWeight { get; init; }
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<CandidateKind>))]

@@ -123,7 +123,8 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
                 _ => LabelKind.Number,
             },
         };
-        Study study = new Study(columns, Sites: [""]).With(Capability.SharedHoldOut).With(Capability.ProtectedEdges);
+        Study study = new Study(columns, Sites: [""]).With(Capability.SharedHoldOut).With(Capability.ProtectedEdges)
+            .With(Capability.StaggeredTrees).With(Capability.CheapContest);
         return new ContestProblem(options, study);
     }
 

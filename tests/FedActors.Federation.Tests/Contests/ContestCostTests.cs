@@ -170,7 +170,7 @@ public sealed class ContestCostTests
 
         Assert.Equal(excess is null, ContestLimits.FindExcess(size) is null);
         Assert.Contains(excess ?? "", ContestLimits.FindExcess(size) ?? "", StringComparison.Ordinal);
-        var estimate = new CostEstimate(new(size), fitsLinear: true, wantsTrees: true, forecasts: false);
+        var estimate = new CostEstimate(new(size) { IsCheap = true }, fitsLinear: true, wantsTrees: true, forecasts: false);
         Assert.InRange(estimate.Estimate(rows / sites).UploadBytes, 1, 1L << 40);
     }
 

@@ -73,6 +73,21 @@ internal sealed class TreeGrowth
         }
     }
 
+    /// <summary>
+    /// Keeps the heaviest open pairs of each tree and level. The others stay leaves. The outcome is the same whether a level is
+    /// narrowed once, or after each of its batches.
+    /// </summary>
+    public void Narrow(int pairsMax)
+    {
+        HashSet<OpenSiblings> dropped =
+        [
+            .. Open.GroupBy(open => (open.Output, DepthOf(open))).SelectMany(
+                level => level.OrderByDescending(open => TotalsOf(open.Output, Math.Max(0, open.Parent)).Sum.Hessian)
+                    .Skip(pairsMax)),
+        ];
+        Open.RemoveAll(dropped.Contains);
+    }
+
     public int[] ListLeaves(int output) =>
         [.. _nodes[FindTree(output)].Index().Where(node => node.Item.IsLeaf).Select(node => node.Index)];
 

@@ -156,6 +156,10 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
         if (lane.Query.Task == LaneTask.Histograms)
         {
             Splitter.Split(lane.Growth, lane.Iteration, lane.Batch, lane.Layout, sums, SpansChange(state, lane));
+            if (problem.Options.PairsMax > 0)
+            {
+                lane.Growth.Narrow(problem.Options.PairsMax);
+            }
         }
         else if (lane.Query.Task == LaneTask.Magnitudes)
         {

@@ -101,7 +101,7 @@ internal sealed class BestSoFar(ContestProblem problem)
             return Assemble(state, linear.Ranking);
         }
 
-        PlannedModel grown = _grower.Assemble(state, CandidateKind.Trees, ContestRows.NoFold);
+        PlannedModel grown = _grower.AssembleSingle(state, CandidateKind.Trees, ContestRows.NoFold);
         return grown.Trees is [] ? null : Decide(state, Ranking.Create([state.Ranking.Winner with { Loss = null }]), [grown]);
     }
 
@@ -109,7 +109,7 @@ internal sealed class BestSoFar(ContestProblem problem)
     {
         bool hasFinal = ranking.Winner.Kind < CandidateKind.Trees || race.Trees[0].Final is not null;
         IEnumerable<int> folds = hasFinal ? [ContestRows.NoFold] : race.Setup.Folds.Select(each => each.Fold);
-        return Decide(race, ranking, folds.Select(fold => _grower.Assemble(race, ranking.Winner.Kind, fold)));
+        return Decide(race, ranking, folds.Select(fold => _grower.Assemble(race, ranking.Winner, fold)));
     }
 
     private Decided Decide(WithSetup state, Ranking ranking, IEnumerable<PlannedModel> models) =>

@@ -157,7 +157,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
     private FoldTrial[] ChooseFolds(CostPlan costs, int terms, long[] counts)
     {
         bool forecasts = problem.Options.Horizon is not null;
-        (int rowsWanted, int foldsMax) = (CostPlan.CountValidationRows(forecasts), costs.LimitFolds(terms, forecasts));
+        (int rowsWanted, int foldsMax) = (costs.CountValidationRows(forecasts), costs.LimitFolds(terms, forecasts));
         List<FoldTrial> folds = [];
         foreach ((int fold, long[] sizes) in counts.Chunk(3).Index())
         {

@@ -22,14 +22,17 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
         Models =
         [
             .. from candidate in ListFinalists(state)
+               where candidate.TreesWeight is null
                from fold in state.Setup.Folds
-               select new FoldModel(fold.Fold, Assemble(state, candidate.Kind, fold.Fold).ForSites()),
+               select new FoldModel(fold.Fold, Assemble(state, candidate, fold.Fold).ForSites()),
         ],
+        Blends = ListFinalists(state).Any(each => each.TreesWeight is not null) ? TreeBlend.Weights : null,
     };
 
     public SumLayout Layout(ContestQuery query)
     {
-        SumLayout layout = new SumLayout().Exact(SumTopic.ValidationLosses, Losses, query.Models!.Length);
+        int blends = (query.Blends?.Length ?? 0) * query.Models!.DistinctBy(each => each.Fold).Count();
+        SumLayout layout = new SumLayout().Exact(SumTopic.ValidationLosses, Losses, query.Models!.Length + blends);
         return problem.HasFixedSites ? layout : CohortCount.AddTo(layout, problem);
     }
 
@@ -41,13 +44,24 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
             CohortCount.Answer(rows, sum);
         }
 
-        foreach (IGrouping<int, (int, FoldModel)> fold in query.Models!.Index().GroupBy(each => each.Item.Fold))
+        IGrouping<int, (int, FoldModel)>[] folds = [.. query.Models!.Index().GroupBy(each => each.Item.Fold)];
+        foreach ((int place, IGrouping<int, (int, FoldModel)> fold) in folds.Index())
         {
             int[] scored = rows.SelectValidation(fold.Key);
             (PlannedRows features, double[] labels) = (rows.Planned.Subset(scored), rows.SelectLabels(scored));
+            PlannedScorer? scorer = null;
+            (double[] earlier, double[] last) = ([], []);
             foreach ((int at, FoldModel each) in fold)
             {
-                sum.Values(Losses)[at] = new PlannedScorer(rows.Basis.Plan, each.Model.Decode()).Measure(features, labels);
+                scorer = new PlannedScorer(rows.Basis.Plan, each.Model.Decode());
+                (earlier, last) = (last, scorer.ComputeMargins(features));
+                sum.Values(Losses)[at] = scorer.MeasureMargins([.. last], labels);
+            }
+
+            foreach ((int blend, double weight) in (query.Blends ?? []).Index())
+            {
+                sum.Values(Losses)[query.Models!.Length + (blend * folds.Length) + place] =
+                    scorer!.MeasureMargins(Blend(earlier, last, weight), labels);
             }
         }
     }
@@ -87,6 +101,10 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
         }
     }
 
+    private static double[] Blend(double[] first, double[] second, double weight) => first.Length == second.Length
+        ? [.. first.Zip(second, (one, other) => (weight * one) + ((1 - weight) * other))]
+        : throw new DisclosureException("the query asks for an average, but has only one model");
+
     /// <summary>
     /// If a class has left with its sites, the others' rows would favour a candidate that has forgotten it. So the margins are
     /// shifted to the cohort's shares of the classes. Returns an empty array if no class is absent.
@@ -101,18 +119,24 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
     /// <summary>No row can show whether trees alone know an absent class, whereas the linear model has kept it.</summary>
     private IEnumerable<Candidate> ListFinalists(Comparing state)
     {
+        IEnumerable<Candidate> candidates = ListCandidates(state).SelectMany(ListBlends);
         if (problem.HasFixedSites || state.Linear is not { } linear)
         {
-            return ListCandidates(state);
+            return candidates;
         }
 
-        return ListCandidates(state).Where(each => each.Kind == CandidateKind.LinearAndTrees || FindShifts(state) is [])
+        return candidates.Where(each => each.Kind == CandidateKind.LinearAndTrees || FindShifts(state) is [])
             .Prepend(linear.Ranking.Winner);
     }
 
-    private PlannedModel Assemble(Comparing state, CandidateKind kind, int fold)
+    private IEnumerable<Candidate> ListBlends(Candidate candidate) =>
+        candidate.Kind == CandidateKind.Average && TreeRecipe.IsCheap(problem.Study)
+            ? TreeBlend.Weights.Select(weight => candidate with { TreesWeight = weight })
+            : [candidate];
+
+    private PlannedModel Assemble(Comparing state, Candidate candidate, int fold)
     {
-        PlannedModel model = _grower.Assemble(state, kind, fold);
+        PlannedModel model = _grower.Assemble(state, candidate, fold);
         return FindShifts(state) is [_, ..] shifts
             ? model with { BaseMargins = [.. model.BaseMargins.Zip(shifts, (margin, shift) => (float)(margin + shift))] }
             : model;
@@ -121,9 +145,16 @@ internal sealed class ComparisonStage(ContestProblem problem) : IContestStage<Co
     private Ranking Rank(Comparing state, double[] sums)
     {
         IEnumerable<double> losses = sums.Chunk(state.Setup.Folds.Length).Select(each => each.Sum() / state.Setup.ValidationRows);
-        Candidate[] finalists = [.. ListFinalists(state).Zip(losses, (each, loss) => each with { Loss = loss })];
-        return finalists[0] is { Kind: < CandidateKind.Trees, Loss: { } ofLinear }
+        Candidate[] finalists =
+        [
+            .. ListFinalists(state).Zip(losses, (each, loss) => each with { Loss = loss })
+                .GroupBy(each => each.Kind, (_, blends) => blends.MinBy(each => each.Loss)!),
+        ];
+        Ranking ranking = finalists[0] is { Kind: < CandidateKind.Trees, Loss: { } ofLinear }
             ? Ranking.AddTrees(state.Linear!.Ranking.Rescore(ofLinear), finalists[1..])
             : Ranking.AddTrees(state.Linear?.Ranking, finalists);
+        return TreeRecipe.IsCheap(problem.Study)
+            ? TreeBlend.PreferAverage(ranking, problem.PlanOf(state.Setup).Label.Kind, state.Setup.ValidationRows)
+            : ranking;
     }
 }

@@ -27,6 +27,9 @@ internal sealed record ContestQuery(ContestStage Stage)
 
     public FoldModel[]? Models { get; init; }
 
+    /// <summary>Asks for averages of each fold's last two models as well. Each number is the weight of the first one.</summary>
+    public double[]? Blends { get; init; }
+
     /// <summary>The sites of an earlier sum that are still present, with their earlier strides.</summary>
     public Attendee[]? Stayers { get; init; }
 

@@ -64,11 +64,11 @@ internal sealed class ContestProblem
     public CostPlan PlanCosts(long rows)
     {
         var size = ContestSize.Measure(Study.Sites.Count, rows, Raw.Features, Raw.Classes);
-        return ContestLimits.FindExcess(size) is { } excess ? throw new AnalysisException(excess) : new(size);
+        return ContestLimits.FindExcess(size) is { } excess ? throw new AnalysisException(excess) : PlanCosts(size);
     }
 
     /// <summary>Returns the plan for the features that the contest has chosen.</summary>
-    public CostPlan PlanCosts(FeaturePlan plan, long rows) => new(ContestSize.Measure(Study.Sites.Count, rows, plan));
+    public CostPlan PlanCosts(FeaturePlan plan, long rows) => PlanCosts(ContestSize.Measure(Study.Sites.Count, rows, plan));
 
     public string[] ListPresent() => [.. Cohort.Select(each => each.Site)];
 
@@ -146,6 +146,8 @@ internal sealed class ContestProblem
         };
         return new PlannedModel(link, constants, Array.ConvertAll(weights, weight => (float)(weight * unit)), []);
     }
+
+    private CostPlan PlanCosts(ContestSize size) => new(size) { IsCheap = TreeRecipe.IsCheap(Study) };
 
     private AdditiveBasis Read(byte[] json)
     {

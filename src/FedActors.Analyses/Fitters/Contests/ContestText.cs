@@ -44,9 +44,13 @@ internal static class ContestText
             [_] => null,
             [{ Kind: CandidateKind.Smoothing }, ..] =>
                 "Lower is better, but a lead counts in full only if it is steady. No test row influenced the choice.",
+            _ when contest.Winner.Kind == CandidateKind.Average && contest.Candidates.Any(each => IsAhead(each, contest)) =>
+                "Lower is better, but one kind of trees needs a clear lead over the average. No test row influenced the choice.",
             _ => "Lower is better, and the simpler candidate wins a tie. No test row influenced the choice.",
         },
     };
+
+    private static bool IsAhead(Candidate candidate, ContestResult contest) => candidate.Loss < contest.Winner.Loss;
 
     private static string Format(double loss) => loss is >= 1000 and < 1e9 ? $"{loss:0}" : $"{loss:G4}";
 
@@ -61,6 +65,8 @@ internal static class ContestText
             CandidateKind.Smoothing => "exponential smoothing",
             CandidateKind.LastValue => "the last value",
             CandidateKind.LastSeason => "the last season",
+            _ when candidate.TreesWeight is { } weight and not 0.5 =>
+                $"average of the last two, {100 * weight:0}:{100 * (1 - weight):0}",
             _ => "average of the last two",
         };
         return candidate.IsMultiplicative ? $"{name}, Poisson" : name;

@@ -39,7 +39,8 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
 
         bool[] forms = hasSplines ? [false, true] : [false];
         Descent[] fits = [.. setup.Folds.Select(_ => start)];
-        PenaltyPath[] paths = [.. from form in forms from link in links select new PenaltyPath(link, form, StrengthMax, fits)];
+        double strength = ChooseFirstStrength(problem, basis.Plan);
+        PenaltyPath[] paths = [.. from form in forms from link in links select new PenaltyPath(link, form, strength, fits)];
         return new ChoosingPenalties(setup, products, paths);
     }
 
@@ -105,6 +106,18 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
         Best = Name(path.Link, path.HasSplines, path.Strength, loss),
         BestWeights = Array.ConvertAll(path.Fits, fit => fit.Best!.Weights),
     };
+
+    /// <summary>The noise that a penalty must suppress grows with the number of features.</summary>
+    private static double ChooseFirstStrength(ContestProblem problem, FeaturePlan plan)
+    {
+        double strength = StrengthMax;
+        while (TreeRecipe.IsCheap(problem.Study) && strength < plan.Features.Count)
+        {
+            strength *= StrengthStep;
+        }
+
+        return strength;
+    }
 
     private static bool GainsClearly(FittingLinear state, PenaltyPath path) => path.Strength / StrengthStep >= StrengthMin
         && path.Fits.All(fit => fit.Trial is null || fit.Rounds > 1) && Validate(state, path) < (1 - GainClear) * path.Best?.Loss;

@@ -32,6 +32,6 @@ internal static class LocalContest
         }
 
         var end = (Decided)state;
-        return (end, fold => new TreeGrower(problem).Assemble(folds!, end.Ranking.Winner.Kind, fold));
+        return (end, fold => new TreeGrower(problem).Assemble(folds!, end.Ranking.Winner, fold));
     }
 }

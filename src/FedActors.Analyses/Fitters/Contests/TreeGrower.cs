@@ -71,15 +71,22 @@ internal sealed class TreeGrower(ContestProblem problem)
         return problem.CreateLinear(state.Setup, state.Link, PackedFloats.Unpack(problem.Pages.Get(weights)));
     }
 
-    /// <summary>Returns a candidate's model for a fold. Stacked trees that are absent count as none.</summary>
-    public PlannedModel Assemble(WithTrees state, CandidateKind kind, int fold)
+    /// <summary>Returns a candidate's model for a fold.</summary>
+    public PlannedModel Assemble(WithTrees state, Candidate candidate, int fold)
     {
-        if (kind == CandidateKind.Average)
+        if (candidate.Kind != CandidateKind.Average)
         {
-            return PlannedModel.Average(
-                Assemble(state, CandidateKind.Trees, fold), Assemble(state, CandidateKind.LinearAndTrees, fold));
+            return AssembleSingle(state, candidate.Kind, fold);
         }
 
+        return PlannedModel.Blend(
+            AssembleSingle(state, CandidateKind.Trees, fold), AssembleSingle(state, CandidateKind.LinearAndTrees, fold),
+            (float)(candidate.TreesWeight ?? 0.5));
+    }
+
+    /// <summary>Returns a model that is no average. Stacked trees that are absent count as none.</summary>
+    public PlannedModel AssembleSingle(WithTrees state, CandidateKind kind, int fold)
+    {
         PlannedModel start = FindStart(state, isStacked: kind != CandidateKind.Trees, fold);
         TreeEntry? entry = state.Trees.FirstOrDefault(each => each.IsStacked == (kind != CandidateKind.Trees));
         if (entry is null || kind < CandidateKind.Trees)

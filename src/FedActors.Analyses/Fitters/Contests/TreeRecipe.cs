@@ -53,26 +53,26 @@ internal static class TreeRecipe
         // The Poisson loss has Hessians in the label's unit.
         double unit = link == Link.Log ? Math.Max(plan.Label.Mean, plan.Label.Size / 100) : 1;
         StudyColumn[] features = PlannedModel.ListTreeColumns(plan);
-        var costs = new CostPlan(ContestSize.Measure(study.Sites.Count, rows, plan));
+        var costs = new CostPlan(ContestSize.Measure(study.Sites.Count, rows, plan)) { IsCheap = IsCheap(study) };
         var options = new TreeOptions(Label, IsRegression: plan.Label.Classes == 0)
         {
             Count = count,
             Depth = costs.ChooseDepth(isStacked),
-            L2 = (isStacked ? 5 : 1) * unit,
+            L2 = costs.ChooseL2(isStacked) * unit,
             MinChildWeight = 0.001 * unit,
-            MinRows = (int)Math.Clamp(rows / 200, 3, 10),
-            ColumnShare = CostPlan.ChooseColumnShare(features.Length),
+            MinRows = costs.LeafRowsMin,
+            ColumnShare = costs.ChooseColumnShare(features.Length),
             IsPoisson = link == Link.Log,
             HasOffsets = isStacked || plan.HasLevel,
         };
-        options = IsCheap(study) ? Economise(options, costs) : options;
+        options = costs.IsCheap ? Economise(options, costs) : options;
         return new TreeProblem(options, study with { Columns = [plan.Label.Column with { Name = Label }, .. features] });
     }
 
     /// <summary>Shared splits suit each class less well than its own would, so their steps are longer.</summary>
     private static TreeOptions Economise(TreeOptions options, CostPlan costs) => options with
     {
-        RootBins = costs.RootBins, SharesSplits = costs.SharesSplits,
+        RootBins = costs.RootBins, SharesSplits = costs.SharesSplits, PairsMax = costs.PairsMax,
         LearningRate = costs.SharesSplits ? 2 * options.LearningRate : options.LearningRate,
     };
 }

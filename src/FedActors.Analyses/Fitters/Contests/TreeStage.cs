@@ -223,7 +223,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     private static ContestState Decide(ContestProblem problem, TreeGrower grower, RefittingTrees state)
     {
         string Store(int fold) =>
-            problem.Store(grower.Assemble(state, state.Ranking.Winner.Kind, fold), ContestJson.Default.PlannedModel);
+            problem.Store(grower.Assemble(state, state.Ranking.Winner, fold), ContestJson.Default.PlannedModel);
         if (problem.PlanOf(state.Setup).Smoothing is null || state.Setup.Folds is [])
         {
             return new Decided(state.Setup, state.Ranking, Store(ContestRows.NoFold));

@@ -39,6 +39,13 @@ internal sealed record PlannedModel(
         };
     }
 
+    /// <summary>Returns the weighted mean of two models with the same constants, of which only the second is linear.</summary>
+    public static PlannedModel Blend(PlannedModel trees, PlannedModel stacked, float treesWeight)
+    {
+        PlannedModel rest = stacked.Scale(1 - treesWeight);
+        return stacked with { Weights = rest.Weights, Trees = [.. trees.Scale(treesWeight).Trees, .. rest.Trees] };
+    }
+
     /// <summary>Returns the model whose margins are a multiple of this one's.</summary>
     public PlannedModel Scale(float factor) => this with
     {

@@ -24,6 +24,12 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
     /// <summary>Returns the sum of the rows' measures.</summary>
     public double Measure(PlannedRows rows, double[] labels) => Measure(PredictTargets(rows), labels);
 
+    /// <summary>The same for margins that have been computed already. It overwrites them.</summary>
+    public double MeasureMargins(double[] margins, double[] labels) => Measure(ApplyLink(margins), labels);
+
+    /// <summary>Returns the margins, row by row.</summary>
+    public double[] ComputeMargins(PlannedRows rows) => Combine(rows, ComputeLinear(rows), ComputeTrees(rows));
+
     /// <summary>
     /// Returns a function that gives <see cref="Measure(PlannedRows, double[])"/> if some features are taken from other rows. It
     /// computes only what depends on those features.
@@ -35,7 +41,7 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
             [.. model.Trees.SelectMany(tree => tree.Nodes).Where(node => !node.IsLeaf).Select(node => ofSplit[node.Feature])];
         PlannedRows Swap(int[] features) =>
             own with { Features = [.. own.Features.Select((cells, at) => features.Contains(at) ? other.Features[at] : cells)] };
-        return features => Measure(
+        return features => MeasureMargins(
             Combine(
                 own, linear is null ? null : SwapTerms(linear, features, own, other),
                 split.Overlaps(features) ? ComputeTrees(Swap(features)) : ofTrees),
@@ -43,7 +49,7 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
     }
 
     /// <summary>Returns the values of <see cref="ModelLoss.Predict"/>, row by row. For a forecast they are corrections.</summary>
-    private double[] PredictTargets(PlannedRows rows) => Combine(rows, ComputeLinear(rows), ComputeTrees(rows));
+    private double[] PredictTargets(PlannedRows rows) => ApplyLink(ComputeMargins(rows));
 
     private double[]? ComputeLinear(PlannedRows rows) =>
         model.Weights is [] ? null : Weights.Multiply(_basis, rows);
@@ -83,11 +89,20 @@ internal sealed class PlannedScorer(FeaturePlan plan, PlannedModel model)
             {
                 margins[output] = (levels?[row] ?? 0) + (linear?[(row * outputs) + output] ?? 0) + ofTrees[output][row];
             }
-
-            Loss.Predict(margins);
         }
 
         return values;
+    }
+
+    private double[] ApplyLink(double[] margins)
+    {
+        int outputs = plan.Label.Outputs;
+        for (int start = 0; start < margins.Length; start += outputs)
+        {
+            Loss.Predict(margins.AsSpan(start, outputs));
+        }
+
+        return margins;
     }
 
     private double Measure(double[] values, double[] labels)

@@ -41,6 +41,11 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     /// <summary>Whether the trees of a staggered iteration have the same splits. This property is not a setting.</summary>
     public bool SharesSplits { get; init; }
 
+    /// <summary>
+    /// The most pairs of siblings that a level of a tree may split; 0 for all. This property is not a setting.
+    /// </summary>
+    public int PairsMax { get; init; }
+
     public double RowShare { get; init; } = 1;
 
     public double ColumnShare { get; init; } = 1;

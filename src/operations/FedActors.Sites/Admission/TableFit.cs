@@ -66,7 +66,7 @@ internal sealed class TableFit
     private long EstimateHeap(int stride)
     {
         long rows = _size.Rows / stride;
-        long Estimate(long pooled) => _options.Estimate(new(_size with { Rows = pooled })).EstimateHeap(rows, _cellBytes);
+        long Estimate(long pooled) => _options.Estimate(_size with { Rows = pooled }).EstimateHeap(rows, _cellBytes);
         return Math.Max(Estimate(rows), Estimate(ContestLimits.Rows));
     }
 }

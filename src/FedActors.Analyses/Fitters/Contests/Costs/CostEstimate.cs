@@ -60,7 +60,7 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
     {
         get
         {
-            double wanted = Math.Ceiling(CostPlan.CountValidationRows(forecasts) * TrainingRows.TrialFolds / (1.0 + _size.Rows));
+            double wanted = Math.Ceiling(plan.CountValidationRows(forecasts) * TrainingRows.TrialFolds / (1.0 + _size.Rows));
             return (int)Math.Min(wanted, Math.Min(TrainingRows.TrialFolds, plan.LimitFolds(_size.PlainTerms, forecasts)));
         }
     }
@@ -75,7 +75,7 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
         (true, false) => [false],
     };
 
-    private int Gradients => plan.SharesSplits && !forecasts ? GradientSketch.Projections : _size.Outputs;
+    private int Gradients => plan.SharesSplits ? GradientSketch.Projections : _size.Outputs;
 
     /// <summary>Returns what each site sends, and the memory of a node with some rows.</summary>
     public RunCost Estimate(long rowsAtSite)
@@ -119,19 +119,21 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
     /// <summary>Counts one iteration of the folds and the final model. A sibling follows by subtraction.</summary>
     private double CountTreeValues()
     {
-        double sampled = CostPlan.ChooseColumnShare(_size.Features) * HistogramLayout.StaggeredShare;
+        double sampled = plan.ChooseColumnShare(_size.Features) * HistogramLayout.StaggeredShare;
         double CountBins(int level)
         {
-            int ofNumber = forecasts ? plan.RootBins : Math.Max(HistogramLayout.NestedBinsMin, plan.RootBins >> level);
+            int ofNumber = Math.Max(HistogramLayout.NestedBinsMin, plan.RootBins >> (plan.IsCheap ? level : 0));
             return sampled * ((BinShare * _size.Numbers * ofNumber) + _size.Levels);
         }
 
+        double CountPairs(int level) => Math.Min(NodeShare * (1 << (level - 1)), plan.PairsMax > 0 ? plan.PairsMax : int.MaxValue);
+
         double CountTree(int depth)
         {
-            double bins =
-                CountBins(0) + Enumerable.Range(1, depth - 1).Sum(level => NodeShare * (1 << (level - 1)) * CountBins(level));
+            double bins = CountBins(0) + Enumerable.Range(1, depth - 1).Sum(level => CountPairs(level) * CountBins(level));
+            double leaves = 2 + (2 * NodeShare * Enumerable.Range(1, depth - 1).Sum(CountPairs));
             int width = BinPacking.Holds(_size.Rows) ? 1 : GradientSum.Length;
-            return (Gradients * bins * width) + (NodeShare * (1 << depth) * GradientSum.Length * _size.Outputs);
+            return (Gradients * bins * width) + (leaves * GradientSum.Length * _size.Outputs);
         }
 
         return (Folds + 1) * TreeKinds.Sum(isStacked => CountTree(plan.ChooseDepth(isStacked)));

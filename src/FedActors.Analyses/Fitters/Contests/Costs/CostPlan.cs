@@ -15,19 +15,28 @@ internal sealed record CostPlan(ContestSize Size)
     // little to choose a forecast.
     private const int ValidationRows = 2000, ForecastValidationRows = 20_000, ForecastFolds = 3;
 
+    // Each fold repeats the whole fit, so a table with many features or classes makes do with fewer validation rows.
+    private const int ValidationCellsMax = 200_000, ValidationRowsMin = 600;
+
     // These bound the buckets of all text columns, and the weights of all folds, because the seed node's state holds many copies.
     private const int BucketsMax = 30_000, WordWeightsMax = 100_000, FoldWeightsMax = 30_000;
 
     // A small or wide table has fewer bins at the root.
     private const int RootBinsMin = 32, RootBinsMax = 128, SharedRootBins = 16, RowsPerRootBin = 50, NarrowFeaturesMax = 100;
 
+    // A deep level of a small table's tree splits only the children of this many nodes.
+    private const int LevelPairsMax = 4;
+
+    /// <summary>Whether the contest has <see cref="Capability.CheapContest"/>.</summary>
+    public bool IsCheap { get; init; }
+
     /// <summary>Whether there are too many features for trees. Splines alone would not be worth their quantiles.</summary>
     public bool IsWide => Size.Features > TreeOptions.FeaturesMax;
 
     public int BucketsPerText => Math.Min(BucketsMax, WordWeightsMax / Size.Outputs) / Math.Max(1, Size.Texts);
 
-    /// <summary>Whether the trees of all classes share their splits, if the contest is cheap.</summary>
-    public bool SharesSplits => Size.Outputs > GradientSketch.Projections;
+    /// <summary>Whether the trees of all classes share their splits.</summary>
+    public bool SharesSplits => IsCheap && Size.Outputs > GradientSketch.Projections;
 
     /// <summary>See <see cref="TreeOptions.RootBins"/>.</summary>
     public int RootBins
@@ -40,10 +49,43 @@ internal sealed record CostPlan(ContestSize Size)
         }
     }
 
-    public static int CountValidationRows(bool forecasts) => forecasts ? ForecastValidationRows : ValidationRows;
+    /// <summary>See <see cref="TreeOptions.PairsMax"/>.</summary>
+    public int PairsMax => HasSlimTrees ? LevelPairsMax : 0;
+
+    /// <summary>See <see cref="TreeOptions.MinRows"/>.</summary>
+    public int LeafRowsMin => (int)(HasSlimTrees ? Math.Clamp(Size.Rows / 400, 3, 5) : Math.Clamp(Size.Rows / 200, 3, 10));
+
+    /// <summary>
+    /// Whether the trees are deeper, but split only their largest nodes. In a large table, each further level would cost a pass
+    /// over the rows.
+    /// </summary>
+    private bool HasSlimTrees => IsCheap && BinPacking.Holds(Size.Rows);
+
+    public int CountValidationRows(bool forecasts)
+    {
+        if (forecasts)
+        {
+            return ForecastValidationRows;
+        }
+
+        long affordable = ValidationCellsMax / Math.Max(1L, (long)Size.Features * Size.Outputs);
+        return IsCheap ? (int)Math.Clamp(affordable, ValidationRowsMin, ValidationRows) : ValidationRows;
+    }
 
     /// <summary>Returns the share of some features that a tree may split on.</summary>
-    public static double ChooseColumnShare(int features) => features > 5 ? Math.Clamp(2.5 / Math.Sqrt(features), 0.3, 0.85) : 1;
+    public double ChooseColumnShare(int features)
+    {
+        (double perRoot, double shareMax) = HasSlimTrees ? (2.9, 1) : (2.5, 0.85);
+        return features > 5 ? Math.Clamp(perRoot / Math.Sqrt(features), 0.3, shareMax) : 1;
+    }
+
+    /// <summary>Returns the penalty on the leaves, for Hessians of unit size. Deeper stacked trees need a larger one.</summary>
+    public double ChooseL2(bool isStacked) => (isStacked, HasSlimTrees) switch
+    {
+        (false, _) => 1,
+        (true, false) => 5,
+        (true, true) => 10,
+    };
 
     /// <param name="terms">Those of a linear model without splines.</param>
     public int LimitFolds(long terms, bool forecasts) =>
@@ -60,6 +102,11 @@ internal sealed record CostPlan(ContestSize Size)
     public int ChooseDepth(bool isStacked)
     {
         int depth = (int)Math.Clamp(Math.Round(Math.Log2(Size.Rows / 25.0)), 3, 6);
+        if (HasSlimTrees)
+        {
+            return isStacked ? Math.Max(4, depth) : depth + 1;
+        }
+
         return isStacked ? Math.Max(2, depth - 2) : depth;
     }
 
