@@ -16,7 +16,7 @@ internal static class TreeCovers
     private const float CoverMin = 0.01f;
 
     /// <summary>Removes the gains, and gives all leaves the same cover.</summary>
-    public static Tree[] Remove(IEnumerable<Tree> trees) => [.. trees.Select(tree => Count(tree, []))];
+    public static Tree[] Remove(IEnumerable<Tree> trees) => Count([.. trees], []);
 
     /// <summary>Returns the file unchanged unless its trees have been through <see cref="Remove"/>.</summary>
     public static byte[] Fill(byte[] file, OwnRows own, CancellationToken cancellation)
@@ -25,7 +25,7 @@ internal static class TreeCovers
         Tree[] CountOwn(IReadOnlyList<Tree> trees)
         {
             float[][] rows = ReadFeatures(saved.Load(), own, cancellation);
-            return [.. trees.Select(tree => Count(tree, rows))];
+            return Count(trees, rows);
         }
 
         if (saved.ReadTrees() is { } plain && AreBare(plain.Model.Trees))
@@ -63,9 +63,22 @@ internal static class TreeCovers
             chosen, row => Array.ConvertAll(features, at => TreeModel.FeatureValue(planned.Read(block, row, at))));
     }
 
-    private static Tree Count(Tree tree, float[][] rows)
+    /// <summary>The trees of several classes often share their splits, and so their counts.</summary>
+    private static Tree[] Count(IReadOnlyList<Tree> trees, float[][] rows)
     {
-        TreeNode[] nodes = [.. tree.Nodes];
+        var counted = new Tree[trees.Count];
+        int[] counts = [];
+        for (int at = 0; at < counted.Length; at++)
+        {
+            counts = at > 0 && trees[at].HasSplitsOf(trees[at - 1]) ? counts : CountRows(trees[at].Nodes, rows);
+            counted[at] = ReplaceCovers(trees[at], counts);
+        }
+
+        return counted;
+    }
+
+    private static int[] CountRows(TreeNode[] nodes, float[][] rows)
+    {
         var counts = new int[nodes.Length];
         foreach (float[] row in rows)
         {
@@ -78,6 +91,12 @@ internal static class TreeCovers
             counts[at]++;
         }
 
+        return counts;
+    }
+
+    private static Tree ReplaceCovers(Tree tree, int[] counts)
+    {
+        TreeNode[] nodes = [.. tree.Nodes];
         for (int at = nodes.Length - 1; at >= 0; at--)
         {
             TreeNode node = nodes[at];

@@ -13,6 +13,9 @@ internal sealed class ModelDelivery(SiteContext site, SiteExit exit, ILogger log
     private static readonly TimeSpan PauseMaxAfterFailure = TimeSpan.FromMinutes(30), StopMax = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
+    // The sites of a local federation share a process. More models at once than cores would only add to its memory.
+    private static readonly SemaphoreSlim Cores = new(Environment.ProcessorCount);
+
     private readonly ModelFolders _folders = new(site.Options.State);
     private readonly ModelLog _lines = new(site, log);
     private readonly SemaphoreSlim _fetching = new(1), _building = new(1);
@@ -97,9 +100,7 @@ internal sealed class ModelDelivery(SiteContext site, SiteExit exit, ILogger log
         await _building.WaitAsync(cancellation);
         try
         {
-            _lines.ReportComplete(await Task.Factory.StartNew(
-                () => new SiteModelWork(site, received).Run(cancellation), cancellation, TaskCreationOptions.LongRunning,
-                TaskScheduler.Default));
+            _lines.ReportComplete(await BuildAsync(received, cancellation));
         }
         catch (Exception error) when (!cancellation.IsCancellationRequested)
         {
@@ -110,6 +111,21 @@ internal sealed class ModelDelivery(SiteContext site, SiteExit exit, ILogger log
         finally
         {
             _building.Release();
+        }
+    }
+
+    private async Task<ModelFolder> BuildAsync(ModelFolder received, CancellationToken cancellation)
+    {
+        await Cores.WaitAsync(cancellation);
+        try
+        {
+            return await Task.Factory.StartNew(
+                () => new SiteModelWork(site, received).Run(cancellation), cancellation, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
+        }
+        finally
+        {
+            Cores.Release();
         }
     }
 

@@ -88,8 +88,19 @@ internal sealed class TreeGrowth
         Open.RemoveAll(dropped.Contains);
     }
 
-    public int[] ListLeaves(int output) =>
-        [.. _nodes[FindTree(output)].Index().Where(node => node.Item.IsLeaf).Select(node => node.Index)];
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public int[] ListLeaves(int output)
+    {
+        List<TreeNode> nodes = _nodes[FindTree(output)];
+        var leaves = new int[(nodes.Count + 1) / 2];
+        for (int node = 0, at = 0; at < leaves.Length; node++)
+        {
+            leaves[at] = node;
+            at += nodes[node].IsLeaf ? 1 : 0;
+        }
+
+        return leaves;
+    }
 
     public NodeTotals TotalsOf(int output, int node) => _totals[FindTree(output)][node];
 

@@ -105,7 +105,17 @@ internal sealed class TreeLanes(TreeProblem problem, BoostSetup setup, int model
 
     private LaneQuery ChooseQuery(TreeGrowth growth, OpenSiblings[] batch, bool isOldest)
     {
-        static IEnumerable<int> Pair(int output, int[] nodes) => nodes.SelectMany(node => (int[])[output, node]);
+        static int[] Pair(int output, int[] nodes)
+        {
+            var pairs = new int[2 * nodes.Length];
+            for (int at = 0; at < nodes.Length; at++)
+            {
+                (pairs[2 * at], pairs[(2 * at) + 1]) = (output, nodes[at]);
+            }
+
+            return pairs;
+        }
+
         byte[] Encode() => setup.IsStaggered ? TreeCodec.EncodeSplits(growth.Trees) : TreeCodec.ForSites(growth.Trees);
         IEnumerable<int> outputs = Enumerable.Range(0, problem.Outputs);
         if (growth.Open is [] && isOldest)

@@ -1,8 +1,10 @@
 using System.Text.Json.Serialization.Metadata;
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Fitters.Contests.States;
+using FedActors.Analyses.Fitters.Histograms;
 using FedActors.Analyses.Pooling;
 using FedActors.Analyses.SavedModels.AutoModels;
 using FedActors.Analyses.SavedModels.TreeModels;
@@ -14,6 +16,7 @@ internal sealed class ContestProblem
 {
     private const int RestartsMax = 3;
 
+    private readonly ConcurrentDictionary<string, BoostSetup> _setups = new();
     private ReadPlan? _lastPlan;
 
     /// <exception cref="AnalysisException">The options do not match the study's columns.</exception>
@@ -95,6 +98,9 @@ internal sealed class ContestProblem
     public string Store<T>(T value, JsonTypeInfo<T> json) => Pages.Put(JsonSerializer.SerializeToUtf8Bytes(value, json));
 
     public T Load<T>(string key, JsonTypeInfo<T> json) => JsonSerializer.Deserialize(Pages.Get(key), json)!;
+
+    /// <summary>A setup holds all bin edges, and every fold and stage needs it.</summary>
+    public BoostSetup LoadSetup(string key) => _setups.GetOrAdd(key, _ => SeedBooster.LoadSetup(Pages, key));
 
     public string Store(FeaturePlan plan) => Store(plan, ContestJson.Default.FeaturePlan);
 

@@ -49,7 +49,7 @@ internal sealed class TreeGrower(ContestProblem problem)
         _boosters.GetOrAdd((entry.IsStacked, trial.Fold, trial.Training!.Setup), key =>
     {
         TreeProblem trees = CreateProblem(state, entry.IsStacked, FindLimit(entry));
-        BoostSetup setup = SeedBooster.LoadSetup(problem.Pages, key.Setup);
+        BoostSetup setup = problem.LoadSetup(key.Setup);
         bool isScored = trial.Fold != ContestRows.NoFold;
         return new SeedBooster(trees, new TestMetrics(trees), problem.Pages, setup, earlier: [], isScored)
         {

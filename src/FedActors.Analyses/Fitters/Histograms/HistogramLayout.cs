@@ -41,9 +41,7 @@ internal sealed class HistogramLayout
             (true, <= NarrowFeaturesMax) => (problem.Options.ColumnShare, 3),
             _ => (problem.Options.ColumnShare * StaggeredShare, 2),
         };
-        Features = share == 1 ? [.. Enumerable.Range(0, count)]
-            : [.. Enumerable.Range(0, count).OrderBy(feature => RowFingerprints.Mix(salt + (ulong)feature))
-                .Take(Math.Max(1, (int)Math.Round(share * count))).Order()];
+        Features = DrawFeatures(count, Math.Max(1, (int)Math.Round(share * count)), salt);
         Format = packing == default ? setup.Format : new BinFormat(Width: 1, CountShift: 0, packing);
         (Offsets, Bins, Length) = ([.. Enumerable.Repeat(-1, count)], new MergedBins[count], Format.Width);
         (IsStaggered, IsNested) = (setup.IsStaggered, problem.Options.RootBins > 0);
@@ -107,5 +105,27 @@ internal sealed class HistogramLayout
                 target[Offsets[feature] + (bin * width) + (at % width)] += source[finer.Offsets[feature] + at];
             }
         }
+    }
+
+    /// <summary>Returns the features with the lowest hashes, which are distinct.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static int[] DrawFeatures(int count, int wanted, ulong salt)
+    {
+        var hashes = new ulong[count];
+        for (int feature = 0; feature < count; feature++)
+        {
+            hashes[feature] = RowFingerprints.Mix(salt + (ulong)feature);
+        }
+
+        ulong[] sorted = [.. hashes];
+        Array.Sort(sorted);
+        var drawn = new int[Math.Min(count, wanted)];
+        for (int feature = 0, at = 0; at < drawn.Length; feature++)
+        {
+            drawn[at] = feature;
+            at += hashes[feature] <= sorted[drawn.Length - 1] ? 1 : 0;
+        }
+
+        return drawn;
     }
 }

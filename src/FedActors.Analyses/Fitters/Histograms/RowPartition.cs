@@ -27,12 +27,16 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
     {
         foreach ((int output, Tree tree) in trees.Index())
         {
-            if (output > 0 && !tree.HasSplitsOf(trees[output - 1]))
+            if (output == 0)
+            {
+                Follow(tree);
+            }
+            else if (!tree.HasSplitsOf(trees[output - 1]))
             {
                 Reset();
+                Follow(tree);
             }
 
-            Follow(tree);
             Walk(tree, margins[output]);
         }
 
@@ -87,6 +91,7 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Walk(Tree tree, float[]? margins)
     {
         if (_nodes.Count == 0)
@@ -95,8 +100,9 @@ internal sealed class RowPartition(BinnedRows binned, BoostSetup setup, TreeProb
             _nodes.Add((0, _rows.Length));
         }
 
-        foreach ((int index, TreeNode node) in tree.Nodes.Index())
+        for (int index = 0; index < tree.Nodes.Length; index++)
         {
+            ref readonly TreeNode node = ref tree.Nodes[index];
             if (node.IsLeaf && margins is not null)
             {
                 AddLeaf(RowsOf(index), node.Value, margins);

@@ -10,7 +10,7 @@ internal sealed class TreeTensors
 {
     private const string BaseMargins = "base_margins", Sizes = "tree_sizes", RightLevels = "right_levels";
 
-    private static readonly (string Name, Func<TreeNode, float> ValueOf)[] NodeTensors =
+    private static readonly (string Name, Converter<TreeNode, float> ValueOf)[] NodeTensors =
     [
         ("nodes.feature", node => node.Feature), ("nodes.value", node => node.Value),
         ("nodes.missing_left", node => node.MissingGoesLeft ? 1 : 0), ("nodes.right_level_count", node => node.RightLevels?.Length ?? 0),
@@ -28,18 +28,18 @@ internal sealed class TreeTensors
     /// <param name="further">Tensors to store beside the trees.</param>
     public static ModelVector Of(TreeModel model, params (string Name, float[] Values)[] further)
     {
-        TreeNode[] nodes = [.. model.Trees.SelectMany(tree => tree.Nodes)];
+        TreeNode[] nodes = Join([.. model.Trees.Select(tree => tree.Nodes)]);
         (string Name, float[] Values)[] tensors =
         [
             (BaseMargins, model.BaseMargins), (Sizes, [.. model.Trees.Select(tree => (float)tree.Nodes.Length)]),
-            .. NodeTensors.Select(tensor => (tensor.Name, nodes.Select(tensor.ValueOf).ToArray())),
+            .. NodeTensors.Select(tensor => (tensor.Name, Array.ConvertAll(nodes, tensor.ValueOf))),
             (RightLevels, [.. nodes.SelectMany(node => node.RightLevels ?? []).Select(level => (float)level)]),
             .. further,
         ];
         tensors = Array.FindAll(tensors, tensor => tensor.Values.Length > 0);
         return new ModelVector(
             ModelShape.Of([.. tensors.Select(tensor => (tensor.Name, (int[])[tensor.Values.Length]))]),
-            [.. tensors.SelectMany(tensor => tensor.Values)]);
+            Join(Array.ConvertAll(tensors, tensor => tensor.Values)));
     }
 
     /// <exception cref="InvalidDataException">The tensors do not form a valid ensemble for these columns.</exception>
@@ -60,6 +60,18 @@ internal sealed class TreeTensors
         TreeObjective objective = label.Levels is null ? TreeObjective.SquaredError
             : outputs == 1 ? TreeObjective.Logistic : TreeObjective.Softmax;
         return new TreeModel(objective, label, features, margins, trees);
+    }
+
+    /// <summary>Allocates only the result, because the trees of many classes have millions of values.</summary>
+    private static T[] Join<T>(T[][] parts)
+    {
+        var all = new T[parts.Sum(part => part.Length)];
+        for (int at = 0, start = 0; at < parts.Length; start += parts[at++].Length)
+        {
+            parts[at].CopyTo(all, start);
+        }
+
+        return all;
     }
 
     private static void Require(bool condition, string problem)

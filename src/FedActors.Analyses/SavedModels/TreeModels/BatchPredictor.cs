@@ -15,7 +15,12 @@ internal sealed class BatchPredictor
     public BatchPredictor(IReadOnlyList<Tree> trees, IReadOnlyList<StudyColumn> features)
     {
         _keys = new FeatureKeys(features);
-        _trees = [.. trees.Select(tree => new FlatTree(tree, _keys))];
+        _trees = new FlatTree[trees.Count];
+        for (int at = 0; at < _trees.Length; at++)
+        {
+            FlatTree? twin = at > 0 && trees[at].HasSplitsOf(trees[at - 1]) ? _trees[at - 1] : null;
+            _trees[at] = new FlatTree(trees[at], _keys, twin);
+        }
     }
 
     /// <summary>Returns the margins of all rows, with one array per model output.</summary>

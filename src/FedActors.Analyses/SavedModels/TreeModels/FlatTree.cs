@@ -18,11 +18,19 @@ internal readonly record struct FlatNode(uint Keys, int Threshold, uint Left, in
 /// </summary>
 internal sealed class FlatTree
 {
-    public FlatTree(Tree tree, FeatureKeys keys)
+    /// <param name="twin">A tree with the same splits, whose nodes this one shares.</param>
+    public FlatTree(Tree tree, FeatureKeys keys, FlatTree? twin)
     {
+        Values = Array.ConvertAll(tree.Nodes, node => node.Value);
+        if (twin is not null)
+        {
+            (Nodes, Depth, LevelBits) = (twin.Nodes, twin.Depth, twin.LevelBits);
+            return;
+        }
+
         var depths = new int[tree.Nodes.Length];
         List<uint> bits = [0];
-        (Nodes, Values) = (new FlatNode[depths.Length], [.. tree.Nodes.Select(node => node.Value)]);
+        Nodes = new FlatNode[depths.Length];
         foreach ((int index, TreeNode node) in tree.Nodes.Index())
         {
             if (node.IsLeaf)

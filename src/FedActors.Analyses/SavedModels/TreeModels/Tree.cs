@@ -39,12 +39,19 @@ internal sealed record Tree(TreeNode[] Nodes)
     public Tree MapLeaves(Func<float, float> map) =>
         new(Array.ConvertAll(Nodes, node => node.IsLeaf ? node with { Value = map(node.Value) } : node));
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool HasSplitsOf(Tree other)
     {
-        static bool AreSame(TreeNode a, TreeNode b) => a.Feature == b.Feature && (a.IsLeaf
+        static bool AreSame(in TreeNode a, in TreeNode b) => a.Feature == b.Feature && (a.IsLeaf
             || ((a.Value, a.MissingGoesLeft) == (b.Value, b.MissingGoesLeft)
                 && a.RightLevels.AsSpan().SequenceEqual(b.RightLevels)));
-        return Nodes.Length == other.Nodes.Length && Nodes.Zip(other.Nodes, AreSame).All(isSame => isSame);
+        bool isSame = Nodes.Length == other.Nodes.Length;
+        for (int at = 0; isSame && at < Nodes.Length; at++)
+        {
+            isSame = AreSame(Nodes[at], other.Nodes[at]);
+        }
+
+        return isSame;
     }
 
     /// <summary>Returns the value of the leaf that a row reaches.</summary>
