@@ -112,6 +112,23 @@ public sealed class ContestCostTests
     }
 
     [Fact]
+    public void Thousands_of_columns_of_noise_get_a_penalty_that_suppresses_them()
+    {
+        const int Columns = TreeOptions.FeaturesMax + 100;
+        static string Draw(int seed)
+        {
+            var random = new Random(seed);
+            string DrawRow(int row) =>
+                string.Concat(Enumerable.Range(0, Columns).Select(_ => $"{random.NextDouble():F2},")) + $"k{row % 2}";
+            return ContestTrial.Table(
+                string.Concat(Enumerable.Range(0, Columns).Select(column => $"m{column},")) + "y",
+                Enumerable.Range(0, 60).Select(DrawRow));
+        }
+
+        Assert.InRange(new ContestTrial("", AtSites(Draw)).Run().Contest.Winner.Penalty!.Value, Columns / 4.0, 4 * Columns);
+    }
+
+    [Fact]
     public void A_table_that_is_too_wide_for_trees_has_test_rows_for_the_sites_own_model()
     {
         var random = new Random(1);

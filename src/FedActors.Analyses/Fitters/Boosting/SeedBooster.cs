@@ -131,8 +131,8 @@ internal sealed class SeedBooster(
             return state;
         }
 
-        state =
-            state with { Iteration = state.Iteration + 1, Trees = pages.Append(state.Trees, TreeCodec.WithStatistics(finished)) };
+        byte[] page = problem.Options.SharesSplits ? TreeCodec.EncodeTwins(finished) : TreeCodec.WithStatistics(finished);
+        state = state with { Iteration = state.Iteration + 1, Trees = pages.Append(state.Trees, page) };
         return state.Iteration == problem.Options.Count ? Stop(state) : state with { StartsIteration = true };
     }
 

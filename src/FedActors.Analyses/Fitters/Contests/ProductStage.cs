@@ -57,7 +57,15 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
     public CrossProducts Read(ContestSetup setup, SumReader total) =>
         new(CountDense(setup), CrossProducts.Read(total.Integers(Sums), IsWeighted(problem.PlanOf(setup)) ? WeightUnit : 1));
 
-    public int CountDense(ContestSetup setup) => setup.Survey.HidingSites > 0 ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
+    /// <summary>
+    /// A wide table's products could cover only its first columns. The fit would move their weights more slowly than the others,
+    /// and with fewer rows than columns it would end before they had caught up.
+    /// </summary>
+    public int CountDense(ContestSetup setup)
+    {
+        bool isUneven = problem.IsWide && TreeRecipe.IsCheap(problem.Study);
+        return setup.Survey.HidingSites > 0 || isUneven ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
+    }
 
     private long[] SumProducts(ContestRows rows, int dense, int length)
     {

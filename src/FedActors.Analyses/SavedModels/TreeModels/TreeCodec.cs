@@ -6,7 +6,7 @@ namespace FedActors.Analyses.SavedModels.TreeModels;
 internal static class TreeCodec
 {
     [Flags]
-    private enum Form : byte { Leaf = 0, Split = 1, MissingLeft = 2, Levels = 4, Statistics = 8, NoValue = 16 }
+    private enum Form : byte { Leaf = 0, Split = 1, MissingLeft = 2, Levels = 4, Statistics = 8, NoValue = 16, Twin = 32 }
 
     /// <summary>
     /// Encodes the trees without node statistics, because Hessian sums and gains would disclose information about other sites'
@@ -20,6 +20,29 @@ internal static class TreeCodec
     public static byte[] EncodeSplits(IEnumerable<Tree> trees) => Encode(trees, Form.NoValue);
 
     public static byte[] WithStatistics(IEnumerable<Tree> trees) => Encode(trees, Form.Statistics);
+
+    /// <summary>
+    /// Like <see cref="WithStatistics"/>, but a tree that follows from its leaves and the tree before it has only its leaves.
+    /// Earlier releases cannot read this.
+    /// </summary>
+    public static byte[] EncodeTwins(IReadOnlyList<Tree> trees)
+    {
+        var bytes = new MemoryStream();
+        using var writer = new BinaryWriter(bytes);
+        for (int at = 0; at < trees.Count; at++)
+        {
+            if (at > 0 && IsTwin(trees[at], trees[at - 1]))
+            {
+                WriteTwin(writer, trees[at]);
+            }
+            else
+            {
+                WriteTree(writer, trees[at], Form.Statistics);
+            }
+        }
+
+        return bytes.ToArray();
+    }
 
     /// <exception cref="InvalidDataException">The bytes are not a sequence of trees.</exception>
     public static Tree[] Decode(byte[] bytes)
@@ -91,8 +114,56 @@ internal static class TreeCodec
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static bool IsTwin(Tree tree, Tree earlier)
+    {
+        TreeNode[] nodes = tree.Nodes;
+        bool isTwin = tree.HasSplitsOf(earlier);
+        for (int at = 0; isTwin && at < nodes.Length; at++)
+        {
+            ref readonly TreeNode node = ref nodes[at];
+            isTwin = node.Gain == earlier.Nodes[at].Gain
+                && (node.IsLeaf || node.Cover == nodes[node.Left].Cover + nodes[node.Left + 1].Cover);
+        }
+
+        return isTwin;
+    }
+
+    /// <summary>Writes the last leaf first, so that a reader has the covers of a split's children.</summary>
+    private static void WriteTwin(BinaryWriter writer, Tree tree)
+    {
+        writer.Write((byte)Form.Twin);
+        for (int at = tree.Nodes.Length - 1; at >= 0; at--)
+        {
+            if (tree.Nodes[at] is { IsLeaf: true } leaf)
+            {
+                writer.Write(leaf.Value);
+                writer.Write(leaf.Cover);
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void ReadTwin(ref Reader reader, Span<TreeNode> nodes)
+    {
+        for (int at = nodes.Length - 1; at >= 0; at--)
+        {
+            ref TreeNode node = ref nodes[at];
+            node = node.IsLeaf
+                ? node with { Value = reader.ReadSingle(), Cover = reader.ReadSingle() }
+                : node with { Cover = nodes[node.Left].Cover + nodes[node.Left + 1].Cover };
+        }
+    }
+
+    /// <param name="nodes">Has the tree before this one, if any.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void ReadTree(ref Reader reader, List<TreeNode> nodes)
     {
+        if (nodes.Count > 0 && reader.TakeIf(Form.Twin))
+        {
+            ReadTwin(ref reader, CollectionsMarshal.AsSpan(nodes));
+            return;
+        }
+
         nodes.Clear();
         for (int count = 1; nodes.Count < count;)
         {
@@ -146,6 +217,13 @@ internal static class TreeCodec
             ReadOnlySpan<byte> taken = count <= _rest.Length ? _rest[..count] : throw ReportDamage();
             _rest = _rest[count..];
             return taken;
+        }
+
+        public bool TakeIf(Form form)
+        {
+            bool isNext = _rest[0] == (byte)form;
+            _rest = isNext ? _rest[1..] : _rest;
+            return isNext;
         }
 
         public float ReadSingle() => BinaryPrimitives.ReadSingleLittleEndian(Take(sizeof(float)));

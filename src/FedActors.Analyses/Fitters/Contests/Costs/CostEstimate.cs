@@ -105,7 +105,8 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
     {
         double edges = plan.IsWide ? 0 : (double)_size.Numbers * CountPacking.Choose(_size.Rows).CountValues(EdgeCounts);
         double words = (double)_size.Texts * HashedWords.Buckets;
-        double products = FitsLinear ? SymmetricSystem.PackedLength((int)Math.Min(AdditiveBasis.DenseMax, Terms)) + Terms : 0;
+        int dense = plan is { IsWide: true, IsCheap: true } ? 0 : (int)Math.Min(AdditiveBasis.DenseMax, Terms);
+        double products = FitsLinear ? SymmetricSystem.PackedLength(dense) + Terms : 0;
         return (edges * Math.Min(1, Math.Sqrt(_size.Rows / 2000.0))) + words + products;
     }
 
