@@ -230,7 +230,7 @@ public sealed class StandingClusterTests
         Stop(site);
         Stop(seed);
 
-        string[] recipe = [.. File.ReadLines(Path.Combine(Cluster.Root, "docs", "operate", "cluster.md"))
+        string[] recipe = [.. File.ReadLines(Path.Combine(Cluster.Root, "docs", "guides", "operations.md"))
             .Where(line => line.StartsWith("tar ", StringComparison.Ordinal))];
         foreach (string kit in (string[])["seed-1", "node-0"])
         {

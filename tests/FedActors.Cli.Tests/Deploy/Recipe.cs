@@ -5,7 +5,7 @@ using Shared;
 
 namespace FedActors.Cli.Tests.Deploy;
 
-/// <summary>A federation that the commands in docs/operate/installing.md set up 31 days ago, with loopback addresses.</summary>
+/// <summary>A federation that the commands in docs/reference/deployment.md set up 31 days ago, with loopback addresses.</summary>
 internal sealed partial class Recipe : IDisposable
 {
     public const int Days = 31;
@@ -54,7 +54,7 @@ internal sealed partial class Recipe : IDisposable
         using var directory = new WorkDirectory();
         File.WriteAllText(directory["small.conf"], "name = trial\nrun { rounds = 1000000, cohort = 1, uploads-min = 1, "
             + "members-min = 1 }\ndata { source = synthetic, centres = 3 }\n");
-        string page = File.ReadAllText(Path.Combine(DeployedFiles.Root, "../docs/operate/installing.md"));
+        string page = File.ReadAllText(Path.Combine(DeployedFiles.Root, "../docs/reference/deployment.md"));
         string commands = Commands().Match(page).Value.Replace("hocon/trial.conf", "small.conf", StringComparison.Ordinal)
             .Replace("--host seed-1", $"--host 127.0.0.1 --listen 127.0.0.1:{Port}", StringComparison.Ordinal);
         commands = Address().Replace(commands, $"https://127.0.0.1:{Port}");

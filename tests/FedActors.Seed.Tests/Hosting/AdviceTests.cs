@@ -12,7 +12,7 @@ namespace FedActors.Seed.Tests.Hosting;
 /// <summary>Checks that every failure and alarm states the problem, who is affected and the fix.</summary>
 public sealed class AdviceTests
 {
-    private static readonly string Manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "cluster.md"));
+    private static readonly string Manual = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "operations.md"));
 
     public static TheoryData<string> Alarms => [.. KindsOf(typeof(Alarm))];
 

@@ -7,7 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Shared;
 
 /// <summary>
-/// nginx or HAProxy on loopback, with the configuration of docs/operate/proxies-and-firewalls.md. Only ports and files differ.
+/// nginx or HAProxy on loopback, with the configuration of docs/reference/deployment.md. Only ports and files differ.
 /// </summary>
 internal sealed class IngressProcess : IDisposable
 {
@@ -74,7 +74,7 @@ internal sealed class IngressProcess : IDisposable
     }
 
     private static string Manual() =>
-        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "../../../../docs/operate/proxies-and-firewalls.md"));
+        File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "../../../../docs/reference/deployment.md"));
 
     private bool IsListening()
     {
