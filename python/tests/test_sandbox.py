@@ -12,7 +12,7 @@ from pathlib import Path
 
 from built_program import PROGRAM, ROOT, InFolder, attempt, needs_program
 
-PAGE = (ROOT / "docs" / "protect" / "sandbox.md").read_text()
+PAGE = (ROOT / "docs" / "reference" / "site-code.md").read_text()
 # Runs a command as on a kernel without Landlock: its first system call answers ENOSYS.
 WITHOUT_LANDLOCK = """
 import ctypes, os, struct, sys

@@ -129,7 +129,7 @@ public sealed class DisclosureListTests
         static string WriteRow(DisclosedItem item) =>
             $"| {item.Runs.Name} | {char.ToUpperInvariant(item.Text[0])}{item.Text[1..]}"
             + $"{(item.Remark is null ? "" : $". {item.Remark}")} | {(item.Masks == MaskEffect.Hidden ? "Yes" : "No")} |\n";
-        string path = Path.GetFullPath("../../../../docs/protect/data-protection.md", AppContext.BaseDirectory);
+        string path = Path.GetFullPath("../../../../docs/reference/data-protection.md", AppContext.BaseDirectory);
         string page = File.ReadAllText(path).ReplaceLineEndings("\n");
         string[] parts = page.Split([Start, End], StringSplitOptions.None);
         string table = $"| Runs | What | Hidden by masks |\n|---|---|---|\n{string.Concat(DisclosureList.All.Select(WriteRow))}";

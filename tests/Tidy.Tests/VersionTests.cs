@@ -11,7 +11,7 @@ public sealed class VersionTests
     [InlineData("python/pyproject.toml", "version = \"#\"")]
     [InlineData("deploy/chart/Chart.yaml", "version: #")]
     [InlineData("deploy/chart/Chart.yaml", "appVersion: \"#\"")]
-    [InlineData("docs/operate/upgrading.md", "This is release #.")]
+    [InlineData("docs/reference/upgrading.md", "This is release #.")]
     public void Every_part_carries_the_number_of_the_release(string path, string line) =>
         Assert.Contains(line.Replace("#", Current, StringComparison.Ordinal), SourceTree.Read(path), StringComparison.Ordinal);
 
@@ -21,7 +21,7 @@ public sealed class VersionTests
         Version[] releases =
         [
             new(Current),
-            .. Regex.Matches(SourceTree.Read("docs/operate/upgrading.md"), "(?m)^## From (.+)$")
+            .. Regex.Matches(SourceTree.Read("docs/reference/upgrading.md"), "(?m)^## From (.+)$")
                 .Select(heading => new Version(heading.Groups[1].Value)),
         ];
         Assert.Equal(releases.Distinct().OrderDescending(), releases);
