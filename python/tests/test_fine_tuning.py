@@ -114,7 +114,7 @@ class FineTuningTests(InFolder):
         sizes = {"hidden_size": 32, "intermediate_size": 32, "num_hidden_layers": 1, "num_attention_heads": 2}
         config = transformers.LlamaConfig(vocab_size=32, tie_word_embeddings=True, initializer_range=0.2, **sizes)
         transformers.LlamaForCausalLM(config).bfloat16().save_pretrained("base")
-        manual = (ROOT / "docs" / "models" / "fine-tuning.md").read_text()
+        manual = (ROOT / "docs" / "reference" / "python.md").read_text()
         script = next(code for code in re.findall(r"```python\n(.*?)```", manual, re.S) if "Trainer(" in code)
         Path("train.py").write_text(script)
         Path("texts.py").write_text(TEXTS)

@@ -99,10 +99,10 @@ public sealed class PictureClusterTests
         return ["data.source=pictures", $"data.pictures.directory=\"{pictures}\"", "data.pictures.test-share=0.25", "node.exit-when-run-ends=true"];
     }
 
-    /// <summary>Returns the script that docs/models/pytorch-scripts.md shows.</summary>
+    /// <summary>Returns the script that docs/reference/python.md shows.</summary>
     private static string Script()
     {
-        string page = File.ReadAllText(Path.Combine(Cluster.Root, "docs", "models", "pytorch-scripts.md"));
+        string page = File.ReadAllText(Path.Combine(Cluster.Root, "docs", "reference", "python.md"));
         int start = page.IndexOf("class Cnn(", StringComparison.Ordinal);
         return page[page.LastIndexOf("import fedactors", start, StringComparison.Ordinal)..page.IndexOf("```", start, StringComparison.Ordinal)];
     }

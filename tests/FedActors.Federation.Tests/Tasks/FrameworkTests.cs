@@ -128,7 +128,7 @@ public sealed class FrameworkTests(FrameworkTests.SharedScript shared) : IClassF
     [Fact]
     public void A_model_file_opens_in_PyTorch_by_the_lines_of_the_guide()
     {
-        string guide = File.ReadAllText(Path.Combine(AppContext.BaseDirectory.Split("/artifacts/")[0], "docs", "models", "pytorch-scripts.md")), python = Python.With("torch");
+        string guide = File.ReadAllText(Path.Combine(AppContext.BaseDirectory.Split("/artifacts/")[0], "docs", "reference", "python.md")), python = Python.With("torch");
         ModelVector model = FederatedTaskFactory.CreateForSeed(Texts.Options("data { source = declared, declared { picture = [1, 28, 28], classes = 10 } }, model.kind = cnn")).InitialModel();
         string file = Path.Combine(_directory, "model.safetensors"), script = Path.Combine(_directory, "open.py");
         File.WriteAllBytes(file, SafetensorsWriter.ToArray(model));
