@@ -37,7 +37,7 @@ class XGBoostExportTests(InFolder):
         import pandas
 
         self.export()
-        page = (ROOT / "docs" / "models" / "boosted-trees.md").read_text(encoding="utf-8")
+        page = (ROOT / "docs" / "reference" / "boosted-trees.md").read_text(encoding="utf-8")
         lines = re.findall(r"```python\n(.*?)```", page, re.S)[0]
         printed: list[Any] = []
         names: dict[str, Any] = {"print": printed.append}

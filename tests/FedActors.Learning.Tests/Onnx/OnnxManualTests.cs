@@ -17,7 +17,7 @@ using Microsoft.ML.OnnxRuntime.Tensors;
 namespace FedActors.Learning.Tests.Onnx;
 
 /// <summary>
-/// Runs the Python code in docs/models/predictions.md with real pandas. onnxruntime.py forwards its calls to ONNX Runtime in this
+/// Runs the Python code in docs/reference/predictions.md with real pandas. onnxruntime.py forwards its calls to ONNX Runtime in this
 /// process.
 /// </summary>
 public sealed class OnnxManualTests : IDisposable
