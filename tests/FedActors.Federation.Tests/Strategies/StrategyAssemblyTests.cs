@@ -95,7 +95,7 @@ public sealed class StrategyAssemblyTests
         }
 
         string source = File.ReadAllText(Path.Combine(root, "tests/My.Strategies/Damped.cs"));
-        string page = File.ReadAllText(Path.Combine(root, "docs/models/strategies.md"));
+        string page = File.ReadAllText(Path.Combine(root, "docs/reference/strategies.md"));
         Assert.Contains($"```csharp\n{source}```", page, StringComparison.Ordinal);
         Assert.All(StrategyCatalogue.BuiltIn.Names, name => Assert.Contains($"`{name}`", page, StringComparison.Ordinal));
     }
