@@ -1,4 +1,4 @@
-# A trial with one seed node and three sites on this machine. docs/operate/installing.md shows how to build the image and issue the kits.
+# A trial with one seed node and three sites on this machine. docs/reference/deployment.md shows how to build the image and issue the kits.
 # The kits are mounted writable, because each process stores its renewals, revocation lists and state there.
 x-member: &member
   image: fedactors

@@ -1,6 +1,6 @@
 # Scrapes the seed node of compose.yaml: prometheus --config.file=deploy/prometheus.yml
-# Prometheus authenticates with an operator's kit (see docs/operate/installing.md). Paths are relative to this file.
-# The kit keeps its access to /metrics for as long as the authority renews it (see docs/operate/monitoring.md).
+# Prometheus authenticates with an operator's kit (see docs/reference/deployment.md). Paths are relative to this file.
+# The kit keeps its access to /metrics for as long as the authority renews it (see docs/reference/monitoring.md).
 global:
   scrape_interval: 5s
 

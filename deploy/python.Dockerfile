@@ -1,4 +1,4 @@
-# Adds Python and PyTorch to the FedActors image, for nodes that run scripts. See docs/operate/installing.md.
+# Adds Python and PyTorch to the FedActors image, for nodes that run scripts. See docs/reference/deployment.md.
 FROM fedactors:latest
 USER root
 RUN apt-get update && apt-get install -y --no-install-recommends python3-venv && rm -rf /var/lib/apt/lists/*

@@ -37,7 +37,7 @@ data: ""
 
 # The size of the persistent volume. It holds the newest certificates and revocation list, and a node's pending update and
 # privacy account or a seed node's store. A node also keeps its log and every run's model there, until you delete them. It warns
-# before the volume is full; see docs/models/site-models.md.
+# before the volume is full; see docs/reference/evaluation.md#site-models.
 storage: 1Gi
 storageClass: ""
 

@@ -1,4 +1,4 @@
-"""Trains your model in a FedActors federation by wrapping your existing training loop (docs/models/pytorch-scripts.md).
+"""Trains your model in a FedActors federation by wrapping your existing training loop (docs/guides/python.md).
 
     import fedactors
 

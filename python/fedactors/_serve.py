@@ -47,7 +47,7 @@ def tasks(
     predict  for a dict of arrays: a function that returns probabilities, or values, for each example.
     evaluate a function of the test batches that returns metrics by name; it replaces the built-in evaluation.
     outputs  what the model returns, for the built-in evaluation: "logits", "probabilities", "values", ...
-             (docs/models/evaluation.md).
+             (docs/reference/evaluation.md).
     """
     if session.ranks is not None:
         model = session.ranks.adopt(model)

@@ -21,9 +21,9 @@ internal static class CommandLine
             return AbsentCommands.RunHost(arguments[0], arguments[1..]);
         }
 
-        if (arguments.Length == 0)
+        if (arguments is [] or ["help", ..])
         {
-            arguments = ["--help"];
+            arguments = [.. arguments.Skip(1), "--help"];
         }
 
         ParseResult parsed = ParseStart(arguments) ?? Root.Value.Parse(arguments);
@@ -46,7 +46,7 @@ internal static class CommandLine
     internal static RootCommand Build()
     {
         CommandGroup[] groups = Groups();
-        var root = new RootCommand(Description);
+        var root = new RootCommand(Description) { Options.Verbose };
         foreach (Command command in groups.SelectMany(group => group.Commands))
         {
             root.Add(command);
@@ -112,7 +112,8 @@ internal static class CommandLine
                 ? Ancestors(at).SelectMany(command => command.Options).Where(o => !o.Hidden).SelectMany(o => o.Aliases.Append(o.Name)).Where(n => n.StartsWith("--", StringComparison.Ordinal))
                 : at.Command.Subcommands.Select(command => command.Name);
             string kind = isOption ? "option" : at.Command.Subcommands.Count > 0 ? "command" : "argument";
-            string nearest = Names.Nearest(unknown.Split('=')[0], names) is { } name ? $" Did you mean {name}?" : "";
+            string? meant = at.Command is RootCommand root ? UsualCommands.Find(root, unknown) : null;
+            string nearest = (meant ?? Names.Nearest(unknown.Split('=')[0], names)) is { } name ? $" Did you mean {name}?" : "";
             return $"unknown {kind} '{unknown}'.{nearest} {help}";
         }
 

@@ -19,14 +19,7 @@ public sealed class TutorialTests : IDisposable
     public async Task The_readme_shows_what_its_commands_print_and_its_cluster_learns()
     {
         _clone.StartsEveryCommand = true;
-        _clone.Copy("hocon/scenarios/fleet.conf");
-        var random = new Random(1);
-        foreach (string file in (string[])["north", "south", "east", "new"])
-        {
-            IEnumerable<string> rows = Enumerable.Range(0, 300).Select(row => 20 + (row % 60))
-                .Select(age => $"{age},{random.Next(50, 110)},{(age + random.Next(-12, 13) < 50 ? "no" : "yes")}");
-            File.WriteAllLines(Path.Combine(_clone.Root, $"{file}.csv"), ["age,weight,outcome", .. rows]);
-        }
+        _clone.Copy("hocon/scenarios/tour.conf");
 
         // The reader stops `up` with Ctrl-C, and has the default port to themselves. DemoTests checks the demo's lines.
         string page = File.ReadAllText(Path.Combine(Cluster.Root, "README.md"));
@@ -40,9 +33,13 @@ public sealed class TutorialTests : IDisposable
             Assert.Matches(@"accuracy [789]\d\.\d %  loss 1\.\d+ .*counted 2/2", text);
             Assert.Matches(@"run trial: .*accuracy [89]\d\.\d %, loss 0\.", text);
         });
-        string[] predictions = Read("predictions.csv").Split('\n');
-        Assert.StartsWith("no,", predictions[1], StringComparison.Ordinal);
-        Assert.StartsWith("yes,", predictions[60], StringComparison.Ordinal);
+
+        // Joining must be worth it for the sample's sites, and the model must work on its new rows.
+        string beforeDrill = output.Split("Drill: ")[0];
+        MatchCollection gains = Regex.Matches(beforeDrill, @"(?m)^  (?:east|north|south) +AUC +(\S+) +(\S+) ");
+        Assert.Equal(3, gains.Count);
+        Assert.All(gains, gain => Assert.True(string.CompareOrdinal(gain.Groups[2].Value, gain.Groups[1].Value) > 0, gain.Value));
+        Assert.Matches(@"on 300 rows with a known label: accuracy [89]\d\.\d %", output);
     }
 
     [Fact]
@@ -114,7 +111,7 @@ public sealed class TutorialTests : IDisposable
     public async Task The_manual_of_analyses_shows_the_output_of_its_sample()
     {
         _clone.Copy("samples/Visits/study.conf", "samples/Visits/visits.csv");
-        await FollowAsync(Page("../models/analyses"));
+        await FollowAsync(Page("../guides/analyses"));
     }
 
     [Fact]

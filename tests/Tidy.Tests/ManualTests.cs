@@ -16,9 +16,21 @@ public sealed class ManualTests
         [2, 3],
         DocLinks.Check("docs/README.md", "[a](../README.md#limits) [b](#reference)\n[c](GONE.md)\n[d](../README.md#gone)").Select(link => link.Line));
 
-    // PointerPageTests covers the files that lie directly in docs.
+    [Fact]
+    public void The_index_of_decisions_lists_each_under_its_title() => Assert.All(
+        Pages.Where(path => path.StartsWith("docs/decisions/0", StringComparison.Ordinal)),
+        path => Assert.Contains(
+            $"[{SourceTree.Read(path).Split('\n')[0][2..]}]({Path.GetFileName(path)})",
+            SourceTree.Read("docs/decisions/README.md"), StringComparison.Ordinal));
+
+    // PointerPageTests covers the other folders.
     [Fact]
     public void The_index_lists_every_page() => Assert.All(
-        Pages.Where(path => Path.GetFileName(Path.GetDirectoryName(path)) is not ("docs" or "decisions")),
+        Pages.Where(path => Path.GetFileName(Path.GetDirectoryName(path)) is "guides" or "tutorials" or "reference"),
         path => Assert.Contains($"]({path["docs/".Length..]})", SourceTree.Read("docs/README.md"), StringComparison.Ordinal));
+
+    [Fact]
+    public void A_guide_can_be_read_in_ten_minutes() => Assert.All(
+        Pages.Where(path => path.StartsWith("docs/guides/", StringComparison.Ordinal)),
+        path => Assert.InRange(SourceTree.Read(path).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length, 1, 1500));
 }

@@ -15,12 +15,22 @@ public sealed partial class PointerPageTests
             "FLOWER-AND-NVFLARE", "INSTALLING", "MONITORING", "OPERATIONS", "PACING", "PREDICTIONS", "PROJECTS",
             "PROTOCOL", "PYTHON", "SANDBOX", "SITES", "SLOW-LINKS", "STRATEGIES", "TABLES", "TRAINERS", "TRAINING", "TREES",
         }.Select(name => $"docs/{name}.md"),
+        .. new[]
+        {
+            "analyses", "automatic-model", "automatic-training", "boosted-trees", "calendars", "dotnet", "evaluation",
+            "fine-tuning", "flower-and-nvflare", "notebooks", "predictions", "pytorch-scripts", "rows-and-columns", "site-models",
+            "slow-links", "stragglers", "strategies", "tables", "torchsharp",
+        }.Select(name => $"docs/models/{name}.md"),
+        .. new[] { "embedding", "installing", "monitoring", "retraining" }.Select(name => $"docs/operate/{name}.md"),
+        .. new[] { "data-protection", "masks-and-noise", "projects", "sandbox", "site-policy" }
+            .Select(name => $"docs/protect/{name}.md"),
     ];
 
     [Fact]
-    public void The_top_folder_has_only_the_index_the_privacy_guide_and_the_pointer_pages() => Assert.Equal(
+    public void The_folders_of_pointer_pages_have_only_those_the_index_and_the_privacy_guide() => Assert.Equal(
         PointerPages.Concat(["docs/README.md", "docs/PRIVACY.md"]).Order(StringComparer.Ordinal),
-        SourceTree.Paths().Where(path => FolderOf(path) == "docs"));
+        SourceTree.Paths().Where(path => PointerPages.Any(page => FolderOf(page) == FolderOf(path)))
+            .Order(StringComparer.Ordinal));
 
     [Fact]
     public void A_pointer_page_is_one_line_that_links_to_existing_pages() => Assert.All(PointerPages, path =>
@@ -33,10 +43,11 @@ public sealed partial class PointerPageTests
     });
 
     [Theory]
-    [InlineData("CLUSTER", "operate/embedding.md#actors-of-your-own")]
+    [InlineData("CLUSTER", "reference/dotnet.md#actors-of-your-own")]
+    [InlineData("operate/embedding", "../reference/dotnet.md#actors-of-your-own")]
     [InlineData("PROTOCOL", "reference/input-files.md#table-files")]
     [InlineData("PROTOCOL", "reference/output-files.md#model-files")]
-    [InlineData("TRAINERS", "models/fine-tuning.md")]
+    [InlineData("TRAINERS", "reference/python.md#fine-tuning")]
     [InlineData("TRAINERS", "reference/trainer-protocol.md")]
     public void A_pointer_page_leads_to_the_sections_that_releases_name(string name, string section) =>
         Assert.Contains($"]({section})", SourceTree.Read($"docs/{name}.md"), StringComparison.Ordinal);
@@ -58,8 +69,8 @@ public sealed partial class PointerPageTests
 
     [Theory]
     [InlineData("src/C.cs", "See docs/#.md.", 1)]
-    [InlineData("docs/models/tables.md", "[a](../#.md)", 1)]
-    [InlineData("docs/models/tables.md", "[a](#.md) [b](../README.md)", 0)]
+    [InlineData("docs/guides/tables.md", "[a](../#.md)", 1)]
+    [InlineData("docs/guides/tables.md", "[a](#.md) [b](../README.md)", 0)]
     public void A_mention_or_link_of_a_pointer_page_is_found(string path, string text, int count) =>
         Assert.Equal(count, FindCitations(path, text.Replace("#", "TREES", StringComparison.Ordinal)).Count());
 
@@ -77,7 +88,7 @@ public sealed partial class PointerPageTests
 
     private static string FolderOf(string path) => Path.GetDirectoryName(path)!;
 
-    [GeneratedRegex(@"\bdocs/[\w-]+\.md")]
+    [GeneratedRegex(@"\bdocs/[\w/-]+\.md")]
     private static partial Regex Mention();
 
     [GeneratedRegex(@"\]\((?<file>[\w./-]+\.md)")]

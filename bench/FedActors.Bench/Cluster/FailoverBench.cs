@@ -115,8 +115,7 @@ internal static class FailoverBench
         CultureInfo.InvariantCulture,
         $"{gaps.Counted.Count} times; median and worst: new leader {gaps.Led.Percentile(0.5):0} and {gaps.Led.Percentile(1):0} "
         + $"ms, first node connected {gaps.Connected.Percentile(0.5):0} and {gaps.Connected.Percentile(1):0} ms, first update "
-        + $"counted {gaps.Counted.Percentile(0.5):0} and {gaps.Counted.Percentile(1):0} ms; load average "
-        + $"{Machine.LoadNow():0.0}");
+        + $"counted {gaps.Counted.Percentile(0.5):0} and {gaps.Counted.Percentile(1):0} ms");
 
     private static Gaps Measure(BenchReport report, int times, Action<SeedTrio, int> harm)
     {

@@ -126,7 +126,7 @@ internal static class Catalogue
         new("regions", "ten regions of 100 sites against 1,000 sites on one seed node: an identical model with a tenth of the "
             + "traffic", RegionsBench.Run),
         new("pacing", "run.deadline = auto in six fleets, compared with waiting and with a grid of fixed settings",
-            PacingBench.AtHighRate, PacingBench.AtLowRate),
+            PacingBench.AtHighRate, PacingBench.AtLowRate) { QuickParts = 1 },
         new("forecast", "a scenario derived from a live run, compared with live runs that have other deadlines",
             PredictionBench.Run),
         new("chaos", "random fault scenarios per second on one core", ChaosBench.Run),

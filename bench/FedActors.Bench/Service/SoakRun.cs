@@ -20,7 +20,7 @@ internal sealed record SoakRun(string Name, string Settings, RunOutcome Outcome 
         new("plain", Training),
         new("glm", Glm),
 
-        // One round, because a site unmasks at most two sums for the same trained model (docs/protect/masks-and-noise.md).
+        // One round, because a site unmasks at most two sums for the same trained model (docs/reference/masks-and-noise.md).
         new("masked", $"{Training}, {Masks}, training.clip-norm = 10, run.rounds = 1"),
         new("describe", $"{Sites}, analysis {{ kind = describe, columns = [age, sex] }}"),
         new("trees", Trees),

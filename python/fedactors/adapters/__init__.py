@@ -1,4 +1,4 @@
-"""Runs clients that were written for Flower or NVFlare (docs/models/flower-and-nvflare.md)."""
+"""Runs clients that were written for Flower or NVFlare (docs/guides/python.md#run-a-flower-app-or-an-nvflare-client)."""
 
 from __future__ import annotations
 

@@ -29,5 +29,5 @@ def unclear(found: str, *outputs: str) -> ShareableError:
     choices = " or ".join(f'outputs="{name}"' for name in outputs)
     fix = f"{choices}, or evaluate=your_function," if outputs else "evaluate=your_function"
     return ShareableError(
-        f"the built-in evaluation does not apply: {found}. Pass {fix} to fedactors.tasks (docs/models/evaluation.md)"
+        f"the built-in evaluation does not apply: {found}. Pass {fix} to fedactors.tasks (docs/reference/evaluation.md)"
     )

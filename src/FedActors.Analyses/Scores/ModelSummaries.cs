@@ -7,7 +7,7 @@ namespace FedActors.Analyses.Scores;
 internal static class ModelSummaries
 {
     // If a class has a smaller share of the rows, accuracy says little, because ignoring the class scores well.
-    private const double RareShare = 0.2;
+    public const double RareShare = 0.2;
 
     // Merging moves the highest-ranked cases down, which ruins the average precision unless they fill this many groups.
     private const int MergedGroupsMin = 20;

@@ -8,6 +8,9 @@ internal static class Options
 {
     public static readonly Option<bool> Json = Flag("--json", "Print exactly one JSON object on stdout.");
 
+    public static readonly Option<bool> Verbose =
+        Flag("--verbose", "Print everything in a terminal too. Output to a file or pipe is always complete.");
+
     public static readonly Option<string[]> Set =
         SettingChanges("Override a setting in the file, for example --set run.cohort=20. The last value for a setting wins.");
 
@@ -27,6 +30,10 @@ internal static class Options
     extension(ParseResult parsed)
     {
         public bool WantsJson => parsed.GetValue(Json);
+
+        /// <summary>Whether a person reads the output, and the command has <see cref="Verbose"/> but was not given it.</summary>
+        public bool IsBrief =>
+            !Console.IsOutputRedirected && parsed.CommandResult.Command.Options.Contains(Verbose) && !parsed.GetValue(Verbose);
 
         public string[] Settings => parsed.GetValue(Set) ?? [];
     }

@@ -49,7 +49,7 @@ internal static class KitOptions
 
         string kit = parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable) ?? defaultKit
             ?? throw new UsageException("this command needs an operator's kit: pass --kit DIR or --config FILE, or set "
-                + $"${Variable}. To create one, use fedactors provision issue --role operator.");
+                + $"${Variable}. It is kits/operator in the directory that init created. {KitDirectory.HowToCreate}");
         return ConfigurationFile.Require(ClusterConnection.FindFileInKit(kit, isForNodes));
     }
 }

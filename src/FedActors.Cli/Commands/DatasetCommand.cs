@@ -12,10 +12,11 @@ internal static class DatasetCommand
         DocumentedCommand fetch = new DocumentedCommand(manifest.Name, "Download and verify the four Fashion-MNIST files. An "
             + "interrupted download resumes.",
             $"fedactors data {manifest.Name} --to data/{manifest.Name}") { to, from }.Does(parsed => Fetch(At(manifest, parsed.GetValue(from)), parsed.GetValue(to) ?? Path.Combine("data", manifest.Name)));
-        return new DocumentedCommand("data", "Inspect tables, or download a published data "
-            + "set.", "fedactors data show patients.csv --label sick", $"fedactors data {manifest.Name} --to data/{manifest.Name}")
+        return new DocumentedCommand(
+            "data", "Write sample files, inspect tables, or download a published data set.", "fedactors data sample",
+            "fedactors data show patients.csv --label sick", $"fedactors data {manifest.Name} --to data/{manifest.Name}")
         {
-            DataShowCommand.Build(), StatisticsCommand.Build(), fetch,
+            SampleCommand.Build(), DataShowCommand.Build(), StatisticsCommand.Build(), fetch,
         };
     }
 

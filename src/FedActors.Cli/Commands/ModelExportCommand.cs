@@ -111,9 +111,9 @@ internal static class ModelExportCommand
 
         Console.Out.WriteLine(model.Format switch
         {
-            ModelFormat.Onnx => "To use the model, see the Python example in docs/models/predictions.md",
+            ModelFormat.Onnx => "To use the model, see the Python example in docs/reference/predictions.md",
             ModelFormat.XGBoost =>
-                $"{model.ReaderModule} reads tables for this model; see the Python example in docs/models/boosted-trees.md",
+                $"{model.ReaderModule} reads tables for this model; see the Python example in docs/reference/boosted-trees.md",
             ModelFormat.Peft => $"Use it: peft.PeftModel.from_pretrained(base, \"{destination}\")",
             _ => $"Show it: {CommandText.Of("model", "show", model.File)}",
         });

@@ -123,16 +123,27 @@ internal static class ResultsCommand
                 + $"{CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
         IEnumerable<string> lines =
         [
-            .. StudyText.Lines(study.Result, $"run {study.Facts.Run}"), .. StudyText.Lines(summary), "",
+            .. parsed.IsBrief ? StudyText.Summarise(study.Result) : StudyText.Lines(study.Result, $"run {study.Facts.Run}"),
+            .. StudyText.Lines(summary), "",
             .. ParticipationReport.Lines(study.Facts.Course?.Participation), .. VerdictText.ListLines(successor), last,
-            .. SuggestForecast(study.Result, written),
+            .. SuggestUse(study.Result, written),
         ];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
         PartialResultException.ThrowIfPartial(study.Facts.Run, study.Facts.Partial);
     }
 
-    private static IEnumerable<string> SuggestForecast(StudyResult result, string[] written) =>
-        written.Where(path => Path.GetFileName(path) == SavedModel.FileName)
-            .Select(model => ForecastOptions.SuggestCommand(result, model)).OfType<string>()
-            .Select(command => $"To forecast from a table of past rows: {command}");
+    private static IEnumerable<string> SuggestUse(StudyResult result, string[] written)
+    {
+        foreach (string model in written.Where(path => Path.GetFileName(path) == SavedModel.FileName))
+        {
+            if (ForecastOptions.SuggestCommand(result, model) is { } command)
+            {
+                yield return $"To forecast from a table of past rows: {command}";
+            }
+            else if (result is { IsOfTraining: false, Study.Label: not null })
+            {
+                yield return $"Use it: {CommandText.Of("predict", "--model", model, "--data", "FILE")}";
+            }
+        }
+    }
 }

@@ -26,7 +26,8 @@ internal static class RunCommand
             "fedactors run hocon/scenarios/quickstart.conf --out runs/quickstart --resume",
             "fedactors run study")
         {
-            file, output, store, resume, progress, changes.Chosen, Options.Json, Options.Report, Options.Contributions,
+            file, output, store, resume, progress, Options.Verbose,
+            changes.Chosen, Options.Json, Options.Report, Options.Contributions,
             Options.TensorBoard, siteModels,
         }.Does(parsed =>
         {

@@ -33,7 +33,7 @@ internal static class SimulateCommand
             "fedactors simulate hocon/scenarios/byzantine.conf --report runs/byzantine")
         {
             file, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard, live, RunsDrill,
-            output, PageCommand.NoBrowser, Port, PageCommand.DashboardPort,
+            output, PageCommand.NoBrowser, Port, PageCommand.DashboardPort, Options.Verbose,
         }.Does(parsed =>
         {
             bool isLive = parsed.GetValue(live);
@@ -99,7 +99,7 @@ internal static class SimulateCommand
     /// Names an unnamed scenario after its file. This is only for runs that save nothing, because a stored model or run records
     /// its name. A scenario in which runs refer to each other by name also keeps the default.
     /// </summary>
-    private static ScenarioOverrides NameAfterFile(string path, ScenarioOverrides overrides)
+    public static ScenarioOverrides NameAfterFile(string path, ScenarioOverrides overrides)
     {
         ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
         string name = Path.GetFileNameWithoutExtension(path);

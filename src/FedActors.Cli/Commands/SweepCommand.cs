@@ -64,6 +64,7 @@ internal static class SweepCommand
             string path = ConfigurationFile.Require(argument);
             ModelMeasure? measure = parsed.GetValue(by) is { } name ? (ModelMeasure)ModelMeasures.Names.ToList().IndexOf(name) : null;
             string? cluster = parsed.GetValue(kit);
+            overrides = cluster is null ? SimulateCommand.NameAfterFile(path, overrides) : overrides;
             SweepPlan plan = SweepPlan.Of(
                 path, overrides, parsed.GetValue(tries) ?? [], parsed.GetValue(search), parsed.GetValue(trials), measure,
                     cluster is not null);

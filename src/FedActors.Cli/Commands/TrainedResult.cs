@@ -21,7 +21,8 @@ internal static class TrainedResult
         string fetch = model is not null ? $"Model: {model}"
             : $"To fetch the model: {CommandText.Of("model", "export", "--run", run.RunId, "--to", "model.safetensors")}";
         string[] saved = pages.Length > 0 ? [$"Written: {string.Join(", ", pages)}"] : [];
-        IEnumerable<string> lines = [.. StudyText.Lines(summary), "", .. VerdictText.ListLines(run), fetch, .. saved];
+        IEnumerable<string> quality = parsed.IsBrief ? StudyText.Summarise(summary) : StudyText.Lines(summary);
+        IEnumerable<string> lines = [.. quality, "", .. VerdictText.ListLines(run), fetch, .. saved];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
         PartialResultException.ThrowIfPartial(run.RunId, run.Partial);
     }

@@ -11,6 +11,14 @@ internal sealed class GroupedHelp(HelpAction help, IReadOnlyList<CommandGroup> g
 {
     private const int PipeColumns = 120, ColumnsMin = 50;
 
+    // The first page in a terminal: each task with its commands.
+    private static readonly (string Title, string[] Commands)[] FirstPage =
+    [
+        ("Get started", ["demo", "data", "init", "up", "predict"]),
+        ("Run and watch a cluster", ["seed", "node", "invite", "join", "status", "page"]),
+        ("Try stragglers and dropouts", ["simulate", "local"]),
+    ];
+
     /// <summary>Returns the first sentence of a description, without its full stop.</summary>
     public static string Summary(Symbol symbol) => (symbol.Description ?? "").Split(". ")[0].TrimEnd('.');
 
@@ -19,7 +27,7 @@ internal sealed class GroupedHelp(HelpAction help, IReadOnlyList<CommandGroup> g
         TextWriter output = parseResult.InvocationConfiguration.Output;
         if (parseResult.CommandResult.Command is RootCommand root)
         {
-            output.WriteLine(string.Join(Environment.NewLine, Overview(root)));
+            output.WriteLine(string.Join(Environment.NewLine, Overview(root, parseResult.IsBrief)));
             return ExitCode.Done;
         }
 
@@ -39,7 +47,7 @@ internal sealed class GroupedHelp(HelpAction help, IReadOnlyList<CommandGroup> g
         return code;
     }
 
-    private IEnumerable<string> Overview(RootCommand root)
+    private IEnumerable<string> Overview(RootCommand root, bool isBrief)
     {
         int columns = Console.IsOutputRedirected ? PipeColumns : Math.Max(ColumnsMin, Console.WindowWidth - 1);
         const string HelpOptions = "-?, -h, --help";
@@ -47,17 +55,31 @@ internal sealed class GroupedHelp(HelpAction help, IReadOnlyList<CommandGroup> g
         IEnumerable<string> Entry(Command command) => SettingFile.Lines(Summary(command), columns - width - 4)
             .Select((line, index) => $"  {(index == 0 ? command.Name : "").PadRight(width)}  {line}")
             .Concat(command.Aliases.Select(alias => $"  {alias.PadRight(width)}  The earlier name of {command.Name}"));
+        Command Find(string name) => root.Subcommands.First(command => command.Name == name);
+        IEnumerable<CommandGroup> shown =
+            isBrief ? FirstPage.Select(task => new CommandGroup(task.Title, Array.ConvertAll(task.Commands, Find))) : groups;
+        string[] closing = isBrief
+            ?
+            [
+                "fedactors --help --verbose lists all commands, and fedactors COMMAND --help explains one.",
+                "fedactors settings WORD finds a setting.",
+            ]
+            :
+            [
+                "Options:",
+                $"  {HelpOptions.PadRight(width)}  Show this help. After a command, show its options and examples",
+                $"  {Options.Verbose.Name.PadRight(width)}  With --help, list all commands in a terminal too",
+                $"  {"--version".PadRight(width)}  Show the version",
+            ];
         return
         [
             .. SettingFile.Lines(root.Description!, columns),
             "",
             "Usage:",
             "  fedactors COMMAND [options]",
-            .. groups.SelectMany(group => group.Commands.SelectMany(Entry).Prepend($"{group.Title}:").Prepend("")),
+            .. shown.SelectMany(group => group.Commands.SelectMany(Entry).Prepend($"{group.Title}:").Prepend("")),
             "",
-            "Options:",
-            $"  {HelpOptions.PadRight(width)}  Show this help. After a command, show its options and examples",
-            $"  {"--version".PadRight(width)}  Show the version",
+            .. closing,
         ];
     }
 }

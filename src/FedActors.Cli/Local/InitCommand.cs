@@ -39,7 +39,7 @@ internal static class InitCommand
             "fedactors init --to hospitals --host seed.example.org north south")
         {
             sites, to, host, JobOptions.Chosen, JobOptions.Protection, InitPrivacy.Confirm, InitClasses.Distinct,
-            noRun, set, port, KitCommands.Days,
+            noRun, set, port, KitCommands.Days, Options.Verbose,
         }.Does(parsed => Session.Interruptible(stop =>
         {
             stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; the federation was not created.");
@@ -87,9 +87,11 @@ internal static class InitCommand
             (long?[] rows, Schema? schema, InitTable[] tables) = Prepare(plan, parsed.GetValue(InitClasses.Distinct));
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
-            return Print(
-                Summary(federation, plan, rows, schema, tables,
-                    suggestsAuto: job is { Label: not null, Model: null, Horizon: null, Epsilon: null }));
+            var summary = new InitSummary(federation, plan, tables)
+            {
+                IsBrief = parsed.IsBrief, SuggestsAuto = job is { Label: not null, Model: null, Horizon: null, Epsilon: null },
+            };
+            return Print(summary.Describe(rows, schema));
         }));
     }
 
@@ -175,86 +177,5 @@ internal static class InitCommand
                 $"--to is {directory}, which contains {Path.GetFileName(entry)}, but init never overwrites files. Specify a new "
                 + "or empty directory.");
         }
-    }
-
-    private static IEnumerable<string> Summary(
-        LocalFederation federation, InitPlan plan, long?[] rows, Schema? schema, InitTable[] tables, bool suggestsAuto)
-    {
-        yield return $"Created a federation of {Figures.Count(plan.Sites.Count, "site")} in {federation.Root}.";
-        int width = plan.Sites.Max(site => TextWidth.Measure(site.Name));
-        foreach ((int number, InitSite site) in plan.Sites.Index())
-        {
-            string data = rows[number] is { } count ? $"{site.File}, {Figures.Count(count, plan.HasImages ? "image" : "row")}"
-                : plan.UsesSiteData
-                ? $"no table yet: save it as {Path.Combine(federation.KitOf(site.Name), InitPlan.DefaultTable)}"
-                : plan.Run.Model.IsOfSiteCode && !plan.Run.Data.IsOfFiles ? $"part {number + 1} of the script's data"
-                : $"part {number + 1} of the {(plan.Run.Data.IsOfFiles ? "run's" : "generated")} data";
-            yield return $"  {TextWidth.AlignLeft(site.Name, width)}  {data}";
-        }
-
-        if (schema is { Picture: { } shape })
-        {
-            yield return $"The classes are {ImageFolder.Some(schema.Label.Classes)}.";
-            yield return InitImages.Explain(shape);
-        }
-
-        if (plan.Columns is { } columns)
-        {
-            yield return $"Every site reads its file by this table. To correct a kind or a role, edit {federation.ColumnsFile}.";
-            foreach (string line in ColumnTableText.FormatLines(columns))
-            {
-                yield return line;
-            }
-        }
-
-        string task = plan.Run is StudyOptions { TrainsModel: false } study
-            ? $"computes {string.Join(", ", study.Plan.Analyses.Select(analysis => analysis.Kind))}"
-            : $"trains a model of kind {SettingType.Kebab(plan.Run.Model.Kind)}"
-                + (plan.Run.Data.Request.Label is { } label ? $" that predicts {label}" : "")
-                + (plan.Run.Model.Auto.Horizon is { } horizon ? $" {horizon} ahead" : "");
-        yield return plan.HasRun ? $"The run {plan.Run.Name} {task}. Its settings are in {federation.RunFile}."
-            : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
-        if (suggestsAuto)
-        {
-            yield return "With --model auto, a run plans its features and compares several models, which often predicts better.";
-        }
-
-        foreach (string line in plan.Costs.Concat(PermissionNotice.DescribeVisibility(plan.Run)))
-        {
-            yield return line;
-        }
-
-        if (plan.Run is StudyOptions && plan.Sites.Count < SecAggSetting.CohortMin)
-        {
-            yield return $"Secure aggregation is off because it needs at least {SecAggSetting.CohortMin} sites. The seed node "
-                + "will therefore see each site's sums.";
-        }
-
-        foreach (string line in QuorumNotice.Describe(plan.Run, plan.Sites.Count, plan.QuorumMin)
-            .Concat(InitDisclosure.Describe(plan, tables)).Concat(InitPrivacy.Describe(plan)))
-        {
-            yield return line;
-        }
-
-        if (File.Exists(InitProject.FileOf(federation)))
-        {
-            yield return InitProject.Notice(plan.NodeOf(plan.Sites[0]).Rules, InitSandbox.Confines(plan));
-        }
-
-        if (plan.Sites.Any(plan.WritesConsent))
-        {
-            yield return ConsentNotice.OfInit;
-        }
-
-        if (InitSandbox.Explain(plan) is { } sandbox)
-        {
-            yield return sandbox;
-        }
-
-        yield return $"{federation.Authority} and {federation.Kits} contain private keys; do not share or commit them.";
-        yield return LocalFederation.Limits;
-        yield return $"To rehearse the run, also with outages and slow sites: {CommandText.Of("simulate", federation.Root)}";
-        yield return "";
-        yield return $"Next: {CommandText.Of("up", federation.Root)}";
     }
 }

@@ -54,19 +54,33 @@ internal static class InitDisclosure
             .DistinctBy(each => Wording.Key(each.Name));
     }
 
-    public static IEnumerable<string> Describe(InitPlan plan, IReadOnlyList<InitTable> tables)
+    public static IEnumerable<string> Describe(InitPlan plan, IReadOnlyList<InitTable> tables, bool isBrief)
     {
         if (!plan.UsesSiteData)
         {
             return [];
         }
 
-        string[] names =
-            [.. PublicNames.OfColumns([.. ListColumns(plan, tables)]).Lines.Select(line => $"  {SafeText.Line(line)}")];
+        StudyColumn[] columns = [.. ListColumns(plan, tables)];
         string[] markers = [.. tables.SelectMany(table => table.Description.MissingWords ?? []).Except([""])];
-        names = markers is [] ? names : [.. names, $"  markers of missing values: {SafeText.Line(Cells.List(markers))}"];
         string person = DescribePerson(plan, tables);
+        if (isBrief && columns is not [])
+        {
+            return [SummariseNames(columns, hasMarkers: markers is not []), person];
+        }
+
+        string[] names = [.. PublicNames.OfColumns(columns).Lines.Select(line => $"  {SafeText.Line(line)}")];
+        names = markers is [] ? names : [.. names, $"  markers of missing values: {SafeText.Line(Cells.List(markers))}"];
         return names is [] ? [person] : ["The run makes these names public:", .. names, person];
+    }
+
+    /// <summary>Names each column whose values become public, because one of them may be sensitive.</summary>
+    private static string SummariseNames(StudyColumn[] columns, bool hasMarkers)
+    {
+        string categories = string.Join(", ", columns.Where(column => column.Levels is not null).Select(column => column.Name));
+        return SafeText.Line($"The run makes public the names of {Figures.Count(columns.Length, "column")}"
+            + (hasMarkers ? " and the markers of missing values" : "")
+            + (categories.Length > 0 ? $", and every category of {categories}." : "."));
     }
 
     /// <summary>A sure identifier needs no decision from the user, unless it predicts the label.</summary>

@@ -21,6 +21,10 @@ internal static class InitProject
         + "review, until "
         + $"`fedactors site distrust {Name}`.";
 
+    /// <summary>Says the same as <see cref="Notice"/> in one line.</summary>
+    public static string Summarise(DataSetRules rules) =>
+        $"Your runs need no approval{(rules.RequiresPrivacy ? "" : " and get exact answers")}, and your code needs no review.";
+
     /// <summary>Returns the sites that still trust the operator with code.</summary>
     public static IEnumerable<SiteRecords> Trusting(LocalFederation federation)
     {

@@ -63,6 +63,7 @@ internal sealed record InitSite(string Name, string? File)
         }
 
         return site.File is null || Path.Exists(site.File) ? site
-            : throw new UsageException($"the data for site {site.Name} is '{site.File}', which does not exist.");
+            : throw new UsageException($"the data for site {site.Name} is '{site.File}', which does not exist. If you have no "
+                + $"files yet, `{CommandText.Of("data", "sample")}` writes made-up ones.");
     }
 }

@@ -36,7 +36,7 @@ internal static class UpCommand
             "fedactors up study",
             "fedactors up study --exit-when-run-ends")
         {
-            directory, Exits, PageCommand.NoBrowser, Port, PageCommand.DashboardPort, OwnProcesses,
+            directory, Exits, PageCommand.NoBrowser, Port, PageCommand.DashboardPort, OwnProcesses, Options.Verbose,
         }.Does(parsed => Run(new LocalFederation(parsed.GetValue(directory) ?? "."), parsed));
     }
 
@@ -65,7 +65,7 @@ internal static class UpCommand
             processes.StartAllSites(
                 sharesProcess: !parsed.GetValue(OwnProcesses) && (exits || federation.Sites.Count > OwnProcessesMax));
             using var control = new UpControl(federation, processes);
-            var monitor = new UpMonitor(federation, connection, processes, progress, stop.Token);
+            var monitor = new UpMonitor(federation, connection, processes, progress, parsed.IsBrief, stop.Token);
             code = monitor.Run(exits, onServing: () => Show(dashboard, parsed));
         }
 

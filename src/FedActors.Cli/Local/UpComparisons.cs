@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace FedActors.Cli.Local;
 
 /// <summary>Shows each local site's model, and whether it has gained from a run. It reads the kits, not the seed node.</summary>
-internal sealed class UpComparisons(LocalFederation federation, LocalProcesses processes, CancellationToken stop)
+internal sealed class UpComparisons(LocalFederation federation, LocalProcesses processes, bool isBrief, CancellationToken stop)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50), QuietWait = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(2);
@@ -48,12 +48,23 @@ internal sealed class UpComparisons(LocalFederation federation, LocalProcesses p
             return [];
         }
 
+        if (isBrief)
+        {
+            return SiteComparisons.Summarise(found);
+        }
+
         string command = CommandText.Of("site", "results", "--kit", federation.KitOf(first.Site));
         return SiteComparisons.Lines(found).Append($"Each site keeps its comparison: {command}");
     }
 
-    private static string[] ListModels(Kit[] kits, string run)
+    private string[] ListModels(Kit[] kits, string run)
     {
+        ModelFolder[] folders = [.. kits.SelectMany(kit => kit.Records.Models.FindLatest(run))];
+        if (isBrief && folders is [var first, ..] && folders.All(folder => ModelFolderText.DescribeLack(folder) is null))
+        {
+            return [$"  Each site keeps its model, as in {Path.GetRelativePath(".", first.ModelFile)}."];
+        }
+
         string[] lines =
         [
             .. from kit in kits

@@ -6,7 +6,8 @@ namespace FedActors.Cli.Local;
 /// Polls a local federation: reports why a run is waiting, saves the results of ended runs, and detects failures.
 /// </summary>
 internal sealed class UpMonitor(
-    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, UpProgress progress, CancellationToken stop)
+    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, UpProgress progress, bool isBrief,
+    CancellationToken stop)
 {
     // The key under which waiting for the seed node is tracked. The other keys are run names, which are never empty.
     private const string Seed = "";
@@ -17,7 +18,7 @@ internal sealed class UpMonitor(
     // A wait is reported only after these delays, because shorter waits are normal while the processes start.
     private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(7), QuietStart = TimeSpan.FromSeconds(30);
 
-    private readonly UpResults _results = new(federation, connection, processes, stop);
+    private readonly UpResults _results = new(federation, connection, processes, isBrief, stop);
     private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
     private readonly HashSet<string> _seen = [], _finished = [];
     private IReadOnlyList<string> _revoked = [], _dead = [];

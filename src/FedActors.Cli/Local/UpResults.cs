@@ -2,9 +2,9 @@ namespace FedActors.Cli.Local;
 
 /// <summary>Prints the outcome of a run in a local federation, and saves the run's model, result and report.</summary>
 internal sealed class UpResults(
-    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, CancellationToken stop)
+    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, bool isBrief, CancellationToken stop)
 {
-    private readonly UpComparisons _comparisons = new(federation, processes, stop);
+    private readonly UpComparisons _comparisons = new(federation, processes, isBrief, stop);
 
     /// <param name="isStaying">Whether the federation keeps running for further runs.</param>
     public void Show(RunStatus run, bool isStaying)
@@ -46,7 +46,7 @@ internal sealed class UpResults(
         string directory = federation.ResultsOf(run.RunId), model = Path.Combine(directory, SavedModel.FileName);
         try
         {
-            Execute(ResultsCommand.Build(), ["--kit", federation.OperatorKit, "--run", run.RunId, "--to", directory]);
+            Execute(BuildResults(), ["--kit", federation.OperatorKit, "--run", run.RunId, "--to", directory]);
         }
         catch (ProblemException error) when (error.Problem is { Retryable: false, Reason: Reasons.NoResult })
         {
@@ -60,6 +60,18 @@ internal sealed class UpResults(
                 ShowPredict(model);
             }
         }
+    }
+
+    /// <summary>Only a command that has the option --verbose shortens its output.</summary>
+    private Command BuildResults()
+    {
+        Command command = ResultsCommand.Build();
+        if (isBrief)
+        {
+            command.Add(Options.Verbose);
+        }
+
+        return command;
     }
 
     private void ShowPredict(string model)

@@ -164,8 +164,8 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
 
         if (predictor.Metrics is { } metrics)
         {
-            string accuracy = metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}, " : "";
-            Line($"on {Figures.Count(metrics.Examples, each)} with a known label: {accuracy}{MetricText.Line(metrics)}");
+            string scores = MetricText.DescribeRareClass(metrics) ?? MetricText.All(metrics);
+            Line($"on {Figures.Count(metrics.Examples, each)} with a known label: {scores}");
         }
     }
 }

@@ -17,6 +17,12 @@ internal static class ModelSource
     public static SavedModel Open(ParseResult parsed)
     {
         string path = parsed.GetValue(Model) ?? throw new UsageException("specify the model with --model FILE.safetensors.");
+        if (!Path.Exists(path))
+        {
+            throw new UsageException($"--model is {path}, which does not exist. `{CommandText.Of("up", "DIR")}` saves a run's "
+                + $"model in DIR/results, and `{CommandText.Of("results", "--to", "DIR")}` fetches it from a cluster.");
+        }
+
         return SavedModel.Open(path, parsed.GetValue(SchemaFile));
     }
 }

@@ -80,7 +80,7 @@ internal sealed record LocalFederation(string Root)
         if (!File.Exists(SeedFile))
         {
             throw new UsageException($"there is no federation in {Root}: {SeedFile} is missing. Specify the directory that "
-                + "fedactors init created, or create one: fedactors init --help");
+                + $"fedactors init created. {KitDirectory.HowToCreate}");
         }
 
         FileOwner.RequireNotForeign(Kits);

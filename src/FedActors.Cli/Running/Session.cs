@@ -10,7 +10,7 @@ internal abstract class Session
     /// <exception cref="UsageException">The report directory is not writable. This is checked before the work starts.</exception>
     protected Session(ParseResult parsed)
     {
-        (WantsJson, ReportDirectory) = (parsed.WantsJson, parsed.GetValue(Options.Report));
+        (WantsJson, IsBrief, ReportDirectory) = (parsed.WantsJson, parsed.IsBrief, parsed.GetValue(Options.Report));
         if (ReportDirectory is not null)
         {
             OutputPlace.RequireReport("--report", ReportDirectory);
@@ -37,6 +37,8 @@ internal abstract class Session
     }
 
     protected bool WantsJson { get; }
+
+    protected bool IsBrief { get; }
 
     protected string? ReportDirectory { get; }
 

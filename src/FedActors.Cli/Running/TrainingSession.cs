@@ -74,7 +74,7 @@ internal sealed class TrainingSession(ParseResult parsed, Terminal terminal) : S
         }
         else
         {
-            RunEnding.Print(screen.Out, job, log, summary, page);
+            RunEnding.Print(screen.Out, job, log, summary, page, IsBrief);
         }
 
         if (isInterrupted && summary.Outcome == RunOutcome.Stopped)

@@ -7,15 +7,16 @@ internal static class RunEnding
 {
     private const int RowsMax = 12;
 
-    public static void Print(IAnsiConsole console, TrainingJob job, RunLog log, RunSummary summary, string? page)
+    public static void Print(IAnsiConsole console, TrainingJob job, RunLog log, RunSummary summary, string? page, bool isBrief)
     {
         console.WriteLine();
-        if (log.Rows.Count > 0 && !job.Options.Run.IsEvaluation)
+        if (log.Rows.Count > 0 && !job.Options.Run.IsEvaluation && !isBrief)
         {
             RoundsTable(job.IsVirtualTime, log.Rows).Write(console);
         }
 
         void Say(string text) => console.Profile.Out.Writer.WriteLine(Screen.Printable(text));
+        Action<string> addDetail = isBrief ? _ => { } : Say;
         string detail = summary.EndDetail.Length == 0 ? "the run ended" : summary.EndDetail.TrimEnd('.');
         Say($"{summary.Scenario}: {detail} ({summary.EndReason}; {summary.CommittedRounds} of {summary.Rounds} rounds)");
         if (summary is { Quality: { Scores: not [] } widest, MeasuredRound: { } round }
@@ -27,7 +28,7 @@ internal static class RunEnding
         else
         {
             Say(SiteScoreText.Headline(summary.Accuracy, summary.Loss, summary.IsOfCentres, MetricText.Basis(summary)));
-            PrintMetrics(console, summary.Metrics, Say);
+            PrintMetrics(console, isBrief ? null : summary.Metrics, Say);
         }
 
         if (summary.Named.Tested().ByLabel() is { } named)
@@ -50,12 +51,13 @@ internal static class RunEnding
             Say($"note: {approximate}");
         }
 
-        Say($"{Figures.Count(summary.ClientUpdates, "update")} counted, {Figures.Count(summary.LateUpdates, "late update")}, "
+        addDetail($"{Figures.Count(summary.ClientUpdates, "update")} counted, "
+            + $"{Figures.Count(summary.LateUpdates, "late update")}, "
             + $"{summary.Refused} refused, {Figures.Count(summary.FailedAttempts, "failed attempt")}"
             + (SiteEvents.DescribeMissedTasks(summary) is { } causes ? $"; missed tasks: {causes}" : ""));
         if (summary.Centres is { } centres)
         {
-            Say(SiteScoreText.Line(centres));
+            addDetail(SiteScoreText.Line(centres));
             ParticipationReport.Lines(centres.Participation).ToList().ForEach(Say);
             ContributionsTable(centres)?.Write(console);
             if (centres.RoundsMissed is > 0 and { } missed)
@@ -71,17 +73,19 @@ internal static class RunEnding
         }
         else if (summary.Comparisons is { } comparisons)
         {
-            SiteComparisons.Lines(comparisons).Append("").ToList().ForEach(Say);
+            (isBrief ? SiteComparisons.Summarise([.. comparisons]) : SiteComparisons.Lines(comparisons)).Append("").ToList()
+                .ForEach(Say);
         }
         else if (summary.ComparisonNote is { } omitted)
         {
-            Say(omitted);
+            addDetail(omitted);
         }
 
-        TimeReport.Lines(summary.Centres?.Time).ToList().ForEach(Say);
+        TimeReport.Lines(summary.Centres?.Time).ToList().ForEach(addDetail);
         if (summary.UploadedBytes + summary.DownloadedBytes > 0)
         {
-            Say($"{Bytes(summary.UploadedBytes)} of updates uploaded, {Bytes(summary.DownloadedBytes)} of models downloaded");
+            addDetail($"{Bytes(summary.UploadedBytes)} of updates uploaded, "
+                + $"{Bytes(summary.DownloadedBytes)} of models downloaded");
         }
 
         if (summary.Epsilon is { } epsilon)
@@ -93,7 +97,7 @@ internal static class RunEnding
         string own = job.IsVirtualTime ? $"{Figures.Seconds(summary.VirtualSeconds)} virtual in {Figures.Seconds(summary.WallSeconds)} real" : Figures.Seconds(summary.WallSeconds);
         string events = summary.Events > 0 ? $", {summary.Events} events" : "";
         Say($"{own}, {Figures.Count(summary.Threads, "thread")}{events}, random seed {summary.Seed}");
-        Say(summary.Best is not { } best ? $"model {summary.ModelDigest}"
+        addDetail(summary.Best is not { } best ? $"model {summary.ModelDigest}"
             : $"model {best.ModelDigest}, from round {best.Round}, the best by {best.By} ({best.Value:0.####}); the last model "
                 + $"is {summary.ModelDigest}");
         if (job.ModelPath is { } path && File.Exists(path))
@@ -106,7 +110,7 @@ internal static class RunEnding
             Say($"report {page}");
         }
 
-        StudyText.Lines(summary.Quality).ToList().ForEach(Say);
+        (isBrief ? StudyText.Summarise(summary.Quality) : StudyText.Lines(summary.Quality)).ToList().ForEach(Say);
         if (summary.Outcome != RunOutcome.Finished)
         {
             return;

@@ -139,9 +139,11 @@ internal sealed class StudySession(ParseResult parsed) : Session(parsed)
     {
         if (!WantsJson)
         {
-            List<string> lines = ["", .. StudyText.Lines(study.Result), .. SiteComparisons.Lines(result.Comparisons), ""];
+            List<string> lines = IsBrief
+                ? [.. StudyText.Summarise(study.Result), .. SiteComparisons.Summarise([.. result.Comparisons]), ""]
+                : ["", .. StudyText.Lines(study.Result), .. SiteComparisons.Lines(result.Comparisons), ""];
             lines.AddRange(ParticipationReport.Lines(study.Facts.Course?.Participation));
-            lines.AddRange(TimeReport.Lines(study.Facts.Course?.Time));
+            lines.AddRange(IsBrief ? [] : TimeReport.Lines(study.Facts.Course?.Time));
             lines.ForEach(Say);
             return;
         }

@@ -54,7 +54,7 @@ internal static class NodeProgram
                 return parsed.WantsHelp ? HostExit.Done : HostExit.Usage;
             }
 
-            string file = parsed.File ?? throw new ArgumentException("node requires --config FILE or --kit DIR. See --help.");
+            string file = parsed.RequireFile("node", KitDirectory.HowToCreate);
             NodeOptions options = Read(file, parsed.Settings);
             if (parent is not null)
             {

@@ -50,7 +50,7 @@ internal static class SeedProgram
                 return parsed.WantsHelp ? HostExit.Done : HostExit.Usage;
             }
 
-            string file = parsed.File ?? throw new ArgumentException("seed requires --config FILE or --kit DIR. See --help.");
+            string file = parsed.RequireFile("seed", KitDirectory.HowToCreate);
             SeedOptions options = Read(file, parsed.Settings);
             using var stop = new StopRequest(StopMax);
             if (parsed.EndsWithParent)

@@ -66,7 +66,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
         {
             // `results` learns from this answer that it must ask for a network instead.
             problem = new Problem(404, Reasons.NotFound,
-                "The cluster has no analysis run. `fedactors start FILE.conf` starts one; see docs/models/analyses.md "
+                "The cluster has no analysis run. `fedactors start FILE.conf` starts one; see docs/guides/analyses.md "
                 + "for an example file.",
                 Retryable: false) { IsRoutine = true };
             return null;

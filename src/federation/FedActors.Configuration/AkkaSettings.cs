@@ -12,7 +12,7 @@ internal static class AkkaSettings
     [
         (["actor.serializers", "actor.serialization-bindings", "actor.serialization-identifiers"],
             "a serializer determines which objects another cluster member can create in this process. Register your own "
-            + "messages in the program instead, with akka.WithMessages (docs/operate/embedding.md)."),
+            + "messages in the program instead, with akka.WithMessages (docs/reference/dotnet.md#hosting)."),
         (["actor.provider", "remote.enabled-transports", "remote.fed", "remote.dot-netty"],
             "cluster members communicate only over the connection between a node and its seed node. Remove this setting."),
         (["cluster.roles"], "a cluster member's role comes from its certificate. Remove this setting."),

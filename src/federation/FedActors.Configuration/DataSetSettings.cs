@@ -33,23 +33,23 @@ internal static class DataSetSettings
 
     private static readonly SettingSection<DataSetRules> Policy = new SettingSection<DataSetRules>()
         .Set("enabled", Flag, o => o.Policy is not null, (o, v) => o with { Policy = v ? o.Policy ?? new SitePolicy() : null },
-            "Whether the policy is enforced. The settings cell-min, cell-min-scope, approval and permissions apply even if this "
-            + "is false. By default, the policy is enabled if it contains any other setting.")
+            $"Whether the policy is enforced. The settings {AlwaysApplied} apply even if this is false. By default, the policy "
+            + "is enabled if it contains any other setting.")
         .Set("cell-min", Whole(1, 1_000_000), o => o.CellMin,
             "The disclosure threshold. A category level, class name, count, mean, quantile or test metric that is based on "
             + "fewer than this many rows never leaves this site unmasked. A row filter is refused if the rows it selects "
             + "differ from those of an earlier filter by fewer than this many. The threshold applies even if the policy is "
-            + "disabled; set it to 1 to turn it off. With data.csv.group, it counts people. See docs/protect/site-policy.md.")
+            + "disabled; set it to 1 to turn it off. With data.csv.group, it counts people. See docs/reference/site-policy.md.")
         .Set("cell-min-scope", OneOf<ThresholdScope>(), o => o.CellMinScope,
             "Where masked analyses and trees count rows for cell-min. \"site\": a subgroup or an exclusion needs enough rows at "
             + "this site. \"all-sites\": it needs enough rows over all sites, which trusts the seed node's count and "
-            + "lets small test counts into an unmasked run's pooled score. See docs/protect/data-protection.md.")
+            + "lets small test counts into an unmasked run's pooled score. See docs/reference/data-protection.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
             + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")
         .Set("require-project", Flag, o => o.RequiresProject,
             "Whether the site declines every run not signed by a researcher of an approved project. Like approval, this setting "
-            + "does not enable the policy. See docs/protect/projects.md.")
+            + "does not enable the policy. See docs/reference/site-policy.md#projects.")
         .Set("colluders", PersonPrivacySettings.Colluders.OrNull(1), o => o.Colluders,
             "How many other sites may collude with the seed node without weakening person-privacy. Each of k masked sites adds "
                 + "1 / (k - colluders) of the noise variance. With all, or without masks, each adds all of it. "
@@ -68,7 +68,7 @@ internal static class DataSetSettings
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
             "The higher-risk results that analyses may compute at this site. Disclosure thresholds and secure aggregation do "
             + $"not protect individual rows or sites in these results: {PermissionNames.Explained}. This setting applies even "
-            + "if the policy is disabled. Violations are reported as \"permissions\". See docs/models/analyses.md.")
+            + "if the policy is disabled. Violations are reported as \"permissions\". See docs/guides/analyses.md.")
         .With(PolicySettings.Section, o => o.Policy ?? new SitePolicy(), (o, v) => o.Policy is null ? o : o with { Policy = v })
             .In(SettingScope.When("node.policy.enabled = true", use => use.Root.Bool("node.policy.enabled", true)));
 
@@ -80,7 +80,7 @@ internal static class DataSetSettings
         .Then((section, o) => HasAllowList(section) ? o with { Policy = o.Policy ?? new SitePolicy() } : o)
         .Section("policy", Policy, o => o, (_, v) => v,
             "The runs and tasks that this node accepts. The policy is checked before any information about the data leaves the "
-            + "site. A policy with any setting other than cell-min, cell-min-scope, approval and permissions allows only what "
+            + $"site. A policy with any setting other than {AlwaysApplied} allows only what "
             + "it lists. A run or task that breaks a rule is declined, and only the rule's name is reported to the seed node. "
             + "Without a policy, the node accepts every run.")
         .Then((section, o) => o.Policy is null || IsBounded(o.Policy, o.ExampleBudget) ? o : throw section.Error("policy.privacy.required",
@@ -125,14 +125,22 @@ internal static class DataSetSettings
         return sets.Count == 0 ? options : options with { DataSets = sets };
     }
 
+    /// <summary>The settings of a policy that apply even without its allow list.</summary>
+    private static string[] StandingRules =>
+    [
+        "cell-min", "cell-min-scope", "approval", "permissions", "require-project", "colluders", "sites-per-person",
+        "count-offer",
+    ];
+
+    private static string AlwaysApplied => $"{string.Join(", ", StandingRules[..^1])} and {StandingRules[^1]}";
+
     /// <summary>
     /// Whether the policy section enables the allow list. A section that sets only rules that always apply does not,
     /// because the list would be empty.
     /// </summary>
     private static bool HasAllowList(ConfigSection section) =>
         section.HasValue("policy") && KeysOf(section, "policy") is var keys
-            && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "cell-min-scope" or "approval" or "permissions"
-                or "require-project" or "colluders" or "sites-per-person" or "count-offer")));
+            && (keys.Length == 0 || keys.Except(StandingRules).Any());
 
     private static string[] KeysOf(ConfigSection section, string name)
     {

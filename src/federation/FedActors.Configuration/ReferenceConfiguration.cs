@@ -58,7 +58,7 @@ internal static class ReferenceConfiguration
         A node uses all of its data, because data.centres defaults to 1 in a node's file. For a trial on one machine,
         data.centres = 4 partitions the data as `fedactors run` does, and the node uses one partition.
 
-        A table is read with the run's schema, or the schema that the sites agree on (docs/models/tables.md). Without a schema,
+        A table is read with the run's schema, or the schema that the sites agree on (docs/reference/tables.md). Without a schema,
         columns are matched by position and scaled using the node's own rows. In that case, declare any levels that a site
         may lack in data.csv.categories, identically at all sites.
 

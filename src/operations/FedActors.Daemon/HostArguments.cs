@@ -14,6 +14,8 @@ internal sealed record HostArguments
 
     public bool WantsHelp { get; private init; }
 
+    private bool IsOfKit { get; init; }
+
     /// <param name="shorthands">
     /// Maps shorthand options to settings. Shorthand values need no HOCON quoting, and repeated seed node addresses form a
     /// list.
@@ -31,8 +33,8 @@ internal sealed record HostArguments
                 $"{word} needs a value. See --help.");
             switch (word)
             {
-                case "--config": parsed = parsed with { File = Value() }; break;
-                case "--kit": parsed = parsed with { File = Path.Combine(Value(), fileInKit) }; break;
+                case "--config": parsed = parsed with { File = Value(), IsOfKit = false }; break;
+                case "--kit": parsed = parsed with { File = Path.Combine(Value(), fileInKit), IsOfKit = true }; break;
                 case "--set": settings.Add(Setting(Value())); break;
                 case "--with-parent": parsed = parsed with { EndsWithParent = true }; break;
                 case "--help" or "-h": parsed = parsed with { WantsHelp = true }; break;
@@ -54,6 +56,21 @@ internal sealed record HostArguments
                 .. settings,
             ],
         };
+    }
+
+    /// <summary>Returns the configuration file.</summary>
+    /// <param name="program">The name for the message.</param>
+    /// <param name="howToCreate">What to say if there is no kit.</param>
+    /// <exception cref="ArgumentException">No file is named, or the kit does not exist.</exception>
+    public string RequireFile(string program, string howToCreate)
+    {
+        if (File is null)
+        {
+            throw new ArgumentException($"{program} requires --config FILE or --kit DIR. {howToCreate}");
+        }
+
+        return !IsOfKit || Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(File))) ? File
+            : throw new ArgumentException($"{File}: the file does not exist, and neither does its kit. {howToCreate}");
     }
 
     private static bool IsList(string path) => path.EndsWith("seeds", StringComparison.Ordinal) || path.EndsWith("upstream", StringComparison.Ordinal);

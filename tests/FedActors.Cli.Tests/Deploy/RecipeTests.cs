@@ -7,7 +7,7 @@ using Shared;
 namespace FedActors.Cli.Tests.Deploy;
 
 /// <summary>
-/// Takes each recipe of docs/operate/installing.md through a revocation, a restart of every process and day 31. The shipped
+/// Takes each recipe of docs/reference/deployment.md through a revocation, a restart of every process and day 31. The shipped
 /// files supply the command lines, and folders play the volumes.
 /// </summary>
 public sealed partial class RecipeTests

@@ -12,7 +12,7 @@ internal static class AnalysisAssembly
 
     public static SettingEntry Entry { get; } = new(
         Name,
-        "A .dll that contains your own analysis methods (docs/models/analyses.md). The methods are loaded only by the process "
+        "A .dll that contains your own analysis methods (docs/guides/analyses.md). The methods are loaded only by the process "
         + "that reads this file, so set analysis-assembly in the configuration file of every seed node and node that takes part. "
         + "The code runs with the privileges of the process.",
         SettingType.TextOrNull.Words, "null", []);

@@ -25,7 +25,7 @@ internal static class ColumnTableSettings
         + "yes-no or text, and is not guessed again. A role is feature, label, person, row-key, time, series or unused. It "
         + "counts as stated unless it equals the row's \"guess\" or \"given\". A network that is trained in rounds has an "
         + "input for each of a row's \"levels\". Numbers with East Asian numerals are converted to a row's \"unit\". "
-        + "A node also reads columns.conf in its kit, for every run. See docs/models/tables.md.",
+        + "A node also reads columns.conf in its kit, for every run. See docs/reference/tables.md.",
         "section with a section for each column, or null", "null", []);
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()

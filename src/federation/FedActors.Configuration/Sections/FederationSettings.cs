@@ -44,7 +44,7 @@ internal static class FederationSettings
             .CountsNever().In(Everywhere)
         .Set("project", TextOrNull, o => o.Project, (o, v) => o with { Project = v },
             "The project under which \"fedactors start\" signs the run. null uses the kit's default project, if it has one, and "
-            + "\"none\" uses no project. See docs/protect/projects.md.")
+            + "\"none\" uses no project. See docs/reference/site-policy.md#projects.")
             .CountsNever().In(SettingScope.Of(SettingPlace.Start))
         .Set("signed-request", TextOrNull, o => o.SignedRequest, (o, v) => o with { SignedRequest = v },
             "Written by \"fedactors start\": the project and the run's description, with their owner's signature.")
@@ -77,7 +77,7 @@ internal static class FederationSettings
             .In(TheRun)
         .Section("aggregation", AggregationSettings.Section, o => o.Run,
             "How a round's updates are combined, and whether the aggregator sees individual updates or only their sum. "
-            + "docs/protect/masks-and-noise.md describes what aggregation.encryption guarantees.")
+            + "docs/reference/masks-and-noise.md describes what aggregation.encryption guarantees.")
             .In(RunOrRegion)
         .Section("selection", SelectionSettings.Section, o => o.Run.Selection, (o, v) => o with { Run = o.Run with { Selection = v } },
             "How sites are selected for each round. Methods other than \"auto\", \"uniform\" and \"poisson\" favour some sites "
@@ -87,11 +87,11 @@ internal static class FederationSettings
             .In(TheRun)
         .Section("privacy", PrivacySettings.Section, o => o.Run.Privacy, (o, v) => o with { Run = o.Run with { Privacy = v } },
             "Client-level differential privacy, which limits how much the trained models can reveal about any one site, "
-            + "including whether it took part. docs/protect/masks-and-noise.md describes the guarantee and its limits.")
+            + "including whether it took part. docs/reference/masks-and-noise.md describes the guarantee and its limits.")
             .In(RunOrRegion)
         .Section("clients", Clients, o => o.Clients, "Heartbeat and retry settings for the sites.")
         .Section("export", ExportSettings.Section, o => o.Export,
-            "Exports the run's metrics to other tools (docs/operate/monitoring.md).")
+            "Exports the run's metrics to other tools (docs/reference/monitoring.md).")
             .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Region))
         .Set("agreed-cell-min", Whole(1), o => o.CellMin,

@@ -9,7 +9,7 @@ internal static class LineSettings
 
     private static readonly SettingEntry Entry = new(Name,
         "Written by \"fedactors retrain\": the first run of the line, the run whose model this one must beat, and in a "
-        + "comparison the run that is compared with it. See docs/operate/retraining.md.",
+        + "comparison the run that is compared with it. See docs/reference/operations.md.",
         "section with first, predecessor and compared, or null", "null", []);
 
     public static SettingSection<FederationOptions> Section { get; } =

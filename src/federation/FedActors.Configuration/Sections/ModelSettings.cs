@@ -86,11 +86,12 @@ internal static class ModelSettings
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
-            "The kind of model. For tables, auto lets linear models and trees compete (docs/models/automatic-model.md). "
+            "The kind of model. For tables, auto lets linear models and trees compete (docs/reference/automatic-model.md). "
             + "Also built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, for "
             + "tables), cnn and resnet18 (images), lstm (character-level text). For your own network "
-            + "(docs/models/pytorch-scripts.md): python, torchscript, module. For existing Flower or NVFlare client code "
-            + "(docs/models/flower-and-nvflare.md): flower, nvflare. For runs with data.source = none: none, a flat vector "
+            + "(docs/guides/python.md): python, torchscript, module. For existing Flower or NVFlare client code "
+            + "(docs/guides/python.md#run-a-flower-app-or-an-nvflare-client): flower, nvflare. "
+            + "For runs with data.source = none: none, a flat vector "
             + "with synthetic updates.")
             .CountsAlways().In(Everywhere)
         .With(AutoSettings.Section, o => o, (_, v) => v)

@@ -66,7 +66,7 @@ internal static class OwnMethods
 
     private static HoconException Refuse(ConfigSection root, string setting, string name, string method) =>
         root.Error(setting, $"found \"{name}\", which is not installed here. Host each seed node in a .NET program, and call "
-            + $"{method} there (docs/models/dotnet.md).");
+            + $"{method} there (docs/guides/dotnet.md).");
 }
 
 /// <summary>Stands in for a user's rule that this process has not installed.</summary>

@@ -42,26 +42,26 @@ internal static class RequestSettings
         .Set("time-column", ColumnsOrNull, o => JoinedName.Join(JoinedName.ListColumns(o.Request.TimeColumn)),
             (o, v) => o with { Request = o.Request with { TimeColumn = v } },
             "A column of dates or numbers by which each site holds out its latest rows for testing and validation; null chooses "
-            + "those rows at random. A list names the parts of a time, as in [date, hour]. See docs/models/tables.md.")
+            + "those rows at random. A list names the parts of a time, as in [date, hour]. See docs/reference/tables.md.")
         .OmittedIfUsual().In(Tables)
         .Set("time-format", TextOrNull.Unless(format => format is null ? null : TimeFormat.Validate(format)),
             o => JoinedName.Parse(o.Request.TimeColumn)?.Format, StateFormat,
             "How data.time-column is written, such as \"%d-%m-%Y %H.%M\"; null recognises the usual spellings. "
-            + "See docs/models/calendars.md.")
+            + "See docs/reference/forecasts.md.")
         .OmittedIfUsual().In(Tables)
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
             "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. "
-            + "See docs/models/rows-and-columns.md for the grammar.")
+            + "See docs/reference/tables.md for the grammar.")
             .In(Tables)
         .Set("derive", Definitions, o => o.Request.Derive, (o, v) => o with { Request = o.Request with { Derive = v } },
             "Columns to compute from others, such as { bmi = \"weight / height^2\" }. In a node's file, a definition can also "
-            + "replace a column, to convert its unit or codes. See docs/models/rows-and-columns.md.")
+            + "replace a column, to convert its unit or codes. See docs/reference/tables.md.")
             .In(Tables)
         .Set("split", OneOf<SplitKind>(), o => o.Split,
             "How examples are split into training and test sets. shared: every kind of model gets the same test rows of a table, "
             + "whatever the random seed; init, start and Job choose this. stable: an example stays in its set when others are "
             + "added, but trees have other test rows than networks. shuffled: all examples are shuffled once. A resumed run "
-            + "keeps its split. See docs/models/tables.md.")
+            + "keeps its split. See docs/reference/tables.md.")
             .CountsNever().In(Split | SentToSites)
         .Set("sent-defaults", Texts, o => o.SentDefaults,
             "Written to the store: records which of data.csv.regression and data.csv.test-share the run file explicitly sets "

@@ -106,7 +106,7 @@ internal static class RunSettings
             (o, v) => o with { IsAutoPaced = v is null, Deadline = v ?? o.Deadline },
             "How long a round waits for slow sites. After the deadline, the round closes with the updates received, provided "
             + "that there are at least run.uploads-min of them. auto paces rounds and shortens tasks by the sites' measured "
-            + "speeds (docs/models/stragglers.md); outside the simulator, the model then depends on timing. "
+            + "speeds (docs/guides/changing-sites.md); outside the simulator, the model then depends on timing. "
             + "The default is 1 h for Flower and NVFlare clients.")
         .CountsAlways().In(RunOrRegion)
         .Set("deadline-min", Wait, o => o.DeadlineMin, "With deadline = auto, the duration below which no task is shortened.")

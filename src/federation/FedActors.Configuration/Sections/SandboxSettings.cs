@@ -61,7 +61,8 @@ internal static class SandboxSettings
     private static SandboxOptions Complete(ConfigSection section, SandboxOptions options) => options switch
     {
         { Kind: SandboxKind.Wrapper, Wrapper: [] } =>
-            throw section.Error("kind", "found \"wrapper\" without a command. Set wrapper, as docs/protect/sandbox.md shows."),
+            throw section.Error(
+                "kind", "found \"wrapper\" without a command. Set wrapper, as docs/reference/site-code.md#the-sandbox shows."),
         { Kind: not SandboxKind.Wrapper, Wrapper: not [] } =>
             throw section.Error("wrapper", "a wrapper replaces the built-in sandbox. Confirm that with kind = wrapper."),
         { Kind: not SandboxKind.BuiltIn, Files: not [] } =>

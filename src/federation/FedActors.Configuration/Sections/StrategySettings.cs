@@ -48,9 +48,9 @@ internal static class StrategySettings
             + "the gradients. All other strategies support only mean.")
             .CountsAlways().In(TheRun)
         .Set("assembly", TextOrNull, o => o.Assembly,
-            "The path of a .dll that contains your own strategies (docs/models/strategies.md). It installs them in the process "
-            + "that reads this file, so set it in the file of every seed node and node. A run that is started there needs "
-            + "only the name.")
+            "The path of a .dll that contains your own strategies (docs/reference/strategies.md). It installs them in the "
+            + "process that reads this file, so set it in the file of every seed node and node. A run that is started there "
+            + "needs only the name.")
             .CountsNever().In(Everywhere)
         .Several(ReadStrategies, WriteStrategies, DescribeStrategies).In(TheRun);
 

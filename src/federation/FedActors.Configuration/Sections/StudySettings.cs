@@ -32,7 +32,7 @@ internal static class StudySettings
                     .Select(alike => $"With {string.Join(" or ", alike.Select(each => each.Kind))}: {alike.Key}"))));
         return
         [
-            new(One, "An analysis that the run computes instead of training a model (docs/models/analyses.md).", "", "",
+            new(One, "An analysis that the run computes instead of training a model (docs/guides/analyses.md).", "", "",
             [
                 Entry(Kind, "text",
                     $"The method: {string.Join(", ", MethodCatalogue.BuiltIn.Kinds)}, or one that the seed nodes and "

@@ -125,7 +125,7 @@ internal static class TrainingSettings
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
         .Set("automatic", Flag, o => o.IsAutomatic,
             "Whether the run chooses its learning rates, its local work and its end, or its number of trees, from validation "
-            + "rows that the sites hold out. Settings that you state stay as they are. See docs/models/automatic-training.md.")
+            + "rows that the sites hold out. Settings that you state stay as they are. See docs/reference/training.md.")
         .OmittedIfUsual()
         .In(TheRun & When("run.mode = rounds and real training",
             o => o is StudyOptions or { Run.Versions: null, DrawsUpdates: false }))

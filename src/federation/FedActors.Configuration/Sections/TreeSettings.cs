@@ -61,7 +61,7 @@ internal static class TreeSettings
         .Several(
             ReadSection,
             WriteSection,
-            () => [new SettingEntry(Name, "Gradient-boosted trees (docs/models/boosted-trees.md).", "", "",
+            () => [new SettingEntry(Name, "Gradient-boosted trees (docs/reference/boosted-trees.md).", "", "",
                 Inner.Describe(Usual))])
             .In(TheRun);
 

@@ -37,7 +37,7 @@ internal static class ValidationSettings
             (root, o) => o with { Validation = Inner.Read(root.Section(Name), None) is var plan && plan != None ? plan : null },
             (o, isIdentity) => o.Validation is { } plan ? new JsonObject { [Name] = Inner.Write(plan, None, isIdentity) } : [],
             () => [new SettingEntry(Name,
-                "Estimates how well a model predicts rows that were not used to fit it (docs/models/analyses.md).", "", "",
+                "Estimates how well a model predicts rows that were not used to fit it (docs/guides/analyses.md).", "", "",
                 Inner.Describe(None))])
             .In(TheRun);
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Configuration.Validation;
 
-/// <summary>The defaults of clients written for Flower or NVFlare (docs/models/flower-and-nvflare.md).</summary>
+/// <summary>The defaults of clients written for Flower or NVFlare (docs/guides/python.md).</summary>
 internal static class AdaptedClients
 {
     // Flower's own default. A lost site does not delay a round for this long, because its heartbeats stop.

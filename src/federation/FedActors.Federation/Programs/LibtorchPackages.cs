@@ -21,7 +21,7 @@ internal sealed class LibtorchPackages
             device switch { TrainingDevice.Cuda => CpuPlatforms[..2], TrainingDevice.Mps => CpuPlatforms[^1..], _ => CpuPlatforms };
         Platform = platforms.Contains(platform) ? platform : throw new LibtorchUnavailableException(
             $"there are official packages for the device {SettingType.Kebab(device)} on {string.Join(", ", platforms)}, but not "
-            + $"on {platform}. Use model.kind = python, with PyTorch for this system (docs/models/pytorch-scripts.md).");
+            + $"on {platform}. Use model.kind = python, with PyTorch for this system (docs/guides/python.md).");
         Library = new($"libtorch-{(device == TrainingDevice.Cuda ? $"cuda-{Cuda}" : "cpu")}-{platform}", Pinned("libtorch-cpu"));
     }
 

@@ -16,7 +16,7 @@ internal static class TorchProgram
         if (program is null || home is null)
         {
             throw new MalformedInputException($"model.kind = {SettingType.Kebab(options.Model.Kind)}",
-                "the trainer for this model is not installed. Run `fedactors install-trainer` (docs/operate/installing.md).");
+                "the trainer for this model is not installed. Run `fedactors install-trainer` (docs/reference/deployment.md).");
         }
 
         return CommandOf(program, home, options.Device, options.Trainer.Threads, arguments);

@@ -10,10 +10,34 @@ internal static class StudyText
 
     public static IEnumerable<string> Lines(StudyResult result, params string[] heading) =>
         [.. Paragraph(StudyWarnings.FewerRows(result.Participants)), .. heading, .. Paragraph(result.Partial?.Notice()),
-            .. result.IsOfTraining ? [] : result.Study.Privacy is null ? ListParticipants(result)
-                : GuaranteeText.Paragraphs(result.Study).SelectMany(Paragraph),
+            .. DescribeRows(result),
             .. AttendanceSection.Tabulate(result.Attendance) is { } attendance ? Lines(attendance, "") : [],
             .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
+
+    /// <summary>
+    /// Returns a trained model's kind, quality, absent sites and warnings. The tables of an analysis or a cross-validation are
+    /// what was asked for, so such a result is complete.
+    /// </summary>
+    public static IEnumerable<string> Summarise(StudyResult result)
+    {
+        bool isOfModel = result.IsOfTraining || result.Study.Label is not null;
+        if (!isOfModel || result.Analyses is not [{ TestSummary: { } summary, Validation: null or [] or [_] } model])
+        {
+            return Lines(result);
+        }
+
+        return
+        [
+            .. Paragraph(StudyWarnings.FewerRows(result.Participants)), .. Paragraph(result.Partial?.Notice()),
+            .. result is { Study.Privacy: null, Participants.Incomplete: 0 } ? [] : DescribeRows(result),
+            .. AttendanceSection.Tabulate(result.Attendance) is { } attendance ? Lines(attendance, "") : [],
+            "", model.Title, .. Paragraph(model.Method), .. Summarise(summary),
+            .. model.WarningsBesideSummary.SelectMany(warning => Paragraph($"warning: {warning}")),
+        ];
+    }
+
+    /// <summary>Like <see cref="Lines(ModelSummary)"/>, without the tables.</summary>
+    public static IEnumerable<string> Summarise(ModelSummary? summary) => Describe(summary, hasTables: false);
 
     public static IEnumerable<string> Lines(AnalysisResult analysis)
     {
@@ -39,10 +63,7 @@ internal static class StudyText
     }
 
     /// <summary>Returns the lines that say how good a model is, after an empty one; none without a summary.</summary>
-    public static IEnumerable<string> Lines(ModelSummary? summary) => summary is not null && SummaryText.Of(summary) is var text
-        ? ["", SummaryText.Title, .. Paragraph(text.Lead), .. text.Tables.SelectMany(table => Lines(table, table.Title)),
-            .. text.Notes.SelectMany(Paragraph), .. text.Warnings.Select(warning => $"warning: {warning}")]
-        : [];
+    public static IEnumerable<string> Lines(ModelSummary? summary) => Describe(summary, hasTables: true);
 
     /// <summary>Aligns cells in columns: the first column left, the others right.</summary>
     public static IEnumerable<string> Table(IReadOnlyList<IReadOnlyList<string>> rows)
@@ -51,6 +72,30 @@ internal static class StudyText
             .Select(i => rows.Max(row => TextWidth.Measure(row.ElementAtOrDefault(i) ?? "")))];
         string Align(string cell, int i) => i == 0 ? TextWidth.AlignLeft(cell, widths[i]) : TextWidth.AlignRight(cell, widths[i]);
         return rows.Select(row => $"  {string.Join("  ", row.Select(Align))}".TrimEnd());
+    }
+
+    /// <summary>Returns the rows of each site, or the guarantee of a private study, which does not count them.</summary>
+    private static IEnumerable<string> DescribeRows(StudyResult result) => result switch
+    {
+        { IsOfTraining: true } => [],
+        { Study.Privacy: null } => ListParticipants(result),
+        _ => GuaranteeText.Paragraphs(result.Study).SelectMany(Paragraph),
+    };
+
+    private static IEnumerable<string> Describe(ModelSummary? summary, bool hasTables)
+    {
+        if (summary is null)
+        {
+            return [];
+        }
+
+        var text = SummaryText.Of(summary);
+        return
+        [
+            "", SummaryText.Title, .. Paragraph(text.Lead),
+            .. hasTables ? text.Tables.SelectMany(table => Lines(table, table.Title)) : [],
+            .. text.Notes.SelectMany(Paragraph), .. text.Warnings.Select(warning => $"warning: {warning}"),
+        ];
     }
 
     private static IEnumerable<string> Lines(ResultTable table, string heading) =>

@@ -40,6 +40,23 @@ internal static class MetricText
         return $"AUC {(metrics.Auc is null ? "" : about)}{Score(metrics.Auc)}, {byClass}{few}";
     }
 
+    /// <summary>Says how well the rarer of two classes is found. Returns null unless it is rare.</summary>
+    public static string? DescribeRareClass(ModelMetrics metrics)
+    {
+        ClassMetrics? rare = metrics is { Classes: [_, _] both, ErrorsRoundedTo: null } ? both.MinBy(one => one.Examples) : null;
+        if (rare is not { Examples: > 0 } || rare.Examples >= ModelSummaries.RareShare * metrics.Examples)
+        {
+            return null;
+        }
+
+        string about = metrics.IsApproximate ? "about " : "";
+        string few = rare.Examples < FewExamples ? " (unreliable with so few cases)" : "";
+        string flags = rare.Predicted == 0 ? "No row is flagged"
+            : $"{rare.Found} of these cases are found, and {Figures.Percent(rare.Precision)} of the flags are right";
+        return $"AUC {about}{Score(metrics.Auc)}{few}. Only {rare.Examples} of them are \"{rare.Name ?? $"{rare.Class}"}\", so "
+            + $"the accuracy {Figures.Percent(metrics.Accuracy)} says little. {flags}; --cut-off changes that.";
+    }
+
     /// <summary>Formats named metrics as "dice 0.8123, train_f1 0.5"; empty if there are none.</summary>
     public static string Named(IEnumerable<KeyValuePair<string, double>>? metrics, string between = ", ") =>
         string.Join(between, (metrics ?? []).Select(metric => $"{metric.Key} {Figures.Metric(metric.Value)}"));

@@ -41,8 +41,8 @@ internal static class MnistFiles
         string[] words = name.Split('-')[..2];
         string? similar = files.FirstOrDefault(file => words.All(word => Spelling(file).Contains(word, StringComparison.Ordinal)));
         string remedy = similar is null ? "" : $"If {Path.GetRelativePath(directory, similar)} is that file, rename it to {name}{(IsCompressed(similar) ? Compressed : "")}. ";
-        return $"neither {name} nor {name}{Compressed} is in the directory {directory}. {remedy}Fetch the data set with "
-            + $"\"fedactors data fashion-mnist --to {directory}\".";
+        return $"neither {name} nor {name}{Compressed} is in the directory {directory}. {remedy}For Fashion-MNIST, run "
+            + $"\"fedactors data fashion-mnist --to {directory}\". For another data set, name its folder with --data.";
     }
 
     /// <summary>Normalises a file name to the spelling used by the original data set.</summary>

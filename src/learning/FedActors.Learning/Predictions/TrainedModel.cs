@@ -56,7 +56,8 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
         catch (MalformedInputException) when (card is { Architecture: null, Settings: not null })
         {
             throw new MalformedInputException(source, "it holds the weights of your own script or module, which FedActors cannot "
-                + "run or convert without that code. Load them into your network, and export that (docs/models/predictions.md).");
+                + "run or convert without that code. Load them into your network, and export that "
+                + "(docs/reference/predictions.md).");
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed class ConfinedProcess : ChildProcess
             launch?.Dispose();
             throw new TrainerException(
                 $"the trainer cannot be started with {needs.Options.Summary}: {error.Message.TrimEnd('.')}. "
-                + "See docs/protect/sandbox.md",
+                + "See docs/reference/site-code.md#the-sandbox",
                 isOver: true) { Kind = TrainerFailure.Sandbox };
         }
     }

@@ -44,7 +44,7 @@ internal sealed record SandboxOptions
         : Kind != SandboxKind.BuiltIn ? null
         : MissingFeature() is { } missing
             ? $"the sandbox is unavailable: {missing}. Otherwise choose trainer.sandbox.kind = wrapper or none "
-                + "(docs/protect/sandbox.md)"
+                + "(docs/reference/site-code.md#the-sandbox)"
         : Files.FirstOrDefault(file => Linux.RealPath(file) is null) is { } absent
             ? $"trainer.sandbox.files lists {absent}, which does not exist. Correct or remove it"
         : Files.FirstOrDefault(file => Hidden().Contains(Linux.RealPath(file))) is { } secret

@@ -16,6 +16,9 @@ internal static class ConsentNotice
         + "them, gives them less work or admits them late, and that later runs have other sites. The seed node can then work out "
         + "their own sums, as if unmasked. To withdraw that, delete the line with own-sums in a site's node.conf.";
 
+    public const string InBrief =
+        "A run may continue without a site, or give it less work. The seed node can then work out that site's own sums.";
+
     /// <summary>Names the sites that a run cannot do without, or returns null if it has none or has not begun.</summary>
     public static string? DescribeCore(RunStatus run) => run.Indispensable is [_, ..] sites
         ? $"run {run.RunId} cannot do without {string.Join(", ", sites.Order(StringComparer.Ordinal))}, "

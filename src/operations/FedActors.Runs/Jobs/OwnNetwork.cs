@@ -60,7 +60,7 @@ internal sealed record OwnNetwork(ModelKind Kind, string File, string? Class)
         }
 
         throw new UsageException($"{script} imports neither fedactors nor nvflare, so it cannot receive tasks. Put its training "
-            + "loop inside `for task in fedactors.tasks(model)` (docs/models/pytorch-scripts.md), or state model.kind in a run "
+            + "loop inside `for task in fedactors.tasks(model)` (docs/guides/python.md), or state model.kind in a run "
             + "file.");
     }
 }

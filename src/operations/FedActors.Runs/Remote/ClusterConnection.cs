@@ -82,7 +82,7 @@ internal sealed class ClusterConnection : IDisposable
         PeerRole[] roles = acceptsNodes ? [PeerRole.Operator, PeerRole.Seed, PeerRole.Node] : [PeerRole.Operator, PeerRole.Seed];
         return roles.Select(role => Path.Combine(directory, KitDirectory.ConfigurationFile(role))).FirstOrDefault(File.Exists)
             ?? throw new UsageException($"{directory} is not the kit of an operator or a seed node: it has neither "
-                + "operator.conf nor seed.conf. To create one, use fedactors provision issue --role operator.");
+                + $"operator.conf nor seed.conf. {KitDirectory.HowToCreate}");
     }
 
     public SeedPage Page() => new(_transport, _seeds);

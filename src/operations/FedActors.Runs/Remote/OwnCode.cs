@@ -94,7 +94,7 @@ internal static class OwnCode
         if (code.IsConfined(run))
         {
             return " It ran in the sandbox, as at the sites: without the network, and with only its own files "
-                + "(docs/protect/sandbox.md). If the sites allow more, say so with "
+                + "(docs/reference/site-code.md#the-sandbox). If the sites allow more, say so with "
                 + "--set trainer.sandbox.files=[PATH] or trainer.sandbox.kind=none.";
         }
 

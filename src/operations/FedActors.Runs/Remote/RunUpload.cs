@@ -147,7 +147,7 @@ internal sealed class RunUpload(ClusterConnection cluster, CancellationToken can
         {
             throw new MalformedInputException($"seed node {earlier.Seed}", $"it runs an earlier release ({earlier.Software}), "
                 + "which cannot pass code on to the sites. Upgrade the seed nodes, or install the code at each site and set "
-                + "model.from (docs/models/pytorch-scripts.md).");
+                + "model.from (docs/guides/python.md).");
         }
     }
 }

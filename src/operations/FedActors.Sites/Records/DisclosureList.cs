@@ -4,7 +4,7 @@ namespace FedActors.Sites.Records;
 
 /// <summary>
 /// What a run sends from a site's rows. The approval request, the site's log and the table in
-/// docs/protect/data-protection.md are generated from this list. See decision 90.
+/// docs/reference/data-protection.md are generated from this list. See decision 90.
 /// </summary>
 internal static class DisclosureList
 {
@@ -32,7 +32,7 @@ internal static class DisclosureList
             Hidden, "counts, means, standard deviations and a coarse histogram of each column"),
         new(SendingRuns.Rounds.Where("Training in rounds", run => !run.Method.IsEvaluation), Hidden, "one model update per round")
         {
-            Remark = "In [automatic training](../models/automatic-training.md#what-leaves-a-site), it is close to a gradient",
+            Remark = "In [automatic training](training.md#what-leaves-a-site), it is close to a gradient",
         },
         new(SendingRuns.Rounds.Where("The evaluation of a network", run => run.Method.IsEvaluation), None,
             "one update of zeros, which confirms that the site takes part"),
@@ -66,12 +66,12 @@ internal static class DisclosureList
                 .IfAllowed(SiteMetrics.TrainLoss),
             None, "a notice if the trainer's update is faulty")
         {
-            Remark = "See [broken trainers](../start/missing-sites.md#if-a-sites-trainer-is-broken)",
+            Remark = "See [broken trainers](changing-sites.md#if-a-sites-trainer-is-broken)",
         },
         new(MaskedTests.IfAllowed(SiteMetrics.TestScores), None,
             "a notice if the model is worse than guessing here, if the policy allows this site's own scores")
         {
-            Remark = "See [faulty data](../models/evaluation.md#if-a-sites-data-are-faulty)",
+            Remark = "See [faulty data](evaluation.md#if-a-sites-data-are-faulty)",
         },
         new(SendingRuns.Rounds.Where("A script with metrics", run => run.Method.WantsMetrics).IfAllowed(SiteMetrics.NamedMetrics),
             Hidden, "the metrics that the script reports for its training and for each round's model on the test data"),

@@ -8,6 +8,10 @@ internal static class KitDirectory
     public const string ReadmeFile = "README.txt";
     public const string RunFile = "run.conf";
 
+    /// <summary>What to tell someone whose kit is missing.</summary>
+    public const string HowToCreate = "If you have no kit yet, `fedactors init --to trial anna ben carla` creates all kits of a "
+        + "cluster on this machine in trial/kits, and `fedactors up trial` starts it.";
+
     /// <summary>Every person's kit has the same settings, so commands need not know the role.</summary>
     public static string ConfigurationFile(PeerRole role) =>
         PeerUrn.IsPerson(role) ? "operator.conf" : $"{PeerUrn.Word(role)}.conf";

@@ -159,9 +159,8 @@ internal sealed class WatchedFiles<T>
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
             return !isRequired ? null : throw new MalformedInputException(path, Directory.Exists(_directory)
-                ? "the file is missing; every kit from `fedactors provision issue` includes it. Copy the whole kit again. If "
-                    + "you have no kit yet, `fedactors init --to trial anna ben carla` creates all kits of a cluster on this "
-                    + "machine, and `fedactors up trial` starts it."
+                ? "the file is missing; every kit from `fedactors provision issue` includes it. Copy the whole kit again. "
+                    + KitDirectory.HowToCreate
                 : $"the directory {_directory} does not exist; specify the directory of a kit created with `fedactors provision "
                     + "issue`.");
         }

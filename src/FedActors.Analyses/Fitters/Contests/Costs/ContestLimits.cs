@@ -2,7 +2,7 @@ using FedActors.Data.Tables.Layout;
 
 namespace FedActors.Analyses.Fitters.Contests.Costs;
 
-/// <summary>The largest inputs of <c>model.kind = auto</c>. docs/models/automatic-model.md lists them.</summary>
+/// <summary>The largest inputs of <c>model.kind = auto</c>. docs/reference/automatic-model.md lists them.</summary>
 internal static class ContestLimits
 {
     public const int Sites = 1000, Columns = 50_000, TextColumns = 16, Classes = FrequentLevels.CountMax;
