@@ -24,7 +24,7 @@ public sealed class CommandLineTests
     [InlineData("model", "needs one of: show")]
     [InlineData("data fashon-mnist", "Did you mean fashion-mnist?")]
     [InlineData("settings run.cohrt", "Did you mean run.cohort?")]
-    [InlineData("settings Uploads_Min", "Did you mean uploads-min?")]
+    [InlineData("settings Uplaods_Min", "Did you mean uploads-min?")]
     [InlineData("seed --port 1", "unknown argument '--port'")]
     [InlineData("status", "--kit DIR")]
     [InlineData("status --kit .", "not the kit of an operator")]

@@ -23,7 +23,7 @@ public sealed partial class FirstStepsTests : IDisposable
     [Theory]
     [InlineData("stragglers", "run.deadline "), InlineData("quorum", "run.uploads-min "), InlineData("async", "run.mode ")]
     [InlineData("timeout", "run.deadline "), InlineData("Learning_Rate", "training.learning-rate ")]
-    [InlineData("TensorBoard", "export.tensorboard ")]
+    [InlineData("TensorBoard", "export.tensorboard "), InlineData("Uploads_Min", "run.uploads-min ")]
     public void A_usual_word_finds_its_setting(string word, string start) =>
         Assert.Contains(SettingsCommand.Explain(word, isBrief: true), line => line.StartsWith(start, StringComparison.Ordinal));
 
@@ -99,7 +99,9 @@ public sealed partial class FirstStepsTests : IDisposable
         string[] created = [.. RunInTerminal($"{init} --port {FreePorts.Take()}").Where(line => !ColumnRow().IsMatch(line))];
         string[] trained = SkipTo("run study: ended", RunInTerminal("up study --exit-when-run-ends"));
         string[] simulated = SkipTo("Automatic model", RunInTerminal("simulate study"));
-        string[] toured = SkipTo("tour: all", RunInTerminal($"simulate '{ConfigurationFile.Require("hocon/scenarios/tour.conf")}'"));
+        // The advice repeats the path, so its lines would otherwise depend on the location of the checkout.
+        File.Copy(ConfigurationFile.Require("hocon/scenarios/tour.conf"), Path.Combine(_directory.Path, "tour.conf"));
+        string[] toured = SkipTo("tour: all", RunInTerminal("simulate tour.conf"));
 
         Assert.InRange(CountRows(created), 5, 13);
         Assert.Contains("every category of", string.Concat(created), StringComparison.Ordinal);

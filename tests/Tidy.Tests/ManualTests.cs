@@ -14,7 +14,7 @@ public sealed class ManualTests
     [Fact]
     public void A_missing_file_or_heading_is_found() => Assert.Equal(
         [2, 3],
-        DocLinks.Check("docs/README.md", "[a](../README.md#limits) [b](#reference)\n[c](GONE.md)\n[d](../README.md#gone)").Select(link => link.Line));
+        DocLinks.Check("docs/README.md", "[a](../README.md#limits) [b](#guides)\n[c](GONE.md)\n[d](../README.md#gone)").Select(link => link.Line));
 
     [Fact]
     public void The_index_of_decisions_lists_each_under_its_title() => Assert.All(

@@ -38,7 +38,7 @@ internal static class ConfigurationFile
             throw new UsageException($"{path} does not exist: there is no directory {directory}{Scenarios(path)}");
         }
 
-        string? nearest = Names.Nearest(Path.GetFileName(path), FilesIn(directory));
+        string? nearest = FindNearest(path, directory);
         throw new UsageException($"{path} does not exist{(nearest is not null ? Suggest(Path.GetDirectoryName(path) ?? "", nearest) : List(directory) + Scenarios(path))}");
     }
 
@@ -71,9 +71,16 @@ internal static class ConfigurationFile
             return ".";
         }
 
-        return Names.Nearest(Path.GetFileName(path), FilesIn(scenarios)) is { } nearest
+        return FindNearest(path, scenarios) is { } nearest
             ? Suggest(scenarios, nearest)
             : $". Scenarios in {scenarios}: {string.Join(", ", FilesIn(scenarios))}.";
+    }
+
+    /// <summary>Compares the names without their extension, which would make all short names alike.</summary>
+    private static string? FindNearest(string path, string directory)
+    {
+        IEnumerable<string> names = FilesIn(directory).Select(file => Path.GetFileNameWithoutExtension(file));
+        return Names.Nearest(Path.GetFileNameWithoutExtension(path), names) is { } name ? $"{name}.conf" : null;
     }
 
     private static IEnumerable<string> FilesIn(string directory) =>

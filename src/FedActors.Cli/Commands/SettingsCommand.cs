@@ -35,7 +35,8 @@ internal static class SettingsCommand
         (string Path, SettingEntry Entry)[] all = [.. top.SelectMany(each => WithInner(each.Path, each.Entry))];
         // Also match the last part of a path, so that "cohort" finds run.cohort.
         (string Path, SettingEntry Entry)[] found = [.. all.Where(each => each.Path == wanted)];
-        (string Path, SettingEntry Entry)[] related = found is [] ? [.. SettingSearch.Find(wanted, all)] : [];
+        bool isWord = found is [] && !wanted.Contains('.', StringComparison.Ordinal);
+        (string Path, SettingEntry Entry)[] related = isWord ? [.. SettingSearch.Find(wanted, all)] : [];
         found = found.Length > 0 ? found : [.. all.Where(each => each.Path.EndsWith($".{wanted}", StringComparison.Ordinal))];
         if (found is [] && related is [])
         {

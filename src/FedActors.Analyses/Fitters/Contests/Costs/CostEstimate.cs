@@ -127,7 +127,8 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
             return sampled * ((BinShare * _size.Numbers * ofNumber) + _size.Levels);
         }
 
-        double CountPairs(int level) => Math.Min(NodeShare * (1 << (level - 1)), plan.PairsMax > 0 ? plan.PairsMax : int.MaxValue);
+        double CountPairs(int level) =>
+            Math.Min(NodeShare * (1 << (level - 1)), plan.PairsMax > 0 ? plan.PairsMax : int.MaxValue);
 
         double CountTree(int depth)
         {
