@@ -28,6 +28,28 @@ public sealed partial class FirstStepsTests : IDisposable
         Assert.Contains(SettingsCommand.Explain(word, isBrief: true), line => line.StartsWith(start, StringComparison.Ordinal));
 
     [Fact]
+    public void Every_usual_word_gets_a_short_list_that_begins_with_its_setting() => Assert.All(
+        SettingSearch.Topics.SelectMany(topic => topic.Words, (topic, word) => (word, First: topic.Paths[0])),
+        each =>
+        {
+            string[] lines = [.. SettingsCommand.Explain(each.word, isBrief: true)];
+
+            Assert.StartsWith($"{each.First} ", lines[0], StringComparison.Ordinal);
+            Assert.InRange(lines.Length, 3, 35);
+            Assert.All(lines, line => Assert.InRange(line.Length, 0, Columns));
+        });
+
+    [Fact]
+    public void A_federations_folder_is_told_from_its_kit()
+    {
+        Directory.CreateDirectory(Path.Combine(_directory.Path, "study", "kits", "operator"));
+
+        string errors = CliProcess.Run(_directory.Path, "status", "--kit", "study").Errors;
+
+        Assert.Contains($"Did you mean --kit {Path.Combine("study", "kits", "operator")}?", errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Every_usual_word_leads_to_a_setting_or_command_that_exists()
     {
         Assert.All(SettingSearch.Topics.SelectMany(topic => topic.Paths),
@@ -43,7 +65,12 @@ public sealed partial class FirstStepsTests : IDisposable
     [InlineData("init --to study a=a.csv --label y", "data sample`")]
     [InlineData("predict --model model.safetensors --data a.csv", "saves a run's model in DIR/results")]
     [InlineData("up", KitDirectory.HowToCreate), InlineData("status --kit gone", KitDirectory.HowToCreate)]
-    [InlineData("seed --kit gone", KitDirectory.HowToCreate), InlineData("node --kit gone", KitDirectory.HowToCreate)]
+    [InlineData("seed --kit gone", KitDirectory.HowToCreate), InlineData("node --kit gone", KitDirectory.HowToCreateNode)]
+    [InlineData("init --to study a b --model Net.dll", "dotnet new fedactors-network")]
+    [InlineData("init --to study a b --model train.py", "docs/guides/python.md")]
+    [InlineData("simulate hocon/scenarios/tour.conf --set stragglers=0.2", "settings stragglers")]
+    [InlineData("simulate hocon/scenarios/tour.conf --set strategy.name=fedbuff", "run.mode = fedbuff")]
+    [InlineData("sweep hocon/scenarios/tour.conf --policy mine", "--policy strategy.name=mine")]
     public void A_wrong_guess_gets_the_next_step(string line, string advice)
     {
         CliOutcome outcome = CliProcess.Run(_directory.Path, line.Split(' '));

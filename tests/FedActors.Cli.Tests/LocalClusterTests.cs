@@ -54,6 +54,44 @@ public sealed class LocalClusterTests : IDisposable
         Assert.Contains("fedactors up trial", Refuse("local trial restore carla"));
     }
 
+    [Fact]
+    public void Up_leaves_the_kits_of_a_seed_node_that_was_started_by_hand()
+    {
+        Run($"init --to trial anna ben --port {FreePorts.Take()}");
+        string file = _directory["trial/kits/anna/node.conf"], before = File.ReadAllText(file);
+        using CliProcess seed = CliProcess.Start(_directory.Path, "seed", "--kit", "trial/kits/seed-1");
+        Assert.True(SpinWait.SpinUntil(
+            () => CliProcess.Run(_directory.Path, "runs", "--kit", "trial/kits/operator").Code == ExitCode.Done, Patience));
+
+        CliOutcome up = CliProcess.Run(_directory.Path, "up", "trial", "--no-browser", "--port", $"{FreePorts.Take()}");
+
+        Assert.Equal(ExitCode.BadInput, up.Code);
+        Assert.Contains("seed node is already running", up.Errors, StringComparison.Ordinal);
+        Assert.Equal(before, File.ReadAllText(file));
+    }
+
+    [Fact]
+    public async Task Up_compares_every_site_however_long_their_own_models_take()
+    {
+        Run("data sample");
+        Run("init --to study north=sample/north.csv south=sample/south.csv east=sample/east.csv --label outcome --model auto "
+            + $"--port {FreePorts.Take()}");
+        using CliProcess up = CliProcess.Start(_directory.Path, "up", "study", "--no-browser");
+        using var timeout = new CancellationTokenSource(Patience);
+        var lines = new List<string>();
+
+        while (await up.Output.ReadLineAsync(timeout.Token) is { } line
+            && !line.StartsWith("Each site keeps", StringComparison.Ordinal))
+        {
+            lines.Add(line);
+        }
+
+        up.Interrupt();
+        up.End(Patience);
+        string[] table = [.. lines.SkipWhile(line => !line.StartsWith("Was it worth joining?", StringComparison.Ordinal))];
+        Assert.All(["north", "south", "east"], site => Assert.Contains(table, row => Regex.IsMatch(row, $@"^  {site}  .*0\.\d")));
+    }
+
     private void Run(string command)
     {
         CliOutcome outcome = CliProcess.Run(_directory.Path, command.Split(' '));

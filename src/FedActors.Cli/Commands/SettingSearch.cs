@@ -10,7 +10,7 @@ internal static class SettingSearch
             ["run.deadline", "run.over-selection", "run.late", "run.mode", "node.emulate", "fleet.sites"]),
         (["quorum", "min-clients", "min-nodes"], ["run.uploads-min", "run.members-min", "run.members-expected"]),
         (["timeout", "time-out"], ["run.deadline", "run.deadline-max", "run.silence-max", "run.wait-max", "run.time-budget"]),
-        (["async", "asynchronous"], ["run.mode", "run.fedbuff", "run.fedasync"]),
+        (["async", "asynchronous"], ["run.mode", "run.fedbuff.buffer", "run.fedasync.alpha"]),
         (["dropout", "drop-out", "crash", "churn"], ["faults.vanish", "faults.script", "run.uploads-min", "run.silence-max"]),
         (["fraction", "sampling"], ["run.cohort", "selection.name"]),
         (["lr"], ["training.learning-rate"]),
@@ -24,14 +24,22 @@ internal static class SettingSearch
     /// <summary>Returns the settings of the word's topic, then those that it names, and then those that mention it.</summary>
     public static IEnumerable<(string Path, SettingEntry Entry)> Find(string wanted, (string Path, SettingEntry Entry)[] all)
     {
-        string word = wanted.Trim().ToLowerInvariant().Replace('_', '-');
-        string stem = word.Length > 3 && word.EndsWith('s') ? word[..^1] : word;
-        IEnumerable<string> usual =
-            Topics.Where(topic => topic.Words.Contains(word) || topic.Words.Contains(stem)).SelectMany(topic => topic.Paths);
-        return usual.Select(path => all.First(each => each.Path == path))
+        string stem = FindStem(wanted);
+        return ListUsual(wanted).Select(path => all.First(each => each.Path == path))
             .Concat(all.Where(each => HasWord(each.Entry.Name, stem)))
             .Concat(all.Where(each => HasWord(each.Entry.Sentence, stem)))
             .DistinctBy(each => each.Path);
+    }
+
+    public static bool IsTopic(string word) => ListUsual(word).Any();
+
+    private static IEnumerable<string> ListUsual(string word) =>
+        Topics.Where(topic => topic.Words.Select(FindStem).Contains(FindStem(word))).SelectMany(topic => topic.Paths);
+
+    private static string FindStem(string wanted)
+    {
+        string word = wanted.Trim().ToLowerInvariant().Replace('_', '-');
+        return word.Length > 3 && word.EndsWith('s') ? word[..^1] : word;
     }
 
     /// <summary>Whether a word of the text begins with the stem. A hyphen counts as a space.</summary>

@@ -47,6 +47,12 @@ internal static class SettingsCommand
         string[] explained = [.. found.SelectMany(each => Lines(each.Path, each.Entry)
             .Concat(each.Entry.Inner.SelectMany(inner => Lines($"{each.Path}.{inner.Name}", inner))))];
         string[] listed = [.. ListMatches([.. related.Except(found)], isBrief)];
+        if (isBrief && isWord && SettingSearch.IsTopic(wanted))
+        {
+            // The usual meaning of the word comes before a setting that only has it as its last name.
+            return ListMatches(related, isBrief);
+        }
+
         return explained is [] || listed is [] ? [.. explained, .. listed] : [.. explained, "", "Related settings:", .. listed];
     }
 
@@ -61,11 +67,14 @@ internal static class SettingsCommand
         int indent = shown.Max(each => each.Path.Length) + 2;
         IEnumerable<string> lines =
             from each in shown
-            from line in SettingFile.Lines(each.Entry.Sentence.Split(". ")[0].TrimEnd('.'), Width - indent).Index()
+            from line in SettingFile.Lines(Summarise(each.Entry), Width - indent).Index()
             select $"{(line.Index == 0 ? each.Path : "").PadRight(indent)}{line.Item}";
         string more = shown.Length < matches.Length ? $" --verbose lists {matches.Length - shown.Length} more." : "";
         return [.. lines, "", $"To read about one, run fedactors settings {matches[0].Path}.{more}"];
     }
+
+    private static string Summarise(SettingEntry entry) =>
+        entry.Sentence.Split([". ", "\n"], StringSplitOptions.None)[0].TrimEnd('.');
 
     private static IEnumerable<(string Path, SettingEntry Entry)> WithInner(string path, SettingEntry entry) =>
         entry.Inner.SelectMany(inner => WithInner($"{path}.{inner.Name}", inner)).Prepend((path, entry));

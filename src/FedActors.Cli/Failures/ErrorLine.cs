@@ -39,8 +39,16 @@ internal static class ErrorLine
         ProblemException problem => $"the seed node refused the request ({problem.Problem.Reason}): {problem.Problem.Detail}",
         OperationCanceledException => "stopped before the command finished.",
         OutOfMemoryException => "not enough memory. Use fewer threads (--threads) or a smaller model.",
+        HoconException settings => string.Join('\n', [HostFailure.MessageOf(cause), .. SuggestSettings(settings)]),
         _ => HostFailure.MessageOf(cause),
     };
+
+    /// <summary>An unknown setting is often the field's usual word for settings that have other names.</summary>
+    private static IEnumerable<string> SuggestSettings(HoconException error) =>
+        from each in error.All
+        let word = each.Path.Split('.')[^1]
+        where each.IsUnknownSetting && SettingSearch.IsTopic(word)
+        select $"To find the settings for {word}, run: {CommandText.Of("settings", word)}";
 
     private static Exception CauseOf(Exception error) => error switch
     {

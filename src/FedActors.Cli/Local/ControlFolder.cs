@@ -112,6 +112,7 @@ internal sealed class ControlFolder(LocalFederation federation)
 
     private string[] List(string type) => Directory.GetFiles(federation.Control, $"*{type}");
 
-    private UsageException RefuseIdle() => new($"the federation in {federation.Root} is not running under fedactors up. Start "
-        + $"it in another terminal: {CommandText.Of("up", federation.Root)}");
+    private UsageException RefuseIdle() => new($"the federation in {federation.Root} is not running under fedactors up. Stop "
+        + "any of its processes that you have started yourself. Start it in another terminal: "
+        + CommandText.Of("up", federation.Root));
 }

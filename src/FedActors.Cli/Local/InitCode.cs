@@ -117,7 +117,7 @@ internal sealed class InitCode(LocalFederation federation)
 
     private bool HasBegun(string run)
     {
-        StoreAddress address = Options.Store(SeedReader.Read(ConfigurationLoader.Load(federation.SeedFile, [])).Store);
+        StoreAddress address = federation.ReadStoreAddress();
         if (address is StoreAddress.Sqlite local && !File.Exists(local.DatabasePath))
         {
             return false;

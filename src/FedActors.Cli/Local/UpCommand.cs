@@ -129,6 +129,12 @@ internal static class UpCommand
             }
         }
 
+        if (federation.IsSeedRunning())
+        {
+            throw new MalformedInputException(federation.Root, "this federation's seed node is already running. Stop it and the "
+                + "nodes that you have started, and repeat this command. The run then resumes.");
+        }
+
         RequireFree(federation, newPort ?? port);
         new InitCode(federation).Refresh(nodes);
         if (newPort is { } other && other != port)

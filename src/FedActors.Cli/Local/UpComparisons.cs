@@ -9,28 +9,66 @@ internal sealed class UpComparisons(LocalFederation federation, LocalProcesses p
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(2);
 
     private readonly DateTimeOffset _started = DateTimeOffset.UtcNow;
+    private readonly List<string> _unfinished = [];
 
-    /// <param name="isStaying">Whether the nodes keep running, so that they can finish later.</param>
-    public void Show(string run, bool isStaying)
+    /// <param name="isStaying">Whether the nodes keep running, so that <see cref="ShowFinished"/> can follow up.</param>
+    public void Show(string run, bool isStaying) => Read(kits =>
+    {
+        if (Await(kits, run, QuietWait))
+        {
+            Print(kits, run);
+        }
+        else if (isStaying)
+        {
+            Console.Out.WriteLine("The sites are still training their own models. The comparison with them will follow here.");
+            _unfinished.Add(run);
+        }
+        else
+        {
+            Console.Out.WriteLine($"Waiting up to {WaitMax.TotalMinutes:0} minutes for the sites to train their own models. "
+                + "Ctrl-C skips this.");
+            Await(kits, run, WaitMax);
+            Print(kits, run);
+        }
+    });
+
+    /// <summary>Shows the comparisons that were not ready when their runs ended, and are ready now.</summary>
+    public void ShowFinished()
+    {
+        if (_unfinished.Count == 0)
+        {
+            return;
+        }
+
+        Read(kits =>
+        {
+            foreach (string run in _unfinished.Where(run => !IsAnyWorking(kits, run)).ToArray())
+            {
+                _unfinished.Remove(run);
+                Console.Out.WriteLine(Screen.Printable($"\nrun {run}: the sites have trained their own models"));
+                Print(kits, run);
+            }
+        });
+    }
+
+    private void Read(Action<Kit[]> use)
     {
         try
         {
-            Kit[] kits = [.. federation.Sites.Select(site => new Kit(site, SiteRecords.Read(federation.NodeFileOf(site), [])))];
-            if (!Await(kits, run, QuietWait) && !isStaying)
-            {
-                Console.Out.WriteLine($"Waiting up to {WaitMax.TotalMinutes:0} minutes for the sites to train their own models. "
-                    + "Ctrl-C skips this.");
-                Await(kits, run, WaitMax);
-            }
-
-            foreach (string line in ListComparisons(kits, run).Concat(ListModels(kits, run)))
-            {
-                Console.Out.WriteLine(Screen.Printable(line));
-            }
+            use([.. federation.Sites.Select(site => new Kit(site, SiteRecords.Read(federation.NodeFileOf(site), [])))]);
         }
         catch (Exception error) when (error is MalformedInputException or HoconException or IOException)
         {
+            _unfinished.Clear();
             ErrorLine.Warn([$"the sites' comparisons with their own models cannot be read: {error.Message}"]);
+        }
+    }
+
+    private void Print(Kit[] kits, string run)
+    {
+        foreach (string line in ListComparisons(kits, run).Concat(ListModels(kits, run)))
+        {
+            Console.Out.WriteLine(Screen.Printable(line));
         }
     }
 
@@ -78,8 +116,7 @@ internal sealed class UpComparisons(LocalFederation federation, LocalProcesses p
     private bool Await(Kit[] kits, string run, TimeSpan limit)
     {
         long began = Stopwatch.GetTimestamp();
-        while (kits.ExceptBy([.. processes.ListExited(), .. processes.ListStruck()], kit => kit.Site)
-            .Any(kit => IsWorking(kit, run)) && !stop.WaitHandle.WaitOne(Interval))
+        while (IsAnyWorking(kits, run) && !stop.WaitHandle.WaitOne(Interval))
         {
             if (Stopwatch.GetElapsedTime(began) > limit)
             {
@@ -89,6 +126,9 @@ internal sealed class UpComparisons(LocalFederation federation, LocalProcesses p
 
         return true;
     }
+
+    private bool IsAnyWorking(Kit[] kits, string run) =>
+        kits.ExceptBy([.. processes.ListExited(), .. processes.ListStruck()], kit => kit.Site).Any(kit => IsWorking(kit, run));
 
     private bool IsWorking(Kit kit, string run) => kit.Records.Models.FindLatest(run).Any(folder => folder.IsPending)
         || (kit.FindDeferred(run) is { Result.Kind: TestComparison.PendingKind } kept && kept.Time >= _started);

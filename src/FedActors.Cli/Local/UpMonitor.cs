@@ -51,6 +51,7 @@ internal sealed class UpMonitor(
                     onServing();
                 }
 
+                _results.ShowFinished();
                 bool isOver = Poll(status, exits);
                 if (status.Runs?.Any(run => run.WaitsFor?.Parties.Any(_dead.Contains) == true) == true
                     && processes.FindFailure(_revoked) is { } needed)

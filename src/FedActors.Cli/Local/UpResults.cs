@@ -39,6 +39,9 @@ internal sealed class UpResults(
             : $"For the dashboard or further runs: {CommandText.Of("up", federation.Root)}"]);
     }
 
+    /// <inheritdoc cref="UpComparisons.ShowFinished"/>
+    public void ShowFinished() => _comparisons.ShowFinished();
+
     private static void Print(IEnumerable<string> lines) => Console.Out.WriteLine(Screen.Printable(string.Join('\n', lines)));
 
     private void Save(RunStatus run)

@@ -20,7 +20,8 @@ internal static class ModelSource
         if (!Path.Exists(path))
         {
             throw new UsageException($"--model is {path}, which does not exist. `{CommandText.Of("up", "DIR")}` saves a run's "
-                + $"model in DIR/results, and `{CommandText.Of("results", "--to", "DIR")}` fetches it from a cluster.");
+                + $"model in DIR/results, and `{CommandText.Of("results", "--kit", "KIT", "--to", "DIR")}` fetches it from a "
+                + "cluster with an operator's kit.");
         }
 
         return SavedModel.Open(path, parsed.GetValue(SchemaFile));

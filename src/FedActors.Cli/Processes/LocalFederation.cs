@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using FedActors.Storage.Sqlite;
 
 namespace FedActors.Cli.Processes;
 
@@ -73,6 +74,11 @@ internal sealed record LocalFederation(string Root)
         IPEndPoint listen = Loopback(SeedFile, "seed-node.listen", seed.Listen);
         return (listen.Port, seed.Federation.Model, [.. Sites.Select(NodeFileOf).Select(ReadNode)]);
     }
+
+    public StoreAddress ReadStoreAddress() => Options.Store(SeedReader.Read(ConfigurationLoader.Load(SeedFile, [])).Store);
+
+    /// <summary>Whether a seed node is using the federation's own store, whoever has started it.</summary>
+    public bool IsSeedRunning() => ReadStoreAddress() is StoreAddress.Sqlite store && StoreDirectory.IsLocked(store.Directory);
 
     /// <summary>Checks that the folder holds a federation, and that root does not write to another user's.</summary>
     public void RequireOwn()

@@ -124,7 +124,8 @@ internal sealed class PolicySession(ParseResult parsed, string path, ScenarioOve
         return (parts[0],
             [.. parts[1].Split(' ', StringSplitOptions.RemoveEmptyEntries).SelectMany(word => word.Contains('=') ? [word]
             : Presets.GetValueOrDefault(word) ?? throw new UsageException(
-                $"--policy has '{word}'; expected {string.Join(", ", Presets.Keys)} or path=value without spaces."))]);
+                $"--policy has '{word}'; expected {string.Join(", ", Presets.Keys)} or path=value without spaces. For your "
+                + $"own strategy, write --policy strategy.name={word}."))]);
     }
 
     private void Progress(string policy, PolicyRun run)

@@ -54,7 +54,7 @@ internal static class NodeProgram
                 return parsed.WantsHelp ? HostExit.Done : HostExit.Usage;
             }
 
-            string file = parsed.RequireFile("node", KitDirectory.HowToCreate);
+            string file = parsed.RequireFile("node", KitDirectory.HowToCreateNode);
             NodeOptions options = Read(file, parsed.Settings);
             if (parent is not null)
             {

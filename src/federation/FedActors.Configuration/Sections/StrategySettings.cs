@@ -69,7 +69,7 @@ internal static class StrategySettings
         string[] names = [.. options.Catalogue.Names, StrategyOptions.FedSgdName];
         if (!names.Contains(options.Name))
         {
-            string nearest = Names.Nearest(options.Name, names) is { } near ? $" Did you mean {near}?" : "";
+            string nearest = SuggestName(options.Name, names);
             options = options.Catalogue.IsOpen
                 ? options with { Catalogue = RemoteStrategy.AddToCatalogue(options.Catalogue, section, options.Name) }
                 : throw section.Error("name", $"found \"{options.Name}\"; expected one of {string.Join(", ", names)}, or your "
@@ -83,6 +83,16 @@ internal static class StrategySettings
             .Where(name => options.Assembly is not null || options.IsPortable(name))
             .Select(name => TermsOf(options.Catalogue, new SectionSettings(section, name), name))];
         return options with { Settings = [.. all.Where(terms => terms.Settings.Count > 0)] };
+    }
+
+    private static string SuggestName(string name, string[] names)
+    {
+        if (name == SettingType.Kebab(RunMode.Fedbuff) || name == SettingType.Kebab(RunMode.Fedasync))
+        {
+            return $" For asynchronous training, set run.mode = {name} instead.";
+        }
+
+        return Names.Nearest(name, names) is { } near ? $" Did you mean {near}?" : "";
     }
 
     private static StrategyOptions LoadAssembly(ConfigSection section, StrategyOptions options)

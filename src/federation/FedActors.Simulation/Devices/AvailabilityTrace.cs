@@ -69,7 +69,7 @@ internal static class AvailabilityTrace
         if (!int.TryParse(fields[1], NumberStyles.None, NumberFormatInfo.InvariantInfo, out int centre) || centre >= centres)
         {
             throw new MalformedInputException(path, $"line {number}, column site: '{fields[1]}'; sites are numbered from 0 to "
-                + $"{centres - 1}.");
+                + $"{centres - 1}. For named sites, list their outages in fleet.sites or fleet.file instead.");
         }
 
         return fields[2] is "up" or "down"

@@ -4,6 +4,11 @@ namespace FedActors.Runs.Jobs;
 /// <param name="Class">The value of <c>model.class</c>; null if the user named none.</param>
 internal sealed record OwnNetwork(ModelKind Kind, string File, string? Class)
 {
+    private const string HowToCreateScript = "docs/guides/python.md begins with a script that you can save under this name.";
+
+    private const string HowToCreateAssembly = "With the package FedActors.Templates, `dotnet new fedactors-network -o Net` and "
+        + "`dotnet build Net -o Net/out` create Net/out/Net.dll.";
+
     /// <summary>Whether the code was written for another framework, and so loads its own data.</summary>
     public bool IsAdapted => Kind is ModelKind.Flower or ModelKind.Nvflare;
 
@@ -14,11 +19,11 @@ internal sealed record OwnNetwork(ModelKind Kind, string File, string? Class)
         switch (Path.GetExtension(path).ToLowerInvariant())
         {
             case ".dll":
-                return new(ModelKind.Module, InputFile.Require("--model", path), className);
+                return new(ModelKind.Module, InputFile.Require("--model", path, HowToCreateAssembly), className);
             case ".pt" or ".pth":
                 return new(ModelKind.Torchscript, InputFile.Require("--model", path), null);
             case ".py":
-                return new(DetectScriptKind(InputFile.Require("--model", path)), path, className);
+                return new(DetectScriptKind(InputFile.Require("--model", path, HowToCreateScript)), path, className);
             case ".toml":
                 return new(ModelKind.Flower, InputFile.Require("--model", path), null);
             default:

@@ -80,9 +80,16 @@ internal sealed class ClusterConnection : IDisposable
     public static string FindFileInKit(string directory, bool acceptsNodes)
     {
         PeerRole[] roles = acceptsNodes ? [PeerRole.Operator, PeerRole.Seed, PeerRole.Node] : [PeerRole.Operator, PeerRole.Seed];
-        return roles.Select(role => Path.Combine(directory, KitDirectory.ConfigurationFile(role))).FirstOrDefault(File.Exists)
-            ?? throw new UsageException($"{directory} is not the kit of an operator or a seed node: it has neither "
-                + $"operator.conf nor seed.conf. {KitDirectory.HowToCreate}");
+        string[] files = [.. roles.Select(role => Path.Combine(directory, KitDirectory.ConfigurationFile(role)))];
+        if (files.FirstOrDefault(File.Exists) is { } file)
+        {
+            return file;
+        }
+
+        string inner = Path.Combine(directory, "kits", "operator");
+        string advice = Directory.Exists(inner) ? $"Did you mean --kit {inner}?" : KitDirectory.HowToCreate;
+        throw new UsageException(
+            $"{directory} is not the kit of an operator or a seed node: it has neither operator.conf nor seed.conf. {advice}");
     }
 
     public SeedPage Page() => new(_transport, _seeds);

@@ -12,6 +12,10 @@ internal static class KitDirectory
     public const string HowToCreate = "If you have no kit yet, `fedactors init --to trial anna ben carla` creates all kits of a "
         + "cluster on this machine in trial/kits, and `fedactors up trial` starts it.";
 
+    /// <summary>What to tell someone whose node has no kit, although the federation may exist.</summary>
+    public const string HowToCreateNode = HowToCreate + " For a further site, `fedactors local trial add NAME` creates the kit "
+        + "while `up` runs, and `fedactors invite NAME` does so on several machines.";
+
     /// <summary>Every person's kit has the same settings, so commands need not know the role.</summary>
     public static string ConfigurationFile(PeerRole role) =>
         PeerUrn.IsPerson(role) ? "operator.conf" : $"{PeerUrn.Word(role)}.conf";

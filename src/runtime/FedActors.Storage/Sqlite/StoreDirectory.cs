@@ -49,6 +49,26 @@ internal sealed class StoreDirectory : IDisposable
 
     private string NotePath => Path.Combine(Root, NoteFile);
 
+    /// <summary>Whether a process has the store in this directory open for writing.</summary>
+    public static bool IsLocked(string directory)
+    {
+        string path = Path.Combine(directory, LockFile);
+        if (!File.Exists(path))
+        {
+            return false;
+        }
+
+        try
+        {
+            new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.None).Dispose();
+            return false;
+        }
+        catch (IOException)
+        {
+            return true;
+        }
+    }
+
     /// <summary>Writes the marker file. From now on, the write-ahead log must exist until the store is closed.</summary>
     public void NoteOpen()
     {
