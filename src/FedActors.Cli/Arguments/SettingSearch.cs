@@ -1,4 +1,4 @@
-namespace FedActors.Cli.Commands;
+namespace FedActors.Cli.Arguments;
 
 /// <summary>Finds the settings that have to do with a word.</summary>
 internal static class SettingSearch
