@@ -1,4 +1,4 @@
-"""Starts and follows runs from a notebook or a script by calling the command line (docs/guides/python.md#work-from-a-notebook)."""
+"""Starts and follows runs from a notebook or a script, through the command line (docs/guides/python.md#work-from-a-notebook)."""
 
 from ._cluster import Cluster, ClusterRun, connect
 from ._local import LocalRun, check, run, start

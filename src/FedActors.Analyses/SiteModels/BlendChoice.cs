@@ -35,8 +35,9 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
         double noise = MeasureDispersion(truths, means) * own.Rows.Length / count.People;
         double Measure(double[] change) => SumSquares(change, means) / noise;
 
-        double evidence =
-            Measure(Add(new double[means.Length], shift)) * own.Rows.Length / scored.Length / Math.Max(1, _width - 1);
+        double evidence = _kind == MarginKind.Logits
+            ? MeasureDevianceSaved(shift) / noise / Math.Max(1, _width - 1)
+            : Measure(Add(new double[means.Length], shift)) * own.Rows.Length / scored.Length;
 
         // An own model of few cases is too cautious, which its folds do not show. It then gets only the weight that labels prove.
         double people = count.EffectivePeople, prior = count.Sufficiency * PriorWeight;
@@ -56,7 +57,8 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
             weight = Math.Clamp(Math.Max(stacked, bySize * real), 0, 1);
         }
 
-        double kept = (1 - weight) * evidence / (evidence + ShiftHalf);
+        // A shift within chance nearly vanishes, and a clear one stays nearly whole.
+        double odds = Math.Pow(evidence / ShiftHalf, 2), kept = (1 - weight) * odds / (1 + odds);
         return double.IsFinite(kept)
             ? new Blend((float)(1 - weight), (float)weight, Array.ConvertAll(shift, each => (float)(kept * each)))
             : throw new AnalysisException("the global model's errors on this site's rows are all zero, or are not finite");
@@ -84,6 +86,15 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
 
         // A common offset would move the classes that the site lacks.
         return _kind == MarginKind.Logits ? Add(shift, [-shift.Average()]) : shift;
+    }
+
+    /// <summary>With few cases, the likelihood ratio is more reliable than the shift's standard error.</summary>
+    private double MeasureDevianceSaved(double[] shift)
+    {
+        double[] global = rows.CentreMargins(own.Rows, own.Classes), truths = ListTruths(own.Rows);
+        double MeasureDeviance(double[] margins) =>
+            -2 * Predict(margins).Zip(truths, (mean, truth) => truth * Math.Log(Math.Max(mean, double.Epsilon))).Sum();
+        return Math.Max(0, MeasureDeviance(global) - MeasureDeviance(Add(global, shift)));
     }
 
     private double[] AverageRows(double[] values)
