@@ -40,6 +40,9 @@ public sealed class TutorialTests : IDisposable
         Assert.Equal(3, gains.Count);
         Assert.All(gains, gain => Assert.True(string.CompareOrdinal(gain.Groups[2].Value, gain.Groups[1].Value) > 0, gain.Value));
         Assert.Matches(@"on 300 rows with a known label: accuracy [89]\d\.\d %", output);
+        IEnumerable<string> predicted = Read("predictions.csv").Trim().Split('\n')[1..].Select(row => row.Split(',')[0]);
+        IEnumerable<string> known = Read("sample/new.csv").Trim().Split('\n')[1..].Select(row => row.Split(',')[^1].Trim());
+        Assert.InRange(predicted.Zip(known).Count(pair => pair.First == pair.Second), 240, 300);
     }
 
     [Fact]
