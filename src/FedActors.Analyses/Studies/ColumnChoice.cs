@@ -11,6 +11,9 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
     /// <summary>The candidate columns that are unusable, with the reason for each. Set by <see cref="Run"/>.</summary>
     public IReadOnlyList<(string Name, string Reason)> Skipped { get; private set; } = [];
 
+    /// <summary>The skipped columns that the site could read if a doubt were resolved. Set by <see cref="Run"/>.</summary>
+    public IReadOnlyList<ColumnProfile> Unreadable { get; private set; } = [];
+
     /// <summary>Returns the selected columns in table order, each with a flag for whether a value is required.</summary>
     /// <exception cref="DataRequestException">A column that the study names is absent from the table or excluded.</exception>
     public (ColumnProfile Column, bool IsRequired)[] Run()
@@ -37,6 +40,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
                 .Select(each => (each.Name, each.PassedOver ?? FrequentLevels.TooMany))]
             : [.. _offered.Where(column => !DataRequest.Names([.. named, key?.Name ?? ""], column.Name))
             .Select(column => (column.Name, Reason: WhyNoFeature(column)!)).Where(column => column.Reason is not null)];
+        Unreadable = needs.UsesFeatures ? Array.FindAll(rest, column => column.PassedOver is null && IsUnreadable(column)) : [];
         bool IsTaken(ColumnProfile column) => needs.UsesAllColumns
             || (needs.FollowsOtherAnalyses && column is { PassedOver: null, LongList: null })
             || (needs.UsesFeatures && WhyNoFeature(column) is null);
@@ -50,11 +54,21 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
     }
 
     /// <summary>A column that is constant at this site is still a feature, because its value may differ between sites.</summary>
-    private string? WhyNoFeature(ColumnProfile column) =>
-        StudyNeeds.IsSite(column.Name) ? "that name is reserved for the column that identifies each row's site. To use the "
-            + "column, rename it with data.csv.spellings"
-        : StudyNeeds.For(plan.Levels, column.Name) is not null || table.Options.Named.Contains(column.Name)
-            ? null : column.PassedOver;
+    private string? WhyNoFeature(ColumnProfile column) => column switch
+    {
+        _ when StudyNeeds.IsSite(column.Name) => "that name is reserved for the column that identifies each row's site. To use "
+            + "the column, rename it with data.csv.spellings",
+        _ when IsStated(column) => null,
+        { PassedOver: null } when IsUnreadable(column) => $"a value cannot be read: {column.AdviseOnDoubt()}",
+        _ => column.PassedOver,
+    };
+
+    private bool IsStated(ColumnProfile column) =>
+        StudyNeeds.For(plan.Levels, column.Name) is not null || table.Options.Named.Contains(column.Name);
+
+    /// <summary>A site cannot know yet whether the run will use a feature, so its doubt waits until the seed node asks.</summary>
+    private bool IsUnreadable(ColumnProfile column) => column.Doubt is not null && table.Options.FindPublic is not null
+        && !IsStated(column) && table.Options.Columns.Find(column.Name) is not { IsNeeded: true };
 
     /// <summary>
     /// Creates the error for an unavailable column. The message for the operator does not reveal whether the column is absent

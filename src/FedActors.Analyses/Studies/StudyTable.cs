@@ -64,6 +64,9 @@ internal sealed class StudyTable
     /// <inheritdoc cref="ColumnChoice.Skipped"/>
     public IReadOnlyList<(string Name, string Reason)> Skipped { get; private init; } = [];
 
+    /// <inheritdoc cref="ColumnChoice.Unreadable"/>
+    public IReadOnlyList<ColumnProfile> Unreadable { get; private init; } = [];
+
     /// <summary>
     /// The fraction of rows held out for testing a trained model. The run's setting takes precedence over the table's setting.
     /// </summary>
@@ -131,7 +134,7 @@ internal sealed class StudyTable
         StudyTable read = new([.. columns, .. texts], isRequired, table.Lines, groups,
             new(() => plan.CountsPeople ? rows.FingerprintsOfPeople() : rows.Fingerprints), TermsOf(table, needs))
         {
-            Options = table.Options, Skipped = skipped, TestShare = rows.Data.TestShare,
+            Options = table.Options, Skipped = skipped, Unreadable = choice.Unreadable, TestShare = rows.Data.TestShare,
             Series = needs.PlansFeatures && rows.TimeColumn is not null
                 ? PlannedColumns.ReadSeries(rows, needs.SeriesColumn, groups)
                 : null,
@@ -209,6 +212,7 @@ internal sealed class StudyTable
         Times = Times is { } times ? Array.ConvertAll(rows, row => times[row]) : null,
         Series = Series is { } series ? Array.ConvertAll(rows, row => series[row]) : null,
         Sides = Sides is { } sides ? Array.ConvertAll(rows, row => sides[row]) : null, HasCopies = HasCopies,
+        Unreadable = Unreadable,
     };
 
     private static double[][] TermsOf(Table table, AnalysisNeeds needs)

@@ -50,6 +50,8 @@ internal static class StudyCheck
         (string Heading, string Text)[] summary = part.Request is null ? []
             : [.. RequestSummary.Of(part.Request).Where(line => line.Heading is not ("Asked by" or "Caution"))];
         string[] problems = part.Refusal is { } refusal ? [$"the node would decline the run: {refusal.ForSite}."] : [];
+        problems = [.. problems, .. (part.Data?.Study?.Table.Unreadable ?? [])
+            .Select(column => $"the node would decline a run that uses the column \"{column.Name}\": {column.Doubt}")];
         bool waits = node.WithDataSet(description.Data.Set)?.Rules.Approval == ApprovalMode.Manual;
         warnings.AddRange(part.Data?.Study?.Table.SeriesColumn is { } series ? [TimeSeries.Warning(series)] : []);
         warnings.AddRange(part.Data?.Warnings.Describe() ?? []);

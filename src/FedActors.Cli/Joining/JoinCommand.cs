@@ -26,7 +26,7 @@ internal static class JoinCommand
     {
         var line = new Argument<string>("LINE") { Description = "The invitation, or - to read it from standard input." };
         Option<string?> to = Options.Text("--to", "DIR", "A new directory for the kit. Default: the name in the invitation.");
-        Option<string?> data = Options.Text("--data", "FILE", "The site's table or image folder. Joining does not read it.");
+        Option<string?> data = Options.Text("--data", "FILE", "The site's table or image folder. Joining only checks it here.");
         Option<string[]> set = Options.SettingChanges("A setting for the site, for example --set node.policy.approval=manual.");
         return new DocumentedCommand("join", "Accept an invitation: create a key on this machine and write a kit. "
             + "A site's steward is then asked to approve each project that includes the site.",
@@ -99,12 +99,13 @@ internal static class JoinCommand
     private static void Join(Invitation invitation, string kit, string file, string settings, string[] approved, bool? consents)
     {
         NodeOptions? node = invitation.Role == PeerRole.Node ? NodeReader.Read(Parse(invitation, settings)) : null;
+        JoinedTable table = node is null ? JoinedTable.None : JoinedTable.Inspect(node, Parse(invitation, settings), kit);
         SeedProxy? proxy = SeedProxy.Of(node?.Proxy ?? SeedProxy.Environment, Environment.GetEnvironmentVariable);
         Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, Terminal.Errors.WarnOnce)
             .GetAwaiter().GetResult();
         Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
             () => $"the operator, whose `fedactors invite {invitation.Name}` must be running");
-        File.AppendAllText(file, settings);
+        File.AppendAllText(file, settings + table.Settings);
         DurableFile.Write(Path.Combine(kit, SavedFile), settings);
         DurableFile.Write(Path.Combine(kit, OriginFile), invitation.Id);
         PeerIdentity self = SiteKit.Load(kit).Identity;
@@ -114,6 +115,7 @@ internal static class JoinCommand
             Console.Out.WriteLine(
                 $"The site takes part in every run without a project, unless node.policy in {file} says otherwise.");
             PermissionNotice.DescribeSite(node.Rules.Permissions, newcomer.Sites).ToList().ForEach(Console.Out.WriteLine);
+            table.Lines.ToList().ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
             if (consents is not null || !node.Rules.PermitsOwnSums)
             {
                 AskConsent(kit, file, consents);

@@ -6,7 +6,7 @@ namespace FedActors.Cli.Local;
 internal sealed class AddedSite(LocalFederation federation, InitSite site)
 {
     // These name a port, files, a speed or evidence that belong to the first site alone.
-    private static readonly string[] Personal = ["node.probes", "node.data-sets", "node.emulate", InitEvidence.Setting];
+    private static readonly string[] Personal = ["node.probes", "node.data-sets", "node.emulate", SharedValues.Setting];
 
     private string Kit => federation.KitOf(site.Name);
 
@@ -94,7 +94,7 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         Table.Open(file, data.Csv.Table);
         IEnumerable<CsvOptions> others =
             nodes.Select(node => node.Federation.Data).Where(other => other.Source == DataSource.Csv).Select(other => other.Csv);
-        return ["data.source=csv", $"data.csv.file={path}", .. InitEvidence.ForNewcomer(file, data.Csv.Table, others)];
+        return ["data.source=csv", $"data.csv.file={path}", .. InitEvidence.ForNewcomer(file, first, others)];
     }
 
     private static string? FindFile(NodeOptions node) => node.Federation.Data switch

@@ -18,7 +18,7 @@ internal sealed class InitColumns
 
         // The kind comes first, because only levels can be compared between files to tell categories from people.
         static ColumnProfile Reveal(ColumnProfile column) =>
-            column.Kind == ColumnKind.Category ? column with { PassedOver = null } : column;
+            column.Kind == ColumnKind.Category ? column with { PassedOver = null, Guard = null } : column;
         IEnumerable<SiteTable> revealed =
             from file in _files
             let compared = file.Whole.Columns.Where(column => !IsCalendar(column.Name) && !file.Withholds(column.Name))
@@ -86,7 +86,7 @@ internal sealed class InitColumns
 
         // An analysis skips a long list, which a later model can use.
         SiteColumn Prefer(SiteColumn own) => !own.IsLongList && used[Wording.Key(own.Name)].ToArray() is [_, ..] all
-            ? own with { PassedOver = all.Select(each => each.PassedOver).FirstOrDefault(reason => reason is not null) }
+            ? own with { PassedOver = all.FirstOrDefault(each => each is { PassedOver: not null, IsUnreadable: false })?.PassedOver }
             : own;
         ColumnTable table = KindAgreement.Draft(Kinds, _files.Select(file => Describe(file, file.Whole))
             .Select(site => site with { Columns = [.. site.Columns.Select(Prefer)] }));
@@ -110,10 +110,10 @@ internal sealed class InitColumns
         return name switch
         {
             _ when IsNamedBy(request.Label, name) => (ColumnUse.Label, "the run predicts it"),
+            _ when IsNamedBy(plan.DraftedPerson, name) => (ColumnUse.Person, "it identifies people who have several rows"),
             _ when IsNamedBy(own.Group, name) => (ColumnUse.Person, "data.csv.group names it"),
             _ when Lists(JoinedName.ListColumns(plan.Run.Model.Auto.Series)) => (ColumnUse.Series, "model.series names it"),
             _ when Lists(JoinedName.ListColumns(request.TimeColumn)) => (ColumnUse.Time, "data.time-column names it"),
-            _ when plan.Suspects(name) => (ColumnUse.Unused, "its values may identify people"),
             _ when Lists(own.Ignored) => (ColumnUse.Unused, "data.csv.ignored lists it"),
             _ when Lists(request.Ignored) => (ColumnUse.Unused, "data.ignored lists it"),
             _ when request.Columns is not [] && !Lists(request.Columns) => (ColumnUse.Unused, "data.columns omits it"),
@@ -146,8 +146,8 @@ internal sealed class InitColumns
             { Guess: not ColumnUse.Feature } => entry,
             _ when described is [_, ..] && described.All(column => column.IsText) =>
                 entry with { Kind = ColumnType.Text, Reason = "it holds sentences" },
-            _ when _files.Any(file => DataRequest.Names(file.Options.Recurring, entry.Name)) =>
-                entry with { Reason = "its values recur in the other files; check that they identify nobody" },
+            _ when _files.Any(file => file.Options.FindShared(entry.Name) is [_, ..]) =>
+                entry with { Reason = "values that are in several files become public; check that they identify nobody" },
             _ when _files.Any(file => file.Whole.Find(entry.Name)?.Doubt is not null) =>
                 entry with { Reason = "some of its values are unclear" },
             _ when _run.PersonPrivacy is not null && !HasPublicLevels(entry.Name) && !IsPublicNumber(entry.Name) =>
@@ -166,7 +166,7 @@ internal sealed class InitColumns
 
         // Nothing leaves a site here, so the columns that it skips count too.
         SiteColumn[] all = [.. found.Select(each =>
-            SiteColumn.Of(each.Column with { PassedOver = null }, each.File.Node.Rules.CellMin) with
+            SiteColumn.Of(each.Column with { PassedOver = null, Guard = null }, each.File.Node.Rules.CellMin) with
             {
                 HasOther = each.Column.Present >= each.File.Node.Rules.CellMin,
             })];
@@ -212,10 +212,11 @@ internal sealed class InitColumns
 
         bool takesAll = _needs is null or { UsesFeatures: true } or { UsesAllColumns: true } or { FollowsOtherAnalyses: true };
         ColumnProfile?[] found = [.. _files.Select(file => file.Selected.Find(name))];
-        bool isAbsent = _needs is null && _files.Length == _sites && found.Contains(null);
+        bool choosesFeatures = _needs is null or { UsesFeatures: true };
+        bool isAbsent = choosesFeatures && _files.Length == _sites && found.Contains(null);
 
-        // A site of a study reads its columns before it learns which ones the others skip.
-        bool isSkipped = _needs is null
+        // A site of an analysis reads its columns before it learns which ones the others skip.
+        bool isSkipped = choosesFeatures
             ? found.Any(column => column?.PassedOver is not null)
             : found.All(column => column is not { PassedOver: null });
         return takesAll && !isAbsent && !isSkipped && Request.Columns is [] && !DataRequest.Names(Request.Ignored, name);

@@ -113,16 +113,16 @@ internal static class InitCommand
         var columns = new InitColumns(plan.Run, plan.Sites, plan.NodeOf);
         plan.ReadBy(columns.Kinds);
         int settings = plan.Sites.Sum(site => site.Settings.Count);
-        plan.ShareEvidence();
+        InitEvidence evidence = plan.ShareEvidence();
         if (plan.Sites.Sum(site => site.Settings.Count) > settings)
         {
-            // The evidence can clear a column that a site alone has skipped.
+            // A site may now use a column that it has skipped alone, or have a person.
             columns = new InitColumns(plan.Run, plan.Sites, plan.NodeOf);
             plan.ReadBy(columns.Kinds);
         }
 
         InitQuestions questions = plan.Run.PersonPrivacy is null ? columns.Ask() : new();
-        if (questions.Columns.Any())
+        if (evidence.Ask(questions).Exist)
         {
             questions.RequireNone(questions.Columns.Any(columns.IsRequired) ? null : CheckWithout(plan, questions.Columns));
         }
@@ -157,7 +157,7 @@ internal static class InitCommand
         InitTable[] tables = [.. bySite.OfType<InitTable>()];
         ForecastCheck.RequireOneSpacing([.. tables.Select(table => table.Spacing).OfType<SiteSpacing>()]);
         InitFindings.Report([.. tables.Select(table => table.Findings).OfType<InitFindings>()]);
-        InitDisclosure.SkipCodes(plan, tables);
+        InitDisclosure.WarnOfPredictors(plan, tables);
         InitClasses.Agree(plan, tables, hasDistinctClasses);
         Schema? schema = InitSchema.Of(plan, tables);
         InitSchema.RequireAgreement(plan, tables);

@@ -1,57 +1,48 @@
 namespace FedActors.Cli.Local;
 
-/// <summary>Keeps codes of people out of the runs of <c>init</c>, and says what the first makes public.</summary>
+/// <summary>Says what the first run of <c>init</c> makes public, and which lists stay at the sites.</summary>
 internal static class InitDisclosure
 {
-    /// <summary>Finds the columns that look like people only when the files are compared, which no site can do.</summary>
-    public static string[] CompareSites(IReadOnlyList<InitTable> tables) =>
-    [
-        .. from column in tables.SelectMany(table => table.Guessed)
-           group column by Wording.Key(column.Name) into same
-           where PersonCodes.AreOfSingleSites([.. same.Select(column => column.Levels)])
-               || tables.SelectMany(table => table.Skipped).Any(each => each.MayHoldCodes && Wording.Key(each.Name) == same.Key)
-           select same.First().Name,
-    ];
-
-    /// <summary>Warns of the columns of an exact run that may hold codes, and leaves out those that no site would.</summary>
-    public static void SkipCodes(InitPlan plan, IReadOnlyList<InitTable> tables)
+    /// <summary>A withheld column needs a decision from the user only if it predicts the label.</summary>
+    public static void WarnOfPredictors(InitPlan plan, IReadOnlyList<InitTable> tables)
     {
-        if (!plan.HasRun || plan.Run.Data.Schema is { IsPart: false } || plan.Run.Model.From is not null)
+        if (ChoosesColumns(plan))
         {
-            return;
-        }
-
-        string[] compared = CompareSites(tables);
-        ErrorLine.Warn(WarnOfSkipped(tables, compared));
-
-        // A node refuses to ignore a column that it lacks.
-        ILookup<bool, string> isEverywhere = compared.ToLookup(name => plan.Sites.Count == tables.Count(
-            table => table.Description.Find(name) is not null));
-        if (isEverywhere.Contains(true))
-        {
-            plan.Withhold(isEverywhere[true]);
-        }
-
-        if (isEverywhere.Contains(false))
-        {
-            IEnumerable<string> ignored = plan.Run.Data.Request.Ignored.Concat(isEverywhere[false]);
-            plan.Add($"data.ignored=[{string.Join(", ", ignored.Select(HoconText.Quoted))}]");
+            ErrorLine.Warn(WithheldPredictor.Warn(tables.SelectMany(table => table.Predictors))
+                .Select(warning => $"{warning}. With init, pass a setting to --set."));
         }
     }
 
-    /// <summary>Returns the columns that may hold codes, each with the options that say what it is.</summary>
-    /// <param name="compared">The result of <see cref="CompareSites"/>.</param>
-    public static IEnumerable<(string Name, string Reason)> ListSkipped(IEnumerable<InitTable> tables, string[] compared)
+    /// <summary>Returns each withheld list once, with the commands that allow it.</summary>
+    public static IEnumerable<string> DescribeLists(InitPlan plan, IReadOnlyList<InitTable> tables, string folder)
     {
-        static (string Name, string Reason) Advise(string name, string reason, ColumnKind kind) => (name,
-            $"{reason}. With init, add --set 'data.csv.group={HoconText.Quoted(name)}' or "
-            + $"--set 'data.csv.{(kind == ColumnKind.Number ? "numeric" : "categorical")}=[{HoconText.Quoted(name)}]' "
-            + "(one list for all such columns)");
-        return tables.SelectMany(table => table.Skipped).Where(column => column.MayHoldCodes)
-            .Select(column => Advise(column.Name, column.PassedOver!, column.Kind))
-            .Concat(compared.Select(
-                name => Advise(name, PersonCodes.OfSingleSites.Explain(ColumnKind.Category), ColumnKind.Category)))
-            .DistinctBy(each => Wording.Key(each.Name));
+        // The inputs of a user's own network are fixed when the folder is made.
+        string[] Allow(string column) => plan.Network is not null ? [AllowWithInit(column)] :
+            [$"to allow it: {CommandText.Of("site", "allow", column, "--folder", folder)}", AllowWithInit(column)];
+        return ChoosesColumns(plan) ? WithheldListText.Describe(JoinLists(tables), plan.Run.Data.Label, Allow) : [];
+    }
+
+    public static WithheldList[] JoinLists(IEnumerable<InitTable> tables) =>
+    [
+        .. tables.SelectMany(table => table.Lists).GroupBy(list => Wording.Key(list.Column))
+            .Select(same => WithheldList.Join([.. same])).Where(list => list.Withheld is not []),
+    ];
+
+    public static string AllowWithInit(string column) =>
+        $"to allow it in a new init: {CommandText.FormatSettings([WithheldListText.WriteAllowance(column)])}";
+
+    /// <summary>Returns the message of a failed agreement, with the way to answer it.</summary>
+    public static string Advise(Exception error, IEnumerable<InitTable> tables)
+    {
+        if (error is not AgreementException { WithheldColumn: { } column })
+        {
+            return $"{error.Message} With init, use --set 'SETTING=VALUE'.";
+        }
+
+        WithheldList? list = Array.Find(JoinLists(tables), list => DataRequest.Names([column], list.Column));
+        string examples = list is null ? "" : $", such as {WithheldListText.ListExamples(list.Withheld)},";
+        return $"the run needs the values of \"{column}\". Its values{examples} could identify people, so they stay at their "
+            + $"sites. If they identify nobody, add {CommandText.FormatSettings([WithheldListText.WriteAllowance(column)])}";
     }
 
     public static IEnumerable<string> Describe(InitPlan plan, IReadOnlyList<InitTable> tables, bool isBrief)
@@ -83,18 +74,8 @@ internal static class InitDisclosure
             + (categories.Length > 0 ? $", and every category of {categories}." : "."));
     }
 
-    /// <summary>A sure identifier needs no decision from the user, unless it predicts the label.</summary>
-    private static IEnumerable<string> WarnOfSkipped(IReadOnlyList<InitTable> tables, string[] compared)
-    {
-        WithheldPredictor[] predictors = [.. tables.SelectMany(table => table.Predictors)];
-        string[] settled = [.. tables.SelectMany(table => table.Skipped)
-            .Where(column => column.Clearance == Clearance.Declaration)
-            .Concat(predictors.Select(predictor => predictor.Column)).Select(column => column.Name)];
-        string[] doubtful = [.. ListSkipped(tables, compared).Where(each => !DataRequest.Names(settled, each.Name))
-            .Select(each => $"column \"{each.Name}\" is skipped: {each.Reason}.")];
-        return WithheldPredictor.Warn(predictors).Select(warning => $"{warning}. With init, pass the setting to --set.")
-            .Concat(doubtful is [] ? [] : [string.Join(' ', doubtful)]);
-    }
+    private static bool ChoosesColumns(InitPlan plan) =>
+        plan.HasRun && plan.Run.Data.Schema is not { IsPart: false } && plan.Run.Model.From is null;
 
     private static IEnumerable<StudyColumn> ListColumns(InitPlan plan, IReadOnlyList<InitTable> tables)
     {
@@ -109,9 +90,12 @@ internal static class InitDisclosure
             columns = columns.Concat(tables.SelectMany(table => table.Disclosed));
         }
 
-        string[] ignored = [.. plan.Run.Data.Request.Ignored, .. plan.Withheld];
+        // Every site follows the table of columns, also one that would use the column alone.
+        IEnumerable<string> unused = (plan.Columns?.Entries ?? []).Where(entry => entry.Objection is not null)
+            .Select(entry => entry.Name).Where(name => tables.Any(table => table.Description.Find(name)?.PassedOver is not null));
+        string[] ignored = [.. plan.Run.Data.Request.Ignored, .. unused];
         return from column in columns
-               where column is { IsText: false, IsEmpty: false } && !DataRequest.Names(ignored, column.Name)
+               where column is { IsText: false, Words: not [] } && !DataRequest.Names(ignored, column.Name)
                group column by Wording.Key(column.Name) into same
                let levels = same.SelectMany(column => column.Words ?? []).DistinctBy(CategoryKey.Of).ToArray()
                select new StudyColumn(same.First().Name, levels is [] ? null : levels);
@@ -127,13 +111,18 @@ internal static class InitDisclosure
             return "Each image counts as one person.";
         }
 
+        if (plan.DraftedPerson is { } drafted)
+        {
+            return SafeText.Line($"{SubjectDraft.Explain(drafted)} If that is wrong, change its role in {KitColumns.FileName}.");
+        }
+
         if (plan.NodeOf(plan.Sites[0]).Federation.Data.Csv.Table.Group is { } group)
         {
             return $"A site's rows with the same \"{group}\" count as one person.";
         }
 
         string advice = tables.SelectMany(table => table.Skipped).Where(column => column.RepeatsPersons)
-            .MaxBy(column => column.Clearance) is { } repeated
+            .MinBy(column => column.MayBeCategories) is { } repeated
             ? $"If \"{repeated.Name}\" identifies people, add --set 'data.csv.group={HoconText.Quoted(repeated.Name)}'."
             : "If a person can have several rows, add --set data.csv.group=COLUMN.";
         return $"Each row counts as one person. {advice}";

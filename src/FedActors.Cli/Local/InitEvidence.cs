@@ -1,67 +1,128 @@
 namespace FedActors.Cli.Local;
 
 /// <summary>
-/// Compares local files, which no site can do, to find the categories that a site alone would take for people. The result goes
-/// only into the kits of the sites whose files were compared.
+/// Compares local files, which no site can do. It finds the values of long lists that several sites have, and the rows' subject.
+/// The result goes only into the kits of the sites whose files were compared.
 /// </summary>
-internal static class InitEvidence
+internal sealed class InitEvidence
 {
-    public const string Setting = "data.csv.recurring";
+    private readonly IReadOnlyList<InitSite> _sites;
+    private readonly SiteFile?[] _files;
+    private readonly FederationOptions _run;
+    private readonly string[] _subjects;
 
-    /// <summary>Returns the sites with <see cref="Setting"/>, unless the user has stated it.</summary>
-    /// <param name="dataOf">Returns a site's data settings.</param>
-    public static InitSite[] Add(IReadOnlyList<InitSite> sites, Func<InitSite, DataOptions> dataOf, DataRequest request)
+    /// <param name="nodeOf">Returns the settings of a site's node.</param>
+    /// <param name="nodeSettings">The user's settings for all nodes.</param>
+    /// <exception cref="UsageException">An allowed column is in no file.</exception>
+    public InitEvidence(
+        FederationOptions run, IReadOnlyList<InitSite> sites, Func<InitSite, NodeOptions> nodeOf, IEnumerable<string> nodeSettings)
     {
-        TableOptions?[] options = [.. sites.Select(site => site is { File: not null, HasImages: false }
-            ? AddLabel(dataOf(site).Csv.Table, request)
-            : null)];
-        if (options.OfType<TableOptions>().Count() < 2 || options.Any(own => own?.Recurring is [_, ..]))
-        {
-            return [.. sites];
-        }
+        (_run, _sites) = (run, sites);
+        bool draftsPerson = run.Model.Auto.Horizon is null
+            && !SubjectDraft.IsStated(ConfigurationLoader.Parse("", "--set", [.. nodeSettings]));
+        _files = [.. sites.Select(site => site.File is null ? null : Read(site.File, nodeOf(site), draftsPerson))];
+        RequireAllowedExist();
 
-        string[][] cleared = FindCleared([.. sites.Zip(options, (site, own) => own is null ? [] : ReadLevels(site.File!, own))]);
-        return [.. sites.Zip(cleared, (site, own) => site with { Settings = [.. site.Settings, .. Write(own)] })];
+        // No run can read the person's column.
+        string[] named = [.. ListNamed()];
+        string[] subjects = RowSubjects.Choose(Files.SelectMany(file => file.Subjects));
+        _subjects = Array.Exists(subjects, name => DataRequest.Names(named, name)) ? [] : subjects;
     }
+
+    /// <summary>The column that becomes the person; null if there is none, or if the user must choose.</summary>
+    public string? Person => _subjects is [var only] ? only : null;
+
+    private IEnumerable<SiteFile> Files => _files.OfType<SiteFile>();
+
+    private AnalysisNeeds? Needs => _run is StudyOptions study ? StudyNeeds.Of(study.Plan, study.Methods) : null;
 
     /// <summary>Returns the setting for a further site. It inherits no other site's evidence.</summary>
-    public static IEnumerable<string> ForNewcomer(string file, TableOptions options, IEnumerable<CsvOptions> others)
+    public static IEnumerable<string> ForNewcomer(string file, NodeOptions node, IEnumerable<CsvOptions> others)
     {
-        ColumnProfile[] own = ReadLevels(file, options with { Recurring = [] });
-        IEnumerable<ColumnProfile[]> rest =
-            others.Select(other => ReadLevels(other.PathIn(null), other.Table with { Recurring = [] }));
-        return own.All(column => column.Clearance == Clearance.Declaration) ? [] : Write(FindCleared([own, .. rest])[0]);
+        SiteLists? Read(string path, TableOptions options) => Open(path, options) is { } table ? new(table, node.Rules) : null;
+        if (Read(file, node.Federation.Data.Csv.Table) is not { } own)
+        {
+            return [];
+        }
+
+        var shared = new SharedValues([own, .. others.Select(other => Read(other.PathIn(null), other.Table)).OfType<SiteLists>()]);
+        return shared.WriteSetting(own);
     }
 
-    private static TableOptions AddLabel(TableOptions options, DataRequest request) =>
-        options with { Label = request.Label ?? options.Label, IsRegression = request.Regression ?? options.IsRegression };
-
-    private static IEnumerable<string> Write(string[] columns) =>
-        columns is [] ? [] : [$"{Setting}=[{string.Join(", ", columns.Select(HoconText.Quoted))}]"];
-
-    /// <summary>
-    /// Returns each site's cleared columns. A site that is sure of a column today gets the evidence too, because a filter or its
-    /// next export may leave it in doubt.
-    /// </summary>
-    private static string[][] FindCleared(ColumnProfile[][] sites)
+    /// <summary>Returns the sites with the settings that follow from the comparison.</summary>
+    public InitSite[] Inform()
     {
-        HashSet<string> cleared = [.. sites.SelectMany(columns => columns).GroupBy(column => Wording.Key(column.Name))
-            .Where(same => PersonCodes.AreClearedTogether([.. same])).Select(same => same.Key)];
-        return [.. sites.Select(
-            columns => columns.Select(column => column.Name).Where(name => cleared.Contains(Wording.Key(name))).ToArray())];
+        var shared = new SharedValues([.. Files.Select(file => file.Lists)]);
+        IEnumerable<string> ListSettings(SiteFile? file) =>
+        [
+            .. Person is not null && (file is null || DataRequest.Names(file.Columns, Person)) ? [SubjectDraft.Write(Person)] : (string[])[],
+            .. file is { Options.SharedValues.Count: 0 } ? shared.WriteSetting(file.Lists) : [],
+        ];
+        return [.. _sites.Zip(_files, (site, file) => site with { Settings = [.. site.Settings, .. ListSettings(file)] })];
     }
 
-    private static ColumnProfile[] ReadLevels(string file, TableOptions options)
+    /// <summary>Adds the question for the person, if several columns could be it.</summary>
+    public InitQuestions Ask(InitQuestions questions)
+    {
+        if (_subjects.Length > 1)
+        {
+            questions.AskForPerson(_subjects);
+        }
+
+        return questions;
+    }
+
+    private static Table? Open(string file, TableOptions options)
     {
         try
         {
-            return [.. Table.Open(file, options).Profile.Columns
-                .Where(column => column is { Kind: ColumnKind.Category, Present: > 0 })];
+            return Table.Open(file, options with { FindPublic = PublicColumn.FindNone, SharedValues = new TableOptions().SharedValues });
         }
         catch (MalformedInputException)
         {
             // The check of the site's table reports the fault. Here the file is only no evidence.
-            return [];
+            return null;
         }
     }
+
+    private SiteFile? Read(string path, NodeOptions node, bool draftsPerson)
+    {
+        (TableOptions own, DataRequest request) = (node.Federation.Data.Csv.Table, _run.Data.Request);
+        TableOptions labelled = own with { Label = request.Label ?? own.Label, IsRegression = request.Regression ?? own.IsRegression };
+        if (Open(path, labelled) is not { } table)
+        {
+            return null;
+        }
+
+        IEnumerable<string> derived = new[] { request, node.Federation.Data.Request }.SelectMany(each => each.Derive?.Keys ?? []);
+        string[] factors = _run is StudyOptions study ? [.. Needs!.Categorical, .. study.Plan.References?.Keys ?? []] : [];
+        return new(own, [.. table.Layout.Names, .. derived], new(table, node.Rules, factors),
+            draftsPerson && own.Group is null ? RowSubjects.List(table) : []);
+    }
+
+    /// <summary>A site may lack a column, but a name that no file has is a mistake.</summary>
+    private void RequireAllowedExist()
+    {
+        string[] columns = [.. Files.SelectMany(file => file.Columns).Distinct()];
+        if (_files is [{ } first, ..] && !_files.Contains(null)
+            && SchemaFit.ListUnknownAllowed(first.Options, columns).FirstOrDefault() is { } unknown)
+        {
+            throw new UsageException($"{unknown}.");
+        }
+    }
+
+    private IEnumerable<string> ListNamed()
+    {
+        DataRequest request = _run.Data.RequestForSites;
+        IEnumerable<Expression> inputs = DerivedColumn.Parse(request.Derive).SelectMany(column => column.Expression.Columns);
+        return
+        [
+            .. request.Columns, .. Needs?.Columns ?? [], .. Needs?.OptionalColumns ?? [], .. inputs.Select(input => input.Text),
+            .. request.Where is { } where ? RowFilter.Parse(where).Columns : [],
+            .. JoinedName.ListColumns(request.TimeColumn), .. JoinedName.ListColumns(_run.Model.Auto.Series),
+            .. _run.Data.Schema?.Columns.Select(column => column.Name) ?? [],
+        ];
+    }
+
+    private sealed record SiteFile(TableOptions Options, string[] Columns, SiteLists Lists, RowSubjects.Candidate[] Subjects);
 }

@@ -14,7 +14,6 @@ internal sealed class InitPlan
 
     private readonly string? _runFile;
     private readonly string[] _defaults;
-    private readonly HashSet<string> _suspects = [];
     private string[] _runSettings;
 
     /// <param name="name">The run's name, used unless the run file or a setting specifies another name.</param>
@@ -49,7 +48,7 @@ internal sealed class InitPlan
     public OwnNetwork? Network { get; }
 
     /// <summary>The settings that go into every node.conf.</summary>
-    public IReadOnlyList<string> NodeSettings { get; private set; }
+    public IReadOnlyList<string> NodeSettings { get; }
 
     /// <summary>
     /// Whether each site reads its own table or images. If false, the run file's data set is partitioned among the sites.
@@ -59,9 +58,10 @@ internal sealed class InitPlan
     /// <summary>The lowest quorum that the sites' policies accept.</summary>
     public int QuorumMin => ConfigurationLoader.Parse("", "--set", NodeSettings).Int("node.policy.cohort-min", 1);
 
-    public IReadOnlyList<string> Withheld => NodeOf(Sites[0]).Federation.Data.Csv.Table.Ignored;
-
     public FederationOptions Run { get; private set; }
+
+    /// <summary>The column that <c>init</c>, and not the user, has made the person; otherwise null.</summary>
+    public string? DraftedPerson { get; private set; }
 
     /// <summary>The table by which the run and the sites read; null if no site has given a table.</summary>
     public ColumnTable? Columns { get; private set; }
@@ -95,23 +95,17 @@ internal sealed class InitPlan
     }
 
     /// <summary>Gives each site what the comparison of all files shows about its columns.</summary>
-    public void ShareEvidence() => Sites = InitEvidence.Add(Sites, site => NodeOf(site).Federation.Data, Run.Data.Request);
+    public InitEvidence ShareEvidence()
+    {
+        var evidence = new InitEvidence(Run, Sites, NodeOf, NodeSettings);
+        (Sites, DraftedPerson) = (evidence.Inform(), evidence.Person);
+        return evidence;
+    }
 
     public void ReadBy(ColumnTable columns)
     {
         Columns = columns.Entries is [] ? null : columns;
         Run = FederationReader.ReadAlone(Parse(_defaults));
-    }
-
-    /// <summary>Whether <see cref="Withhold"/>, and not the user, has kept the column out.</summary>
-    public bool Suspects(string column) => _suspects.Contains(Wording.Key(column));
-
-    /// <summary>Keeps columns out of every run, at all sites.</summary>
-    public void Withhold(IEnumerable<string> columns)
-    {
-        _suspects.UnionWith(columns.Select(Wording.Key));
-        IEnumerable<string> all = Withheld.Concat(columns).Select(HoconText.Quoted);
-        NodeSettings = [.. NodeSettings, $"data.csv.ignored=[{string.Join(", ", all)}]"];
     }
 
     /// <summary>Returns the text of run.conf for the given directory.</summary>
@@ -160,11 +154,14 @@ internal sealed class InitPlan
     }
 
     /// <inheritdoc cref="NodeOf"/>
-    public static NodeOptions ReadNode(InitSite site, IEnumerable<string> settings, bool includesRun = false) =>
-        NodeReader.Read(ConfigurationLoader.Parse(
+    public static NodeOptions ReadNode(InitSite site, IEnumerable<string> settings, bool includesRun = false)
+    {
+        NodeOptions node = NodeReader.Read(ConfigurationLoader.Parse(
             $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n"
                 + DataText(site, HoconText.Quoted(site.File ?? DefaultTable), includesRun),
             "node.conf", [.. site.Settings, .. settings]));
+        return node with { Federation = node.Federation with { Data = node.Federation.Data.GuardLists(PublicColumn.FindNone) } };
+    }
 
     /// <summary>Returns a node's data settings, given the quoted path of its table or image folder.</summary>
     private static string DataText(InitSite site, string path, bool includesRun) =>

@@ -5,6 +5,8 @@ internal sealed class InitQuestions
 {
     private readonly List<Question> _open = [];
 
+    public bool Exist => _open is not [];
+
     public IEnumerable<string> Columns => _open.SelectMany(question => question.Columns);
 
     /// <summary>Asks about the columns that have a cell with two readings.</summary>
@@ -42,9 +44,18 @@ internal sealed class InitQuestions
         }
     }
 
+    /// <summary>Asks whom the rows are about.</summary>
+    /// <param name="candidates">The columns that identify people.</param>
+    public void AskForPerson(string[] candidates) => _open.Add(new([],
+        $"{Cells.List(candidates)} each identify people. A person's rows must stay together in the test split and in thresholds.",
+        [
+            .. candidates.Select(name => new Answer($"if the rows are about each \"{name}\"", [SubjectDraft.Write(name)])),
+            new("if each row stands alone", [SubjectDraft.None]),
+        ]));
+
     /// <param name="other">What the other checks have found; null for nothing.</param>
     /// <exception cref="MalformedInputException">There is a question.</exception>
-    public void RequireNone(string? other = null)
+    public void RequireNone(string? other = null, string command = "init")
     {
         if (_open is [])
         {
@@ -53,9 +64,9 @@ internal sealed class InitQuestions
 
         Question[] all = other is null ? [.. _open] : [.. _open, new([], other, [])];
         IEnumerable<string> lines = all.SelectMany((question, number) => question.Answers
-            .Select(answer => $"     {answer.Condition}: {CommandText.FormatSettings(answer.Settings)}")
+            .Select(answer => $"     {SafeText.Line(answer.Condition)}: {CommandText.FormatSettings(answer.Settings)}")
             .Prepend($"  {number + 1}. {SafeText.Line(question.Text)}"));
-        throw new MalformedInputException("the sites' tables", $"init has {Figures.Count(all.Length, "question")}. Add "
+        throw new MalformedInputException("the sites' tables", $"{command} has {Figures.Count(all.Length, "question")}. Add "
             + $"{(all.Length == 1 ? "an answer" : "one answer to each")} to the command, or correct the files.\n"
             + string.Join('\n', lines));
     }
@@ -86,7 +97,7 @@ internal sealed class InitQuestions
     }
 
     private static Answer AsCategory(string column) =>
-        new("if it holds categories", [$"data.csv.categorical+={HoconText.Quoted(column)}"]);
+        new("if it holds categories", [WithheldListText.WriteAllowance(column)]);
 
     private static Answer LeaveOut(string[] columns) => new(columns.Length == 1 ? "to leave it out" : "to leave them out",
         [.. columns.Select(column => $"data.ignored+={HoconText.Quoted(column)}")]);

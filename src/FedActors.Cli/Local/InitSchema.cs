@@ -36,7 +36,7 @@ internal static class InitSchema
         }
         catch (AgreementException error)
         {
-            throw new MalformedInputException($"run {run.Name}", $"{error.Message} With init, use --set 'SETTING=VALUE'.");
+            throw new MalformedInputException($"run {run.Name}", InitDisclosure.Advise(error, tables));
         }
     }
 
@@ -71,7 +71,7 @@ internal static class InitSchema
         }
         catch (Exception error) when (error is AgreementException or AnalysisFailedException or AnalysisException)
         {
-            throw new MalformedInputException($"run {plan.Run.Name}", $"{error.Message} With init, use --set 'SETTING=VALUE'.");
+            throw new MalformedInputException($"run {plan.Run.Name}", InitDisclosure.Advise(error, tables));
         }
     }
 
@@ -87,17 +87,10 @@ internal static class InitSchema
         }
     }
 
-    /// <summary>The descriptions were made before <c>init</c> withheld any column.</summary>
-    private static (string Site, SiteTable Table)[] ListDescriptions(InitPlan plan, InitTable[] tables)
-    {
-        string[] ignored = [.. plan.Withheld, .. plan.Run.Data.Request.Ignored];
-        return
-        [
-            .. from each in plan.Sites.Zip(tables)
-               where plan.Run.RequiredSites is [] || plan.Run.RequiredSites.Contains(each.First.Name)
-               let table = each.Second.Description
-               select (each.First.Name,
-                   table with { Columns = [.. table.Columns.Where(column => !DataRequest.Names(ignored, column.Name))] }),
-        ];
-    }
+    private static (string Site, SiteTable Table)[] ListDescriptions(InitPlan plan, InitTable[] tables) =>
+    [
+        .. from each in plan.Sites.Zip(tables)
+           where plan.Run.RequiredSites is [] || plan.Run.RequiredSites.Contains(each.First.Name)
+           select (each.First.Name, each.Second.Description),
+    ];
 }

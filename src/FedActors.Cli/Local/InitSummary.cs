@@ -17,6 +17,7 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
         .. DescribeData(schema),
         .. DescribeRun(),
         .. InitDisclosure.Describe(plan, tables, IsBrief),
+        .. InitDisclosure.DescribeLists(plan, tables, federation.Root),
         .. InitPrivacy.Describe(plan),
         .. IsBrief ? SummariseConsent() : DescribeConsent(),
         .. DescribeLimits(),

@@ -2,9 +2,9 @@ namespace FedActors.Cli.Local;
 
 /// <summary>What <c>init</c> has found in a site's table.</summary>
 /// <param name="Description">What the site's node would send to the seed node of an exact run.</param>
-/// <param name="Guessed">The categories that no setting or analysis names.</param>
 /// <param name="Skipped">The columns that the site offers, but does not use as features.</param>
-internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile[] Guessed, ColumnProfile[] Skipped)
+/// <param name="Lists">The lists that the run would read, of which values stay at the site.</param>
+internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile[] Skipped, WithheldList[] Lists)
 {
     public InitFindings? Findings { get; init; }
 
@@ -18,16 +18,14 @@ internal sealed record InitTable(long Rows, SiteTable Description, ColumnProfile
 
     public IReadOnlyList<WithheldPredictor> Predictors { get; private init; } = [];
 
-    public static InitTable Inspect(SiteRows read, long rows, SiteTable description, DataRequest request, AnalysisNeeds? needs)
+    public static InitTable Inspect(SiteRows read, long rows, SiteTable description, int cellMin)
     {
-        Table table = read.Table;
-        string[] named = [.. request.Columns, .. needs?.Columns ?? [], .. needs?.OptionalColumns ?? []];
-        ColumnRole[] roles = ColumnRole.Of([.. description.Columns.Select(column => column.Name)], table.Options);
-        ColumnProfile[] guessed = [.. description.Columns
-            .Where((column, place) => column.Words is [_, ..] && !roles[place].IsNamed && !DataRequest.Names(named, column.Name))
-            .Select(column => table.Profile.Find(column.Name)!)];
         ColumnProfile[] skipped = [.. description.Columns.Where(column => column.PassedOver is not null)
-            .Select(column => table.Profile.Find(column.Name)!)];
-        return new(rows, description, guessed, skipped) { Predictors = read.Warnings.Predictors };
+            .Select(column => read.Table.Profile.Find(column.Name)!)];
+        bool IsMissed(string name) => description.Find(name) is { NeedsAllowance: true } or { PassedOver: not null }
+            || (description.WithholdsClasses && name == description.Label);
+        WithheldList[] lists =
+            [.. WithheldList.Find(read.Table, cellMin, read.Table.Options.Label).Where(list => IsMissed(list.Column))];
+        return new(rows, description, skipped, lists) { Predictors = read.Warnings.Predictors };
     }
 }

@@ -79,7 +79,7 @@ internal static class InitTables
         RequireKindOfLabel(request, rows.Table, data);
         RequireFeature(run, rows.Table);
         SiteTable description = SiteTable.Of(rows, node.Rules.CellMin);
-        return InitTable.Inspect(rows, rows.Table.Lines.Length, description, request, needs: null)
+        return InitTable.Inspect(rows, rows.Table.Lines.Length, description, node.Rules.CellMin)
             with { Findings = InitFindings.Collect(data, rows) };
     }
 
@@ -105,7 +105,7 @@ internal static class InitTables
 
         SiteSpacing? spacing = ForecastCheck.Require(run, rows, table);
         string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
-        return InitTable.Inspect(rows, table.AllRows, StudyDescription.Of(table, rules.CellMin), request, needs)
+        return InitTable.Inspect(rows, table.AllRows, StudyDescription.Of(table, rules.CellMin), rules.CellMin)
             with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts }, Spacing = spacing };
     }
 

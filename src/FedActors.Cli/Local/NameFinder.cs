@@ -14,6 +14,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
     private readonly Dictionary<string, string> _skipped = [];
     private readonly Dictionary<string, string[]> _formats = [];
     private ColumnTable? _columns;
+    private InitTable[] _read = [];
     private NodeOptions[] _nodes = [.. sites.Select(site => InitPlan.ReadNode(site, nodeSettings))];
 
     public PublicNames Find()
@@ -28,7 +29,8 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         }
         catch (AgreementException error)
         {
-            throw new MalformedInputException("the sites' data", error.Message);
+            throw new MalformedInputException(
+                "the sites' data", error.WithheldColumn is null ? error.Message : InitDisclosure.Advise(error, _read));
         }
     }
 
@@ -69,17 +71,12 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         string[] outcomes = [.. run.Plan.Analyses.SelectMany(PrivateCatalogue.Outcomes)];
         needs = needs with { Categorical = [.. needs.Categorical.Union(outcomes)] };
         _columns = new InitColumns(run, sites, ReadNode).Kinds;
-        _nodes = [.. sites.Select(ReadNode)];
-        InitSite[] informed = InitEvidence.Add(sites, site => ReadNode(site).Federation.Data, run.Data.Request);
-        new InitColumns(run, informed, ReadNode).Ask().RequireNone();
-        InitTable[] read = [.. informed.Select(site => Describe(site, ReadNode(site), run, needs))];
-        (string Site, SiteTable Table)[] tables = [.. sites.Zip(read, (site, table) => (site.Name, table.Description))];
-        string[] compared = InitDisclosure.CompareSites(read);
-        foreach ((string name, string reason) in InitDisclosure.ListSkipped(read, compared))
-        {
-            _skipped[name] = reason;
-        }
-
+        var evidence = new InitEvidence(run, sites, ReadNode, nodeSettings);
+        InitSite[] informed = evidence.Inform();
+        _nodes = [.. informed.Select(ReadNode)];
+        evidence.Ask(new InitColumns(run, informed, ReadNode).Ask()).RequireNone();
+        _read = [.. informed.Zip(_nodes, (site, node) => Describe(site, node, run, needs))];
+        (string Site, SiteTable Table)[] tables = [.. sites.Zip(_read, (site, table) => (site.Name, table.Description))];
         if (run.Plan.TrainsModel && !run.Data.IsRegression && !IsDeclared(needs.Outcome!))
         {
             RequireCommonClasses(node =>
@@ -98,11 +95,14 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
             }
         }
 
-        ErrorLine.Warn(
-            _skipped.Where(each => !IsDeclared(each.Key)).Select(each => $"column \"{each.Key}\" is skipped: {each.Value}."));
-        ErrorLine.Warn(WithheldPredictor.Warn(read.SelectMany(table => table.Predictors)));
+        WithheldList[] lists = [.. InitDisclosure.JoinLists(_read).Where(list => !IsDeclared(list.Column))];
+        ErrorLine.Warn(_skipped.Where(each => !IsDeclared(each.Key) && !lists.Any(list => list.Column == each.Key))
+            .Select(each => $"column \"{each.Key}\" is skipped: {each.Value}."));
+        ErrorLine.Warn(WithheldPredictor.Warn(_read.SelectMany(table => table.Predictors)));
+        WithheldListText.Describe(lists, needs.Outcome, column => [InitDisclosure.AllowWithInit(column)]).ToList()
+            .ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
         ErrorLine.Warn((agreed.Findings ?? []).Select(finding => finding.Describe()));
-        StudyColumn[] used = [.. agreed.Columns.Select(DropOtherLevel).Where(column => !DataRequest.Names(compared, column.Name))
+        StudyColumn[] used = [.. agreed.Columns.Select(DropOtherLevel)
             .Where(column => !column.IsAuxiliary && !IsDeclared(column.Name) && FindObstacle(column) is null)];
         return PublicNames.OfColumns(used) with { Formats = _formats };
     }
@@ -132,7 +132,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         _formats[site.Name] = [.. DescribeFormat(rows.Table)];
         table.Skipped.ToList().ForEach(column => _skipped.TryAdd(column.Name, column.Reason));
         SiteTable description = StudyDescription.Of(table, node.Rules.CellMin);
-        return InitTable.Inspect(rows, table.AllRows, description, run.Data.RequestForSites, needs);
+        return InitTable.Inspect(rows, table.AllRows, description, node.Rules.CellMin);
     }
 
     private PublicNames FindInImages()

@@ -34,7 +34,7 @@ internal static class CatalogueCommands
             PublishedDataSet entry = CataloguePublication.Of(
                 name, node.WithDataSet(name) ?? throw new UsageException(
                     $"this site has no data set named {name}. Name one of node.data-sets with --data-set."),
-                listed == "all" ? null : listed.Split(',', StringSplitOptions.TrimEntries));
+                new PublishedValues(site.State), listed == "all" ? null : listed.Split(',', StringSplitOptions.TrimEntries));
             if (!parsed.GetValue(preview))
             {
                 Send(site, parsed, entry, $"description of {Figures.Count(entry.Columns.Count, "column")} for the catalogue");

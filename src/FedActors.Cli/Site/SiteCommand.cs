@@ -14,7 +14,7 @@ internal static class SiteCommand
         Options.Text("--config", "FILE", "A node configuration to use instead of a kit's node.conf.");
 
     public static Command Build() => new DocumentedCommand(
-        "site", "At a site: review, approve or reject runs, and read the disclosure log, local results and models.",
+        "site", "At a site: review, approve or reject runs, allow columns, and read the disclosure log, local results and models.",
         "fedactors site pending --kit kits/anna", "fedactors site log --kit kits/anna")
     {
         PendingCommand.Build(),
@@ -29,14 +29,20 @@ internal static class SiteCommand
         SiteLogCommand.Build(),
         SiteResultsCommand.Build(),
         BudgetCommand.Build(),
+        AllowCommand.Build(),
         CatalogueCommands.BuildPublish(),
         CatalogueCommands.BuildUnpublish(),
     };
 
+    /// <summary>The options that select the node and the form of the answer.</summary>
+    public static IEnumerable<Option> NodeChoice => [Kit, Config, Options.Set, Options.Json];
+
+    public static bool NamesNode(ParseResult parsed) => (parsed.GetValue(Kit) ?? parsed.GetValue(Config)) is not null;
+
     /// <summary>Adds the options that select the node, and sets an action that operates on the site's records.</summary>
     public static DocumentedCommand AtSite(this DocumentedCommand command, Action<SiteRecords, ParseResult> action)
     {
-        command.Add([Kit, Config, Options.Set, Options.Json]);
+        command.Add(NodeChoice);
         return command.Does(parsed =>
         {
             SiteRecords site = SiteRecords.Read(FileOf(parsed), parsed.Settings);

@@ -14,7 +14,7 @@ internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
     private readonly ModelRecord _record = folder.Record;
     private readonly DataRequest _request =
         folder.Record.Data! with { SharesHoldOut = folder.Record.SharesHoldOut, Table = folder.Record.Columns };
-    private readonly NodeOptions _options = site.Options.WithDataSet(folder.Record.Data!.Set)
+    private readonly NodeOptions _options = site.OpenDataSet(folder.Record.Data!.Set)
         ?? throw new MalformedInputException("node.data-sets", "the node no longer offers the run's data set.");
 
     private FederationOptions Federation => _options.Federation;

@@ -9,10 +9,14 @@ internal sealed class AgreementException(string message) : Exception(message)
     /// <summary>The analysis setting to correct, such as <c>reference</c>; null if no particular setting is at fault.</summary>
     public string? Setting { get; init; }
 
+    /// <summary>The column whose values the run needs, but no site may disclose; null for other errors.</summary>
+    public string? WithheldColumn { get; init; }
+
     /// <summary>
-    /// Whether the error is in the run file, in which case waiting for a site to correct its table would not help.
+    /// Whether waiting for a site to correct its table would not help. The error is in the run file, or an allowance is missing,
+    /// which would apply only to later runs.
     /// </summary>
-    public bool IsOfSettings => Setting is not null;
+    public bool IsOfSettings => Setting is not null || WithheldColumn is not null;
 
     /// <summary>The label to declare if classes that seem misspelt are in fact distinct; null for other errors.</summary>
     public SchemaLabel? DistinctLabel { get; init; }

@@ -28,10 +28,11 @@ internal sealed class FeatureMerge(
     /// <summary>
     /// Returns the tables restricted to the columns that every site offers. The columns are in the order used by most sites.
     /// </summary>
-    public (string Site, SiteTable Table)[] Common()
+    /// <param name="named">The columns that the run names. They stay even if the sites withhold all their values.</param>
+    public (string Site, SiteTable Table)[] Common(IEnumerable<string> named)
     {
         HashSet<string> skipped = [.. sites.SelectMany(each => each.Table.Columns).Select(column => column.Name)
-            .DistinctBy(Wording.Key).Where(IsSkipped).Select(Wording.Key)];
+            .DistinctBy(Wording.Key).Where(name => IsSkipped(name, DataRequest.Names(named, name))).Select(Wording.Key)];
         List<string> order = sites
             .Select(each => each.Table.Columns.Select(column => Wording.Key(column.Name)).Except(skipped).ToList())
             .GroupBy(keys => string.Join('\n', keys)).MaxBy(same => same.Count())!.First();
@@ -97,7 +98,7 @@ internal sealed class FeatureMerge(
 
     private bool HasRareLevel(string name) => sites.Any(each => each.Table.Find(name) is { HasOther: true });
 
-    private bool IsSkipped(string name)
+    private bool IsSkipped(string name, bool isNamed)
     {
         (string Site, SiteColumn? Column)[] found = [.. sites.Select(each => (each.Site, each.Table.Find(name)))];
         string[] without = [.. found.Where(each => each.Column is null).Select(each => each.Site)];
@@ -111,11 +112,12 @@ internal sealed class FeatureMerge(
             _ when against is [var first, ..] =>
                 $"at {SchemaMerge.Names(against.Select(each => each.Site))} {first.Column!.PassedOver}",
             _ when plan.HoldsOut && SiteColumn.DescribeStamp(found.Select(each => each.Column!)) is { } stamp => stamp,
+            _ when !isNamed && new WithheldValues(found!).Obstacle is { } obstacle => obstacle,
             _ => DescribeMixedText(found),
         };
         if (reason is not null)
         {
-            bool isOfUse = found.Any(each => each.Column is { PassedOver: null, IsEmpty: false, IsStamp: false });
+            bool isOfUse = found.Any(each => each.Column is { PassedOver: null, Words: not [], IsStamp: false });
             onColumns.Skip(isOfUse ? ColumnTopic.Lost : ColumnTopic.Unused, name, reason);
         }
 

@@ -6,7 +6,10 @@ namespace FedActors.Computations.Agreement;
 /// </summary>
 internal static class KindAgreement
 {
-    /// <summary>Returns the run's table with the kinds by which sites must read again, or null if none has to.</summary>
+    /// <summary>
+    /// Returns the run's table with the kinds by which sites must read again, or null if none has to. A site must also read
+    /// again if it has skipped an unreadable column that the run would use. It then declines.
+    /// </summary>
     /// <param name="known">The table by which the sites were asked to read so far.</param>
     public static ColumnTable? Settle(FederationOptions run, ColumnTable? known, IEnumerable<SiteTable> sites)
     {
@@ -34,9 +37,14 @@ internal static class KindAgreement
                 : null;
         }
 
+        SiteTable[] described = [.. sites];
         ColumnEntry[] settled =
         [
-            .. from column in Group(sites.Where(site => !site.IsSmall))
+            .. from column in Group(described)
+               where column.Length == described.Length && column.Any(own => own.IsUnreadable)
+               where column.All(own => own.PassedOver is null || own.IsUnreadable)
+               select table.FindOrCreate(column[0].Name) with { IsNeeded = true },
+            .. from column in Group(described.Where(site => !site.IsSmall))
                where column.All(own => own.PassedOver is null)
                let row = SettleRow(column[0].Name, [.. column.Where(own => !own.IsEmpty)])
                where row is not null
@@ -140,7 +148,8 @@ internal static class KindAgreement
         SiteColumn[] numbers = [.. filled.Where(own => own.Words is null)];
         SiteColumn[] texts = [.. filled.Where(own => own.Words is not null)];
         string[] words = [.. texts.SelectMany(own => own.Words!)];
-        bool areAnswers = words.All(word => Wording.YesOrNo(word) is not null) && numbers.All(own => own.IsBinary);
+        bool areAnswers = words.All(word => Wording.YesOrNo(word) is not null) && numbers.All(own => own.IsBinary)
+            && !texts.Any(own => own.NeedsAllowance);
         if (numbers is [] || texts is [] || areAnswers || numbers.Any(own => own.Kind != ColumnKind.Number || own.IsText))
         {
             return null;
@@ -177,11 +186,17 @@ internal static class KindAgreement
             return entry with { Role = ColumnUse.Unused, Guess = ColumnUse.Unused, Reason = objection.Split(" (")[0] };
         }
 
-        // The first two can change with the next export, so they do not decide the role.
+        if (WithheldValues.IsWhollyWithheld(column))
+        {
+            return entry with { Role = ColumnUse.Unused, Guess = ColumnUse.Unused, Reason = WithheldValues.Reason };
+        }
+
+        // The first three can change with the next export, so they do not decide the role.
         string reason = entry switch
         {
             _ when column.Length < sites => "not every site has it, so runs skip it",
             _ when column.All(own => own.IsEmpty) => "no site has enough equal values in it yet",
+            _ when SiteColumn.DescribeStamp(column) is not null => "all rows of a site have the same date, so models skip it",
             { Role: null, Reason: { } settled } => settled,
             _ => Explain(entry.Kind, column),
         };

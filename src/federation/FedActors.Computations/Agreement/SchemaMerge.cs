@@ -53,7 +53,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         {
             if (ReasonAgainst(group) is { } reason)
             {
-                bool isOfUse = group.Filled.Any(found => found.Column is { PassedOver: null, IsStamp: false });
+                bool isOfUse = group.Filled.Any(found => found.Column is { PassedOver: null, IsStamp: false, Words: not [] });
                 OnColumns.Skip(isOfUse ? ColumnTopic.Lost : ColumnTopic.Unused, group.Name, reason);
                 ignored.Add(group.Name);
                 continue;
@@ -180,7 +180,16 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         }
 
         IReadOnlyList<string> classes = United(sites.Select(each => each.Table.Classes!), out bool isYesNo);
+        var withheld = new WithheldValues([.. sites.Select(each => (each.Site,
+            new SiteColumn(name, ColumnKind.Category) { Words = each.Table.Classes, NeedsAllowance = each.Table.WithholdsClasses }))]);
+        withheld.RequireAny(name, "data.schema");
         RefuseStrangers(name, classes, isYesNo);
+        if (withheld.Exist)
+        {
+            OnColumns.Add(ColumnTopic.Assumed, name, withheld.Remark);
+            return new SchemaLabel(name) { Classes = WithheldValues.AddOther(classes).Levels };
+        }
+
         NoteMissing(name, classes);
         var rare = new RareClasses(name, CellMin, $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}");
         if (classes.Count == 1 && sites.Any(each => each.Table.HasRareClass))
@@ -358,6 +367,11 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             return stamp;
         }
 
+        if (new WithheldValues(group.Found).Obstacle is { } obstacle)
+        {
+            return obstacle;
+        }
+
         // Find the sites where the column holds codes with a leading 0. Postal codes start with 0 only in some areas, so other
         // sites may read the same column as numbers.
         (string Site, SiteColumn Column)[] codes = [.. group.Filled.Where(found => found.Column.Words is { } words && words.All(word => word.All(char.IsAsciiDigit)) && words.Any(word => word is ['0', _, ..]))];
@@ -481,8 +495,9 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         isYesNo = false;
         other = named.FirstOrDefault(word => CategoryKey.Of(word) == SchemaColumn.Other) ?? SchemaColumn.Other;
-        OnColumns.Add(ColumnTopic.RareLevels, group.Name,
-            $": any levels with fewer than {CellMin} rows at every site become \"{other}\" (node.policy.cell-min)");
+        var withheld = new WithheldValues(group.Found);
+        OnColumns.Add(ColumnTopic.RareLevels, group.Name, withheld.Exist ? withheld.Remark
+            : $": any levels with fewer than {CellMin} rows at every site become \"{other}\" (node.policy.cell-min)");
         IReadOnlyList<string> all = Distinct([.. named, other]);
         other = all.First(word => CategoryKey.Of(word) == SchemaColumn.Other);
         return all;

@@ -20,6 +20,14 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsLongList { get; init; }
 
+    /// <summary>Whether the site withholds frequent values of a list, because nobody there has allowed the column.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NeedsAllowance { get; init; }
+
+    /// <summary>Whether the site skips the column only because it cannot read it. That matters if the run would use it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnreadable { get; init; }
+
     /// <summary>Whether the site withholds levels that a study lacks; see <see cref="SiteTable.WithholdsNewWords"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasNewWords { get; init; }
@@ -80,7 +88,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
 
     /// <summary>Whether the description omits the column's contents, because too few rows have a value.</summary>
     [JsonIgnore]
-    public bool IsEmpty => Words is { Count: 0 } && PassedOver is null;
+    public bool IsEmpty => Words is { Count: 0 } && PassedOver is null && !NeedsAllowance;
 
     /// <summary>Describes a column, subject to the site's disclosure threshold.</summary>
     /// <param name="declared">
@@ -106,10 +114,12 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
 
         IReadOnlyList<string> words = reason is null ? Named(column, cellMin, declared) : [];
         var named = new CategoryIndex(words);
+        bool withholds = reason is null && FrequentLevels.ListWithheld(column, cellMin).Any();
         return new SiteColumn(column.Name, column.Kind)
         {
             Words = words, HasOther = reason is null && column.Levels.Any(category => named.Of(category.Value) < 0),
-            IsTicked = column.IsTicked, PassedOver = reason, IsLongList = reason is null && column.LongList is not null,
+            IsTicked = column.IsTicked, PassedOver = reason, NeedsAllowance = withholds,
+            IsLongList = withholds || (reason is null && column.LongList is not null),
             Choice = words is [] ? null : column.Choice,
         };
     }
@@ -147,12 +157,12 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     /// <summary>Returns why a column that is a stamp wherever it has values is no feature; null for another column.</summary>
     internal static string? DescribeStamp(IEnumerable<SiteColumn> found) =>
         found.Where(column => !column.IsEmpty).ToArray() is [_, ..] filled && Array.TrueForAll(filled, column => column.IsStamp)
-            ? "all rows of a site have the same date, such as that of its export"
+            ? ColumnFindings.Stamp
             : null;
 
-    /// <summary>Returns the levels or classes that a site may disclose.</summary>
+    /// <summary>Returns the levels or classes that a site may disclose. No value of a column leaves in another way.</summary>
     internal static IReadOnlyList<string> Named(ColumnProfile column, int cellMin, IReadOnlyList<string>? declared) =>
-        [.. FrequentLevels.Choose(column, cellMin).Concat(declared ?? []).DistinctBy(CategoryKey.Of)];
+        [.. FrequentLevels.Choose(column.KeepPermitted(), cellMin).Concat(declared ?? []).DistinctBy(CategoryKey.Of)];
 
     /// <summary>Applies <see cref="FrequentLevels"/> to a feature. Returns null unless its levels are a long list.</summary>
     /// <param name="levels">The levels of all sites.</param>

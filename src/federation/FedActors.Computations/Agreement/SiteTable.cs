@@ -15,6 +15,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasRareClass { get; init; }
 
+    /// <summary>Whether frequent classes are missing from <see cref="Classes"/>, because nobody has allowed the label.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WithholdsClasses { get; init; }
+
     /// <summary>The channels, height and width of the site's images; null for a table.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
@@ -159,10 +163,12 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
         IReadOnlyList<string>? classes =
             options.IsRegression ? null : SiteColumn.Named(answer, cellMin, SchemaFit.ValuesOf(options, answer.Name));
         var named = new CategoryIndex(classes ?? []);
+        bool withholds = classes is not null && FrequentLevels.ListWithheld(answer, cellMin).Any();
         return new SiteTable(answer.Name, [.. Offered(profile, options).Select(Describe)])
         {
             Classes = classes,
-            HasRareClass = classes is [_, ..] && answer.Categories.Any(own => named.Of(own.Value) < 0),
+            WithholdsClasses = withholds,
+            HasRareClass = !withholds && classes is [_, ..] && answer.Categories.Any(own => named.Of(own.Value) < 0),
             Magnitude = options.IsRegression ? SiteColumn.MagnitudeOf(answer, cellMin) : 0,
             MissingWords = profile.MissingWords.Count > 0 ? profile.MissingWords : null,
             RowsMagnitude = isSmall ? 0 : (int)Math.Ceiling(Math.Log2(profile.Rows)),
@@ -221,14 +227,20 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     public static int RowsMin(int cellMin, IEnumerable<SiteTable?> sites) =>
         Threshold.RowsMin(cellMin, sites.Max(site => site?.RowsPerPerson) ?? 1);
 
-    /// <summary>Returns the agreed label with a site's name for it and the classes that were too rare to disclose.</summary>
+    /// <summary>Returns the agreed label with a site's name for it, and what becomes of its undisclosed classes.</summary>
     public static SchemaLabel LabelOf(SchemaLabel agreed, SiteRows rows, int cellMin)
     {
         Table table = rows.Table;
         var classes = new CategoryIndex(agreed.Classes);
-        string[] rare = [.. (PeopleProfile.Of(rows, cellMin).Find(table.Options.Label!)?.Categories ?? [])
+        ColumnProfile? label = PeopleProfile.Of(rows, cellMin).Find(table.Options.Label!);
+        string[] rare = [.. (label?.Categories ?? [])
             .Where(own => own.Count < cellMin && classes.Of(own.Value) < 0).Select(own => own.Value)];
-        return agreed with { Name = table.Options.Label!, RareClasses = rare };
+        bool withholds = label is not null && FrequentLevels.ListWithheld(label, cellMin).Any(own => classes.Of(own.Value) < 0);
+        return agreed with
+        {
+            Name = table.Options.Label!, RareClasses = rare,
+            OtherClass = withholds ? FrequentLevels.FindOther(agreed.Classes) : null,
+        };
     }
 
     /// <summary>Returns the columns that a run may use as features.</summary>

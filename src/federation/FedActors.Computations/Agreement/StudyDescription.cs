@@ -14,8 +14,10 @@ internal static class StudyDescription
     public static SiteTable Of(StudyTable table, int cellMin) => EditionAgreement.Announce(new(table.Options.Label ?? "",
     [
         .. table.Columns.Select(column => Describe(table, column, cellMin)),
-        .. table.Skipped.Select(
-            column => new SiteColumn(column.Name, ColumnKind.Category) { Words = [], PassedOver = column.Reason }),
+        .. table.Skipped.Select(column => new SiteColumn(column.Name, ColumnKind.Category)
+        {
+            Words = [], PassedOver = column.Reason, IsUnreadable = table.Unreadable.Any(each => each.Name == column.Name),
+        }),
     ])
     {
         // The empty class list only signals that the task is classification. The actual classes are sent as the levels of the

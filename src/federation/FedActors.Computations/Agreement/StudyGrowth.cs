@@ -25,6 +25,12 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
         {
             SiteColumn own = Match(column, table);
             string[] words = column.Levels is null ? [] : StudyWords.ListNew(own, column.Levels);
+            if (own.NeedsAllowance && column.OtherLevel is null)
+            {
+                findings.Add(new Finding.WordsLeftOut(site, $"nobody there has allowed the column \"{column.Name}\"",
+                    "If it identifies nobody, the steward can allow it for later runs with `fedactors site allow`"));
+            }
+
             if ((words is [] && !own.HasNewWords) || column.OtherLevel is not null)
             {
                 continue;
@@ -63,8 +69,9 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
                 + "data.csv.spellings, or add an empty column, and restart the node.");
         if (own.PassedOver is { } reason)
         {
+            string remedy = own.IsUnreadable ? "Then" : "Declare the column in the site's node.conf and";
             throw new AgreementException($"the run uses the column \"{agreed.Name}\", which this site withholds: {reason}. "
-                + "Declare the column in the site's node.conf and restart the node, or start a new run without the column.");
+                + $"{remedy} restart the node, or start a new run without the column.");
         }
 
         if (agreed.Slot?.FindMisfit(own.Slot) is { } misfit)

@@ -34,13 +34,14 @@ internal sealed class StudyMerge
         else if (needs.UsesFeatures)
         {
             _features = new FeatureMerge(plan, _sites, _notes, _onColumns);
-            (_needs, _sites) = (_features.WithLabel(needs), _features.Common());
+            _needs = _features.WithLabel(needs);
+            _sites = _features.Common(Named);
         }
         else if (needs.FollowsOtherAnalyses)
         {
             // A description of all columns names those that it leaves out.
             RequireEverywhere();
-            _sites = new FeatureMerge(plan, _sites, _notes, _onColumns).Common();
+            _sites = new FeatureMerge(plan, _sites, _notes, _onColumns).Common(Named);
         }
     }
 
@@ -63,7 +64,7 @@ internal sealed class StudyMerge
         // If a formula contains ".", keep the table's column order. Otherwise list the columns in the order in which the
         // formulas name them.
         List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
-        List<StudyColumn> columns = [.. merge.Columns(_notes).Where(IsUsable).Select(ColumnOf)
+        List<StudyColumn> columns = [.. merge.Columns(_notes).Where(IsUsable).Select(ColumnOf).Select(AddOther)
             .OrderBy(column => (uint)order.IndexOf(column.Name))];
         columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!, merge.CellMin)];
 
@@ -159,7 +160,8 @@ internal sealed class StudyMerge
 
         // Treat a column as empty if a site has only text such as "not measured" in it, so that it does not conflict with
         // numeric values at other sites.
-        bool isBlank = column.Words?.All(word => Cells.Usual.IsMissingNumber(word)) == true && Found(column.Name).Any(found => found.Column.Words is null);
+        bool isBlank = column.Words?.All(word => Cells.Usual.IsMissingNumber(word)) == true
+            && Found(column.Name).Any(found => found.Column.Words is null);
         return column.Words is null ? column : column with { Kind = ColumnKind.Category, HasOther = false, Words = isBlank ? [] : column.Words };
     }
 
@@ -204,6 +206,7 @@ internal sealed class StudyMerge
             return calendar.Merge(name, _notes);
         }
 
+        new WithheldValues(found).RequireAny(name, _features is null ? "analysis.levels" : "model.trees.levels");
         bool isStated = StudyNeeds.For(_plan.Levels, name) is not null || StudyNeeds.For(_plan.References, name) is not null || StudyNeeds.IsSite(name);
         bool isBlank = found.All(each => each.Column is { IsEmpty: true, HasOther: false }) && !isStated && !DataRequest.Names(_needs.Categorical, name);
         var column = new StudyColumn(name) { IsAuxiliary = _plan.Validation?.FoldColumn is { } fold && DataRequest.Names([fold], name) };
@@ -214,6 +217,21 @@ internal sealed class StudyMerge
             Levels = StudyLevels.Of(_plan, name, merged, found, _onColumns),
             HoldsNumbers = !isStated && found.All(each => each.Column.IsEmpty || each.Column is { Kind: ColumnKind.Number, Words: not null }),
         };
+    }
+
+    /// <summary>Adds a level for the values that sites withhold. That changes a label or a term, so it is a warning.</summary>
+    private StudyColumn AddOther(StudyColumn column)
+    {
+        var withheld = new WithheldValues(Found(column.Name));
+        if (column.Levels is null || !withheld.Exist)
+        {
+            return column;
+        }
+
+        bool isNamed = _needs.UsesAllColumns || DataRequest.Names(Named, column.Name);
+        _onColumns.Add(isNamed ? ColumnTopic.Assumed : ColumnTopic.RareLevels, column.Name, withheld.Remark);
+        (IReadOnlyList<string> levels, string other) = WithheldValues.AddOther(column.Levels);
+        return column with { Levels = levels, OtherLevel = other, HoldsNumbers = false };
     }
 
     private bool ChooseLocalTime(string name, (string Site, SiteColumn Column)[] found)

@@ -52,16 +52,21 @@ internal static class CsvSettings
             + "a feature.")
             .In(OwnTable)
         .Set("categorical", Texts, o => o.Categorical,
-            "Columns to treat as categories even if they look like numbers. Also list any column that looks like a name or row "
-            + "identifier but should be used as a feature; such columns are otherwise excluded.")
+            "Columns to treat as categories even if they look like numbers. At a site, this also allows all their frequent "
+            + "values to leave it, even those of a long list or those that look like names. `fedactors site allow` adds to it.")
             .CountsAlways().In(OwnTable)
         .Set("numeric", Texts, o => o.Numeric,
             "Columns to treat as numbers even if they look like codes, such as 027 or 20240201.")
             .In(OwnTable)
         .Set("recurring", Texts, o => o.Recurring,
-            "Columns whose values recur at other sites as categories do. init lists them after comparing the files. They are "
-            + "used despite many uncommon values, unless those look like serial numbers, hashes, names or addresses.")
+            "Columns that are used despite many uncommon values, unless those look like serial numbers, hashes, names or "
+            + "addresses. It allows no value to leave a site.")
             .In(OwnTable)
+        .Set("shared-values", TreeSettings.ByColumn((section, path) => section.Strings(path), Texts.Json), o => o.SharedValues,
+            (o, v) => v.Count == 0 ? o : o with { SharedValues = v },
+            "For each long list, the values that may leave the site without an allowance, such as { diagnosis = [I10, J45] }. "
+            + "init lists those that it has also found in another site's file.")
+            .OmittedIfUsual().In(OwnTable & Nodes)
         .Set("ignored", Texts, o => o.Ignored, "Columns to ignore.").CountsAlways().In(OwnTable | SentToSites)
         .Set("missing-values", OneOf<MissingValues>(), o => o.MissingValues,
             "How to handle a row with a missing feature. fill: use the mean or the most frequent value. drop: skip the row. "

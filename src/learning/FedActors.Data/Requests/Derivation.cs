@@ -20,6 +20,7 @@ internal sealed class Derivation
                 .Where(name => !DataRequest.Names(table.Options.Categorical, name))],
             Categorical = [.. table.Options.Categorical, .. Listed([], SeriesType.Category)],
             Named = [.. table.Options.Named, .. names],
+            Copies = [.. table.Options.Copies, .. columns.SelectMany(column => GuardCopy(table, column))],
         };
         Table = table.With(options, names, (column, row) => TextOf(_columns[column].Values, row));
     }
@@ -75,6 +76,20 @@ internal sealed class Derivation
                 throw new DataRequestException(Table.Profile.Source, problem, problem);
             }
         }
+    }
+
+    /// <summary>A derived category can take its levels from a list, as ifelse() does. Deriving allows none of them.</summary>
+    private static IEnumerable<(string Column, ListGuard Guard)> GuardCopy(Table table, DerivedColumn column)
+    {
+        HashSet<string> withheld =
+        [
+            .. from input in column.Expression.Columns
+               from level in FrequentLevels.ListWithheld(table.Profile.Find(input.Text)!, cellMin: 1)
+               select CategoryKey.Of(level.Value),
+        ];
+        withheld.ExceptWith(column.Expression.Descendants.Select(part => part.Literal).OfType<string>().Select(CategoryKey.Of));
+        bool isAllowed = ColumnRole.Of([column.Name], table.Options)[0].IsAllowed;
+        return withheld.Count == 0 || isAllowed ? [] : [(column.Name, new(value => !withheld.Contains(CategoryKey.Of(value))))];
     }
 
     private static string TextOf(Series series, int row) => series.Values[row] switch

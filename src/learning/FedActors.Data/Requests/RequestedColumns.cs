@@ -127,6 +127,11 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
                 merged = merged with { Kind = asked.Kind };
             }
 
+            if (asked.IsNeeded && column.Doubt is not null)
+            {
+                merged = merged with { IsNeeded = true };
+            }
+
             if (column.DiffersFrom(asked.Unit))
             {
                 merged = merged with { Unit = asked.Unit };

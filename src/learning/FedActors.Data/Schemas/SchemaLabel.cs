@@ -22,6 +22,9 @@ internal sealed record SchemaLabel(string Name)
     /// </summary>
     public IReadOnlyList<string> RareClasses { get; init; } = [];
 
+    /// <summary>The class that stands for those which this site withholds; null if it withholds none.</summary>
+    public string? OtherClass { get; init; }
+
     /// <summary>The unit of a study's numbers, which its model stores beside the schema; otherwise null.</summary>
     public string? Unit { get; init; }
 
@@ -33,6 +36,6 @@ internal sealed record SchemaLabel(string Name)
     /// </summary>
     internal SchemaColumn AsColumn() => new(Name, !IsClass ? ColumnKind.Number : IsYesNo || Wording.AreYesNo(Classes) ? ColumnKind.YesNo : ColumnKind.Category)
     {
-        Categories = Classes, Mean = Mean, Deviation = Deviation,
+        Categories = Classes, OtherCategory = OtherClass, Mean = Mean, Deviation = Deviation,
     };
 }

@@ -116,6 +116,11 @@ internal sealed record DataOptions
         };
     }
 
+    /// <summary>Returns the options of a site, at which a long list needs an allowance.</summary>
+    /// <param name="findPublic">See <see cref="TableOptions.FindPublic"/>.</param>
+    public DataOptions GuardLists(Func<string, PublicColumn> findPublic) =>
+        this with { Csv = Csv with { Table = Csv.Table with { FindPublic = findPublic } } };
+
     /// <summary>Returns these options with <see cref="TableOptions.Factors"/> set.</summary>
     public DataOptions WithFactors(IReadOnlyList<string> factors) =>
         this with { Csv = Csv with { Table = Csv.Table with { Factors = factors } } };

@@ -10,11 +10,18 @@ internal sealed record RowWarnings(IReadOnlyList<WithheldPredictor> Predictors, 
 
     public static RowWarnings None { get; } = new([], GroupsOverlap: false);
 
+    /// <summary>The results of <see cref="SchemaFit.ListUnknownAllowed"/>.</summary>
+    public IReadOnlyList<string> UnknownAllowed { get; init; } = [];
+
     /// <summary>Joins the sites of one process, so that each kind of warning appears once.</summary>
     public static RowWarnings Join(IEnumerable<RowWarnings> sites) => sites.Aggregate(
-        None, (all, own) => new([.. all.Predictors, .. own.Predictors], all.GroupsOverlap || own.GroupsOverlap));
+        None, (all, own) => new([.. all.Predictors, .. own.Predictors], all.GroupsOverlap || own.GroupsOverlap)
+        {
+            UnknownAllowed = [.. all.UnknownAllowed.Union(own.UnknownAllowed)],
+        });
 
-    public IEnumerable<string> Describe() => WithheldPredictor.Warn(Predictors).Concat(GroupsOverlap ? [Overlap] : []);
+    public IEnumerable<string> Describe() =>
+        WithheldPredictor.Warn(Predictors).Concat(GroupsOverlap ? [Overlap] : []).Concat(UnknownAllowed);
 
     /// <summary>Returns the warnings as lines among the notes on a table.</summary>
     public IEnumerable<string> ToNotes() => Describe().Select(warning => $"warning: {warning}");

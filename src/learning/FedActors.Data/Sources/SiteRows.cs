@@ -339,7 +339,10 @@ internal sealed class SiteRows : IDisposable
             };
             bool groupsOverlap = time is not null && rows.People.Repeat
                 && new TimeSplit(rows.TimesOf(table.Lines)!, rows.People).Overlaps(csv.TestShare);
-            rows.Warnings = new(needsLabel ? WithheldPredictor.Find(table) : [], groupsOverlap);
+            rows.Warnings = new(needsLabel ? WithheldPredictor.Find(table) : [], groupsOverlap)
+            {
+                UnknownAllowed = [.. SchemaFit.ListUnknownAllowed(table.Options, [.. table.Layout.Names])],
+            };
             return rows;
         }
         catch

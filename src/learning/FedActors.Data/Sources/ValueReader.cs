@@ -30,7 +30,8 @@ internal sealed class ValueReader
         }
 
         object KeyOf(ColumnEncoder each) =>
-            (_table.CacheKey, each.Place, each.Column.Kind, CachedFile.KeyOf(each.Column.Categories), SkipsInvalid);
+            (_table.CacheKey, each.Place, each.Column.Kind, CachedFile.KeyOf(each.Column.Categories), SkipsInvalid,
+                each.Profile!.Guard is null);
         ColumnEncoder[] absent = Array.FindAll(_encoders, each => cache.Find<ValueColumn>(KeyOf(each)) is null);
         Dictionary<ColumnEncoder, ValueColumn> parsed = absent is [] ? [] : absent.Zip(Parse(absent)).ToDictionary();
         return Array.ConvertAll(_encoders, each =>
@@ -138,7 +139,8 @@ internal sealed class ValueReader
                 _table.Profile.Source, string.Join(' ', doubtful.Select(column => $"column \"{column.Name}\": {column.Doubt}")),
                 $"the column {string.Join(" and the column ", doubtful.Select(column => $"\"{column.Name}\""))} "
                 + $"{(doubtful.Length == 1 ? "has" : "each have")} a value that cannot be read unless the site specifies its "
-                + "format. See the site's log for details.");
+                + $"format: {string.Join("; ", doubtful.Select(column => column.AdviseOnDoubt()).Distinct())}. "
+                + "See the site's log for details.");
         }
     }
 
@@ -148,7 +150,8 @@ internal sealed class ValueReader
         string? other = null;
         if (levels is not null)
         {
-            column = column with { Kind = Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category };
+            // The run itself lists these levels, and no other value can be read.
+            column = column with { Kind = Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category, Guard = null };
         }
         else if (column.LongList is { } counted)
         {

@@ -1,34 +1,50 @@
 namespace FedActors.Data.Sources;
 
 /// <summary>
-/// A column that a site skips as an identifier, although it predicts the label. Either it holds categories that the model lacks,
-/// or people whose rows belong on one side of the test split. Only the site's steward learns of it.
+/// A column that a site withholds, wholly or in part, with its worth for the label. If that is high, either it holds categories
+/// that the model lacks, or people whose rows belong on one side of the test split. Only the site's steward learns of it.
 /// </summary>
-/// <param name="Share">The share of the label's variance that the column explains.</param>
+/// <param name="Share">The share of the label's variance that the withheld values explain.</param>
 internal sealed record WithheldPredictor(ColumnProfile Column, double Share)
 {
     private const int RowsMin = 30, RowsMax = 50_000, Shuffles = 20, Bins = 10;
     private const double ShareMin = 0.05;
 
-    public static WithheldPredictor[] Find(Table table)
+    /// <summary>Returns the withheld columns that predict the label well.</summary>
+    public static WithheldPredictor[] Find(Table table) =>
+    [
+        .. Measure(table, [.. table.Profile.Columns.Where(IsWithheld)], table.Options.Label).Where(found => found.Share >= ShareMin),
+    ];
+
+    /// <summary>Returns the worth of these columns, or nothing if the table has too few rows with a label.</summary>
+    public static WithheldPredictor[] Measure(Table table, ColumnProfile[] columns, string? labelName)
     {
-        ColumnProfile[] withheld = [.. table.Profile.Columns.Where(column => column is { PassedOver: not null, Doubt: null }
-            and ({ MayHoldCodes: true } or { RepeatsPersons: true } or { Clearance: not Clearance.Declaration }))];
-        if (withheld is [] || table.Options.Label is not { } name || table.Profile.Find(name) is not { Doubt: null } label)
+        if (labelName is null || table.Profile.Find(labelName) is not { Doubt: null } label)
         {
             return [];
         }
 
-        (double[] targets, string[][] cells) = ReadLabelled(table, label, withheld);
+        ColumnProfile[] features = Array.FindAll(columns, column => column.Name != label.Name);
+        (double[] targets, string[][] cells) = features is [] ? ([], []) : ReadLabelled(table, label, features);
         if (targets.Length < RowsMin)
         {
             return [];
         }
 
-        double Measure(ColumnProfile column, string[] own) =>
-            ListGroupings(column, own).Max(groups => MeasureBeyondChance(groups, targets, label.Kind == ColumnKind.Number));
-        return [.. withheld.Select((column, at) => new WithheldPredictor(column, Measure(column, cells[at])))
-            .Where(found => found.Share >= ShareMin)];
+        bool areNumbers = label.Kind == ColumnKind.Number;
+        double MeasureGain(ColumnProfile column, string[] own)
+        {
+            double whole = ListGroupings(column, own).Max(groups => MeasureBeyondChance(groups, targets, areNumbers));
+            if (column is not { PassedOver: null, Guard: { } guard })
+            {
+                return whole;
+            }
+
+            HashSet<string> used = [.. own.Distinct().Where(cell => guard.Permits(table.Options.SpelledValue(cell, column.Name)))];
+            return whole - Math.Max(0, MeasureShare(People.Of(own.Select(cell => used.Contains(cell) ? cell : "")), targets, areNumbers));
+        }
+
+        return [.. features.Select((column, at) => new WithheldPredictor(column, Math.Max(0, MeasureGain(column, cells[at]))))];
     }
 
     /// <summary>Returns one warning for all columns, if there are any.</summary>
@@ -41,12 +57,26 @@ internal sealed record WithheldPredictor(ColumnProfile Column, double Share)
         }
 
         IEnumerable<string> shares = columns.Select(each => $"\"{each.Column.Name}\" explains {100 * each.Share:0} % of it");
-        IEnumerable<string> settings = columns
-            .Select(each => each.Column.Kind == ColumnKind.Number ? "data.csv.numeric" : "data.csv.categorical").Distinct();
+        IEnumerable<string> remedies = columns.Select(each => DescribeRemedy(each.Column)).Distinct();
         yield return $"a withheld column predicts the label well: {string.Join(", ", shares)}. If it identifies nobody, "
-            + $"list it in {string.Join(" or ", settings)}. Otherwise name it in data.csv.group, or test scores can be too "
-            + "optimistic";
+            + $"{string.Join(" or ", remedies)}. Otherwise name it in data.csv.group, or test scores can be too optimistic";
     }
+
+    private static string DescribeRemedy(ColumnProfile column) => column switch
+    {
+        { Kind: ColumnKind.Number } => "list it in data.csv.numeric",
+        { Guard: not null } => "allow it with `fedactors site allow`",
+        _ => "list it in data.csv.categorical",
+    };
+
+    private static bool IsWithheld(ColumnProfile column) => column switch
+    {
+        { Doubt: not null } => false,
+        { PassedOver: not null } and ({ MayHoldCodes: true } or { RepeatsPersons: true } or { MayBeCategories: true }) => true,
+
+        // A value with a single row predicts nothing.
+        _ => FrequentLevels.ListWithheld(column, cellMin: 2).Any() && !Sentences.AreMost([.. column.Levels.Select(each => each.Value)]),
+    };
 
     private static (double[] Targets, string[][] Cells) ReadLabelled(Table table, ColumnProfile label, ColumnProfile[] columns)
     {

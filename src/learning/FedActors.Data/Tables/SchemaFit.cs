@@ -87,6 +87,12 @@ internal static class SchemaFit
         }
     }
 
+    /// <summary>Returns a sentence for each name in <c>data.csv.categorical</c> that is none of these columns.</summary>
+    public static IEnumerable<string> ListUnknownAllowed(TableOptions options, string[] columns) =>
+        from name in options.Categorical.ExceptBy(columns.Select(Wording.Key), Wording.Key)
+        let advice = Wording.FindClosest(name, columns) is { } nearest ? $"The nearest name is \"{nearest}\"" : "Remove it"
+        select $"data.csv.categorical lists \"{name}\", but there is no such column. {advice}";
+
     /// <summary>Returns the column with the given name, ignoring differences in spelling.</summary>
     /// <exception cref="MalformedInputException">There is no such column. The message lists the existing columns.</exception>
     public static ColumnProfile Require(TableProfile profile, string name)

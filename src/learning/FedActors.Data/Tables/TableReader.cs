@@ -173,6 +173,7 @@ internal sealed class TableReader
     {
         ReadOnlySpan<char> cell = rows[_label!.Place];
         int found = _label.Decode(cell, out double number);
+        found = found == ColumnEncoder.Unknown && _label.OtherRank >= 0 ? _label.OtherRank : found;
         if (found == ColumnEncoder.Unknown)
         {
             string key = CategoryKey.Of(_options.SpelledValue(cell.ToString(), _label.Column.Name));

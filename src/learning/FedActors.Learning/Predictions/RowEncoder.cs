@@ -146,7 +146,7 @@ internal sealed class RowEncoder
         bool isWarned = _columns.Any(encoder => encoder.Column.Name == name && Unheard(encoder) is not null);
 
         // A long list always has rare values that training has not seen.
-        return isWarned || column.Categories.Count is 0 or > ValueShapes.WordsMax
+        return isWarned || column.Categories.Count is 0 or > LongLists.WordsMax
             ? ""
             : ". If these values are other spellings of the model's levels, "
                 + ColumnAdvice.HowToMap(name, words, column.Categories);

@@ -51,7 +51,10 @@ internal sealed class SiteKits : IDisposable
             Rules = kit.Rules with { RequiresProject = false },
             DataSets = [.. kit.DataSets.Select(set => set with { Rules = set.Rules with { RequiresProject = false } })],
         };
-        var site = new SiteContext(node, "", _unused, new SiteLedgers(log), HasTrainer: false) { Time = new StoppedClock() };
+        var site = new SiteContext(node, "", _unused, new SiteLedgers(log), HasTrainer: false)
+        {
+            Time = new StoppedClock(), Published = new(kit.State),
+        };
         run = run with { Signed = null, Method = run.Method with { Code = null } };
         SiteRun part = new RunReview(site, lane: "", log).Examine(run.Run, run);
         if (part.Decision().Decision == Acceptance.Waiting)

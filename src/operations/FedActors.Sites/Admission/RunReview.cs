@@ -40,7 +40,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         NodeOptions? options;
         try
         {
-            options = site.Options.WithDataSet(name);
+            options = site.OpenDataSet(name);
         }
         catch (HoconException error)
         {
@@ -202,7 +202,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         DataRequest request = description?.Data ?? DataRequest.None with { Shuffled = true };
         bool hasTrainer = site.HasTrainer && options.State == site.Options.State;
         RunData Open(DataRequest asked) =>
-            _study?.Open(asked, hasTrainer) ?? RunData.Open(options, asked, description?.Schema?.Label, hasTrainer);
+            _study?.Open(asked, hasTrainer)
+            ?? RunData.Open(ListedValues.Add(options, description), asked, description?.Schema?.Label, hasTrainer);
         try
         {
             ofRows = null;

@@ -15,6 +15,8 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public TableCache Tables { get; init; } = new();
 
+    public PublishedValues Published { get; init; } = new(Options.State);
+
     /// <summary>The limit of the node's heap, which follows from that of its container or machine.</summary>
     public long HeapBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
@@ -26,6 +28,12 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
     public Func<byte[]?, DateTimeOffset, string?> VerifySigner { get; init; } = (_, _) => null;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Returns the options by which the site reads a data set for a run, or null if it offers none of that name.</summary>
+    /// <inheritdoc cref="NodeOptions.WithDataSet"/>
+    public NodeOptions? OpenDataSet(string? name) => Options.WithDataSet(name) is { Federation: var own } options
+        ? options with { Federation = own with { Data = Published.Guard(name, own.Data) } }
+        : null;
 
     public void LogResult(string run, AnalysisResult result, ILogger log)
     {

@@ -147,7 +147,10 @@ internal sealed class StudyReview(RunDescription description, StudyPlan plan, No
             Rows = table.Incomplete == 0 && !plan.CountsPeople ? selected : RowHistory.Digest(table.Fingerprints),
             Revision = recognised.Revision,
         };
-        IEnumerable<string> skipped = table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {column.Reason}");
+        string Explain(string name, string reason) =>
+            table.Unreadable.FirstOrDefault(column => column.Name == name)?.Doubt?.TrimEnd('.') ?? reason;
+        IEnumerable<string> skipped =
+            table.Skipped.Select(column => $"column \"{column.Name}\" is skipped: {Explain(column.Name, column.Reason)}");
         IEnumerable<string> read = plan.CountsPeople ? [] : columns.Where(name => !StudyNeeds.IsSite(name));
         return new RunData
         {

@@ -121,11 +121,12 @@ internal static class LocalSchema
             : [.. (agreed?.Columns.Select(column => column.Name) ?? []).Append(table.Options.Label!)
             .Where(name => table.Profile.Find(name) is null).Take(NamedMax).Select(name => $"\"{name}\"")];
         string subject = part.Data?.Pictures is null ? "its file does" : "its images do";
-        string[] doubtful = [.. (agreed?.Columns ?? []).Where(column => !column.HasCategories)
-            .Where(column => table?.Profile.Find(column.Name)?.Doubt is not null)
-            .Take(NamedMax).Select(column => $"\"{column.Name}\"")];
+        ColumnProfile[] doubtful = [.. (agreed?.Columns ?? []).Where(column => !column.HasCategories)
+            .Select(column => table?.Profile.Find(column.Name)).OfType<ColumnProfile>().Where(column => column.Doubt is not null)
+            .Take(NamedMax)];
         bool namesDoubts = doubtful is not [] && part.Rules.Metrics.Allows(SiteMetrics.Columns);
-        string place = namesDoubts ? $" in the column {string.Join(", ", doubtful)}" : "";
+        string place = !namesDoubts ? "" : $" in the column {string.Join(", ", doubtful.Select(column => $"\"{column.Name}\""))}: "
+            + string.Join("; ", doubtful.Select(column => column.AdviseOnDoubt()).Distinct());
         string reason = part.WordRefusal?.TrimEnd('.') ?? "the site's log has the reason";
         string advised = part.WordRefusal is null ? own : $"{own.TrimEnd('.')}. If the value is correct: {part.WordRefusal}";
         return error is DataRequestException ? RunRefusal.OfData(error, part.Rules)

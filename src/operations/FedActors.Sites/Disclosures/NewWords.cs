@@ -80,7 +80,8 @@ internal static class NewWords
                 .Select(word => new NewWord(word, column, IsDeclared: declared.Of(word) >= 0));
         }
 
-        NewWord[] classes = [.. FindNew(schema.Label.AsColumn(), table.Label, table.Classes, column: null)];
+        IReadOnlyList<string>? named = table.WithholdsClasses ? WithheldValues.AddOther(table.Classes!).Levels : table.Classes;
+        NewWord[] classes = [.. FindNew(schema.Label.AsColumn(), table.Label, named, column: null)];
         IEnumerable<NewWord> categories =
             from known in schema.Columns
             join own in table.Columns on Wording.Key(known.Name) equals Wording.Key(own.Name)

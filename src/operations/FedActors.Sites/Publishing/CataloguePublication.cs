@@ -4,9 +4,10 @@ namespace FedActors.Sites.Publishing;
 internal static class CataloguePublication
 {
     /// <param name="options">The node's options for this data set.</param>
+    /// <param name="published">What the site has disclosed. Publishing a column allows none of its other values.</param>
     /// <param name="columns">Null for every column that the site offers to runs.</param>
     /// <exception cref="MalformedInputException">The policy forbids it, or the site offers no such column.</exception>
-    public static PublishedDataSet Of(string name, NodeOptions options, IReadOnlyList<string>? columns)
+    public static PublishedDataSet Of(string name, NodeOptions options, PublishedValues published, IReadOnlyList<string>? columns)
     {
         DataSetRules rules = options.Rules;
         if (!rules.Metrics.Allows(SiteMetrics.Columns))
@@ -19,7 +20,7 @@ internal static class CataloguePublication
             throw new MalformedInputException("data.source", "only a site's own table can be published. Use csv or sql.");
         }
 
-        using SiteRows rows = SiteRows.OpenForStudy(options.Federation.Data, DataRequest.None, []);
+        using SiteRows rows = SiteRows.OpenForStudy(published.Guard(name, options.Federation.Data), DataRequest.None, []);
         ColumnProfile[] chosen = Choose(rows.Table, columns);
         if (rules.RequiresPrivacy)
         {

@@ -7,6 +7,9 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
     // A column with at most CodesMax distinct values is not suspected of numbering its rows.
     private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4;
 
+    /// <summary>Why a column that holds only the date of its export is no feature.</summary>
+    public const string Stamp = "all rows of a site have the same date, such as that of its export";
+
     private const string Personal = "it identifies a person or other subject";
 
     private IEnumerable<ColumnScan> Others => table.OfType<ColumnScan>().Where(other => other != column);
@@ -17,9 +20,13 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         DoubtCause cause = doubt is null ? judge.FindOpenFormat(column, kind) : DoubtCause.OtherCells;
         doubt ??= judge.Doubt(column, kind);
         ColumnProfile profile = kind is ColumnKind.Category ? OfWords(doubt) : OfNumbers(kind, doubt);
+
+        // Either order of day and month gives a stamp, so nobody has to be asked.
+        bool isOpenStamp = cause == DoubtCause.DateOrder && !column.Role.IsNamed && column.Dates.Least == column.Dates.Greatest;
         return profile with
         {
-            PassedOver = profile.PassedOver ?? column.Role.Objection, Choice = MixedColumn.ListOtherKinds(column, kind),
+            PassedOver = profile.PassedOver ?? column.Role.Objection ?? (isOpenStamp ? Stamp : null),
+            Choice = MixedColumn.ListOtherKinds(column, kind),
             DoubtCause = cause, StrayWords = cause == DoubtCause.OtherCells ? MixedColumn.ListStrayWords(column) : [],
             NumberDoubt = judge.Doubt(column, ColumnKind.Number), DateDoubt = judge.Doubt(column, ColumnKind.Date),
             NumbersMean = MeanOf(column.Numbers), DatesMean = MeanOf(column.Dates),
@@ -46,7 +53,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         PersonNumbers? numbers = isOpen && column.Reading.Unit is null ? PersonNumbers.Read(column.Name, rows, sorted) : null;
         string? reason = isOpen ? WhyNoMeasurement(sorted, spread, numbers) : null;
         Suspicion? suspicion = isOpen && reason is null ? SuspectNumbers(numbers, sorted) : null;
-        bool mayBePeople = suspicion is not null || (kind == ColumnKind.Number && Identifiers.NamesWhose(column.Name));
+        bool mayBePeople = suspicion is not null || reason == Personal;
         return new ColumnProfile(column.Name, kind)
         {
             Present = spread.Count,
@@ -59,6 +66,8 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             MayHoldCodes = suspicion is not null,
             Doubt = doubt,
             RepeatsPersons = mayBePeople && Repeat(sorted.Distinct().Count(), sorted.Length),
+            Subject = mayBePeople || reason is not null ? FindSubjectSign(column.ExactSample) : SubjectSign.None,
+            Guard = NeedsAllowance && (IsShared || LongLists.IsLong(sorted, kind)) ? ListGuard.Create(column.Name, options) : null,
             Unit = column.Reading.Unit == UnitText.Flags ? null : column.Reading.Unit,
             IsPercent = kind == ColumnKind.Number && (column.NumberSigns & NumberSigns.Percent) != 0,
         };
@@ -66,27 +75,43 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     private bool IsWanted(ColumnKind kind) => column.Role.IsNamed || (kind == ColumnKind.Number && column.Role.IsNumber);
 
+    private bool NeedsAllowance => options.FindPublic is not null && !column.Role.IsAllowed;
+
+    private bool IsShared => options.FindShared(column.Name) is not null;
+
+    private bool IsInUse(PublicUse use) => options.FindPublic?.Invoke(column.Name).Use == use;
+
+    private SubjectSign FindSubjectSign(IReadOnlyList<double> keys) => Identifiers.FindSubjectSign(column.Name) switch
+    {
+        SubjectSign.None when HaveAges(keys) => SubjectSign.Likely,
+        var byHeading => byHeading,
+    };
+
+    private Suspicion? SuspectLevels(ValueShape shape, IReadOnlyList<CategoryCount> levels, IReadOnlyList<double> keys) =>
+        options.FindPublic is null
+            ? PersonCodes.SuspectInOneProcess(shape, levels, () => HaveAges(keys))
+            : PersonCodes.SuspectAtSite(shape, levels, () => HaveAges(keys));
+
     private bool HaveAges(IReadOnlyList<double> keys) => PersonTraits.Exist(keys, Others);
 
     private Suspicion? SuspectNumbers(PersonNumbers? numbers, double[] sample)
     {
-        bool HaveSameAges() => HaveAges(column.ExactSample);
-
         // A stored kind reads 0004821 as a number, but declares nothing.
         if (column is { Codes.AreCodes: true, Role.Kind: ColumnType.Number })
         {
             string format = new('0', column.Codes.First.Text.Length);
             CategoryCount[] codes = [.. sample.CountBy(value => value)
                 .Select(same => new CategoryCount(same.Key.ToString(format, CultureInfo.InvariantCulture), same.Value))];
-            Suspicion? asCodes = PersonCodes.Suspect(PersonCodes.FindShape(codes), codes, HaveSameAges);
-            if (asCodes is { Clearance: not Clearance.Recurrence })
+            if (PersonCodes.SuspectAtSite(PersonCodes.FindShape(codes), codes, () => HaveAges(column.ExactSample)) is { } asCodes)
             {
                 return asCodes;
             }
         }
 
+        bool MayBeListed() => options.FindPublic is null || IsInUse(PublicUse.Numbers);
         bool isKey = numbers is not null && Identifiers.NamesKey(column.Name);
-        return numbers?.Suspect(HaveSameAges) ?? (isKey ? PersonTraits.FindTwin(column.ExactSample, Others) : null);
+        return numbers?.Suspect(() => HaveAges(column.ExactSample), MayBeListed)
+            ?? (isKey ? PersonTraits.FindTwin(column.ExactSample, Others) : null);
     }
 
     private string? WhyNoMeasurement(double[] sample, RunningMoments spread, PersonNumbers? numbers)
@@ -153,31 +178,32 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             Categories = areMany ? [] : categories,
             LongList = areMany && !column.Role.IsLabel ? categories : null,
             IsTicked = areYesNo && column.Reading.AreTicks,
-            RepeatsPersons = Identifiers.NamesWhose(column.Name) && categories.All(each => each.Value.Any(char.IsAsciiDigit))
-                && Repeat(categories.Length, present - uncounted),
             PassedOver = areMany && column.Role.IsLabel ? FrequentLevels.TooMany : null,
             Doubt = doubt ?? CaseDoubt(categories.Length),
         };
-        if (IsWanted(ColumnKind.Category) || categories is [])
+        if (options.FindCopied(column.Name) is { } copied)
         {
-            return profile;
+            return profile with { Guard = copied };
         }
 
-        ColumnProfile judged = Judge(profile, uncounted);
-        bool isCleared = judged.Clearance != Clearance.Declaration && options.Recurring.Any(IsThisColumn);
-        return isCleared ? profile : judged;
+        bool isSettled = IsWanted(ColumnKind.Category) && !NeedsAllowance;
+        return isSettled || categories is [] ? profile : Judge(profile, uncounted);
     }
 
-    private bool IsThisColumn(string name) => Wording.Key(name) == Wording.Key(column.Name);
-
-    /// <summary>Marks a category that the site's own rows do not tell from identifiers or free text.</summary>
+    /// <summary>Guards a list that nobody has allowed, and skips a category that looks like identifiers or free text.</summary>
     private ColumnProfile Judge(ColumnProfile profile, long uncounted)
     {
         IReadOnlyList<CategoryCount> levels = profile.Levels;
         ValueShape shape = PersonCodes.FindShape(levels);
-        Suspicion? suspicion = PersonCodes.Suspect(shape, levels, () => HaveAges(column.SampledWords));
-        suspicion = (shape == ValueShape.Code ? PersonTraits.FindTwin(column.SampledWords, Others) : null) ?? suspicion;
+        Suspicion? twin = shape == ValueShape.Code ? PersonTraits.FindTwin(column.SampledWords, Others) : null;
+        Suspicion? suspicion = twin ?? SuspectLevels(shape, levels, column.SampledWords);
         bool isPersonal = Identifiers.TellWhose(column.Name, levels), isText = IsFreeText(levels);
+        bool isSuspected = isPersonal || suspicion is not null;
+        if (NeedsAllowance && (isSuspected || IsShared || LongLists.IsLong([.. levels.Select(level => level.Value)])))
+        {
+            profile = profile with { Guard = ListGuard.Create(column.Name, options) with { IsSuspected = isSuspected } };
+        }
+
         string? diversity = shape == ValueShape.Band ? null : DescribeDiversity(levels.Count + uncounted, profile.Present);
         string advice = Identifiers.AreFrequentCodes(levels) ? " (to use it, list it in data.csv.categorical)" : "";
         string? reason = (isPersonal, isText) switch
@@ -187,26 +213,37 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             (_, true) => "it is free text",
             _ => null,
         };
-        if (reason is null && suspicion is null)
+        bool mayBeCategories = !isPersonal && !isText && suspicion is null or { IsWeak: true };
+        if ((reason is null && suspicion is null) || IsWanted(ColumnKind.Category) || StaysInUse(profile.Guard, mayBeCategories))
         {
             return profile;
         }
 
-        Clearance clearance = isPersonal || isText ? Clearance.Declaration : suspicion?.Clearance ?? Clearance.Recurrence;
-
         // Many people share a given name or a surname, so neither can group a person's rows.
         bool areWords = shape is ValueShape.Word or ValueShape.Han or ValueShape.Title
             || (shape == ValueShape.Name && 2 * levels.Count(level => level.Value.Contains(' ')) < levels.Count);
-        bool areCodes = suspicion is not null && !isText && !areWords;
+        bool areCodes = isSuspected && !isText && (!areWords || levels.All(level => level.Value.Any(char.IsAsciiDigit)));
         return profile with
         {
             PassedOver = reason ?? suspicion!.Explain(profile.Kind),
             MayHoldCodes = reason is null,
-            Clearance = clearance,
-            LongList = diversity is null || clearance != Clearance.Declaration ? profile.LongList : null,
-            RepeatsPersons = profile.RepeatsPersons
-                || (areCodes && Repeat(levels.Count, profile.Present - uncounted)),
+            MayBeCategories = mayBeCategories,
+            LongList = diversity is null || mayBeCategories ? profile.LongList : null,
+            RepeatsPersons = areCodes && Repeat(levels.Count, profile.Present - uncounted),
+            Subject = areCodes ? FindSubjectSign(column.SampledWords) : SubjectSign.None,
         };
+    }
+
+    /// <summary>Whether a column that a guess would skip is used. At a site, its guard still withholds every new value.</summary>
+    private bool StaysInUse(ListGuard? guard, bool mayBeCategories)
+    {
+        if (mayBeCategories && options.Recurring.Any(name => Wording.Key(name) == Wording.Key(column.Name)))
+        {
+            return true;
+        }
+
+        return guard is not null
+            && (IsInUse(PublicUse.Levels) || (!guard.IsSuspected && options.FindShared(column.Name) is [_, ..]));
     }
 
     private static string? DescribeDiversity(long values, long rows) => values switch
@@ -220,7 +257,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
     private static bool IsFreeText(IReadOnlyList<CategoryCount> levels)
     {
         LevelSpread spread = LevelSpread.Measure(levels);
-        bool areListed = spread.IsConcentrated(PersonCodes.CodeUnevenness)
+        bool areListed = spread.IsConcentrated(PersonCodes.SteepUnevenness)
             && 10 * levels.Count(level => level.Count == 1) < levels.Sum(level => level.Count);
         return levels.Count > CodesMax && spread.IsScattered && !areListed
             && Sentences.AreMost([.. levels.Select(level => level.Value)]);
@@ -231,11 +268,8 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         levels == 1 && column.MergedSpellings().FirstOrDefault() is [{ Length: <= 2 }, ..] same
         ? $"{Cells.List(same)} differ only in case, so they would be one level. Give each a name in data.csv.spellings." : null;
 
-    /// <summary>
-    /// Whether a column has too many distinct values to be a set of codes, and at least 5 % of its rows repeat an earlier
-    /// value.
-    /// </summary>
-    private static bool Repeat(long values, long rows) => values > CodesMax && (rows - values) * 20 >= rows;
+    /// <summary>Whether at least 5 % of the rows repeat an earlier value. Only two values may be a flag.</summary>
+    public static bool Repeat(long values, long rows) => values > 2 && (rows - values) * 20 >= rows;
 
     private static SpellingCount Usual(IEnumerable<SpellingCount> spellings) =>
         spellings.OrderByDescending(word => word.Count).ThenBy(word => word.First.Text, StringComparer.Ordinal).First();

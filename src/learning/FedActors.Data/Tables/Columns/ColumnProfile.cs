@@ -65,8 +65,14 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>Whether the column is skipped until a setting says what it is; see <see cref="PersonCodes"/>.</summary>
     public bool MayHoldCodes { get; init; }
 
-    /// <summary>What would make a skipped column a feature.</summary>
-    public Clearance Clearance { get; init; } = Clearance.Declaration;
+    /// <summary>Whether the column is skipped for a reason that often holds for categories too.</summary>
+    public bool MayBeCategories { get; init; }
+
+    /// <summary>Null if every value may leave the site. A column of numbers has one in case a run uses them as levels.</summary>
+    public ListGuard? Guard { get; init; }
+
+    /// <summary>What suggests that the column identifies the rows' subject.</summary>
+    public SubjectSign Subject { get; init; }
 
     /// <summary>Whether the column holds personal identifiers, many of which occur in several rows.</summary>
     public bool RepeatsPersons { get; init; }
@@ -120,6 +126,22 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>Whether the column has at most one distinct value at this site, and so carries no information.</summary>
     public bool IsConstant => Present == 0 || (Kind is ColumnKind.Number or ColumnKind.Date ? Squares == 0 : Categories.Count == 1);
 
+    /// <summary>Returns the profile without the levels that may not leave the site.</summary>
+    public ColumnProfile KeepPermitted() => Guard is not { } guard ? this : this with
+    {
+        Categories = [.. Categories.Where(level => guard.Permits(level.Value))],
+        LongList = LongList?.Where(level => guard.Permits(level.Value)).ToArray(),
+    };
+
+    /// <summary>Says what the site must do about <see cref="Doubt"/>. It quotes no cell, so it may leave the site.</summary>
+    public string AdviseOnDoubt() => DoubtCause switch
+    {
+        DoubtCause.DateOrder => "its dates may begin with the day or with the month, so the site must set data.csv.dates",
+        DoubtCause.DecimalMark => "its decimal separator is unclear, so the site must set data.csv.decimal",
+        DoubtCause.OtherCells => "some cells are of another kind, so the site must correct them or list them in data.csv.missing",
+        _ => "the site must correct its export or its data.csv settings",
+    };
+
     /// <summary>Whether the column has the unit's measure with another numeral, such as 万元 for 元.</summary>
     public bool DiffersFrom(string? unit) =>
         unit is not null && Unit is not null && Unit != unit && UnitText.RemoveNumeral(Unit) == UnitText.RemoveNumeral(unit);
@@ -133,6 +155,18 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
         ColumnType.YesNo when Kind == ColumnKind.Number => Quantiles is [] or [.., <= 1],
         _ => Kind is ColumnKind.Category or ColumnKind.YesNo,
     };
+}
+
+/// <summary>The signs of a subject, from the weakest to the strongest.</summary>
+internal enum SubjectSign
+{
+    None,
+
+    /// <summary>The heading names a stay or the like, or the rows of each value agree in an age.</summary>
+    Likely,
+
+    /// <summary>The heading names a patient, a customer or the like.</summary>
+    Named,
 }
 
 internal enum DoubtCause

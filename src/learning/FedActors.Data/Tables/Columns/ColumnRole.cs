@@ -21,6 +21,9 @@ internal sealed record ColumnRole
     /// <summary>Whether the user asked for the column, so that it is never skipped as an identifier.</summary>
     public bool IsNamed { get; private init; }
 
+    /// <summary>Whether the owner of the rows has declared the column, so that all its values may leave the site.</summary>
+    public bool IsAllowed { get; private init; }
+
     /// <summary>The kind in the table of columns; null if it has none, or if a setting or the run states one.</summary>
     public ColumnType? Kind { get; private init; }
 
@@ -48,13 +51,13 @@ internal sealed record ColumnRole
             bool isDeclared = categories.Contains(key) || (stored == StoredType.Levels && !isNumber);
             ColumnEntry? entry = options.Columns.Find(names[place]);
             bool hasKind = isDeclared || isNumber || key == label || factors.Contains(key);
-            bool isNamed = isDeclared || key == label || named.Contains(key) || analysed.Contains(key) || factors.Contains(key)
-                || entry is { Stated: ColumnUse.Feature, Kind: not ColumnType.Text };
+            bool isAllowed = isDeclared || entry is { Stated: ColumnUse.Feature, Kind: not ColumnType.Text };
+            bool isNamed = isAllowed || key == label || named.Contains(key) || analysed.Contains(key) || factors.Contains(key);
             return new ColumnRole
             {
                 Stored = stored, IsLabel = key == label, IsNumber = isNumber, IsAnalysed = analysed.Contains(key),
                 IsCategory = isDeclared || (key == label && !options.IsRegression),
-                IsFactor = isDeclared || factors.Contains(key),
+                IsFactor = isDeclared || factors.Contains(key), IsAllowed = isAllowed,
                 IsNamed = isNamed, Kind = hasKind ? null : entry?.Kind, Objection = isNamed || isNumber ? null : entry?.Objection,
                 Levels = levels[key].FirstOrDefault() ?? [], Unit = entry?.Unit,
             };

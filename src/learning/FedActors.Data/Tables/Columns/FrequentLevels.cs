@@ -23,10 +23,18 @@ internal static class FrequentLevels
     public static string[] Choose(ColumnProfile column, int cellMin)
     {
         bool isLong = column.LongList is not null;
-        CategoryCount[] levels = [.. column.Levels.Where(level => level.Count >= Math.Max(cellMin, isLong ? RowsMin : 0))];
+        CategoryCount[] levels = [.. ListFrequent(column, cellMin)];
         IEnumerable<CategoryCount> ordered = levels.Length > UnrankedMax ? levels.OrderByDescending(each => each.Count) : levels;
         return [.. ordered.Take(isLong ? CountMax - 1 : CountMax).Select(level => level.Value)];
     }
+
+    /// <summary>Returns the levels that have enough rows to be disclosed.</summary>
+    public static IEnumerable<CategoryCount> ListFrequent(ColumnProfile column, int cellMin) =>
+        column.Levels.Where(level => level.Count >= Math.Max(cellMin, column.LongList is null ? 0 : RowsMin));
+
+    /// <summary>Returns the frequent levels that stay at the site only because nobody has allowed the column.</summary>
+    public static IEnumerable<CategoryCount> ListWithheld(ColumnProfile column, int cellMin) =>
+        column.Guard is { } guard ? ListFrequent(column, cellMin).Where(level => !guard.Permits(level.Value)) : [];
 
     /// <summary>
     /// Returns the most frequent of all sites' levels and the catch-all level, in ordinal order. Sites disclose no counts, so a

@@ -61,6 +61,20 @@ internal static partial class Identifiers
     public static bool NamesPerson(string column) =>
         NamesWhose(column) && Whose().Match(LettersOf(column)).Groups["person"].Success;
 
+    /// <summary>Returns what the heading of an identifier says about it. Those of staff, such as doctor_id, say nothing.</summary>
+    public static SubjectSign FindSubjectSign(string column)
+    {
+        string letters = LettersOf(column);
+        Match whose = Whose().Match(letters);
+        if (whose.Groups["noun"].Success || whose.Groups["member"].Success || letters is "mrn" or "ssn" or "pseudonym")
+        {
+            return SubjectSign.Named;
+        }
+
+        bool namesSubject = Personal().Match(letters).Groups["subject"].Success;
+        return whose.Success || namesSubject || letters is "id" or "pid" ? SubjectSign.Likely : SubjectSign.None;
+    }
+
     /// <summary>
     /// Whether a column's levels identify individuals. Such levels must not be disclosed, even if there are only a few.
     /// </summary>
@@ -133,11 +147,12 @@ internal static partial class Identifiers
     // be durations.
     [GeneratedRegex("^((?<noun>((?<person>(?<patient>patient|pat|paciente|paziente|pacjent)|subject|proband|participant|person)"
         + "|customer|kunde|client|klient|employee|mitarbeiter|student|user|cliente)(en|in|innen|n|r)?)"
-        + "(id|identifier|nr|no|num|number|nummer|code|key|uuid)?"
-        + "|(member|mitglied|mitglieds|insured|versicherten|personal|dossier|case|fall|encounter|visit|stay|hadm)(id|identifier|nr|no|num|number|nummer|code|key|uuid))$")]
+        + "(id|identifier|nr|nbr|no|num|number|nummer|code|key|uuid)?"
+        + "|((?<member>member|mitglied|mitglieds|insured|versicherten|personal)|dossier|case|fall|encounter|visit|stay|hadm)"
+        + "(id|identifier|nr|nbr|no|num|number|nummer|code|key|uuid))$")]
     private static partial Regex Whose();
 
-    [GeneratedRegex("^((patienten|patient|kunden|customer|client|person|employee|student|user)(name|fullname)|.*(surname|lastname|firstname|vorname|nachname|familienname)|familyname|fullname|prénom|prenom|apellidos?|cognome|nazwisko|iban|ssn|mrn"
+    [GeneratedRegex("^((?<subject>patienten|patient|kunden|customer|client|person|employee|student|user)(name|fullname)|.*(surname|lastname|firstname|vorname|nachname|familienname)|familyname|fullname|prénom|prenom|apellidos?|cognome|nazwisko|iban|ssn|mrn"
         + "|(?<contact>e?mail(address|adresse)?|phone|telephone|telefon|mobile))$")]
     private static partial Regex Personal();
 }

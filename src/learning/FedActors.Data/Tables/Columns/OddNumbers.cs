@@ -14,17 +14,33 @@ internal static class OddNumbers
     /// </summary>
     public static ReaderDecision? Find(IEnumerable<ColumnScan> columns)
     {
-        (string Name, float Number, string Text)[] found = [.. columns.Where(column => !column.IsCategory && !column.Reading.AreCodes).SelectMany(column => Of(column.Sample).Select(number => (column.Name, number, TextOf(number, column))))];
+        ColumnScan[] numeric = [.. columns.Where(column => !column.IsCategory && !column.Reading.AreCodes)];
+        (string Name, float Number, string Text)[] found =
+        [
+            .. from column in numeric
+               from number in Of(column.Sample)
+               where column.Dates.Count > 0 || MayBeMarker(number)
+               select (column.Name, number, TextOf(number, column)),
+        ];
+        string[] others = [.. numeric
+            .Where(column => found.Any(odd => column.Sample.Contains(odd.Number) && !found.Contains(odd with { Name = column.Name })))
+            .Select(column => column.Name)];
+        string caution = others is [] ? "" : $". That applies to every column, also to {Cells.List(others)}. For one column, "
+            + "use ifelse() in the site's data.derive";
         string[] numbers = [.. found.OrderBy(odd => odd.Number).Select(odd => odd.Text).Distinct()];
         string[] places = [.. found.Select(odd => $"{odd.Name} ({odd.Text})")];
         return found.Length == 0 ? null : new("suspicious values occur repeatedly and lie far from the rest of their column",
             $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}",
-            $"If they represent missing values, set data.csv.missing = [{Cells.List(numbers)}]")
+            $"If they represent missing values, set data.csv.missing = [{Cells.List(numbers)}]{caution}")
         {
             AffectsPrediction = true,
             IsDoubtful = found.Any(odd => odd.Number <= -9 || AreNines(odd.Number)),
         };
     }
+
+    /// <summary>A round number far from the rest, such as a deductible of 100000, is an ordinary value.</summary>
+    private static bool MayBeMarker(float number) =>
+        number <= 0 || $"{number:0}" is [var first, _, ..] digits && (digits.All(digit => digit == first) || digits[..^1].All(digit => digit == '9'));
 
     private static bool AreNines(double size) =>
         size is >= 99 and < 1e9 && size + 1 == Math.Pow(10, Math.Round(Math.Log10(size + 1)));

@@ -71,21 +71,22 @@ internal sealed class PersonNumbers
     /// <param name="sorted">The same in ascending order.</param>
     public static PersonNumbers? Read(string name, double[] rows, double[] sorted) =>
         sorted is [>= 0, ..] && sorted.All(double.IsInteger) && !Identifiers.NamesMeasurement(name)
-        && new PersonNumbers(name, rows, sorted) is { _values.Length: > ValueShapes.CodesMax } numbers ? numbers : null;
+        && new PersonNumbers(name, rows, sorted) is { _values.Length: > LongLists.CodesMax } numbers ? numbers : null;
 
     /// <param name="haveAges">See <see cref="PersonTraits"/>. It is called only if it can matter.</param>
-    public Suspicion? Suspect(Func<bool> haveAges)
+    /// <param name="mayBeListed">Whether uneven rows may pass for a list of codes. It is called only if it can matter.</param>
+    public Suspicion? Suspect(Func<bool> haveAges, Func<bool> mayBeListed)
     {
         // Postcodes and the codes of procedures are long too, but a few of them have most rows.
         var spread = new LevelSpread(_counts);
         bool AreListed() => _values[^1] < SevenDigits && !Identifiers.NamesKey(_name)
-            && spread.IsConcentrated(PersonCodes.SupportedUnevenness) && !haveAges();
+            && spread.IsConcentrated(PersonCodes.CodeUnevenness) && !haveAges() && mayBeListed();
         if (Quantile(0.75) >= FiveDigits && !AreRounded && !AreTimes && FindLongNumbers() is { } evidence && !AreListed())
         {
             return new(evidence);
         }
 
-        if (_values.Length <= ValueShapes.WordsMax || _repeated < EventsMin)
+        if (_values.Length <= LongLists.WordsMax || _repeated < EventsMin)
         {
             return null;
         }

@@ -40,13 +40,14 @@ internal static partial class PersonalNames
     {
         string[] frequent = [.. values.Take(FrequentCount)];
         int common = frequent.Count(HasCommonName);
-        if (common >= CommonMin && 5 * common >= frequent.Length)
+        bool haveTitles = frequent.Length >= CommonMin && 2 * frequent.Count(HasTitle) > frequent.Length;
+        if (haveTitles || (common >= CommonMin && 5 * common >= frequent.Length))
         {
             return true;
         }
 
         bool AreNearlyAll(Func<string, bool> holds) => 5 * values.Count(holds) >= 4 * values.Length;
-        return values.Length > ValueShapes.CodesMax
+        return values.Length > LongLists.CodesMax
             && (AreNearlyAll(value => Initials().IsMatch(value)) || 3 * frequent.Count(IsEastAsian) >= 2 * frequent.Length
                 || (AreNearlyAll(value => FullName().IsMatch(value)) && !ShareWord(values)));
     }
@@ -62,6 +63,9 @@ internal static partial class PersonalNames
         SplitWords(value) is { Length: <= PartsMax } words
         && (words.Any(Common.Contains) || (value is [_, _, _, ..] && IsHan(value[0]) && Common.Contains(value[..2])));
 
+    /// <summary>Chinese job titles end like titled names, but begin with no surname.</summary>
+    private static bool HasTitle(string value) => Titled().IsMatch(value) && (!IsHan(value[0]) || Initial.Contains(value[0]));
+
     private static bool IsEastAsian(string value) => value.Length is 2 or 3 && Initial.Contains(value[0]);
 
     /// <summary>Whether a third of the values have one word, such as "County" or "Hospital".</summary>
@@ -74,6 +78,11 @@ internal static partial class PersonalNames
     // Anna Huber, Anna M. Huber, A. Huber or HUBER, ANNA M.
     [GeneratedRegex(@"^\p{Lu}[\p{L}'.-]+(, *| )(\p{Lu}\.? )?\p{Lu}[\p{L}'-]+( \p{Lu}\.?)?$")]
     private static partial Regex FullName();
+
+    // Dr Baker, Prof. Huber or 王医生. A title alone is a category.
+    [GeneratedRegex(@"^(?i:dr|dra|prof|mr|mrs|ms|miss|mme|herr|frau|sra?)(\. ?| )\p{L}{2}"
+        + @"|^\p{Lo}{1,4} ?(医生|醫生|医师|大夫|主任|教授|护士|先生|女士|小姐|老师|经理|さん|様)$")]
+    private static partial Regex Titled();
 
     [GeneratedRegex(@"^(\p{Lu}\. ?){2,3}$")]
     private static partial Regex Initials();

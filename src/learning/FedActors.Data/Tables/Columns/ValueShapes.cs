@@ -32,11 +32,7 @@ internal enum ValueShape
 /// <summary>Finds the <see cref="ValueShape"/> of a column.</summary>
 internal static partial class ValueShapes
 {
-    /// <summary>The most codes that stages, grades and coded answers commonly have.</summary>
-    public const int CodesMax = 10;
-
-    /// <summary>The most words that are never suspected.</summary>
-    public const int WordsMax = 20;
+    private const int CodesMax = LongLists.CodesMax, WordsMax = LongLists.WordsMax;
 
     // The number of different codes for which a format has room, as a binary logarithm.
     private const double OpaqueBits = 15.5, HashBits = 26;
@@ -129,7 +125,7 @@ internal static partial class ValueShapes
         value.Count(char.IsAsciiDigit) >= PhoneDigitsMin && value.All(sign => char.IsAsciiDigit(sign) || "+-/() ".Contains(sign));
 
     /// <summary>Counts the most ranges that do not overlap. Codes such as 01-003 and 01-004 all overlap.</summary>
-    private static int CountBands(string[] values)
+    public static int CountBands(string[] values)
     {
         static double Read(Group number) => double.Parse(number.ValueSpan, CultureInfo.InvariantCulture);
         IEnumerable<(double From, double To)> bands = values.Select(value => Band().Match(value)).Where(band => band.Success)

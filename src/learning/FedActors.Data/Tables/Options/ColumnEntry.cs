@@ -24,6 +24,10 @@ internal sealed record ColumnEntry(string Name)
     /// <summary>The levels that a user's own network was made for, even if no present site has them; null for none.</summary>
     public IReadOnlyList<string>? Levels { get; init; }
 
+    /// <summary>Whether the run uses the column, so that a site which cannot read it must decline instead of skipping it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsNeeded { get; init; }
+
     /// <summary>The role if a person has written it, and null if it is as drafted.</summary>
     [JsonIgnore]
     public ColumnUse? Stated => Role == Guess || Role == Given ? null : Role;
@@ -43,7 +47,7 @@ internal sealed record ColumnEntry(string Name)
 
     public bool Equals(ColumnEntry? other) => other is not null && (Levels ?? []).SequenceEqual(other.Levels ?? [])
         && (Name, Kind, Unit, Reason) == (other.Name, other.Kind, other.Unit, other.Reason)
-        && (Role, Guess, Given) == (other.Role, other.Guess, other.Given);
+        && (Role, Guess, Given, IsNeeded) == (other.Role, other.Guess, other.Given, other.IsNeeded);
 
     public override int GetHashCode() => (Name, Kind, Role).GetHashCode();
 }

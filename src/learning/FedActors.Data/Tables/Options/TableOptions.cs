@@ -3,6 +3,8 @@ namespace FedActors.Data.Tables.Options;
 /// <summary>The user's settings for a table. Unset options are detected from the file.</summary>
 internal sealed record TableOptions
 {
+    private static readonly Dictionary<string, IReadOnlyList<string>> NoValues = [];
+
     /// <summary>The column to predict; null if it is not set.</summary>
     public string? Label { get; init; }
 
@@ -32,8 +34,20 @@ internal sealed record TableOptions
     /// <summary>Columns to treat as numbers, even if their values look like codes.</summary>
     public IReadOnlyList<string> Numeric { get; init; } = [];
 
-    /// <summary>Columns whose values recur at other sites as categories do. That is evidence, and no declaration.</summary>
+    /// <summary>Columns that no weak guess skips. That allows none of their values to leave a site.</summary>
     public IReadOnlyList<string> Recurring { get; init; } = [];
+
+    /// <summary>For each long list, the values that <c>init</c> has also found in another site's file.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> SharedValues { get; init; } = NoValues;
+
+    /// <summary>
+    /// Returns what is already public of a column. It is null in one process, where the rows belong to the run's author and no
+    /// list needs an allowance. This property is not a configuration setting.
+    /// </summary>
+    public Func<string, PublicColumn>? FindPublic { get; init; }
+
+    /// <summary>The guards of derived columns that copy the values of a list. This property is not a setting.</summary>
+    public IReadOnlyList<(string Column, ListGuard Guard)> Copies { get; init; } = [];
 
     /// <summary>
     /// The columns that a study uses. Their names help to locate the worksheet and the header line, and their values are read
@@ -115,6 +129,13 @@ internal sealed record TableOptions
     /// table.
     /// </summary>
     public TableOptions By(Schema schema) => MissingWords is null && schema.MissingWords.Count > 0 ? this with { MissingWords = schema.MissingWords } : this;
+
+    /// <summary>Returns a column's <see cref="SharedValues"/>, or null if <c>init</c> has found no long list in it.</summary>
+    public IReadOnlyList<string>? FindShared(string column) =>
+        SharedValues.FirstOrDefault(list => Wording.Key(list.Key) == Wording.Key(column)).Value;
+
+    public ListGuard? FindCopied(string column) =>
+        Copies.LastOrDefault(copy => Wording.Key(copy.Column) == Wording.Key(column)).Guard;
 
     /// <summary>Returns the name that the run uses for a column of this table.</summary>
     public string SpelledColumn(string name) => Spelled(name, spelling => spelling.Column is null);

@@ -59,13 +59,14 @@ internal sealed class RowSelection
 
     /// <summary>
     /// Completes the profile of the selected rows. An identifier column stays excluded, even if its selected values are no
-    /// longer consecutive.
+    /// longer consecutive, and a long list stays guarded, however few of its values are selected.
     /// </summary>
     public TableProfile Complete(TableProfile profile, TableOptions options) => profile with
     {
         Columns = [.. profile.Columns.Select(column => (Own: column,
                 All: Whole.Computed.Contains(column.Name) ? column : Whole.Profile.Find(column.Name)))
                     .Where(pair => pair.All is not null)
+            .Select(pair => (Own: pair.Own with { Guard = pair.All!.Guard ?? pair.Own.Guard }, pair.All))
             .Select(pair => IsLabel(pair.Own.Name, options) || options.Named.Contains(pair.Own.Name) ? pair.Own
                 : KeepSkipped(pair.Own, pair.All!))],
         Format = Whole.Profile.Format,
@@ -74,7 +75,7 @@ internal sealed class RowSelection
 
     private static ColumnProfile KeepSkipped(ColumnProfile own, ColumnProfile all) =>
         own.PassedOver is not null ? own
-        : own with { PassedOver = all.PassedOver, MayHoldCodes = all.MayHoldCodes, Clearance = all.Clearance };
+        : own with { PassedOver = all.PassedOver, MayHoldCodes = all.MayHoldCodes, MayBeCategories = all.MayBeCategories };
 
     private static bool IsLabel(string name, TableOptions options) => options.Label is { } label && Wording.Key(label) == Wording.Key(name);
 }

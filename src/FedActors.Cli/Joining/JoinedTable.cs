@@ -1,0 +1,67 @@
+namespace FedActors.Cli.Joining;
+
+/// <summary>What <c>join</c> finds in a new site's table. Nothing of it leaves the site.</summary>
+/// <param name="Settings">The lines that the kit's node.conf gains.</param>
+/// <param name="Lines">What the steward is told once the kit exists.</param>
+internal sealed record JoinedTable(string Settings, IReadOnlyList<string> Lines)
+{
+    public static JoinedTable None { get; } = new("", []);
+
+    /// <param name="node">The site's settings, whose paths are relative to the kit.</param>
+    /// <param name="stated">The same as they were written.</param>
+    /// <exception cref="MalformedInputException">Several columns could be the person.</exception>
+    /// <exception cref="UsageException">An allowed column does not exist.</exception>
+    public static JoinedTable Inspect(NodeOptions node, ConfigSection stated, string kit)
+    {
+        DataOptions data = node.Federation.Data.GuardLists(PublicColumn.FindNone);
+        if (data.Source != DataSource.Csv || Open(data, kit) is not { } table)
+        {
+            return None;
+        }
+
+        string[] columns = [.. table.Layout.Names, .. data.Request.Derive?.Keys ?? []];
+        if (SchemaFit.ListUnknownAllowed(table.Options, columns).FirstOrDefault() is { } unknown)
+        {
+            throw new UsageException($"{unknown}.");
+        }
+
+        string? person = SubjectDraft.IsStated(stated) || table.Options.Group is not null ? null : ChoosePerson(table);
+        WithheldList[] lists = [.. WithheldList.Find(table, node.Rules.CellMin, data.Label).Where(list => list.Column != person)];
+        string[] lines =
+        [
+            .. WithheldListText.Describe(lists, data.Label, column => [$"to allow it: {CommandText.Of("site", "allow", column, "--kit", kit)}"]),
+            .. lists.Take(data.Label is null ? 1 : 0).Select(_ => "To see how well each predicts a label: "
+                + CommandText.Of("site", "allow", "--kit", kit, "--set", "data.label=COLUMN")),
+        ];
+        return person is null ? new("", lines) : new(HoconText.Lines([SubjectDraft.Write(person)]),
+            [SafeText.Line($"{SubjectDraft.Explain(person)} If that is wrong, delete data.csv.group in the kit's node.conf."), .. lines]);
+    }
+
+    private static string? ChoosePerson(Table table)
+    {
+        string[] subjects = RowSubjects.Choose(RowSubjects.List(table));
+        if (subjects.Length > 1)
+        {
+            var questions = new InitQuestions();
+            questions.AskForPerson(subjects);
+            questions.RequireNone(command: "join");
+        }
+
+        return subjects.FirstOrDefault();
+    }
+
+    /// <summary>A site can join before its export is sound, so a fault is only reported.</summary>
+    private static Table? Open(DataOptions data, string kit)
+    {
+        try
+        {
+            // The kit does not exist yet, so no path may lead through it.
+            return Table.Open(Path.GetFullPath(data.Csv.File, Path.GetFullPath(kit)), data.Csv.Table);
+        }
+        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
+        {
+            ErrorLine.Warn([$"the table cannot be read yet, so its columns are not checked: {error.Message}"]);
+            return null;
+        }
+    }
+}
