@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using FedActors.Cli.Processes;
+using Shared;
 
 namespace FedActors.Cli.Tests;
 
@@ -52,6 +53,48 @@ public sealed class ChildProcessTests : IDisposable
             "the process of all nodes (a, b) exited with code 9", AwaitExit(process, "b"), StringComparison.Ordinal);
         Assert.EndsWith("\n  of a\n  of all", process.FindExit("b"), StringComparison.Ordinal);
         Assert.EndsWith(":\n  {\"event\":\"b\"}\n  of all", process.FindExit("a"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_log_on_a_full_disk_loses_only_its_lines_and_counts_them_when_it_can()
+    {
+        Assert.SkipUnless(File.Exists("/dev/full"), "This system has no /dev/full.");
+        string file = _directory["ben.log"];
+        File.CreateSymbolicLink(file, "/dev/full");
+        int heard = 0;
+        using var log = new ChildLog("ben", file, _ => heard++);
+
+        log.Hear("""{"event":"one"}""");
+        log.Hear("two");
+        File.Delete(file);
+        log.Hear("three");
+        log.Hear("four");
+
+        Assert.Equal(1, heard);
+        Assert.Matches("^\nwarning: [^\n]* has lost 2 lines: No space left[^\n]*\nthree\nfour\n$", File.ReadAllText(file));
+        Assert.Contains("  two", log.DescribeExit("ben", "1").Split('\n'));
+    }
+
+    [Fact]
+    public void Freeze_and_thaw_work_after_another_program_has_resumed_or_suspended_the_process()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test reads /proc.");
+        var heard = new ConcurrentQueue<string>();
+        using ChildProcess process = Start("""echo "{\"event\":\"$$\"}"; read nothing""", heard);
+        Assert.True(SpinWait.SpinUntil(() => !heard.IsEmpty, TimeSpan.FromMinutes(1)));
+        int id = int.Parse(heard.Single());
+        void Expect(Action change, bool isSuspended)
+        {
+            change();
+            Assert.True(SpinWait.SpinUntil(() => Signals.IsSuspended(id) == isSuspended, TimeSpan.FromMinutes(1)));
+        }
+
+        Expect(process.Freeze, isSuspended: true);
+        Expect(() => Signals.Send(id, ProcessSignal.Continue), isSuspended: false);
+        Expect(process.Freeze, isSuspended: true);
+        Expect(process.Thaw, isSuspended: false);
+        Expect(() => Signals.Send(id, ProcessSignal.Stop), isSuspended: true);
+        Expect(process.Thaw, isSuspended: false);
     }
 
     private static string AwaitExit(ChildProcess process, params string[] expected)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using FedActors.Cli.Failures;
 using FedActors.Core.Files;
@@ -55,6 +56,44 @@ public sealed class LocalClusterTests : IDisposable
     }
 
     [Fact]
+    public void Up_survives_a_full_disk_and_the_signals_of_job_control()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test needs /dev/full, /proc and setsid.");
+        Run($"init --to trial anna ben carla --port {FreePorts.Take()} --set run.rounds=100000 --set training.automatic=false");
+        Directory.CreateDirectory(_directory["trial/logs"]);
+        File.CreateSymbolicLink(_directory["trial/logs/ben.log"], "/dev/full");
+
+        // As a shell's job, up leads a process group.
+        ProcessStartInfo start = CliProcess.StartInfo(_directory.Path, ["up", "trial", "--no-browser"]);
+        using var up = new WatchedProcess(
+            new("sh", ["-c", "exec setsid \"$@\" > /dev/full", "sh", start.FileName, .. start.ArgumentList])
+            {
+                WorkingDirectory = _directory.Path,
+            });
+        Await("seed-1", "counted 3/3");
+        up.AwaitLine("standard output cannot be written");
+        int[] children = [.. Directory.GetDirectories($"/proc/{up.Id}/task")
+            .SelectMany(thread => ReadIfPresent($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Select(int.Parse)];
+        Run("local trial freeze carla");
+
+        Signals.Send(-up.Id, ProcessSignal.Stop);
+        CliOutcome late = CliProcess.Run(_directory.Path, "local", "trial", "kill", "anna");
+        Assert.Equal(ExitCode.Failed, late.Code);
+        Assert.Matches("(?s)waiting up to.*withdrawn", late.Errors);
+        Assert.Equal((4, 1), (children.Length, children.Count(Signals.IsSuspended)));
+
+        Signals.Send(-up.Id, ProcessSignal.Continue);
+        Run("local trial slow anna --speed 5000");
+        Assert.Single(children, Signals.IsSuspended);
+
+        Signals.Send(-up.Id, ProcessSignal.Interrupt);
+        up.RequireExit();
+        Assert.DoesNotContain(children, child => Directory.Exists($"/proc/{child}"));
+        Assert.Single(up.Lines, line => line.Contains("ben.log cannot be written", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Up_leaves_the_kits_of_a_seed_node_that_was_started_by_hand()
     {
         Run($"init --to trial anna ben --port {FreePorts.Take()}");
@@ -90,6 +129,19 @@ public sealed class LocalClusterTests : IDisposable
         up.End(Patience);
         string[] table = [.. lines.SkipWhile(line => !line.StartsWith("Was it worth joining?", StringComparison.Ordinal))];
         Assert.All(["north", "south", "east"], site => Assert.Contains(table, row => Regex.IsMatch(row, $@"^  {site}  .*0\.\d")));
+    }
+
+    // A thread can end at any time.
+    private static string ReadIfPresent(string file)
+    {
+        try
+        {
+            return File.ReadAllText(file);
+        }
+        catch (IOException)
+        {
+            return "";
+        }
     }
 
     private void Run(string command)

@@ -15,7 +15,8 @@ public sealed class SettingsWatchTests : IDisposable
     public SettingsWatchTests()
     {
         _site = _sites.Open("a");
-        _watch = new(_site, new Lines(_lines));
+        Directory.CreateDirectory(_site.Options.State);
+        _watch = SettingsWatch.Start(_site, new Lines(_lines));
     }
 
     public void Dispose() => _sites.Dispose();
@@ -77,6 +78,65 @@ public sealed class SettingsWatchTests : IDisposable
         Assert.Null(_watch.Refresh() ?? _watch.Refresh());
         Assert.Equal(16, _site.Options.RunsMax);
         Assert.Matches("^node.runs-max changed.*restarts", Assert.Single(_lines));
+    }
+
+    [Fact]
+    public void Every_change_of_the_policy_is_logged_with_both_values()
+    {
+        Edit("node.policy.approval = manual");
+        Edit("node.policy.approval = null");
+        Edit("node.policy.approval = manual");
+
+        const string Changed = "node.policy.approval changed; the new settings apply to later runs";
+        const string Stricter = $"{Changed} (old value: \"automatic\"; new value: \"manual\")";
+        Assert.Equal([Stricter, $"{Changed} (old value: \"manual\"; new value: \"automatic\")", Stricter], _lines);
+    }
+
+    [Fact]
+    public void A_change_that_is_undone_while_it_waits_is_logged_twice()
+    {
+        using SiteRun active = Review("first");
+        Edit("node.policy.cell-min = 50");
+        Edit("node.policy.cell-min = 40");
+        Edit("node.policy.cell-min = null");
+
+        Assert.Collection(_lines,
+            line => Assert.EndsWith($"have ended (old value: {active.Rules.CellMin}; new value: 50)", line),
+            line => Assert.EndsWith("have ended (old value: 50; new value: 40)", line),
+            line => Assert.EndsWith($"later runs (old value: 40; new value: {active.Rules.CellMin})", line));
+    }
+
+    [Fact]
+    public void A_change_while_the_node_was_stopped_is_logged_at_the_next_start_only()
+    {
+        Edit("node.policy.approval = manual");
+        _sites.Set("a", "node.policy.approval = automatic");
+        _lines.Clear();
+
+        SettingsWatch.Start(_sites.Open("a"), new Lines(_lines));
+        SettingsWatch.Start(_sites.Open("a"), new Lines(_lines));
+
+        Assert.Equal(
+            ["node.policy.approval changed while the node was stopped (old value: \"manual\"; new value: \"automatic\")"], _lines);
+    }
+
+    [Fact]
+    public void A_new_data_set_is_logged_with_its_own_rules_and_without_its_password()
+    {
+        Edit("node.data-sets.heart { source = sql, policy.cell-min = 1, sql { driver = postgresql, query = q, connection = one1 } }");
+        Edit("node.data-sets.heart.sql.connection = two2");
+
+        Assert.Contains(_lines, line => line.StartsWith("node.data-sets.heart.policy.cell-min") && line.EndsWith("new value: 1)"));
+        Assert.StartsWith("node.data-sets.heart.sql.connection changed", _lines[^1]);
+        string stored = File.ReadAllText(Path.Combine(_site.Options.State, "settings.json"));
+        Assert.DoesNotMatch("one1|two2", string.Concat(_lines) + stored);
+    }
+
+    private void Edit(string setting)
+    {
+        _sites.Set("a", setting);
+        _watch.Refresh();
+        _watch.Refresh();
     }
 
     private SiteRun Review(string run)

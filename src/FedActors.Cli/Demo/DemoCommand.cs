@@ -17,6 +17,7 @@ internal static class DemoCommand
             output, model, PageCommand.NoBrowser, Options.Json,
         }.Does(parsed => Session.Interruptible(stop =>
         {
+            LossyConsole.GuardErrors();
             using var folder = new DemoFolder(parsed.GetValue(output) ?? Path.Combine("runs", "demo"));
             Screen screen = Screen.For(parsed.WantsJson);
             stop.SayGoodbye = () => screen.SayAfterAll("stopped; the demo's processes were also stopped.");

@@ -43,7 +43,9 @@ internal sealed class LiveRun(LivePlan plan, TextWriter lines, Action<PageRelay>
 
     private string? Conduct(LocalFederation local, Action<ClusterConnection, RunStatus> save, CancellationToken stop)
     {
-        var progress = new UpProgress(lines, TimeProvider.System, stop) { ShowsSettings = false };
+        LossyConsole.GuardErrors();
+        using var entries = new LossyWriter(lines);
+        var progress = new UpProgress(entries, TimeProvider.System, stop) { ShowsSettings = false };
         using ClusterConnection connection = ClusterConnection.OpenKit(local.OperatorKit, Terminal.Errors);
         using PageRelay dashboard = PageRelay.Start(connection.Page(), null, DashboardPort ?? 0);
         using var processes =

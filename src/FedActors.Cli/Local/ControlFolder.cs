@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace FedActors.Cli.Local;
 
 internal enum NodeAction
@@ -21,13 +23,17 @@ internal sealed partial class ControlJson : JsonSerializerContext;
 
 /// <summary>
 /// Carries orders from <c>fedactors local</c> to <c>up</c> as files, in a folder that only its owner can open. Unlike a socket,
-/// a folder works with a path of any length and on every system. <c>up</c> locks a file in it for as long as it runs.
+/// a folder works with a path of any length and on every system. <c>up</c> locks a file in it for as long as it runs,
+/// and <c>local</c> locks one for as long as it waits. An order whose sender no longer waits is not carried out.
 /// </summary>
 internal sealed class ControlFolder(LocalFederation federation)
 {
-    private const string OrderType = ".order", AnswerType = ".answer";
+    private const string OrderType = ".order", AnswerType = ".answer", SenderType = ".sender";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How long <see cref="Ask"/> waits before it says so, and how long after that.</summary>
+    public (TimeSpan Quiet, TimeSpan Announced) Waits { get; init; } = (TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(10));
 
     private string LockFile => Path.Combine(federation.Control, "lock");
 
@@ -35,7 +41,7 @@ internal sealed class ControlFolder(LocalFederation federation)
     public FileStream Open()
     {
         SecretFile.CreatePrivateFolder(federation.Control);
-        Array.ForEach([.. List(OrderType), .. List(AnswerType), LockFile], File.Delete);
+        Array.ForEach([.. List(OrderType), .. List(AnswerType), .. List(SenderType), LockFile], File.Delete);
         return new FileStream(
             LockFile, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
     }
@@ -64,50 +70,103 @@ internal sealed class ControlFolder(LocalFederation federation)
     {
         try
         {
-            new FileStream(LockFile, FileMode.Open, FileAccess.Read, FileShare.Read).Dispose();
+            if (!IsLocked(LockFile))
+            {
+                throw RefuseIdle();
+            }
         }
         catch (UnauthorizedAccessException)
         {
             throw new UsageException($"{federation.Control} belongs to the user who runs fedactors up. Only that user can "
                 + "control its nodes.");
         }
-        catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
-        {
-            throw RefuseIdle();
-        }
-        catch (IOException)
-        {
-            // The file is locked.
-            return;
-        }
-
-        throw RefuseIdle();
     }
 
     /// <summary>Sends an order, and waits for the answer.</summary>
-    public NodeAnswer Ask(NodeOrder order)
+    /// <exception cref="IOException">The order cannot be written, or <c>up</c> does not respond.</exception>
+    public NodeAnswer Ask(NodeOrder order, MessageSink messages)
     {
         string name = Path.Combine(federation.Control, $"{Guid.NewGuid():N}"), answer = name + AnswerType;
-        DurableFile.Write(name + OrderType, JsonSerializer.Serialize(order, ControlJson.Default.NodeOrder));
-        while (!File.Exists(answer))
+        using (new FileStream(name + SenderType, FileMode.CreateNew, FileAccess.Write, FileShare.None))
         {
-            RequireServed();
-            Thread.Sleep(Interval);
+            DurableFile.Write(name + OrderType, JsonSerializer.Serialize(order, ControlJson.Default.NodeOrder));
+            if (!AwaitFile(answer, Waits.Quiet))
+            {
+                messages.Note($"waiting up to {Waits.Announced.TotalSeconds:0} s for fedactors up, which may be suspended");
+                AwaitFile(answer, Waits.Announced);
+            }
+        }
+
+        if (!File.Exists(answer))
+        {
+            throw Withdraw(name + OrderType);
         }
 
         string text = DurableFile.ReadAllText(answer);
-        DurableFile.Discard(answer);
+        Array.ForEach([answer, name + SenderType], file => DurableFile.Discard(file));
         return JsonSerializer.Deserialize(text, ControlJson.Default.NodeAnswer)!;
+    }
+
+    /// <summary>The sender's lock must have been released, so that <c>up</c> can no longer accept the order.</summary>
+    private static IOException Withdraw(string order)
+    {
+        if (!File.Exists(order))
+        {
+            return new("fedactors up has taken the order, but has not answered. It may be suspended, or its disk may be full. "
+                + "Its output says whether it has carried out the order.");
+        }
+
+        DurableFile.Discard(order);
+        return new("fedactors up does not respond, so the order is withdrawn. If up is suspended, continue it with fg or bg in "
+            + "its terminal, and repeat this command.");
+    }
+
+    private static bool IsLocked(string file)
+    {
+        try
+        {
+            new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read).Dispose();
+            return false;
+        }
+        catch (IOException error)
+        {
+            return error is not (FileNotFoundException or DirectoryNotFoundException);
+        }
     }
 
     private static void Answer(string file, Func<NodeOrder, NodeAnswer> obey)
     {
-        string text = DurableFile.ReadAllText(file);
+        string text = DurableFile.ReadAllText(file), sender = Path.ChangeExtension(file, SenderType);
         File.Delete(file);
         NodeOrder order = JsonSerializer.Deserialize(text, ControlJson.Default.NodeOrder)
             ?? throw new JsonException($"{file} holds no order.");
+
+        // An earlier release of fedactors local has no such file.
+        if (File.Exists(sender) && !IsLocked(sender))
+        {
+            File.Delete(sender);
+            Terminal.Errors.Warn($"the order to {SettingType.Kebab(order.Action)} {order.Name} is not carried out, because its "
+                + "fedactors local no longer waits.");
+            return;
+        }
+
         string answer = JsonSerializer.Serialize(obey(order), ControlJson.Default.NodeAnswer);
         DurableFile.Write(Path.ChangeExtension(file, AnswerType), answer);
+    }
+
+    /// <returns>False if the time is up.</returns>
+    private bool AwaitFile(string file, TimeSpan limit)
+    {
+        for (var waited = Stopwatch.StartNew(); !File.Exists(file); Thread.Sleep(Interval))
+        {
+            RequireServed();
+            if (waited.Elapsed > limit)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private string[] List(string type) => Directory.GetFiles(federation.Control, $"*{type}");

@@ -59,7 +59,7 @@ internal static class LocalCommand
             order = order with { Name = site.Name };
         }
 
-        NodeAnswer answer = folder.Ask(order);
+        NodeAnswer answer = folder.Ask(order, Terminal.Errors);
         Console.Out.WriteLine(Screen.Printable(answer.IsDone ? answer.Text : throw new UsageException(answer.Text)));
     }
 }

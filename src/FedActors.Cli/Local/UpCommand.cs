@@ -49,6 +49,8 @@ internal static class UpCommand
                 "--exit-when-run-ends does not open the dashboard, so --dashboard-port has no effect. Remove one of them.");
         }
 
+        LossyConsole.GuardErrors();
+        LossyConsole.GuardOutput();
         using FileStream held = Lock(federation);
         int port = Prepare(federation, parsed.GetValue(Port));
         using var stop = new StopRequest(StopMax, ExitCode.Interrupted);

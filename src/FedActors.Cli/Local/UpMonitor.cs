@@ -35,8 +35,8 @@ internal sealed class UpMonitor(
             // A node that has been restored can fail again.
             _dead = [.. _dead.Intersect(processes.ListExited())];
 
-            // Wait briefly before reporting a failure: after Ctrl-C, a child may exit before this process has handled the
-            // signal.
+            // Wait briefly before reporting a failure: a signal that reaches the children too, such as Ctrl-C on Windows, may
+            // end one before this process has handled it.
             if (FindFailure() is not null && !stop.WaitHandle.WaitOne(2 * Interval) && ReviewExits() is { } failure)
             {
                 return Fail(failure);

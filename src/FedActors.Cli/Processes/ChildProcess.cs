@@ -21,6 +21,7 @@ internal sealed class ChildProcess : IDisposable
         _process.BeginOutputReadLine();
     }
 
+    /// <summary>Whether the last order was to freeze. Another program can have suspended or resumed the process since.</summary>
     public bool IsFrozen { get; private set; }
 
     public IEnumerable<string> Names => _logs.Select(log => log.Name);
@@ -73,21 +74,22 @@ internal sealed class ChildProcess : IDisposable
 
     public void Freeze()
     {
-        // Windows counts suspensions.
-        if (!IsFrozen)
+        if (!IsFrozen || !ProcessFreezer.CountsSuspensions)
         {
             ProcessFreezer.Freeze(_process);
-            IsFrozen = true;
         }
+
+        IsFrozen = true;
     }
 
     public void Thaw()
     {
-        if (IsFrozen)
+        if (IsFrozen || !ProcessFreezer.CountsSuspensions)
         {
             ProcessFreezer.Thaw(_process);
-            IsFrozen = false;
         }
+
+        IsFrozen = false;
     }
 
     /// <param name="speed">Examples per second; null for the node's own speed.</param>

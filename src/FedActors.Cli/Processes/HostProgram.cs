@@ -45,9 +45,10 @@ internal static partial class HostProgram
         Redirect([.. CommandOf(name), .. arguments, WithParent]);
 
     /// <summary>Like <see cref="Start"/>, for one process that hosts the nodes of several kits.</summary>
-    public static ProcessStartInfo StartNodes(IReadOnlyList<string> kits)
+    /// <param name="control">The arguments that come first.</param>
+    public static ProcessStartInfo StartNodes(IEnumerable<string> control, IReadOnlyList<string> kits)
     {
-        ProcessStartInfo start = Redirect([.. CommandOf("FedActors.Node"), SiteLine.Argument, .. kits]);
+        ProcessStartInfo start = Redirect([.. CommandOf("FedActors.Node"), .. control, SiteLine.Argument, .. kits]);
 
         // The runtime reads this number once, and in hexadecimal.
         start.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = $"{ReadyThreadsPerNode * kits.Count:x}";

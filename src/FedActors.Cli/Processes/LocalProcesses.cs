@@ -24,8 +24,13 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     /// <summary>Kills all processes at once, for a federation whose state is not kept.</summary>
     public CancellationToken Abort { get; init; }
 
-    /// <summary>Whether a node with a process of its own accepts <see cref="ChildProcess.SetSpeed"/>.</summary>
+    /// <summary>
+    /// Whether the terminal's signals do not reach the processes, and a node with a process of its own accepts
+    /// <see cref="ChildProcess.SetSpeed"/>.
+    /// </summary>
     public bool ControlsNodes { get; init; }
+
+    private string[] Control => ControlsNodes ? [ParentControl.Argument] : [];
 
     public bool IsRunning(string name) => Find(name) is not null;
 
@@ -45,8 +50,7 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
             ? ("FedActors.Seed", "seed-node") : ("FedActors.Node", "node");
         End(_leaving.FindAll(process => process.Names.Contains(name)));
         IEnumerable<string> set = settings.Append($"{section}.log.format=json").SelectMany(setting => new[] { "--set", setting });
-        string[] control = ControlsNodes && name != LocalFederation.SeedName ? [ParentControl.Argument] : [];
-        Launch(HostProgram.Start(program, [.. control, "--kit", federation.KitOf(name), .. set]), name);
+        Launch(HostProgram.Start(program, [.. Control, "--kit", federation.KitOf(name), .. set]), name);
     }
 
     /// <param name="sharesProcess">
@@ -63,7 +67,7 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
             return;
         }
 
-        Launch(HostProgram.StartNodes(Array.ConvertAll(sites, federation.KitOf)), sites);
+        Launch(HostProgram.StartNodes(Control, Array.ConvertAll(sites, federation.KitOf)), sites);
     }
 
     /// <summary>Kills a process, and waits until its last output is read.</summary>

@@ -8,6 +8,9 @@ internal static partial class ProcessFreezer
 {
     private const int LinuxStop = 19, LinuxContinue = 18, BsdStop = 17, BsdContinue = 19;
 
+    /// <summary>Whether a process that was suspended twice must be resumed twice.</summary>
+    public static bool CountsSuspensions => OperatingSystem.IsWindows();
+
     public static void Freeze(Process child) => Send(child, OperatingSystem.IsLinux() ? LinuxStop : BsdStop, Suspend);
 
     public static void Thaw(Process child) => Send(child, OperatingSystem.IsLinux() ? LinuxContinue : BsdContinue, Resume);

@@ -38,7 +38,7 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
                 Resignation ??= Field(entry, "reason");
             }
 
-            // Ctrl-C also reaches the child processes, which then log that their connections were lost.
+            // Ctrl-C can also reach the child processes, which then log that their connections were lost.
             if (!_isClosed && !stop.IsCancellationRequested && IsShown(entry, isOfSeed))
             {
                 string text = SkippedRounds().Replace(Message(entry), "");

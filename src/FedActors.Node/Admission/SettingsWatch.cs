@@ -10,18 +10,29 @@ namespace FedActors.Node.Admission;
 /// </summary>
 internal sealed class SettingsWatch(SiteContext site, ILogger log)
 {
-    private const string Event = "settings";
+    private const string Applies = "; the new settings apply to later runs";
 
     private static readonly string[] Reloadable = ["data", "node.policy", "node.example-privacy", "node.data-sets"];
 
     private readonly Lock _gate = new();
     private readonly NodeOptions _started = site.Options;
     private readonly JsonNode? _first = site.Options.Origin is { } origin ? ToJson(origin.First) : null;
+    private readonly SettingChangeLog _changes = new(site.Options, log);
 
     // The addresses whose runs use the ledgers.
     private readonly HashSet<string> _holding = [];
-    private JsonNode? _applied;
-    private string? _logged;
+
+    // The last valid file, and the last that was taken over. They differ while a change waits for the active runs.
+    private JsonNode? _seen, _applied;
+    private string? _failure;
+
+    /// <summary>Logs what has changed since the node last ran, and returns a watch for further changes.</summary>
+    public static SettingsWatch Start(SiteContext site, ILogger log)
+    {
+        var watch = new SettingsWatch(site, log);
+        watch._changes.LogChangesSinceLastRun();
+        return watch;
+    }
 
     /// <summary>Takes over a changed file if that is possible now.</summary>
     /// <returns>Why the site cannot review a run at present, or null.</returns>
@@ -30,13 +41,20 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
         using Lock.Scope turn = _gate.EnterScope();
         try
         {
-            return _started.Origin is { } origin ? Apply(origin) : null;
+            RunRefusal? refusal = _started.Origin is { } origin ? Apply(origin) : null;
+            _failure = null;
+            return refusal;
         }
         catch (Exception error)
         {
             // A host program takes part in reading the settings, and may throw any type.
             string text = $"the node declines new runs until its settings are corrected: {error.Message.TrimEnd('.')}";
-            LogOnce(LogLevel.Error, text);
+            if (text != _failure)
+            {
+                _failure = text;
+                log.Event(LogLevel.Error, SettingChangeLog.Event, SafeText.Line(text));
+            }
+
             return new(DeclineCause.Unavailable, "its node's settings are invalid; the site's log has the reason", text);
         }
     }
@@ -77,7 +95,9 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
             return [];
         }
 
-        if (before is not (JsonObject or null) || after is not (JsonObject or null))
+        // Even an empty policy section has an effect.
+        bool isEmptySection = (before, after) is (null, JsonObject { Count: 0 }) or (JsonObject { Count: 0 }, null);
+        if (isEmptySection || before is not (JsonObject or null) || after is not (JsonObject or null))
         {
             return [path];
         }
@@ -93,38 +113,50 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
     {
         ConfigSection root = origin.Load();
         JsonNode settings = ToJson(root);
-        string[] changed = [.. ListChanged(_applied ?? _first, settings)];
-        if (changed is [])
+        string[] edited = [.. ListChanged(_seen ?? _first, settings)], unapplied = [.. ListChanged(_applied ?? _first, settings)];
+        if (edited is [] && unapplied is [])
         {
-            _logged = null;
             return null;
         }
 
         // A node that prepares its task at the start keeps one session, and with it one policy, for all runs.
         NodeOptions fresh = origin.Read(root), next = TakeOver(fresh);
         bool canReload = RunData.DependsOnRun(_started, site.HasTrainer) && RunData.DependsOnRun(next, site.HasTrainer);
-        if (canReload && Array.FindAll(changed, IsReloadable) is [_, ..] reloaded)
+        string[] reloaded = canReload ? Array.FindAll(unapplied, IsReloadable) : [];
+        bool keepsLedgers = SiteLedgers.CanShare(site.Options, next);
+        bool mustWait = reloaded is not [] && !keepsLedgers && _holding.Count > 0;
+        string[] restored = [.. edited.Except(ListChanged(_first, settings))];
+        foreach (SettingChange change in _changes.TakeChanges(fresh, edited))
         {
-            string names = string.Join(", ", reloaded);
-            bool keepsLedgers = SiteLedgers.CanShare(site.Options, next);
-            if (!keepsLedgers && _holding.Count > 0)
+            (LogLevel level, string effect) = (canReload && IsReloadable(change.Path)) switch
             {
-                const string Waits = "has a new threshold, budget or source of data, and will join after its active runs";
-                LogOnce(LogLevel.Information, $"{names} changed, so new runs wait until the active ones have ended");
-                return new(DeclineCause.Busy, $"it {Waits}", $"this node {Waits}");
-            }
+                true when mustWait => (LogLevel.Information, ", so new runs wait until the active ones have ended"),
+                true => (LogLevel.Information, Applies),
+                false when restored.Contains(change.Path) => (LogLevel.Information, " back, and no longer needs a restart"),
+                false => (LogLevel.Warning, ", but that takes effect only when the node restarts"),
+            };
+            _changes.Log(change, level, effect);
+        }
 
+        _seen = settings;
+        if (mustWait)
+        {
+            const string Waits = "has a new threshold, budget or source of data, and will join after its active runs";
+            return new(DeclineCause.Busy, $"it {Waits}", $"this node {Waits}");
+        }
+
+        if (reloaded is not [])
+        {
             site.Options = next with { LedgerVersion = next.LedgerVersion + (keepsLedgers ? 0 : 1) };
-            LogOnce(LogLevel.Information, $"{names} changed; the new settings apply to later runs");
             log.Warn([.. fresh.Ineffective.Except(_started.Ineffective)]);
         }
 
-        _applied = settings;
-        if (ListChanged(_first, settings).Where(path => !canReload || !IsReloadable(path)).ToArray() is [_, ..] pending)
+        foreach (string waited in reloaded.Except(edited))
         {
-            LogOnce(LogLevel.Warning, $"{string.Join(", ", pending)} changed, but that takes effect only when the node restarts");
+            _changes.Log(new SettingChange(waited), LogLevel.Information, Applies);
         }
 
+        _applied = settings;
         return null;
     }
 
@@ -143,14 +175,5 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
             Rules = fresh.Rules, DataSets = fresh.DataSets, HasDefaultDataSet = fresh.HasDefaultDataSet,
             Federation = own with { Data = fresh.Federation.Data, Trainer = own.Trainer with { Sandbox = sandbox } },
         };
-    }
-
-    private void LogOnce(LogLevel level, string text)
-    {
-        if (text != _logged)
-        {
-            _logged = text;
-            log.Event(level, Event, SafeText.Line(text));
-        }
     }
 }

@@ -37,13 +37,12 @@ internal static class NodeProgram
 
     public static HostExit Run(string[] arguments)
     {
+        ParentControl? parent = ParentControl.Accept(ref arguments);
         if (arguments is [SiteLine.Argument, _, ..])
         {
             return LocalSites.Run(arguments[1..]);
         }
 
-        ParentControl? parent = arguments is [ParentControl.Argument, ..] ? new() : null;
-        arguments = parent is null ? arguments : arguments[1..];
         try
         {
             HostArguments parsed =
@@ -166,7 +165,7 @@ internal static class NodeProgram
                 Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
                 Site = site, Decisions = new DecisionWatch(site.Approvals), Comparisons = comparisons, Models = models,
                 Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System), Renewal = renewal,
-                Settings = new SettingsWatch(site, log), KnownSites = new KnownSites(options.State, kit.Anchors.IdentifyNode),
+                Settings = SettingsWatch.Start(site, log), KnownSites = new KnownSites(options.State, kit.Anchors.IdentifyNode),
             });
             started?.Invoke();
             return lanes.Run(prepared);

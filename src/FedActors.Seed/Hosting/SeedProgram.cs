@@ -41,6 +41,7 @@ internal static class SeedProgram
 
     public static HostExit Run(string[] arguments)
     {
+        _ = ParentControl.Accept(ref arguments);
         try
         {
             HostArguments parsed = HostArguments.Parse(arguments, ConfigurationName, Shorthands);

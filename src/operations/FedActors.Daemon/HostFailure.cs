@@ -8,12 +8,13 @@ internal static class HostFailure
     /// <returns>The exit code for the error.</returns>
     public static HostExit Report(Exception error, TextWriter? output = null)
     {
-        output ??= Console.Error;
+        // A supervisor needs the exit code, even if the message is lost on a full disk.
+        using var errors = new LossyWriter(output ?? Console.Error);
         Exception cause = error is AggregateException { InnerExceptions.Count: 1 } many ? many.InnerExceptions[0] : error;
-        output.WriteLine($"fedactors: error: {MessageOf(cause)}");
+        errors.WriteLine($"fedactors: error: {MessageOf(cause)}");
         if (Environment.GetEnvironmentVariable("FEDACTORS_DEBUG") == "1")
         {
-            output.WriteLine($"{error}");
+            errors.WriteLine($"{error}");
         }
 
         return cause switch

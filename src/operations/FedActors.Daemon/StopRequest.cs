@@ -31,6 +31,12 @@ internal sealed class StopRequest : IDisposable
         _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGTERM, context => OnSignal(context, "SIGTERM")));
         // Stop when the terminal closes. Under nohup, SIGHUP is ignored and the .NET runtime does not call this handler.
         _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => OnSignal(context, "SIGHUP")));
+        if (!OperatingSystem.IsWindows())
+        {
+            // By default, .NET restores the terminal's settings when it is continued. After Ctrl-Z and bg, the system answers
+            // that with SIGTTOU, which suspends the job's other processes, such as trainers or tee (dotnet/corefx#35621).
+            _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGCONT, context => context.Cancel = true));
+        }
     }
 
     public bool IsRequested => _requested.Task.IsCompleted;

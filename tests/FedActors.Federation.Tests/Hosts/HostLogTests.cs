@@ -62,6 +62,20 @@ public sealed class HostLogTests
     }
 
     [Fact]
+    public void A_full_disk_costs_lines_which_one_notice_counts()
+    {
+        using var disk = new FullWriter(refused: "full");
+        using (var log = new HostLog(new LogOptions(), disk, TimeProvider.System))
+        {
+            Array.ForEach(["before", "full", "full", "full", "after", "later"], text => log.Event(LogLevel.Information, "x", text));
+        }
+
+        Assert.Equal(
+            ["before", "warning: this log could not be written, and has lost 3 lines: No space left", "after", "later"],
+            $"{disk}".Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ', 2)[1]));
+    }
+
+    [Fact]
     public void A_run_is_told_in_one_line_a_round_and_one_for_whoever_comes_and_goes()
     {
         string[] lines = Written(new LogOptions(), log =>
@@ -157,6 +171,12 @@ public sealed class HostLogTests
         }
 
         return text.ToString();
+    }
+
+    private sealed class FullWriter(string refused) : StringWriter
+    {
+        public override void WriteLine(string? value) =>
+            base.WriteLine(value!.EndsWith(refused, StringComparison.Ordinal) ? throw new IOException("No space left") : value);
     }
 
     private sealed class StuckWriter : StringWriter

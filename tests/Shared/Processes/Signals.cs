@@ -18,6 +18,9 @@ internal static partial class Signals
     /// <returns>False if the process has exited.</returns>
     public static bool Send(int process, ProcessSignal signal) => SendNumber(process, FindNumber(signal)) == 0;
 
+    /// <summary>Only for Linux.</summary>
+    public static bool IsSuspended(int process) => File.ReadAllText($"/proc/{process}/stat").Split(") ")[^1][0] == 'T';
+
     private static int FindNumber(ProcessSignal signal) => signal switch
     {
         ProcessSignal.Stop when OperatingSystem.IsMacOS() => 17,

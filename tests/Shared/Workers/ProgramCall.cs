@@ -10,7 +10,7 @@ internal sealed record ProgramCall(string Program, string[] Arguments, string Di
     public bool IsCommand => Path.GetFileName(Program) == "FedActors.Cli.dll";
 
     /// <summary>Whether the program stops when its standard input closes.</summary>
-    public bool EndsWithParent => Arguments is ["--local-sites", ..] || Arguments.Contains("--with-parent");
+    public bool EndsWithParent => Arguments.Contains("--local-sites") || Arguments.Contains("--with-parent");
 
     public static ProgramCall DescribeThisProcess()
     {

@@ -68,27 +68,21 @@ internal sealed class HostLog : ILogger, IDisposable
 
     private void Write()
     {
+        using var output = new LossyWriter(_output) { FormatNotice = FormatLoss };
         foreach (string line in _waiting.Reader.ReadAllAsync().ToBlockingEnumerable())
         {
-            try
+            if (Interlocked.Exchange(ref _lost, 0) is > 0 and var lost)
             {
-                if (Interlocked.Exchange(ref _lost, 0) is > 0 and var lost)
-                {
-                    _output.WriteLine(Line(new LogEntry(
-                        LogLevel.Warning, "lines-lost", $"{lost} log lines were dropped because the program that reads the log "
-                            + "output was too slow", [new("count", lost)])));
-                }
+                output.WriteLine(
+                    FormatLoss($"{lost} log lines were dropped because the program that reads the log output was too slow", lost));
+            }
 
-                _output.WriteLine(line);
-                _output.Flush();
-            }
-            catch (Exception error) when (error is IOException or ObjectDisposedException or UnauthorizedAccessException)
-            {
-                // The output is closed or full. A logging failure must not stop the process.
-                Interlocked.Increment(ref _lost);
-            }
+            output.WriteLine(line);
         }
     }
+
+    private string FormatLoss(string text, long count) =>
+        Line(new LogEntry(LogLevel.Warning, "lines-lost", text, [new("count", count)]));
 
     private string Line(LogEntry entry)
     {
