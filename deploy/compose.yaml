@@ -6,6 +6,7 @@ x-member: &member
   pull_policy: never
   # The owner of the kits, because only that user can read their keys: FEDACTORS_USER=$(id -u):$(id -g)
   user: "${FEDACTORS_USER:-1000:1000}"
+  # Compose cannot exempt the exit codes 2 and 3, which need a person. Stop a container that keeps restarting.
   restart: on-failure
 
 x-node: &node

@@ -44,6 +44,7 @@ storageClass: ""
 # The limit of /dev/shm, through which a script's data loaders pass their batches. What is used counts as the pod's memory.
 sharedMemory: 2Gi
 
+# Without limits.memory, a node plans with the memory of its whole machine.
 resources:
   requests: { cpu: 100m, memory: 256Mi }
 
