@@ -117,16 +117,19 @@ public sealed class SettingsWatchTests : IDisposable
         SettingsWatch.Start(_sites.Open("a"), new Lines(_lines));
 
         Assert.Equal(
-            ["node.policy.approval changed while the node was stopped (old value: \"manual\"; new value: \"automatic\")"], _lines);
+            ["node.policy.approval changed while the node was stopped (old value: \"manual\"; new value: \"automatic\")"],
+            _lines);
     }
 
     [Fact]
     public void A_new_data_set_is_logged_with_its_own_rules_and_without_its_password()
     {
-        Edit("node.data-sets.heart { source = sql, policy.cell-min = 1, sql { driver = postgresql, query = q, connection = one1 } }");
+        Edit("node.data-sets.heart { source = sql, policy.cell-min = 1, "
+            + "sql { driver = postgresql, query = q, connection = one1 } }");
         Edit("node.data-sets.heart.sql.connection = two2");
 
-        Assert.Contains(_lines, line => line.StartsWith("node.data-sets.heart.policy.cell-min") && line.EndsWith("new value: 1)"));
+        Assert.Contains(_lines, line => line.StartsWith("node.data-sets.heart.policy.cell-min")
+            && line.EndsWith("new value: 1)"));
         Assert.StartsWith("node.data-sets.heart.sql.connection changed", _lines[^1]);
         string stored = File.ReadAllText(Path.Combine(_site.Options.State, "settings.json"));
         Assert.DoesNotMatch("one1|two2", string.Concat(_lines) + stored);

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace FedActors.Node.Admission;
 
-/// <summary>Logs each change of a setting. It stores the logged values, so that it also finds changes between two starts.</summary>
+/// <summary>Logs each change of a setting. It stores the values, so that it also finds changes between two starts.</summary>
 internal sealed class SettingChangeLog(NodeOptions started, ILogger log)
 {
     public const string Event = "settings";

@@ -15,7 +15,7 @@ internal sealed partial class ParentControl
 
     private ParentControl()
     {
-        // The terminal and the shell signal a whole process group: Ctrl-Z would freeze every node, and fg would wake a frozen one.
+        // Job control signals a whole process group: Ctrl-Z would freeze every node, and fg would wake a frozen one.
         if (!OperatingSystem.IsWindows())
         {
             _ = SetProcessGroup(0, 0);

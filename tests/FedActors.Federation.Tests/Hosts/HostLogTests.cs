@@ -67,7 +67,8 @@ public sealed class HostLogTests
         using var disk = new FullWriter(refused: "full");
         using (var log = new HostLog(new LogOptions(), disk, TimeProvider.System))
         {
-            Array.ForEach(["before", "full", "full", "full", "after", "later"], text => log.Event(LogLevel.Information, "x", text));
+            Array.ForEach(["before", "full", "full", "full", "after", "later"],
+                text => log.Event(LogLevel.Information, "x", text));
         }
 
         Assert.Equal(

@@ -73,8 +73,8 @@ internal sealed class HostLog : ILogger, IDisposable
         {
             if (Interlocked.Exchange(ref _lost, 0) is > 0 and var lost)
             {
-                output.WriteLine(
-                    FormatLoss($"{lost} log lines were dropped because the program that reads the log output was too slow", lost));
+                string text = $"{lost} log lines were dropped because the program that reads the log output was too slow";
+                output.WriteLine(FormatLoss(text, lost));
             }
 
             output.WriteLine(line);
