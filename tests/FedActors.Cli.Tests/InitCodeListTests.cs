@@ -29,9 +29,9 @@ public sealed class InitCodeListTests : IDisposable
             new AddedSite(new LocalFederation(_directory["study"]), new InitSite(site, _directory[$"{site}.csv"])).WriteKit(null);
         }
 
-        Assert.DoesNotContain("recurring", File.ReadAllText(_directory["study/run.conf"]));
+        Assert.DoesNotContain("shared-values", File.ReadAllText(_directory["study/run.conf"]));
         Assert.Equal([true, true, false], "bde".Select(site => File.ReadLines(_directory[$"study/kits/{site}/node.conf"])
-            .Last(line => line.Contains("recurring")).Contains("code")));
+            .Last(line => line.Contains("shared-values")).Contains(WriteCode(7))));
     }
 
     [Fact]
@@ -45,7 +45,8 @@ public sealed class InitCodeListTests : IDisposable
         CliOutcome init = Run($"{Init} --model trees");
 
         Assert.Single(init.Errors.Split('\n'), line => line.Contains("\"code\" explains 90 %"));
-        Assert.DoesNotContain("P000", init.Output + init.Errors);
+        Assert.Single(init.Output.Split('\n'), line => line.Contains("P000"));
+        Assert.Matches("code: 30 frequent values, such as \"P000.*they explain 90 % of ill", init.Output);
     }
 
     [Theory]

@@ -279,7 +279,7 @@ public sealed class PrivateRunTests : IDisposable
     [Fact]
     public void A_site_that_demands_privacy_publishes_only_column_names() => Assert.Equivalent(
         new PublishedDataSet("default", [new("arm")]),
-        CataloguePublication.Of("default", _sites.Open("a", "node.policy.metrics=[columns, examples]").Options, ["arm"]),
+        Publish(_sites.Open("a", "node.policy.metrics=[columns, examples]"), "arm"),
         strict: true);
 
     [Fact]
@@ -314,4 +314,7 @@ public sealed class PrivateRunTests : IDisposable
         IQuerySource source = _sites.Lead(run);
         return PrivateQuery.Read(source.Ask(source.Start())!.Body);
     }
+
+    private static PublishedDataSet Publish(SiteContext site, string column) =>
+        CataloguePublication.Of("default", site.Options, site.Published, [column]);
 }

@@ -91,6 +91,8 @@ internal static class Catalogue
         {
             StartsOtherClone = true,
         },
+        new("people-codes", "38 formats of people's codes with uneven counts: those that leave a site",
+            PublishedFilesBench.RunPeopleCodes) { StartsOtherClone = true },
         new("auto-time", "the time of model.kind = auto over that of one run of trees", AutoQualityBench.MeasureTimes),
         new("auto-intervals", "how often the test scores' intervals hold on groups and on series", AutoLimitsBench.Intervals),
         new("auto-scale", "the time and memory of model.kind = auto for ten times the rows, with text", AutoLimitsBench.Scale),

@@ -12,6 +12,9 @@ internal static class PublishedFilesBench
 
     public static void RunHalfSetAside(BenchReport report) => Run(report, "aside");
 
+    public static void RunPeopleCodes(BenchReport report) =>
+        Report(report, ScriptFigure.Measure("PublishedFiles", "people_codes.py", ListBuilds()), hasMarks: true);
+
     private static void Run(BenchReport report, string half)
     {
         if (DatasetLocation.Find("published") is not { } data || !Directory.Exists(Path.Combine(data, half)))
@@ -22,10 +25,16 @@ internal static class PublishedFilesBench
 
         ScriptFigure[][] builds = ScriptFigure.Measure("PublishedFiles", "published_files.py",
             [half, data, .. ListBuilds(), .. report.IsQuick ? ["--quick"] : Array.Empty<string>()]);
+
+        // The short form has too few files for the marks.
+        Report(report, builds, hasMarks: !report.IsQuick);
+    }
+
+    private static void Report(BenchReport report, ScriptFigure[][] builds, bool hasMarks)
+    {
         foreach (ScriptFigure figure in builds[0])
         {
-            // The short form has too few files for the marks.
-            ScriptFigure shown = report.IsQuick ? figure with { AtLeast = null, AtMost = null } : figure;
+            ScriptFigure shown = hasMarks ? figure : figure with { AtLeast = null, AtMost = null };
             report.Ours(shown.What, shown.Value, shown.Unit, shown.AtLeast, shown.AtMost, shown.Note);
         }
 

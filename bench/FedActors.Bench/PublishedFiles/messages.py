@@ -73,6 +73,12 @@ def judge_warning(source: Source, text: str) -> JudgedWarning:
     return JudgedWarning(kind, verdicts[kind], text)
 
 
+def find_offered(output: str, columns: list[str]) -> list[str]:
+    """Returns the columns that init shows as withheld lists, each with an answer to paste."""
+    shown = re.findall(r"^  (.*): [0-9,]+( of [0-9,]+)? frequent values?, such as", output, re.MULTILINE)
+    return [name for name in columns if any(name.strip() == column for column, _ in shown)]
+
+
 def find_called_people(output: str, columns: list[str]) -> list[str]:
     """A message can have a clause for each of several columns."""
     clauses = (clause for message in list_messages(output) for clause in re.split(r'[;.] (?=columns? ")', message))

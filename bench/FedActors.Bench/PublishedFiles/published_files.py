@@ -19,6 +19,7 @@ from trial import Outcome
 
 Figure = dict[str, Any]
 CLOSE_RATIO, FAR_RATIO = 1.02, 1.1
+WITHHELD_RATIO, ALLOWED_RATIO = 1.5, 1.01
 
 
 def create_figure(what: str, value: float, unit: str, notes: Iterable[str] = (), **mark: float) -> Figure:
@@ -49,7 +50,7 @@ def list_figures(outcomes: list[Outcome]) -> Iterator[Figure]:
 
     tables = [each for each in outcomes if each.has_model and not each.is_series]
     withheld = [f"{each.name}: {column}" for each in tables for column in each.withheld]
-    yield create_figure("other columns withheld as people, in ten tables", find_percent(len(withheld), len(tables)) / 10,
+    yield create_figure("other columns withheld as people or lists, in ten tables", find_percent(len(withheld), len(tables)) / 10,
                         "columns", withheld, atMost=1)
     counts = [len(each.warnings) for each in tables]
     yield create_figure("warnings for the median table", statistics.median(counts or [math.nan]), "warnings", atMost=3)
@@ -59,9 +60,24 @@ def list_figures(outcomes: list[Outcome]) -> Iterator[Figure]:
                         [f"{false.total()} of {len(warnings)}", *(f"{kind} {count}" for kind, count in false.items())], atMost=10)
 
 
+def compare_builds(own: list[Outcome], other: list[Outcome]) -> Iterator[Figure]:
+    """Compares the tables for which both builds have a model."""
+    pairs = [(new, old) for new, old in zip(own, other) if not new.is_series and math.isfinite(new.allowed_loss / old.loss)]
+    if not pairs:
+        return
+    withheld, before = (sum(len(pair[at].withheld) for pair in pairs) for at in (0, 1))
+    yield create_figure("other columns withheld at first, over the other clone", withheld / before if before else math.nan,
+                        "times", [f"{withheld} and {before} in {len(pairs)} tables"], atMost=WITHHELD_RATIO)
+    ratios = {new.name: new.allowed_loss / old.loss for new, old in pairs}
+    yield create_figure("loss after the pasted answers over the other clone, mean", statistics.geometric_mean(ratios.values()),
+                        "times", [f"{name} {ratio:.3f}" for name, ratio in ratios.items() if abs(ratio - 1) > ALLOWED_RATIO - 1],
+                        atMost=ALLOWED_RATIO)
+
+
 def describe_outcome(outcome: Outcome) -> str:
     return "\n  ".join([
-        f"{outcome.name}: loss {outcome.loss:.5g}, and {outcome.right_loss:.5g} with the right columns",
+        f"{outcome.name}: loss {outcome.loss:.5g}, {outcome.allowed_loss:.5g} after the pasted answers, "
+        f"and {outcome.right_loss:.5g} with the right columns",
         *(f"refused by {refusal}" for refusal in outcome.refusals),
         *outcome.failures,
         *([f"read otherwise: {', '.join(outcome.misread)}"] if outcome.misread and not outcome.is_series else []),
@@ -96,8 +112,10 @@ def main() -> None:
             print("\nanother build, ".join(map(describe_outcome, outcomes)), file=sys.stderr, flush=True)
             return outcomes
 
-        by_build = zip(*pool.map(try_source, sources))
-    print(json.dumps([list(list_figures(list(outcomes))) for outcomes in by_build], indent=1))
+        by_build = [list(outcomes) for outcomes in zip(*pool.map(try_source, sources))]
+    figures = [list(list_figures(outcomes)) for outcomes in by_build]
+    figures[0] += compare_builds(*by_build) if len(by_build) == 2 else []
+    print(json.dumps(figures, indent=1))
 
 
 if __name__ == "__main__":

@@ -18,6 +18,8 @@ class Outcome:
     # There is none if the first attempt gave a model, and there are two if the answers did not help.
     refusals: list[str]
     loss: float = math.nan
+    # The loss once the answers that init prints for the sound lists are pasted.
+    allowed_loss: float = math.nan
     # The columns whose kind or role differs from the manifest's.
     misread: list[str] = field(default_factory=list)
     exposed: list[str] = field(default_factory=list)
@@ -95,8 +97,11 @@ def try_file(file: PublishedFile, session: Session) -> Outcome:
     used = {*attempt.public, *attempt.inputs}
     identifiers = source.list_columns(*IDENTIFIERS) + list_planted(source)
     outcome.exposed = [name for name in identifiers if name.strip() in used]
-    outcome.withheld = messages.find_called_people(
-        attempt.output, [name for name in source.list_columns(*FEATURES, "unused") if name.strip() not in used])
+    absent = [name for name in source.list_columns(*FEATURES, "unused") if name.strip() not in used]
+    called_people, lists = messages.find_called_people(attempt.output, absent), messages.find_offered(attempt.output, absent)
+    outcome.withheld = [name for name in absent if name in called_people + lists]
+    categories = [name for name in source.list_columns("category") if name not in source.leaks]
+    offered = messages.find_offered(attempt.output, categories)
     outcome.warnings = messages.judge_warnings(source, attempt.output)
 
     # With a leak, both losses would be nearly zero, and their ratio would say nothing.
@@ -104,6 +109,11 @@ def try_file(file: PublishedFile, session: Session) -> Outcome:
         attempt = session.attempt("without-leaks", settings | {"data.ignored": source.leaks}, file.write)
         outcome.failures += [f"the run without leaks was refused by {attempt.refusal}"] if attempt.refusal else []
     outcome.loss, outcome.misread = attempt.loss, find_misread(session, attempt)
+    if offered:
+        allowed = {"data.csv.categorical": [*settings.get("data.csv.categorical", []), *offered], "data.ignored": source.leaks}
+        attempt = session.attempt("allowed", settings | allowed, file.write)
+        outcome.failures += [f"the pasted answers were refused by {attempt.refusal}"] if attempt.refusal else []
+    outcome.allowed_loss = attempt.loss
     return outcome
 
 

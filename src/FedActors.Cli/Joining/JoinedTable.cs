@@ -27,14 +27,27 @@ internal sealed record JoinedTable(string Settings, IReadOnlyList<string> Lines)
 
         string? person = SubjectDraft.IsStated(stated) || table.Options.Group is not null ? null : ChoosePerson(table);
         WithheldList[] lists = [.. WithheldList.Find(table, node.Rules.CellMin, data.Label).Where(list => list.Column != person)];
-        string[] lines =
-        [
-            .. WithheldListText.Describe(lists, data.Label, column => [$"to allow it: {CommandText.Of("site", "allow", column, "--kit", kit)}"]),
-            .. lists.Take(data.Label is null ? 1 : 0).Select(_ => "To see how well each predicts a label: "
-                + CommandText.Of("site", "allow", "--kit", kit, "--set", "data.label=COLUMN")),
-        ];
-        return person is null ? new("", lines) : new(HoconText.Lines([SubjectDraft.Write(person)]),
-            [SafeText.Line($"{SubjectDraft.Explain(person)} If that is wrong, delete data.csv.group in the kit's node.conf."), .. lines]);
+        string[] lines = [.. DescribeLists(lists, data.Label, kit)];
+        if (person is null)
+        {
+            return new("", lines);
+        }
+
+        string notice = $"{SubjectDraft.Explain(person)} If that is wrong, delete data.csv.group in the kit's node.conf.";
+        return new(HoconText.Lines([SubjectDraft.Write(person)]), [SafeText.Line(notice), .. lines]);
+    }
+
+    private static IEnumerable<string> DescribeLists(WithheldList[] lists, string? label, string kit)
+    {
+        IEnumerable<string> lines = WithheldListText.Describe(
+            lists, label, column => [$"to allow it: {CommandText.Of("site", "allow", column, "--kit", kit)}"]);
+        if (lists is [] || label is not null)
+        {
+            return lines;
+        }
+
+        string command = CommandText.Of("site", "allow", "--kit", kit, "--set", "data.label=COLUMN");
+        return lines.Append($"To see how well each predicts a label: {command}");
     }
 
     private static string? ChoosePerson(Table table)

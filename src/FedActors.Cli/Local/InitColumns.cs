@@ -86,7 +86,7 @@ internal sealed class InitColumns
 
         // An analysis skips a long list, which a later model can use.
         SiteColumn Prefer(SiteColumn own) => !own.IsLongList && used[Wording.Key(own.Name)].ToArray() is [_, ..] all
-            ? own with { PassedOver = all.FirstOrDefault(each => each is { PassedOver: not null, IsUnreadable: false })?.PassedOver }
+            ? own with { PassedOver = Array.Find(all, each => each is { PassedOver: not null, IsUnreadable: false })?.PassedOver }
             : own;
         ColumnTable table = KindAgreement.Draft(Kinds, _files.Select(file => Describe(file, file.Whole))
             .Select(site => site with { Columns = [.. site.Columns.Select(Prefer)] }));

@@ -158,6 +158,7 @@ internal static class InitCommand
         ForecastCheck.RequireOneSpacing([.. tables.Select(table => table.Spacing).OfType<SiteSpacing>()]);
         InitFindings.Report([.. tables.Select(table => table.Findings).OfType<InitFindings>()]);
         InitDisclosure.WarnOfPredictors(plan, tables);
+        InitDisclosure.RequireFeature(plan, tables);
         InitClasses.Agree(plan, tables, hasDistinctClasses);
         Schema? schema = InitSchema.Of(plan, tables);
         InitSchema.RequireAgreement(plan, tables);

@@ -13,6 +13,26 @@ internal static class InitDisclosure
         }
     }
 
+    /// <exception cref="MalformedInputException">The only columns that could be features are withheld lists.</exception>
+    public static void RequireFeature(InitPlan plan, IReadOnlyList<InitTable> tables)
+    {
+        static bool IsUsable(IGrouping<string, SiteColumn> column) =>
+            column.All(own => own.PassedOver is null) && !WithheldValues.IsWhollyWithheld(column);
+        if (!ChoosesColumns(plan) || plan.Run is not { TrainsModel: true, Model.Auto.Horizon: null }
+            || JoinLists(tables) is not [_, ..] lists)
+        {
+            return;
+        }
+
+        IEnumerable<SiteColumn> features = tables.SelectMany(
+            table => table.Description.Columns.Where(column => !DataRequest.Names([table.Description.Label], column.Name)));
+        if (!features.GroupBy(column => Wording.Key(column.Name)).Any(IsUsable))
+        {
+            throw new MalformedInputException($"run {plan.Run.Name}", "no column is left as a feature. "
+                + string.Join('\n', WithheldListText.Describe(lists, plan.Run.Data.Label, column => [AllowWithInit(column)])));
+        }
+    }
+
     /// <summary>Returns each withheld list once, with the commands that allow it.</summary>
     public static IEnumerable<string> DescribeLists(InitPlan plan, IReadOnlyList<InitTable> tables, string folder)
     {
@@ -23,10 +43,7 @@ internal static class InitDisclosure
     }
 
     public static WithheldList[] JoinLists(IEnumerable<InitTable> tables) =>
-    [
-        .. tables.SelectMany(table => table.Lists).GroupBy(list => Wording.Key(list.Column))
-            .Select(same => WithheldList.Join([.. same])).Where(list => list.Withheld is not []),
-    ];
+        WithheldList.Join(tables.SelectMany(table => table.Lists));
 
     public static string AllowWithInit(string column) =>
         $"to allow it in a new init: {CommandText.FormatSettings([WithheldListText.WriteAllowance(column)])}";

@@ -15,7 +15,8 @@ internal sealed class InitEvidence
     /// <param name="nodeSettings">The user's settings for all nodes.</param>
     /// <exception cref="UsageException">An allowed column is in no file.</exception>
     public InitEvidence(
-        FederationOptions run, IReadOnlyList<InitSite> sites, Func<InitSite, NodeOptions> nodeOf, IEnumerable<string> nodeSettings)
+        FederationOptions run, IReadOnlyList<InitSite> sites, Func<InitSite, NodeOptions> nodeOf,
+        IEnumerable<string> nodeSettings)
     {
         (_run, _sites) = (run, sites);
         bool draftsPerson = run.Model.Auto.Horizon is null
@@ -45,19 +46,21 @@ internal sealed class InitEvidence
             return [];
         }
 
-        var shared = new SharedValues([own, .. others.Select(other => Read(other.PathIn(null), other.Table)).OfType<SiteLists>()]);
-        return shared.WriteSetting(own);
+        IEnumerable<SiteLists> rest = others.Select(other => Read(other.PathIn(null), other.Table)).OfType<SiteLists>();
+        return new SharedValues([own, .. rest]).WriteSetting(own);
     }
 
     /// <summary>Returns the sites with the settings that follow from the comparison.</summary>
     public InitSite[] Inform()
     {
         var shared = new SharedValues([.. Files.Select(file => file.Lists)]);
-        IEnumerable<string> ListSettings(SiteFile? file) =>
-        [
-            .. Person is not null && (file is null || DataRequest.Names(file.Columns, Person)) ? [SubjectDraft.Write(Person)] : (string[])[],
-            .. file is { Options.SharedValues.Count: 0 } ? shared.WriteSetting(file.Lists) : [],
-        ];
+        IEnumerable<string> ListSettings(SiteFile? file)
+        {
+            bool getsPerson = Person is not null && (file is null || DataRequest.Names(file.Columns, Person));
+            IEnumerable<string> lists = file is { Options.SharedValues.Count: 0 } ? shared.WriteSetting(file.Lists) : [];
+            return getsPerson ? lists.Prepend(SubjectDraft.Write(Person!)) : lists;
+        }
+
         return [.. _sites.Zip(_files, (site, file) => site with { Settings = [.. site.Settings, .. ListSettings(file)] })];
     }
 
@@ -76,7 +79,8 @@ internal sealed class InitEvidence
     {
         try
         {
-            return Table.Open(file, options with { FindPublic = PublicColumn.FindNone, SharedValues = new TableOptions().SharedValues });
+            TableOptions alone = options with { FindPublic = PublicColumn.FindNone, SharedValues = TableOptions.NoValues };
+            return Table.Open(file, alone);
         }
         catch (MalformedInputException)
         {
@@ -88,8 +92,8 @@ internal sealed class InitEvidence
     private SiteFile? Read(string path, NodeOptions node, bool draftsPerson)
     {
         (TableOptions own, DataRequest request) = (node.Federation.Data.Csv.Table, _run.Data.Request);
-        TableOptions labelled = own with { Label = request.Label ?? own.Label, IsRegression = request.Regression ?? own.IsRegression };
-        if (Open(path, labelled) is not { } table)
+        (string? label, bool isRegression) = (request.Label ?? own.Label, request.Regression ?? own.IsRegression);
+        if (Open(path, own with { Label = label, IsRegression = isRegression }) is not { } table)
         {
             return null;
         }

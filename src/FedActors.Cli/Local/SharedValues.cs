@@ -34,27 +34,36 @@ internal sealed class SharedValues
         return lists is [] ? [] : [$"{Setting}={{ {string.Join(", ", lists)} }}"];
     }
 
+    /// <summary>Short lists at several sites can be parts of one roster, but sites often have places of their own.</summary>
     private static bool IsList(ColumnProfile[] sites)
     {
+        if (Array.Exists(sites, site => site.Guard is not null))
+        {
+            return true;
+        }
+
         string[] all = [.. sites.SelectMany(site => site.Levels).Select(level => level.Value).DistinctBy(CategoryKey.Of)];
-        return sites.Any(site => site.Guard is not null)
-            || (all.Length > LongLists.WordsMax && sites.Any(site => site.Levels.Count > OwnValuesMax) && LongLists.IsLong(all));
+        return all.Length > LongLists.WordsMax && Array.Exists(sites, site => site.Levels.Count > OwnValuesMax)
+            && !Identifiers.NamesPlace(sites[0].Name) && LongLists.IsLong(all);
     }
 
-    /// <summary>Finds none if the values look like people, or if they are so few that they may only coincide.</summary>
+    /// <summary>Returns the keys of the values that are in several files, or none if a guess withholds those too.</summary>
     private static HashSet<string> Find((SiteLists Site, ColumnProfile Column)[] found)
     {
-        if (found.Any(each => each.Column.Guard is { IsSuspected: true } || each.Site.ReadsAsText(each.Column)))
+        bool arePlaces = Identifiers.NamesPlace(found[0].Column.Name);
+        bool IsSuspected(ColumnProfile column) => column.Guard is { IsSuspected: true } && !(arePlaces && column.MayBeCategories);
+        bool haveRepeats = found.Any(each => FrequentLevels.ListFrequent(each.Column, each.Site.CellMin).Skip(1).Any());
+        if (!haveRepeats || found.Any(each => IsSuspected(each.Column) || each.Site.ReadsAsText(each.Column)))
         {
             return [];
         }
 
-        // The most frequent value may be a placeholder, such as "none".
         IGrouping<string, long>[] values = [.. found.SelectMany(each => each.Column.Levels)
             .GroupBy(level => CategoryKey.Of(level.Value), level => level.Count).OrderByDescending(same => same.Sum())];
+
+        // A few shared values may be namesakes. The most frequent one is left out, because it may be a placeholder.
         long rows = found.Sum(each => each.Column.Present) - values[0].Sum();
         long sharedRows = values.Skip(1).Where(same => same.Count() > 1).Sum(same => same.Sum());
-        bool haveRepeats = found.Any(each => FrequentLevels.ListFrequent(each.Column, each.Site.CellMin).Skip(1).Any());
-        return haveRepeats && 2 * sharedRows >= rows ? [.. values.Where(same => same.Count() > 1).Select(same => same.Key)] : [];
+        return arePlaces || 2 * sharedRows >= rows ? [.. values.Where(same => same.Count() > 1).Select(same => same.Key)] : [];
     }
 }

@@ -10,13 +10,12 @@ internal sealed class SiteLists
     public SiteLists(Table table, DataSetRules rules, params string[] factors)
     {
         (_options, _rules) = (table.Options, rules);
-        ColumnProfile[] numeric = [.. table.Profile.Columns
-            .Where(column => column is { Kind: ColumnKind.Number or ColumnKind.Date, Doubt: null } && DataRequest.Names(factors, column.Name))];
-        IEnumerable<ValueColumn> read = numeric is [] ? [] : new ValueReader(table, [.. numeric.Select(column => (column, (IReadOnlyList<string>?)null))]).Run();
         Columns =
         [
             .. table.Profile.Columns.Where(column => column is { Kind: ColumnKind.Category, Levels.Count: > 0 }),
-            .. read.Select(column => PeopleProfile.OfColumn(column.AsCategory(), People.OnePerRow(table.Lines.Length), cellMin: 1)),
+            .. factors.DistinctBy(Wording.Key).Select(table.Profile.Find)
+                .Where(column => column is { Kind: ColumnKind.Number or ColumnKind.Date, Doubt: null, Present: > 0 })
+                .Select(column => ReadAsLevels(table, column!)),
         ];
     }
 
@@ -28,4 +27,10 @@ internal sealed class SiteLists
 
     public bool ReadsAsText(ColumnProfile column) => _rules.Permissions.HasFlag(SitePermissions.FreeText)
         && column.PassedOver is not null && Sentences.AreMost([.. column.Levels.Select(level => level.Value)]);
+
+    private static ColumnProfile ReadAsLevels(Table table, ColumnProfile numbers)
+    {
+        ValueColumn levels = new ValueReader(table, [(numbers, null)]).Run()[0].AsCategory();
+        return PeopleProfile.OfColumn(levels, People.OnePerRow(table.Lines.Length), cellMin: 1);
+    }
 }

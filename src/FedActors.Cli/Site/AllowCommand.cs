@@ -28,7 +28,7 @@ internal static class AllowCommand
         command.Add(SiteCommand.NodeChoice);
         return command.Does(parsed =>
         {
-            SiteAllowance[] sites = [.. ListFiles(parsed).Select(file => new SiteAllowance(file, parsed.Settings, parsed.GetValue(DataSet)))];
+            SiteAllowance[] sites = OpenSites(parsed);
             if (parsed.GetValue(Columns) is [_, ..] columns)
             {
                 Allow(sites, columns, parsed);
@@ -39,11 +39,12 @@ internal static class AllowCommand
         });
     }
 
-    private static IEnumerable<string> ListFiles(ParseResult parsed)
+    private static SiteAllowance[] OpenSites(ParseResult parsed)
     {
+        SiteAllowance Open(string file, string? label) => new(file, parsed.Settings, parsed.GetValue(DataSet), label);
         if (parsed.GetValue(Folder) is not { } root)
         {
-            return [SiteCommand.FileOf(parsed)];
+            return [Open(SiteCommand.FileOf(parsed), label: null)];
         }
 
         if (SiteCommand.NamesNode(parsed))
@@ -52,8 +53,14 @@ internal static class AllowCommand
         }
 
         var federation = new LocalFederation(root);
-        return File.Exists(federation.SeedFile) ? federation.Sites.Select(federation.NodeFileOf)
-            : throw new UsageException($"--folder is {root}, which fedactors init has not created. For one site, use --kit.");
+        if (!File.Exists(federation.RunFile) || federation.Sites is [])
+        {
+            throw new UsageException($"--folder is {root}, which has no sites from fedactors init. For one site, use --kit.");
+        }
+
+        ConfigSection run = ConfigurationLoader.LoadPart(federation.RunFile, []);
+        string? label = run.HasValue("data.label") ? run.Section("data").RequiredString("label") : null;
+        return [.. federation.Sites.Select(site => Open(federation.NodeFileOf(site), label))];
     }
 
     private static void Allow(SiteAllowance[] sites, string[] asked, ParseResult parsed)
@@ -61,38 +68,60 @@ internal static class AllowCommand
         string[] offered = [.. sites.SelectMany(site => site.Offered).DistinctBy(Wording.Key)];
         if (Array.Find(asked, name => !DataRequest.Names(offered, name)) is { } unknown)
         {
-            throw new UsageException(sites.Any(site => site.Excludes(unknown))
-                ? $"\"{unknown}\" is the site's person or an ignored column, so no run can read it. Change that setting first."
-                : $"there is no column \"{unknown}\".{(Wording.FindClosest(unknown, offered) is { } near ? $" Did you mean \"{near}\"?" : "")} "
-                    + $"The table has {Cells.List(offered)}.");
+            throw Refuse(unknown, sites, offered);
         }
 
         string[] columns = [.. offered.Where(name => DataRequest.Names(asked, name))];
         Array.ForEach(sites, site => site.Allow(columns));
-        string where = sites is [var only] ? only.File : $"the node.conf of {Figures.Count(sites.Length, "site")}";
-        JsonAnswer.Print(parsed, () => new JsonObject { ["allowed"] = JsonAnswer.List(columns, name => name) }, SafeText.Line(
-            $"Allowed {Cells.List(columns)} in {where}. Runs that begin from now on can use the frequent values; no restart is needed."));
+        string place = sites is [var only] ? only.NodeFile : $"the node.conf of {Figures.Count(sites.Length, "site")}";
+        string said = $"Allowed {Cells.List(columns)} in {place}. Runs that begin from now on can use the frequent values. "
+            + "No restart is needed.";
+        JsonAnswer.Print(
+            parsed, () => new JsonObject { ["allowed"] = JsonAnswer.List(columns, name => name) }, SafeText.Line(said));
+    }
+
+    private static UsageException Refuse(string column, SiteAllowance[] sites, string[] offered)
+    {
+        if (sites.Any(site => site.Excludes(column)))
+        {
+            return new($"\"{column}\" is the site's person or an ignored column, so no run can read it. Change that first.");
+        }
+
+        string near = Wording.FindClosest(column, offered) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
+        return new($"there is no column \"{column}\".{near} The table has {Cells.List(offered)}.");
     }
 
     private static void Show(SiteAllowance[] sites, ParseResult parsed)
     {
-        WithheldList[] lists = [.. sites.SelectMany(site => site.ListWithheld()).GroupBy(list => Wording.Key(list.Column))
-            .Select(same => WithheldList.Join([.. same])).Where(list => list.Withheld is not [])];
-        (string Column, string[] Values)[] published = [.. sites.SelectMany(site => site.ListPublished())
-            .GroupBy(each => Wording.Key(each.Column), (_, same) => (same.First().Column, same.SelectMany(each => each.Values).Distinct().ToArray()))];
-        string[] chosen = parsed.GetValue(DataSet) is { } name ? ["--data-set", name] : [];
-        string Suggest(string column) => parsed.GetValue(Folder) is { } root
-            ? CommandText.Of(["site", "allow", column, .. chosen, "--folder", root])
-            : SiteCommand.LineFor(parsed, ["allow", column, .. chosen]);
-        JsonAnswer.Print(parsed, () => WriteJson(lists, published),
+        WithheldList[] lists = WithheldList.Join(sites.SelectMany(site => site.Withheld));
+        PublishedList[] published =
         [
-            .. WithheldListText.Describe(lists, sites[0].Label, column => [$"to allow it: {Suggest(column)}"]).DefaultIfEmpty("No list is withheld."),
-            .. published.Take(1).Select(_ => "These values have already left without an allowance, and stay in use. To stop that, list the column in data.csv.ignored:"),
-            .. published.Select(each => $"  {SafeText.Visible($"{each.Column}: {string.Join(", ", each.Values)}")}"),
-        ]);
+            .. from list in sites.SelectMany(site => site.ListPublished())
+               group list by Wording.Key(list.Column) into same
+               let values = same.SelectMany(list => list.Values).Distinct().Order(StringComparer.Ordinal)
+               select new PublishedList(same.First().Column, [.. values]),
+        ];
+        IEnumerable<string> withheld =
+            WithheldListText.Describe(lists, sites[0].Label, column => [$"to allow it: {Suggest(column, parsed)}"]);
+        JsonAnswer.Print(parsed, () => WriteJson(lists, published),
+            [.. withheld.DefaultIfEmpty("No list is withheld."), .. DescribePublished(published)]);
     }
 
-    private static JsonObject WriteJson(WithheldList[] lists, (string Column, string[] Values)[] published) => new()
+    private static string Suggest(string column, ParseResult parsed)
+    {
+        string[] words = parsed.GetValue(DataSet) is { } name ? ["allow", column, "--data-set", name] : ["allow", column];
+        return parsed.GetValue(Folder) is { } root
+            ? CommandText.Of(["site", .. words, "--folder", root])
+            : SiteCommand.LineFor(parsed, words);
+    }
+
+    private static IEnumerable<string> DescribePublished(PublishedList[] lists) => lists is [] ? [] :
+    [
+        "These values have already left, and stay in use. To end that, list the column in data.csv.ignored:",
+        .. lists.Select(list => $"  {SafeText.Visible($"{list.Column}: {string.Join(", ", list.Values)}")}"),
+    ];
+
+    private static JsonObject WriteJson(WithheldList[] lists, PublishedList[] published) => new()
     {
         ["withheld"] = JsonAnswer.List(lists, list => new JsonObject
         {

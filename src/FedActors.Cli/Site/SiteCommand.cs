@@ -14,7 +14,8 @@ internal static class SiteCommand
         Options.Text("--config", "FILE", "A node configuration to use instead of a kit's node.conf.");
 
     public static Command Build() => new DocumentedCommand(
-        "site", "At a site: review, approve or reject runs, allow columns, and read the disclosure log, local results and models.",
+        "site",
+        "At a site: review, approve or reject runs, allow columns, and read the disclosure log, local results and models.",
         "fedactors site pending --kit kits/anna", "fedactors site log --kit kits/anna")
     {
         PendingCommand.Build(),

@@ -19,11 +19,12 @@ internal static class WithheldListText
             yield break;
         }
 
-        yield return $"These values are withheld and count as \"{SchemaColumn.Other}\". Allow a column only if it identifies nobody:";
+        yield return $"These values are withheld and count as \"{SchemaColumn.Other}\". "
+            + "Allow a column only if it identifies nobody:";
         foreach (WithheldList list in lists.OrderByDescending(list => list.Share).Take(ListsMax))
         {
-            int all = list.Withheld.Length + list.Permitted.Length;
-            string count = list.Permitted is [] ? Figures.Count(all, "frequent value") : $"{list.Withheld.Length} of {all} frequent values";
+            string all = Figures.Count(list.Withheld.Length + list.Permitted.Length, "frequent value");
+            string count = list.Permitted is [] ? all : $"{list.Withheld.Length} of {all}";
             string worth = list.Share is { } share ? $"; they explain {100 * share:0} % of {label}" : "";
             yield return "  " + SafeText.Line($"{list.Column}: {count}, such as {ListExamples(list.Withheld)}{worth}");
             foreach (string way in allow(list.Column))

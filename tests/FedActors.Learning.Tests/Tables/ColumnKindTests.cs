@@ -265,6 +265,7 @@ public sealed class ColumnKindTests : IDisposable
     [InlineData("9999", "9999")]
     [InlineData("99", null)]
     [InlineData("0", null)]
+    [InlineData("25000", null)]
     public void A_number_apart_from_all_others_that_comes_again_and_again_is_called_odd(string number, string? odd)
     {
         string cells = string.Join(',', Enumerable.Range(0, 200).Select(i => i % 20 == 3 ? number : $"{20 + (i * 7 % 79)}"));
@@ -272,6 +273,16 @@ public sealed class ColumnKindTests : IDisposable
 
         Assert.Equal(odd is null ? [] : [$"suspicious values occur repeatedly and lie far from the rest of their column: x ({odd}). If they represent missing values, set data.csv.missing = [\"{odd}\"]"], notes);
         Assert.DoesNotContain(Open(cells, new TableOptions { MissingWords = [number] }).Profile.Notes, note => note.StartsWith("suspicious values", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_advice_on_a_marker_names_other_columns_in_which_it_is_an_ordinary_value()
+    {
+        string rows = string.Concat(Enumerable.Range(0, 200).Select(i => $"{(i % 20 == 3 ? 999 : i % 70)},{900 + i}\n"));
+
+        IReadOnlyList<string> notes = Table.Open(_directory.Write("two.csv", $"age,price\n{rows}"), new()).Profile.Notes;
+
+        Assert.Contains("also to \"price\"", Assert.Single(notes), StringComparison.Ordinal);
     }
 
     [Fact]

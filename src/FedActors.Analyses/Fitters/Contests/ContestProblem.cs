@@ -25,7 +25,7 @@ internal sealed class ContestProblem
         (Options, Study, Pages) = (options, study, study.Pages ?? new PageStore());
         if (study.Columns.Count < 2)
         {
-            IEnumerable<string> reasons = (study.Notes ?? []).Select(note => $" The {note}.");
+            IEnumerable<string> reasons = (study.Notes ?? []).Select(note => $" {char.ToUpperInvariant(note[0])}{note[1..]}.");
             throw new AnalysisException($"no column can be a feature for \"{options.Label}\".{string.Concat(reasons)}");
         }
 

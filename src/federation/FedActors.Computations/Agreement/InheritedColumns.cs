@@ -24,8 +24,8 @@ internal sealed class InheritedColumns(string predecessor, IReadOnlyList<string>
             from verdict in objections
             where verdict.Cause is DeclineCause.NoColumn or DeclineCause.Misfit
             where !IsNewcomer(verdict.Site)
-            select $"{verdict.Site} can no longer read its table as in run {predecessor}: {verdict.Text?.TrimEnd('.')}."
-                + (verdict.Cause == DeclineCause.NoColumn ? " If a column has a new name, the site must map it with data.csv.spellings." : "");
+            let advice = verdict.Cause == DeclineCause.NoColumn ? " The site can map a new name with data.csv.spellings." : ""
+            select $"{verdict.Site} can no longer read its table as in run {predecessor}: {verdict.Text?.TrimEnd('.')}.{advice}";
         return [.. unread.Concat(Unfold(sites).SelectMany(each => ListMisfits(each.Site, each.Table))).Take(MisfitsMax)];
     }
 

@@ -180,8 +180,9 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         }
 
         IReadOnlyList<string> classes = United(sites.Select(each => each.Table.Classes!), out bool isYesNo);
-        var withheld = new WithheldValues([.. sites.Select(each => (each.Site,
-            new SiteColumn(name, ColumnKind.Category) { Words = each.Table.Classes, NeedsAllowance = each.Table.WithholdsClasses }))]);
+        SiteColumn Describe(SiteTable table) =>
+            new(name, ColumnKind.Category) { Words = table.Classes, NeedsAllowance = table.WithholdsClasses };
+        var withheld = new WithheldValues([.. sites.Select(each => (each.Site, Describe(each.Table)))]);
         withheld.RequireAny(name, "data.schema");
         RefuseStrangers(name, classes, isYesNo);
         if (withheld.Exist)

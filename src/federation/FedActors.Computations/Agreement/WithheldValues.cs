@@ -12,7 +12,8 @@ internal sealed class WithheldValues(IReadOnlyList<(string Site, SiteColumn Colu
     public string? Obstacle => IsWhollyWithheld(found.Select(each => each.Column)) ? $"{Reason} ({Advice})" : null;
 
     /// <summary>What follows the column's name if the run uses the column without some of its values.</summary>
-    public string Remark => $": values that {SchemaMerge.Names(_sites)} may not disclose count as \"{SchemaColumn.Other}\" ({Advice})";
+    public string Remark =>
+        $": values that {SchemaMerge.Names(_sites)} may not disclose count as \"{SchemaColumn.Other}\" ({Advice})";
 
     public static string Reason => "its values stay at the sites until a steward allows the column";
 

@@ -9,7 +9,7 @@ internal static class RowSubjects
     // Two columns name the same people if they divide the rows alike, apart from a few namesakes or misspellings.
     private const double TwinShare = 0.9;
 
-    /// <summary>Returns the columns with a sign of a subject. Of several that name the same people, only the first is listed.</summary>
+    /// <summary>Returns the columns with a sign of a subject. Of several that name the same people, it lists the first.</summary>
     public static Candidate[] List(Table table)
     {
         List<(Candidate Found, double[] Keys)> known = [];
@@ -21,7 +21,8 @@ internal static class RowSubjects
             if (!known.Exists(other => AreTwins(other.Keys, keys)))
             {
                 double[] present = [.. keys.Where((_, row) => cells[row].Length > 0)];
-                known.Add((new(column.Name, column.Subject, ColumnFindings.Repeat(present.Distinct().Count(), present.Length)), keys));
+                bool repeats = ColumnFindings.Repeat(present.Distinct().Count(), present.Length);
+                known.Add((new(column.Name, column.Subject, repeats), keys));
             }
         }
 

@@ -20,8 +20,14 @@ internal sealed record WithheldList(string Column, CategoryCount[] Withheld, Cat
             shares.TryGetValue(column.Name, out double share) ? share : null));
     }
 
-    /// <summary>Joins the same column of several sites. A value that some site may disclose is not withheld.</summary>
-    public static WithheldList Join(IReadOnlyList<WithheldList> sites)
+    /// <summary>Joins the lists of several sites by column. A value that some site may disclose is not withheld.</summary>
+    public static WithheldList[] Join(IEnumerable<WithheldList> lists) =>
+    [
+        .. lists.GroupBy(list => Wording.Key(list.Column), (_, same) => JoinColumn([.. same]))
+            .Where(list => list.Withheld is not []),
+    ];
+
+    private static WithheldList JoinColumn(WithheldList[] sites)
     {
         static CategoryCount[] Sum(IEnumerable<CategoryCount> levels) => [.. levels.GroupBy(
             level => CategoryKey.Of(level.Value), (_, same) => same.First() with { Count = same.Sum(level => level.Count) })];

@@ -13,7 +13,8 @@ internal sealed record WithheldPredictor(ColumnProfile Column, double Share)
     /// <summary>Returns the withheld columns that predict the label well.</summary>
     public static WithheldPredictor[] Find(Table table) =>
     [
-        .. Measure(table, [.. table.Profile.Columns.Where(IsWithheld)], table.Options.Label).Where(found => found.Share >= ShareMin),
+        .. Measure(table, [.. table.Profile.Columns.Where(IsWithheld)], table.Options.Label)
+            .Where(found => found.Share >= ShareMin),
     ];
 
     /// <summary>Returns the worth of these columns, or nothing if the table has too few rows with a label.</summary>
@@ -40,8 +41,10 @@ internal sealed record WithheldPredictor(ColumnProfile Column, double Share)
                 return whole;
             }
 
-            HashSet<string> used = [.. own.Distinct().Where(cell => guard.Permits(table.Options.SpelledValue(cell, column.Name)))];
-            return whole - Math.Max(0, MeasureShare(People.Of(own.Select(cell => used.Contains(cell) ? cell : "")), targets, areNumbers));
+            bool IsUsed(string cell) => guard.Permits(table.Options.SpelledValue(cell, column.Name));
+            HashSet<string> used = [.. own.Distinct().Where(IsUsed)];
+            People known = People.Of(own.Select(cell => used.Contains(cell) ? cell : ""));
+            return whole - Math.Max(0, MeasureShare(known, targets, areNumbers));
         }
 
         return [.. features.Select((column, at) => new WithheldPredictor(column, Math.Max(0, MeasureGain(column, cells[at]))))];
@@ -75,7 +78,8 @@ internal sealed record WithheldPredictor(ColumnProfile Column, double Share)
         { PassedOver: not null } and ({ MayHoldCodes: true } or { RepeatsPersons: true } or { MayBeCategories: true }) => true,
 
         // A value with a single row predicts nothing.
-        _ => FrequentLevels.ListWithheld(column, cellMin: 2).Any() && !Sentences.AreMost([.. column.Levels.Select(each => each.Value)]),
+        _ => FrequentLevels.ListWithheld(column, cellMin: 2).Any()
+            && !Sentences.AreMost([.. column.Levels.Select(each => each.Value)]),
     };
 
     private static (double[] Targets, string[][] Cells) ReadLabelled(Table table, ColumnProfile label, ColumnProfile[] columns)

@@ -1,6 +1,6 @@
 namespace FedActors.Sites.Admission;
 
-/// <summary>The values that a training run lists itself, which a site may name too. A study reads only those that it lists.</summary>
+/// <summary>Lets a site name the values that a training run lists itself. A study reads only the values that it lists.</summary>
 internal static class ListedValues
 {
     public static NodeOptions Add(NodeOptions options, RunDescription? run)
@@ -11,13 +11,13 @@ internal static class ListedValues
         }
 
         IEnumerable<SchemaColumn> written = run.Schema?.Columns.Append(run.Schema.Label.AsColumn()) ?? [];
-        ILookup<string, string> listed = written.SelectMany(column => column.Categories, (column, value) => (column.Name, value))
-            .Concat((run.Data.Table?.Entries ?? []).SelectMany(entry => entry.Levels ?? [], (entry, value) => (entry.Name, value)))
-            .ToLookup(each => Wording.Key(each.Name), each => each.value);
+        ILookup<string, IReadOnlyList<string>> listed = written.Select(column => (column.Name, Values: column.Categories))
+            .Concat((run.Data.Table?.Entries ?? []).Select(entry => (entry.Name, Values: entry.Levels ?? [])))
+            .ToLookup(each => Wording.Key(each.Name), each => each.Values);
         PublicColumn Find(string column)
         {
             PublicColumn own = findOwn(column);
-            return own with { Values = [.. own.Values, .. listed[Wording.Key(column)]] };
+            return own with { Values = [.. own.Values, .. listed[Wording.Key(column)].SelectMany(values => values)] };
         }
 
         return options with { Federation = options.Federation with { Data = options.Federation.Data.GuardLists(Find) } };

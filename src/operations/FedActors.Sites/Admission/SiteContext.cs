@@ -29,7 +29,7 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Returns the options by which the site reads a data set for a run, or null if it offers none of that name.</summary>
+    /// <summary>Returns the options by which the site reads a data set for a run, or null if it has no such set.</summary>
     /// <inheritdoc cref="NodeOptions.WithDataSet"/>
     public NodeOptions? OpenDataSet(string? name) => Options.WithDataSet(name) is { Federation: var own } options
         ? options with { Federation = own with { Data = Published.Guard(name, own.Data) } }

@@ -125,8 +125,8 @@ internal static class LocalSchema
             .Select(column => table?.Profile.Find(column.Name)).OfType<ColumnProfile>().Where(column => column.Doubt is not null)
             .Take(NamedMax)];
         bool namesDoubts = doubtful is not [] && part.Rules.Metrics.Allows(SiteMetrics.Columns);
-        string place = !namesDoubts ? "" : $" in the column {string.Join(", ", doubtful.Select(column => $"\"{column.Name}\""))}: "
-            + string.Join("; ", doubtful.Select(column => column.AdviseOnDoubt()).Distinct());
+        string remedies = string.Join("; ", doubtful.Select(column => column.AdviseOnDoubt()).Distinct());
+        string place = namesDoubts ? $" in the column {Cells.List(doubtful.Select(column => column.Name))}: {remedies}" : "";
         string reason = part.WordRefusal?.TrimEnd('.') ?? "the site's log has the reason";
         string advised = part.WordRefusal is null ? own : $"{own.TrimEnd('.')}. If the value is correct: {part.WordRefusal}";
         return error is DataRequestException ? RunRefusal.OfData(error, part.Rules)

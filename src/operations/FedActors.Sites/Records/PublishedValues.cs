@@ -59,9 +59,12 @@ internal sealed class PublishedValues(string state)
 
         // Nearly all lines are about rounds, and are not worth parsing.
         string mark = $"\"kind\":\"{kind}\"";
-        foreach (string line in JsonLines.ReadFrom(path, length > known ? known : 0).Where(line => line.Contains(mark, StringComparison.Ordinal)))
+        IEnumerable<SiteLogEntry?> entries = JsonLines.ReadFrom(path, length > known ? known : 0)
+            .Where(line => line.Contains(mark, StringComparison.Ordinal))
+            .Select(line => JsonLines.Parse(line, SiteJson.Default.SiteLogEntry));
+        foreach (SiteLogEntry? entry in entries)
         {
-            if (JsonLines.Parse(line, SiteJson.Default.SiteLogEntry) is { Values: { ValueKind: JsonValueKind.Object } values } entry)
+            if (entry?.Values is { ValueKind: JsonValueKind.Object } values)
             {
                 Open(entry.DataSet).Add(JsonObject.Create(values)!, isOfRun: kind != PublicationLog.Kind);
             }

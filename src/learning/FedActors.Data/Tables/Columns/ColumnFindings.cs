@@ -54,6 +54,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         string? reason = isOpen ? WhyNoMeasurement(sorted, spread, numbers) : null;
         Suspicion? suspicion = isOpen && reason is null ? SuspectNumbers(numbers, sorted) : null;
         bool mayBePeople = suspicion is not null || reason == Personal;
+        bool isList = NeedsAllowance && (IsShared || LongLists.IsLong(sorted, kind));
         return new ColumnProfile(column.Name, kind)
         {
             Present = spread.Count,
@@ -66,8 +67,8 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             MayHoldCodes = suspicion is not null,
             Doubt = doubt,
             RepeatsPersons = mayBePeople && Repeat(sorted.Distinct().Count(), sorted.Length),
-            Subject = mayBePeople || reason is not null ? FindSubjectSign(column.ExactSample) : SubjectSign.None,
-            Guard = NeedsAllowance && (IsShared || LongLists.IsLong(sorted, kind)) ? ListGuard.Create(column.Name, options) : null,
+            Subject = mayBePeople || reason is not null ? FindSubjectSign(column.ExactSample, suspicion) : SubjectSign.None,
+            Guard = isList ? ListGuard.Create(column.Name, options) : null,
             Unit = column.Reading.Unit == UnitText.Flags ? null : column.Reading.Unit,
             IsPercent = kind == ColumnKind.Number && (column.NumberSigns & NumberSigns.Percent) != 0,
         };
@@ -81,11 +82,13 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     private bool IsInUse(PublicUse use) => options.FindPublic?.Invoke(column.Name).Use == use;
 
-    private SubjectSign FindSubjectSign(IReadOnlyList<double> keys) => Identifiers.FindSubjectSign(column.Name) switch
-    {
-        SubjectSign.None when HaveAges(keys) => SubjectSign.Likely,
-        var byHeading => byHeading,
-    };
+    /// <summary>Shared ages count only for sure identifiers, because the rows of a car's model share its year too.</summary>
+    private SubjectSign FindSubjectSign(IReadOnlyList<double> keys, Suspicion? suspicion) =>
+        Identifiers.FindSubjectSign(column.Name) switch
+        {
+            SubjectSign.None when suspicion is { IsWeak: false } && HaveAges(keys) => SubjectSign.Likely,
+            var byHeading => byHeading,
+        };
 
     private Suspicion? SuspectLevels(ValueShape shape, IReadOnlyList<CategoryCount> levels, IReadOnlyList<double> keys) =>
         options.FindPublic is null
@@ -230,7 +233,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             MayBeCategories = mayBeCategories,
             LongList = diversity is null || mayBeCategories ? profile.LongList : null,
             RepeatsPersons = areCodes && Repeat(levels.Count, profile.Present - uncounted),
-            Subject = areCodes ? FindSubjectSign(column.SampledWords) : SubjectSign.None,
+            Subject = areCodes ? FindSubjectSign(column.SampledWords, suspicion) : SubjectSign.None,
         };
     }
 
@@ -242,8 +245,13 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
             return true;
         }
 
-        return guard is not null
-            && (IsInUse(PublicUse.Levels) || (!guard.IsSuspected && options.FindShared(column.Name) is [_, ..]));
+        if (guard is null)
+        {
+            return false;
+        }
+
+        bool hasSharedValues = options.FindShared(column.Name) is [_, ..] && (mayBeCategories || !guard.IsSuspected);
+        return hasSharedValues || IsInUse(PublicUse.Levels);
     }
 
     private static string? DescribeDiversity(long values, long rows) => values switch

@@ -24,6 +24,20 @@ internal static partial class Identifiers
 
     private static readonly HashSet<string> Postcodes = ["zip", "zipcode", "postal", "postcode", "plz"];
 
+    private static readonly HashSet<string> Places =
+    [
+        "country", "state", "province", "region", "county", "district", "area", "zone", "city", "town", "suburb", "station",
+        "hospital", "clinic", "ward", "department", "branch", "store", "shop", "plant", "land", "ort", "stadt", "abteilung",
+    ];
+
+    /// <summary>Whether the column's name says that it holds places or parts of an organisation, as clinic_name does.</summary>
+    public static bool NamesPlace(string column)
+    {
+        string[] words = [.. WordsOf(InnerCapital().Replace(column, " ")).Where(word => word is not ("name" or "code" or "id"))];
+        string last = words.LastOrDefault("").TrimEnd('名', '称');
+        return Places.Contains(last) || Postcodes.Contains(last) || last is [.., '省' or '市' or '区' or '域' or '店'];
+    }
+
     /// <summary>Whether the column's name suggests an identifier, such as account_no, but not account_balance.</summary>
     public static bool Names(string column) => !NamesQuantity(WordsOf(column)) && !WordsOf(column).Any(Postcodes.Contains)
         && (NamesCodes(column) || WordsOf(column).Any(IsIdentifierWord) || NamesKey(column));
@@ -61,7 +75,7 @@ internal static partial class Identifiers
     public static bool NamesPerson(string column) =>
         NamesWhose(column) && Whose().Match(LettersOf(column)).Groups["person"].Success;
 
-    /// <summary>Returns what the heading of an identifier says about it. Those of staff, such as doctor_id, say nothing.</summary>
+    /// <summary>Returns what an identifier's heading says about it. Those of staff, such as doctor_id, say nothing.</summary>
     public static SubjectSign FindSubjectSign(string column)
     {
         string letters = LettersOf(column);
@@ -152,7 +166,9 @@ internal static partial class Identifiers
         + "(id|identifier|nr|nbr|no|num|number|nummer|code|key|uuid))$")]
     private static partial Regex Whose();
 
-    [GeneratedRegex("^((?<subject>patienten|patient|kunden|customer|client|person|employee|student|user)(name|fullname)|.*(surname|lastname|firstname|vorname|nachname|familienname)|familyname|fullname|prénom|prenom|apellidos?|cognome|nazwisko|iban|ssn|mrn"
+    [GeneratedRegex("^((?<subject>patienten|patient|kunden|customer|client|person|employee|student|user)(name|fullname)"
+        + "|.*(surname|lastname|firstname|vorname|nachname|familienname)"
+        + "|familyname|fullname|prénom|prenom|apellidos?|cognome|nazwisko|iban|ssn|mrn"
         + "|(?<contact>e?mail(address|adresse)?|phone|telephone|telefon|mobile))$")]
     private static partial Regex Personal();
 }

@@ -22,9 +22,9 @@ internal static class OddNumbers
                where column.Dates.Count > 0 || MayBeMarker(number)
                select (column.Name, number, TextOf(number, column)),
         ];
-        string[] others = [.. numeric
-            .Where(column => found.Any(odd => column.Sample.Contains(odd.Number) && !found.Contains(odd with { Name = column.Name })))
-            .Select(column => column.Name)];
+        bool HasAsOrdinaryValue(ColumnScan column) =>
+            found.Any(odd => column.Sample.Contains(odd.Number) && !found.Contains(odd with { Name = column.Name }));
+        string[] others = [.. numeric.Where(HasAsOrdinaryValue).Select(column => column.Name)];
         string caution = others is [] ? "" : $". That applies to every column, also to {Cells.List(others)}. For one column, "
             + "use ifelse() in the site's data.derive";
         string[] numbers = [.. found.OrderBy(odd => odd.Number).Select(odd => odd.Text).Distinct()];
@@ -39,8 +39,12 @@ internal static class OddNumbers
     }
 
     /// <summary>A round number far from the rest, such as a deductible of 100000, is an ordinary value.</summary>
-    private static bool MayBeMarker(float number) =>
-        number <= 0 || $"{number:0}" is [var first, _, ..] digits && (digits.All(digit => digit == first) || digits[..^1].All(digit => digit == '9'));
+    private static bool MayBeMarker(float number)
+    {
+        string digits = $"{number:0}";
+        bool isRun = digits.All(digit => digit == digits[0]) || digits[..^1].All(digit => digit == '9');
+        return number <= 0 || (digits.Length > 1 && isRun);
+    }
 
     private static bool AreNines(double size) =>
         size is >= 99 and < 1e9 && size + 1 == Math.Pow(10, Math.Round(Math.Log10(size + 1)));

@@ -71,7 +71,8 @@ internal static class PersonCodes
         ValueShape.Name => new("its values look like names"),
         ValueShape.Address => new("its values look like addresses"),
         ValueShape.Opaque => new("its values look like pseudonyms", IsWeak: true),
-        ValueShape.Code or ValueShape.Title when MayBeRoster(levels) => new("its values could be names or addresses", IsWeak: true),
+        ValueShape.Code or ValueShape.Title when MayBeRoster(levels) =>
+            new("its values could be names or addresses", IsWeak: true),
         _ => null,
     };
 

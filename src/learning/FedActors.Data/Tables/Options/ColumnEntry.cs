@@ -24,7 +24,7 @@ internal sealed record ColumnEntry(string Name)
     /// <summary>The levels that a user's own network was made for, even if no present site has them; null for none.</summary>
     public IReadOnlyList<string>? Levels { get; init; }
 
-    /// <summary>Whether the run uses the column, so that a site which cannot read it must decline instead of skipping it.</summary>
+    /// <summary>Whether the run uses the column, so that a site which cannot read it must decline.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsNeeded { get; init; }
 

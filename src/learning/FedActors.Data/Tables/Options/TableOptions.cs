@@ -3,7 +3,8 @@ namespace FedActors.Data.Tables.Options;
 /// <summary>The user's settings for a table. Unset options are detected from the file.</summary>
 internal sealed record TableOptions
 {
-    private static readonly Dictionary<string, IReadOnlyList<string>> NoValues = [];
+    public static IReadOnlyDictionary<string, IReadOnlyList<string>> NoValues { get; } =
+        new Dictionary<string, IReadOnlyList<string>>();
 
     /// <summary>The column to predict; null if it is not set.</summary>
     public string? Label { get; init; }

@@ -1,11 +1,13 @@
 using System.Globalization;
+using FedActors.Cli.Local;
+using FedActors.Computations.Agreement;
+using FedActors.Configuration.Options;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Columns;
 using FedActors.Data.Tables.Options;
-using FedActors.Learning.Tests.Datasets;
 
-namespace FedActors.Learning.Tests.Tables;
+namespace FedActors.Cli.Tests;
 
 /// <summary>Plants identifiers and categories at three sites of random sizes, mostly under the heading "x".</summary>
 public sealed class PeopleEvidenceTests : IDisposable
@@ -15,7 +17,9 @@ public sealed class PeopleEvidenceTests : IDisposable
     private static readonly string[] Surnames =
         ["Smith", "Okoye", "Müller", "Lind", "Garcia", "Abara", "Wang", "Fink", "Nguyen", "Dorn", "Patel", "Eder"];
 
-    private readonly TemporaryDirectory _directory = new();
+    private static readonly TableOptions AtSite = new() { FindPublic = PublicColumn.FindNone };
+
+    private readonly WorkDirectory _directory = new();
     private Random _random = new(0);
 
     public void Dispose() => _directory.Dispose();
@@ -47,10 +51,10 @@ public sealed class PeopleEvidenceTests : IDisposable
     [InlineData("dense number", 60, 0)]
     public void People_stay_withheld_although_all_sites_share_them(string shape, int count, double skew) => Repeat(() =>
     {
-        ColumnProfile[] sites = DrawSites(shape, count, skew);
+        string[][] sites = DrawSites(shape, count, skew);
 
-        Assert.All(sites, site => Assert.NotNull(site.PassedOver));
-        Assert.False(PersonCodes.AreClearedTogether(sites));
+        Assert.All(sites, cells => Assert.NotNull(Read(cells).PassedOver));
+        Assert.Empty(Disclose(sites));
     });
 
     [Theory]
@@ -61,14 +65,75 @@ public sealed class PeopleEvidenceTests : IDisposable
     [InlineData("airport", 200, 1)]
     [InlineData("town", 60, 0)]
     [InlineData("town", 400, 1)]
-    [InlineData("postcode", 300, 1)]
+    [InlineData("postcode", 300, 1, "postcode")]
+    [InlineData("short serial", 34, 0, "region")]
     [InlineData("floor plan", 30, 0.5)]
-    public void Categories_are_used_once_the_files_are_compared(string shape, int count, double skew) => Repeat(() =>
-    {
-        ColumnProfile[] sites = DrawSites(shape, count, skew);
+    public void Categories_are_used_once_the_files_are_compared(string shape, int count, double skew, string heading = "x") =>
+        Repeat(() =>
+        {
+            string[][] sites = DrawSites(shape, count, skew);
+            IEnumerable<string> frequent = sites.SelectMany(cells => cells.CountBy(cell => cell).Where(same => same.Value >= 5))
+                .Select(same => same.Key).Distinct();
 
-        Assert.True(sites.All(site => site.PassedOver is null) || PersonCodes.AreClearedTogether(sites));
-    });
+            Assert.Equal(
+                frequent.Where(value => sites.Count(cells => cells.Contains(value)) > 1).Order(), Disclose(sites, heading).Order());
+        });
+
+    /// <summary>A, a and 9 stand for random letters and digits, and * for several letters.</summary>
+    [Fact]
+    public void No_value_of_a_long_list_leaves_whatever_its_format_and_counts()
+    {
+        string[] parts = ["A*", "*", "a*", "AA", "99", "9999", "A9", "Dr", "王", "医生", "CORP"], gaps = [" ", "", ".", "-", "\\", "_", ", "];
+        for (int seed = 0; seed < 60; seed++)
+        {
+            _random = new(seed);
+            string format = string.Join(_random.GetItems(gaps, 1)[0], [.. _random.GetItems(parts, _random.Next(4)), "A*"]);
+            string[] people = [.. Enumerable.Range(0, 2000).Select(_ => Fill(format)).DistinctBy(value => value.ToUpperInvariant())];
+            int[] sizes = [_random.Next(25, 200), _random.Next(25, 200), _random.Next(3, 25)];
+            string[][] sites = [.. sizes.Select((size, site) => Draw(people[(200 * site)..][..size], 2 * _random.NextDouble(), 2000)
+                .Concat(people[(200 * site)..][..size]).ToArray())];
+
+            Assert.True(Disclose(sites) is [], $"seed {seed}: {format} in init");
+            Assert.True(Disclose(sites[..1]) is [], $"seed {seed}: {format} at a site alone");
+        }
+    }
+
+    [Theory]
+    [InlineData("x", true)]
+    [InlineData("ClinicName", false)]
+    public void Short_lists_that_no_two_sites_share_are_one_roster_unless_they_are_places(string heading, bool areWithheld)
+    {
+        string[] values = ListValues("login", 45);
+
+        string[] disclosed = Disclose([.. values.Chunk(15).Select(own => Draw(own, skew: 1, rows: 900))], heading);
+
+        Assert.Equal(areWithheld ? [] : values.Order(), disclosed.Order());
+    }
+
+    [Fact]
+    public void A_few_namesakes_do_not_leave()
+    {
+        string[] values = ListValues("login", 100);
+
+        Assert.Empty(Disclose([.. ((int[])[0, 30, 60]).Select(first => Draw(values[first..][..34], skew: 0.5, rows: 900))]));
+    }
+
+    [Theory]
+    [InlineData("login", 20, false)]
+    [InlineData("login", 21, true)]
+    [InlineData("diagnosis", 10, false)]
+    [InlineData("diagnosis", 11, true)]
+    [InlineData("band", 60, false)]
+    [InlineData("month", 60, false)]
+    [InlineData("titled name", 4, true)]
+    [InlineData("titled Chinese name", 4, true)]
+    public void A_list_needs_an_allowance_if_it_is_long_or_suspected(string shape, int count, bool isGuarded)
+    {
+        string[] cells = [.. Enumerable.Repeat(ListValues(shape, count), 10).SelectMany(values => values)];
+
+        Assert.Equal(isGuarded, Read(cells, AtSite with { Factors = ["x"] }).Guard is not null);
+        Assert.Null(Read(cells, AtSite with { Categorical = ["x"] }).Guard);
+    }
 
     [Theory]
     [InlineData("band")]
@@ -81,7 +146,7 @@ public sealed class PeopleEvidenceTests : IDisposable
     [InlineData("diagnosis", 3000, 5000)]
     [InlineData("old diagnosis", 250, 1500)]
     [InlineData("procedure", 600, 5000)]
-    public void A_site_alone_uses_a_long_list_with_frequent_codes(string shape, int count, int rows) => Repeat(() =>
+    public void One_process_uses_a_long_list_with_frequent_codes(string shape, int count, int rows) => Repeat(() =>
         Assert.Null(Read(Draw(ListValues(shape, count), skew: 1.1, rows)).PassedOver));
 
     [Fact]
@@ -95,8 +160,8 @@ public sealed class PeopleEvidenceTests : IDisposable
     }
 
     [Fact]
-    public void Codes_that_the_sites_do_not_share_are_not_cleared() => Repeat(() => Assert.False(PersonCodes.AreClearedTogether(
-        [.. Enumerable.Range(0, 3).Select(_ => Read(Draw(ListValues("diagnosis", 40), skew: 0, rows: 500)))])));
+    public void Codes_that_the_sites_do_not_share_are_not_cleared() => Repeat(() =>
+        Assert.Empty(Disclose([.. Enumerable.Range(0, 3).Select(_ => Draw(ListValues("diagnosis", 40), skew: 0, rows: 500))])));
 
     [Fact]
     public void A_placeholder_in_most_rows_does_not_hide_the_people_in_the_rest() => Repeat(() => Assert.NotNull(
@@ -115,10 +180,9 @@ public sealed class PeopleEvidenceTests : IDisposable
     {
         string[] people = ListValues("town", 80);
         Dictionary<string, int> ages = people.ToDictionary(person => person, _ => _random.Next(20, 90));
-        ColumnProfile DrawSite() => Open("x;age", Draw(people, skew: 0, rows: 600).Select(person => $"{person};{ages[person]}"))
-            .Profile.Columns[0];
+        string[] DrawSite() => [.. Draw(people, skew: 0, rows: 600).Select(person => $"{person};{ages[person]}")];
 
-        Assert.False(PersonCodes.AreClearedTogether([DrawSite(), DrawSite(), DrawSite()]));
+        Assert.Empty(DiscloseRows("x;age", [DrawSite(), DrawSite(), DrawSite()]));
     });
 
     [Theory]
@@ -215,10 +279,35 @@ public sealed class PeopleEvidenceTests : IDisposable
         }
     }
 
-    private ColumnProfile[] DrawSites(string shape, int count, double skew)
+    private string[] Disclose(string[][] sites, string heading = "x") =>
+        DiscloseRows($"{heading};y", [.. sites.Select(cells => Array.ConvertAll(cells, cell => $"{cell};a"))]);
+
+    /// <summary>Returns the values of the first column that the sites name, with the settings that init gives them.</summary>
+    private string[] DiscloseRows(string header, string[][] sites)
+    {
+        SiteLists[] files = Array.ConvertAll(sites, rows => new SiteLists(Open(header, rows, AtSite), new DataSetRules()));
+        var shared = new SharedValues(files);
+        IEnumerable<string> Describe(string[] rows, SiteLists file)
+        {
+            NodeOptions node = InitPlan.ReadNode(new InitSite("a", File: null), shared.WriteSetting(file));
+            return SiteColumn.Of(Open(header, rows, node.Federation.Data.Csv.Table).Profile.Columns[0], cellMin: 5).Words ?? [];
+        }
+
+        return [.. sites.Zip(files, Describe).SelectMany(words => words).Distinct()];
+    }
+
+    private string Fill(string format) => string.Concat(format.Select(sign => sign switch
+    {
+        '9' => $"{_random.Next(10)}",
+        'A' or 'a' => $"{(char)(sign + _random.Next(26))}",
+        '*' => WriteWord()[1..],
+        _ => $"{sign}",
+    }));
+
+    private string[][] DrawSites(string shape, int count, double skew)
     {
         string[] values = ListValues(shape, count);
-        return [.. ((int[])[150, 400, 1500]).Select(rows => Read(Draw(values, skew, _random.Next(rows, 2 * rows))))];
+        return [.. ((int[])[150, 400, 1500]).Select(rows => Draw(values, skew, _random.Next(rows, 2 * rows)))];
     }
 
     private string[] Draw(string[] values, double skew, int rows)
@@ -260,6 +349,10 @@ public sealed class PeopleEvidenceTests : IDisposable
             1 => $"250.{_random.Next(11, 99)}",
             _ => $"{_random.Next(100, 999)}",
         },
+        "login" => WriteWord().ToLowerInvariant(),
+        "titled name" => $"Dr {WriteWord()}",
+        "titled Chinese name" => $"{"王李张刘陈杨"[number % 6]}医生",
+        "month" => $"{2020 + (number / 12)}-M{1 + (number % 12):00}",
         "airport" => WriteCapitals(3),
         "town" => number % 3 == 0 ? $"{WriteWord()} {WriteWord()}" : WriteWord(),
         "postcode" => $"{_random.Next(1000, 20_000):00000}",
@@ -276,7 +369,9 @@ public sealed class PeopleEvidenceTests : IDisposable
     private ColumnProfile Read(string[] cells, TableOptions? options = null) =>
         Open("x;y", cells.Select(cell => $"{cell};a"), options).Profile.Columns[0];
 
-    private Table Open(string header, IEnumerable<string> rows, TableOptions? options = null) => Table.Open(
-        _directory.Write("a.csv", $"{header}\n{string.Join('\n', rows)}\n"),
-        (options ?? new()) with { HasHeader = true, Delimiter = ';' });
+    private Table Open(string header, IEnumerable<string> rows, TableOptions? options = null)
+    {
+        File.WriteAllLines(_directory["a.csv"], rows.Prepend(header));
+        return Table.Open(_directory["a.csv"], (options ?? new()) with { HasHeader = true, Delimiter = ';' });
+    }
 }
