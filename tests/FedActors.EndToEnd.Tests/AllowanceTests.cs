@@ -53,7 +53,7 @@ public sealed class AllowanceTests : IDisposable
         (int code, string errors) =
             Try("start", "--set", "name=fresh", "--label", "ill", "--model", "trees", "--wait", "--kit", _cluster.Kit);
 
-        Assert.Equal(4, code);
+        Assert.Equal(3, code);
         Assert.Matches("\"seen\".*must set data.csv.dates", errors.ReplaceLineEndings(" "));
     }
 
