@@ -36,7 +36,7 @@ internal sealed class MemberStanding : IHealthCheck
         {
             case "serving": Address = ValueOf(fields, "address") as string; break;
             case "leads" or "follows" or "store-back": (_work, _seedTrouble) = (new Work(text), null); break;
-            case "store-lost" or "stepped-down" or "leader-lost": _seedTrouble = text; break;
+            case "store-lost" or "store-unconfirmed" or "stepped-down" or "leader-lost": _seedTrouble = text; break;
             case "connected" or "columns": _work = new Work(text); break;
             case "training" or "trained" or "task" or "round": _work = new Work(text, IsTraining: true, ValueOf(fields, "round") as int? ?? _work.Round); break;
             case "run-ended": _work = new Work(text, Round: _work.Round); break;

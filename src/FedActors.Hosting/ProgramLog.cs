@@ -20,7 +20,7 @@ internal sealed class ProgramLog(ILoggerFactory logs)
         "round" or "task" or "training" or "trained" or "trainer" or "trainer-trouble" or "model" or "run-started" or "run-ended" => _training,
         "cluster" => _cluster,
         "network" or "connected" or "disconnected" or "not-connected" or "redirected" => _network,
-        "store-lost" or "store-back" or "store-trouble" or "store-went-back" => _store,
+        "store-lost" or "store-unconfirmed" or "store-back" or "store-trouble" or "store-went-back" => _store,
         _ => Other,
     };
 }

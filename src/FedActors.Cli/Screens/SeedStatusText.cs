@@ -95,6 +95,11 @@ internal static class SeedStatusText
         { StandingBy: var others } => [$"standing by: {string.Join(", ", others)}"],
     };
 
-    private static string DescribeStore(StoreStatus store) =>
-        store.IsReachable ? $"store: {store.Kind}, reachable" : $"store: {store.Kind}, unreachable since {store.Since:HH:mm:ss}";
+    private static string DescribeStore(StoreStatus store) => store switch
+    {
+        { IsReachable: true } => $"store: {store.Kind}, reachable",
+        { IsUnconfirmed: true } =>
+            $"store: {store.Kind}, cannot confirm its commits since {store.Since:HH:mm:ss}: replication has stalled",
+        _ => $"store: {store.Kind}, unreachable since {store.Since:HH:mm:ss}",
+    };
 }

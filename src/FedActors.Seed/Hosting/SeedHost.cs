@@ -106,7 +106,7 @@ internal sealed class SeedHost : ILeadershipHost
         {
             state.SetStoreTrouble(store.Away);
             network.Router.StepDown(WithoutStore);
-            if (!store.WaitUntilOpen(stop))
+            if (!store.WaitUntilOpen(stop, state.SetStoreTrouble))
             {
                 network.Stop();
                 return stop.Wait().Exit;

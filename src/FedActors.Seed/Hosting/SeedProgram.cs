@@ -130,6 +130,7 @@ internal static class SeedProgram
             Federation = kit.Identity.Federation,
             CacheDirectory = Path.Combine(options.State, "cache"),
             CachedBlobsMax = Math.Max(2, options.ModelsKept),
+            HidesAddress = true,
             Trouble = trouble => log.Event(LogLevel.Warning, "store-trouble", trouble),
         };
         using var store = new StoreConnection($"{address}", () => StoreFactory.Open(address, storeOptions), log, TimeProvider.System);

@@ -22,6 +22,10 @@ internal static class LeadershipLines
                 log.Event(LogLevel.Warning, "leader-lost", $"lost the leader of epoch {lost.Epoch}: "
                     + $"{lost.Reason}", ("epoch", lost.Epoch.Value), ("reason", lost.Reason));
                 break;
+            case LeadershipEvent.StoreLost { IsUnconfirmed: true } lost:
+                log.Event(LogLevel.Warning, "store-unconfirmed", $"{lost.Reason} Nothing is announced or released until a later "
+                    + "write is confirmed, and a leader steps down. This seed node keeps trying.", ("reason", lost.Reason));
+                break;
             case LeadershipEvent.StoreLost lost:
                 log.Event(LogLevel.Warning, "store-lost", $"{lost.Reason} No round is committed until the store is available "
                     + "again, and a leader steps down when its lease expires. This seed node tries to reconnect at least once "

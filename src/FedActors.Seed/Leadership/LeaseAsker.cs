@@ -70,7 +70,10 @@ internal sealed class LeaseAsker : IDisposable
         {
             // After an exception, it is unknown whether this seed node holds the lease; the next lease claim determines that.
             answer = new LeadershipInput.StoreFailed(
-                error is IOException or MalformedInputException ? error.Message : $"{doing} failed: {error.Message}", askedAt);
+                error is IOException or MalformedInputException ? error.Message : $"{doing} failed: {error.Message}", askedAt)
+            {
+                IsUnconfirmed = error is StoreException { IsUnconfirmed: true },
+            };
         }
 
         _tell(answer);

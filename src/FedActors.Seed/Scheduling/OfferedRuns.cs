@@ -64,7 +64,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         {
             run.Scope = new RunScope(term, isDefault ? lanes.Default : lanes.Named(name), run.Plan, run.Record, tell, subject);
         }
-        catch (Exception error)
+        catch (Exception error) when (error is not StoreException)
         {
             run.Failure = HostFailure.MessageOf(error);
             _seed.State.Forget(name);

@@ -34,6 +34,18 @@ internal abstract record Alarm
             + "the seed node recovers automatically";
     }
 
+    public sealed record StoreUnconfirmed(string Reason) : Alarm
+    {
+        public override string Event => "store-unconfirmed";
+
+        public override string Cause => Reason;
+
+        public override string Concerns => "No round is committed, and no result is released";
+
+        public override string Next => "restore the database's replication (see pg_stat_replication on the primary); the seed "
+            + "node then recovers automatically";
+    }
+
     /// <summary>
     /// An alarm raised when the store rejects writes. No other alarm covers this case, because a store on a full disk still
     /// serves reads and the leader keeps its lease.

@@ -19,7 +19,7 @@ internal sealed class SeedState : IDisposable
     private string _role = "no-leader";
     private Epoch _epoch;
     private (string Name, string Address)? _leader;
-    private (string Trouble, DateTimeOffset Since)? _storeTrouble;
+    private StoreOutage? _storeTrouble;
 
     /// <param name="own">The run in the seed node's configuration file, or the default options.</param>
     /// <param name="openExports">Opens the exporters for one run; null for no exporters.</param>
@@ -62,7 +62,7 @@ internal sealed class SeedState : IDisposable
     /// <summary>The conditions that need an operator's attention.</summary>
     public IReadOnlyList<Alarm> Alarms =>
     [
-        .. _gate.Read(() => _storeTrouble) is { } away ? [new Alarm.StoreLost(away.Trouble)] : Array.Empty<Alarm>(),
+        .. _gate.Read(() => _storeTrouble) is { } away ? [away.Alarm] : Array.Empty<Alarm>(),
         .. Runs.Select(run => run.Alarm).OfType<Alarm>(),
         .. Runs.SelectMany(run => run.Exports.Alarms).Distinct().Select(trouble => new Alarm.Export(trouble)),
     ];
@@ -114,7 +114,7 @@ internal sealed class SeedState : IDisposable
     }
 
     /// <summary>Records the reason and start time of a store outage. Pass null once the store is reachable again.</summary>
-    public void SetStoreTrouble((string Trouble, DateTimeOffset Since)? trouble)
+    public void SetStoreTrouble(StoreOutage? trouble)
     {
         lock (_gate)
         {
@@ -128,7 +128,8 @@ internal sealed class SeedState : IDisposable
         {
             _storeTrouble = happened switch
             {
-                LeadershipEvent.StoreLost lost => (lost.Reason, Time.GetUtcNow()),
+                LeadershipEvent.StoreLost lost =>
+                    new StoreOutage(lost.Reason, _storeTrouble?.Since ?? Time.GetUtcNow(), lost.IsUnconfirmed),
                 LeadershipEvent.StoreBack => null,
                 _ => _storeTrouble,
             };
@@ -148,7 +149,10 @@ internal sealed class SeedState : IDisposable
         int? members = current.Members;
         lock (_gate)
         {
-            var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since);
+            var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since)
+            {
+                IsUnconfirmed = _storeTrouble is { IsUnconfirmed: true },
+            };
             return new SeedStatus(
                 seed, software, startedAt, _role, _epoch.Value, _leader?.Name, _leader?.Address, connected, members, store,
                     statuses[0], sentences)

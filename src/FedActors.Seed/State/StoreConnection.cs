@@ -33,7 +33,7 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
     /// <summary>
     /// The last failure and the start time of the outage; null if the store is open or no connection has been attempted.
     /// </summary>
-    public (string Trouble, DateTimeOffset Since)? Away { get; private set; }
+    public StoreOutage? Away { get; private set; }
 
     /// <exception cref="IOException">The store has not been reached yet.</exception>
     public FederationStore Store => _store ?? throw new IOException(
@@ -59,12 +59,14 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
         }
         catch (StoreException error)
         {
-            Away = (error.Message, _sinceTime);
-            if (_said is not { } last || _time.GetElapsedTime(last) >= SayAgain)
+            bool hasChanged = Away?.IsUnconfirmed != error.IsUnconfirmed;
+            Away = new StoreOutage(error.Message, _sinceTime, error.IsUnconfirmed);
+            if (hasChanged || _said is not { } last || _time.GetElapsedTime(last) >= SayAgain)
             {
                 _said = _time.GetTimestamp();
-                _log.Event(LogLevel.Warning, "store-lost",
-                    $"the store has been unreachable since {_sinceTime:HH:mm:ss}: {error.Message} This seed node is listening "
+                string state = error.IsUnconfirmed ? "unable to confirm its commits" : "unreachable";
+                _log.Event(LogLevel.Warning, Away.Alarm.Event,
+                    $"the store has been {state} since {_sinceTime:HH:mm:ss}: {error.Message} This seed node is listening "
                     + "but admits no nodes, and retries every second.",
                     ("store", Name), ("reason", error.Message));
             }
@@ -73,8 +75,9 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
         }
     }
 
+    /// <param name="failed">Called after each failed attempt, whose cause may differ from the last one's.</param>
     /// <returns>True if the store is open; false if a stop was requested first.</returns>
-    public bool WaitUntilOpen(StopRequest stop)
+    public bool WaitUntilOpen(StopRequest stop, Action<StoreOutage?>? failed = null)
     {
         while (!stop.Wait(Retry))
         {
@@ -82,6 +85,8 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
             {
                 return true;
             }
+
+            failed?.Invoke(Away);
         }
 
         return false;

@@ -30,7 +30,7 @@ internal sealed class ScoreStep : IRunStep
                 await ScoreAsync(run, run.Store.LastEntry(run.Name)!.Open(run.Store.Name), cancellation);
             }
         }
-        catch (Exception error) when (!cancellation.IsCancellationRequested)
+        catch (Exception error) when (error is not StoreException && !cancellation.IsCancellationRequested)
         {
             LogUnknown(run, error.Message);
         }

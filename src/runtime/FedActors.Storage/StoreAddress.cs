@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace FedActors.Storage;
 
 /// <summary>
@@ -8,10 +6,7 @@ namespace FedActors.Storage;
 /// </summary>
 internal abstract record StoreAddress
 {
-    private const string SqliteScheme = "sqlite:", SchemaDefault = "fedactors";
-
-    // By default, connections to other machines are encrypted and verify the server's identity.
-    private const string TlsAway = "verify-full", TlsHere = "prefer";
+    private const string SqliteScheme = "sqlite:";
 
     private static readonly string[] PostgresSchemes = ["postgres://", "postgresql://"];
 
@@ -31,21 +26,32 @@ internal abstract record StoreAddress
     }
 
     /// <summary>A PostgreSQL schema, shared by any number of seed nodes.</summary>
-    /// <param name="Host">Host name, address, or the directory of a Unix socket.</param>
+    /// <param name="Servers">The primary, and any replicas that may replace it, in any order.</param>
     /// <param name="Password">The password; null to use PGPASSWORD or PGPASSFILE.</param>
     /// <param name="Schema">The schema that holds one federation's tables. It is created if missing.</param>
+    public sealed record Postgres(IReadOnlyList<Server> Servers, string Database, string User, string? Password, string Schema)
+        : StoreAddress
+    {
+        /// <summary>Whether a process that only reads must use the primary too.</summary>
+        public bool NeedsPrimary { get; init; }
+
+        /// <summary>Formats the address without the password.</summary>
+        public override string ToString() => $"postgres://{User}@{string.Join(',', Servers)}/{Database}?schema={Schema}";
+    }
+
+    /// <summary>A PostgreSQL server.</summary>
+    /// <param name="Host">Host name, address, or the directory of a Unix socket.</param>
     /// <param name="TlsMode">
     /// One of disable, allow, prefer, require, verify-ca or verify-full. Remote databases default to verify-full.
     /// </param>
-    public sealed record Postgres(string Host, int Port, string Database, string User, string? Password, string Schema, string TlsMode)
-        : StoreAddress
+    public sealed record Server(string Host, int Port, string TlsMode)
     {
-        /// <summary>Formats the address without the password.</summary>
-        public override string ToString()
+        public override string ToString() => Host switch
         {
-            string host = Host.StartsWith('/') ? Uri.EscapeDataString(Host) : Host.Contains(':') ? $"[{Host}]" : Host;
-            return string.Create(CultureInfo.InvariantCulture, $"postgres://{User}@{host}:{Port}/{Database}?schema={Schema}");
-        }
+            ['/', ..] => $"{Uri.EscapeDataString(Host)}:{Port}",
+            _ when Host.Contains(':') => $"[{Host}]:{Port}",
+            _ => $"{Host}:{Port}",
+        };
     }
 
     /// <summary>Parses an address.</summary>
@@ -64,79 +70,17 @@ internal abstract record StoreAddress
         }
 
         return PostgresSchemes.Any(scheme => text.StartsWith(scheme, StringComparison.Ordinal))
-            ? ParsePostgres(text, source)
+            ? new PostgresAddressParser(text, source).Parse()
             : throw new MalformedInputException(
                 source, $"\"{WithoutPassword(text)}\" is not a store address. Use sqlite:DIRECTORY for a store on this machine, "
                     + "or postgres://user@host:port/database?schema=name for a store that several seed nodes share.");
     }
 
-    private static Postgres ParsePostgres(string text, string source)
+    public static string WithoutPassword(string text)
     {
-        const string Form = "Write postgres://user@host:port/database?schema=name.";
-        string shown = WithoutPassword(text);
-
-        // The host of a Unix socket is a directory. The Uri class rejects %2F in a host, so substitute a placeholder.
-        string host = "";
-        int at = text.IndexOf('@'), authority = text.IndexOf("://", StringComparison.Ordinal) + 3;
-        int hostStart = at < 0 ? authority : at + 1, hostEnd = text.IndexOfAny([':', '/', '?'], hostStart);
-        string written = text[hostStart..(hostEnd < 0 ? text.Length : hostEnd)];
-        if (written.StartsWith("%2F", StringComparison.OrdinalIgnoreCase))
-        {
-            host = Uri.UnescapeDataString(written);
-            text = string.Concat(text.AsSpan(0, hostStart), "socket", text.AsSpan(hostStart + written.Length));
-        }
-
-        if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) || uri.Host.Length == 0)
-        {
-            throw new MalformedInputException(source, $"\"{shown}\" cannot be read. {Form}");
-        }
-
-        string database = Uri.UnescapeDataString(uri.AbsolutePath.Trim('/'));
-        string[] user = [.. uri.UserInfo.Split(':', 2).Select(Uri.UnescapeDataString)];
-        if (database.Length == 0 || database.Contains('/') || user[0].Length == 0)
-        {
-            throw new MalformedInputException(source, $"\"{shown}\" must specify a user and one database. {Form}");
-        }
-
-        (string schema, string? tls) = ParseSettings(uri.Query, shown, source);
-        host = host.Length > 0 ? host : uri.IdnHost.Trim('[', ']');
-        return new Postgres(
-            host, uri.Port > 0 ? uri.Port : 5432, database, user[0], user.Length > 1 ? user[1] : null, schema, tls ?? (IsHere(host) ? TlsHere : TlsAway));
-    }
-
-    private static bool IsHere(string host) =>
-        host.StartsWith('/') || host.Equals("localhost", StringComparison.OrdinalIgnoreCase) || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
-
-    private static (string Schema, string? Tls) ParseSettings(string query, string shown, string source)
-    {
-        (string schema, string? tls) = (SchemaDefault, null);
-        foreach (string setting in query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries))
-        {
-            string[] pair = [.. setting.Split('=', 2).Select(Uri.UnescapeDataString)];
-            (schema, tls) = pair switch
-            {
-                ["schema", var name] when IsSchemaName(name) => (name, tls),
-                ["sslmode", "disable" or "allow" or "prefer" or "require" or "verify-ca" or "verify-full"] => (schema, pair[1]),
-                ["schema", var name] => throw new MalformedInputException(
-                    source, $"\"{name}\" is not a valid schema name. Use 1 to 63 characters of a-z, 0-9 and _, not starting "
-                        + "with a digit or pg_."),
-                _ => throw new MalformedInputException(
-                    source, $"\"{shown}\" has the setting \"{pair[0]}\"; the supported settings are schema=NAME and "
-                        + "sslmode=disable|allow|prefer|require|verify-ca|verify-full."),
-            };
-        }
-
-        return (schema, tls);
-    }
-
-    private static bool IsSchemaName(string name) =>
-        name.Length is >= 1 and <= 63
-        && !char.IsAsciiDigit(name[0])
-        && name.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '_')
-        && !name.StartsWith("pg_", StringComparison.Ordinal);
-
-    private static string WithoutPassword(string text)
-    {
+        // The setting "password" is refused, but its value must not appear in that message.
+        const string Setting = "password=";
+        text = text.IndexOf(Setting, StringComparison.Ordinal) is >= 0 and var start ? $"{text[..start]}{Setting}..." : text;
         int authority = text.IndexOf("://", StringComparison.Ordinal), at = text.LastIndexOf('@');
         int colon = authority < 0 ? -1 : text.IndexOf(':', authority + 3);
         return at > colon && colon > 0 ? string.Concat(text.AsSpan(0, colon), text.AsSpan(at)) : text;

@@ -32,4 +32,12 @@ internal sealed record StoreOptions
 
     /// <summary>Called with the error message when an operation's outcome is unknown. The callback must not block.</summary>
     public Action<string>? Trouble { get; init; }
+
+    /// <summary>
+    /// Keeps a database's address out of the messages that may reach sites, such as the reason why a run has failed. Those about
+    /// opening the store and about the lease still have it.
+    /// </summary>
+    public bool HidesAddress { get; init; }
+
+    public string ChooseName(StoreAddress.Postgres address) => HidesAddress ? "the store" : address.ToString();
 }

@@ -13,7 +13,7 @@ public sealed partial class PostgresServer : IDisposable
 {
     // As in the documented setup, the administrator creates an ordinary user who owns the database.
     private const string Administrator = "postgres", User = "fedactors", Database = "fedactors";
-    private const int Kill = 9, Continue = 18, Stop = 19;
+    private const int Kill = 9, Continue = 18, Suspend = 19;
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
     private static readonly Lazy<PostgresServer> SharedServer = new(StartShared);
 
@@ -25,8 +25,15 @@ public sealed partial class PostgresServer : IDisposable
     /// <param name="port">The port to listen on, or 0 for a free port.</param>
     /// <param name="isDurable">Whether commits wait for the disk, as in production. Tests are faster without this.</param>
     public PostgresServer(int port = 0, bool isDurable = false)
+        : this(port, isDurable, Guid.NewGuid().ToString("n"),
+            $"initdb -D data -U {Administrator} -A scram-sha-256 --pwfile=password -E UTF8 --locale=C -N")
     {
-        _isDurable = isDurable;
+    }
+
+    /// <param name="create">The command that creates the data directory.</param>
+    private PostgresServer(int port, bool isDurable, string password, string create)
+    {
+        (_isDurable, Password) = (isDurable, password);
         Port = port == 0 ? FreePorts.Take() : port;
         _directory = Directory.CreateTempSubdirectory("fedactors-postgres-").FullName;
         File.WriteAllText(Path.Combine(_directory, "password"), Password);
@@ -35,7 +42,7 @@ public sealed partial class PostgresServer : IDisposable
             Run("chown", "-R", user, _directory);
         }
 
-        _watch = Launch();
+        _watch = Launch(create);
         AwaitStart();
     }
 
@@ -51,7 +58,7 @@ public sealed partial class PostgresServer : IDisposable
     public int Port { get; }
 
     /// <summary>The database owner's password.</summary>
-    public string Password { get; } = Guid.NewGuid().ToString("n");
+    public string Password { get; }
 
     /// <summary>The process ID of the postmaster.</summary>
     public int ProcessId => int.Parse(File.ReadLines(Path.Combine(_directory, "data", "postmaster.pid")).First(), CultureInfo.InvariantCulture);
@@ -72,7 +79,7 @@ public sealed partial class PostgresServer : IDisposable
         $"Host=127.0.0.1;Port={Port};Database={Database};Username={User};Password={Password};Search Path={schema};Ssl Mode=Disable;Pooling=false");
 
     /// <summary>Suspends the server by sending SIGSTOP to each of its processes.</summary>
-    public void Pause() => SignalAll(Stop);
+    public void Pause() => SignalAll(Suspend);
 
     /// <summary>Resumes a paused server.</summary>
     public void Resume() => SignalAll(Continue);
@@ -80,8 +87,30 @@ public sealed partial class PostgresServer : IDisposable
     /// <summary>Kills all server processes. The watchdog shell restarts the server, which then runs crash recovery.</summary>
     public void Crash() => SignalAll(Kill);
 
-    /// <inheritdoc/>
-    public void Dispose()
+    /// <summary>Crashes the server, and waits until it has recovered.</summary>
+    public void Restart()
+    {
+        Crash();
+        AwaitStart();
+    }
+
+    /// <summary>Copies this server, and starts the copy as its replica.</summary>
+    /// <param name="port">The port of a proxy through which the replica reaches this server.</param>
+    public PostgresServer StartReplica(int port) => new(
+        0, _isDurable, Password, $"PGPASSWORD={Password} pg_basebackup -h 127.0.0.1 -p {port} -U {Administrator} -D data -R -c fast -N");
+
+    /// <summary>Runs a statement in the stores' database as its administrator, and returns the first value.</summary>
+    public object? Administer(string sql)
+    {
+        using var connection = new Npgsql.NpgsqlConnection(
+            ConnectionString("public").Replace($"Username={User}", $"Username={Administrator}", StringComparison.Ordinal));
+        connection.Open();
+        using var command = new Npgsql.NpgsqlCommand(sql, connection);
+        return command.ExecuteScalar();
+    }
+
+    /// <summary>Ends the server at once and for good.</summary>
+    public void Stop()
     {
         // The watchdog shell exits when its standard input is closed.
         _watch.StandardInput.Close();
@@ -89,7 +118,12 @@ public sealed partial class PostgresServer : IDisposable
         {
             _watch.Kill(entireProcessTree: true);
         }
+    }
 
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Stop();
         _watch.Dispose();
     }
 
@@ -100,18 +134,18 @@ public sealed partial class PostgresServer : IDisposable
         return server;
     }
 
-    private Process Launch()
+    private Process Launch(string create)
     {
         // The loop restarts a killed server. Standard input closes when this process exits, which stops everything.
         string script = string.Create(CultureInfo.InvariantCulture, $"""
             cd '{_directory}' || exit 1
             PATH='{FindBinaries()}':$PATH
-            initdb -D data -U {Administrator} -A scram-sha-256 --pwfile=password -E UTF8 --locale=C -N >initdb.log 2>&1 || exit 1
+            {create} >initdb.log 2>&1 || exit 1
             (
                 while [ ! -e stop ]; do
                     rm -f data/postmaster.pid
                     postgres -D data {(_isDurable ? "" : "-F")} -p {Port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c max_connections=200 \
-                        -c shared_buffers=32MB -c log_min_messages=fatal >>server.log 2>&1 </dev/null
+                        -c shared_buffers=32MB -c wal_retrieve_retry_interval=100ms -c log_min_messages=fatal >>server.log 2>&1 </dev/null
                     [ -e stop ] || sleep 0.2
                 done
             ) &

@@ -49,7 +49,8 @@ internal sealed class LeadershipDriver
 
     public LeadershipDriver HeldBy(SeedIncarnation holder, long epoch, double left = 3, double? askedAt = null) => Answer(holder, epoch, left, askedAt);
 
-    public LeadershipDriver Fails(string reason = "no answer") => Step(new LeadershipInput.StoreFailed(reason, Samples.At(_asked)));
+    public LeadershipDriver Fails(string reason = "no answer", bool isUnconfirmed = false) =>
+        Step(new LeadershipInput.StoreFailed(reason, Samples.At(_asked)) { IsUnconfirmed = isUnconfirmed });
 
     public LeadershipDriver Gone(long epoch) => Step(new LeadershipInput.LeaderGone(new Epoch(epoch)));
 

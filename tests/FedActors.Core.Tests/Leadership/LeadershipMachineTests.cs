@@ -88,6 +88,11 @@ public sealed class LeadershipMachineTests
     }
 
     [Fact]
+    public void Store_that_answers_again_but_lacks_its_replica_is_reported_once_more() => new LeadershipDriver().Start().Fails()
+        .ClaimDue().Fails("no replica", isUnconfirmed: true).Expect("[store lost: no replica]", "timer Claim 0.5")
+        .ClaimDue().Fails("no replica", isUnconfirmed: true).Expect("timer Claim 1");
+
+    [Fact]
     public void Leader_that_hears_no_answers_does_not_keep_the_lease_from_others_by_claims_that_it_cannot_use() => Leader()
         .At(0.75).ClaimDue().Expect("claim")
         .At(1.75).Fails().Expect("[store lost: no answer]", "timer Claim 0.25")

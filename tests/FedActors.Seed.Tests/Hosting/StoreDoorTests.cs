@@ -33,7 +33,7 @@ public sealed class StoreDoorTests : IDisposable
             : StoreFactory.Open(new StoreAddress.Sqlite(_path)), _log, TimeProvider.System);
         using var stop = new StopRequest(TimeSpan.FromSeconds(60));
         Assert.False(door.TryOpen());
-        Assert.Contains("No route", door.Away!.Value.Trouble, StringComparison.Ordinal);
+        Assert.Contains("No route", door.Away!.Trouble, StringComparison.Ordinal);
         string asked = Assert.ThrowsAny<IOException>(() => ((ISiteRegistry)door).All()).Message;
         Assert.Contains("postgres://olga@db:5432/x", asked, StringComparison.Ordinal);
         Assert.Contains("since", asked, StringComparison.Ordinal);

@@ -39,7 +39,7 @@ public sealed class PostgresErrorsTests : IDisposable
     [Fact]
     public void Server_that_is_not_there_is_told_as_something_that_may_pass()
     {
-        StoreException error = Assert.Throws<StoreException>(() => StoreFactory.Open(Own() with { Port = 1 }));
+        StoreException error = Assert.Throws<StoreException>(() => StoreFactory.Open(Own(server => server with { Port = 1 })));
 
         Assert.Contains("127.0.0.1:1/fedactors", error.Message);
         Assert.Contains("opening the store failed. The database is unreachable (Connection refused).", error.Message);
@@ -143,6 +143,21 @@ public sealed class PostgresErrorsTests : IDisposable
     }
 
     [Fact]
+    public void Failure_that_may_reach_sites_does_not_name_the_database()
+    {
+        IRoundJournal journal = _ground.Open(new StoreOptions { HidesAddress = true }).OpenJournal(SomeSeeds.A);
+        journal.Append(Records.Make(1, _ground.Lead(SomeSeeds.A), null));
+
+        _ground.Schema.Execute("delete from rounds");
+        string lost = Assert.Throws<MalformedInputException>(() => journal.Last(Records.Run)).Message;
+        _ground.Schema.Execute("drop table rounds");
+        string dropped = Assert.Throws<MalformedInputException>(() => journal.Last(Records.Run)).Message;
+
+        Assert.All([lost, dropped], message => Assert.StartsWith("the store: ", message));
+        Assert.Contains("start the run under a new name", lost);
+    }
+
+    [Fact]
     public void Record_changed_by_hand_is_refused_when_it_is_read()
     {
         Epoch epoch = _ground.Lead(SomeSeeds.A);
@@ -169,7 +184,7 @@ public sealed class PostgresErrorsTests : IDisposable
     [Fact]
     public void Database_without_encryption_is_not_used_where_it_is_wanted()
     {
-        StoreException error = Assert.Throws<StoreException>(() => StoreFactory.Open(Own() with { TlsMode = "verify-full" }));
+        StoreException error = Assert.Throws<StoreException>(() => StoreFactory.Open(Own(server => server with { TlsMode = "verify-full" })));
 
         Assert.Contains("The database does not accept encrypted connections. Set ssl = on in its postgresql.conf", error.Message);
     }
@@ -206,10 +221,13 @@ public sealed class PostgresErrorsTests : IDisposable
     [Fact]
     public void Driver_does_not_ask_for_Kerberos_which_no_time_out_ends()
     {
-        using var database = new PostgresDatabase(Own(), kept: 0, trouble: null);
+        using var database = new PostgresDatabase(Own(), new StoreOptions(), kept: 0);
 
-        Assert.Equal(GssEncryptionMode.Disable, new NpgsqlConnectionStringBuilder(database.DoWithLease("asking", connection => connection.Statement("select 1").Connection!.ConnectionString)).GssEncryptionMode);
+        Assert.Equal(GssEncryptionMode.Disable, new NpgsqlConnectionStringBuilder(database.WriteLease("asking", connection => connection.Statement("select 1").Connection!.ConnectionString)).GssEncryptionMode);
     }
 
     private StoreAddress.Postgres Own() => (StoreAddress.Postgres)_ground.Address;
+
+    private StoreAddress.Postgres Own(Func<StoreAddress.Server, StoreAddress.Server> change) =>
+        Own() with { Servers = [change(Own().Servers[0])] };
 }

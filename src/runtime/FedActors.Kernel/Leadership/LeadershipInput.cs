@@ -18,7 +18,11 @@ public abstract record LeadershipInput
     public sealed record StoreAnswered(LeaseView View, Instant AskedAt) : LeadershipInput;
 
     /// <summary>A request to claim or read the lease timed out or failed. A failed claim may still have taken effect.</summary>
-    public sealed record StoreFailed(string Reason, Instant AskedAt) : LeadershipInput;
+    public sealed record StoreFailed(string Reason, Instant AskedAt) : LeadershipInput
+    {
+        /// <summary>Whether the store answers, but its replica does not confirm the commits.</summary>
+        internal bool IsUnconfirmed { get; init; }
+    }
 
     /// <summary>
     /// The leader of the given epoch is known to be down: the session with it was lost, and its host refuses new connections. A
@@ -106,8 +110,12 @@ public abstract record LeadershipEvent
     /// <summary>The leader that this seed node followed is down or has lost its lease.</summary>
     public sealed record LeaderLost(Epoch Epoch, string Reason) : LeadershipEvent;
 
-    /// <summary>The store is unreachable. Reported once per outage.</summary>
-    public sealed record StoreLost(string Reason, Instant Since) : LeadershipEvent;
+    /// <summary>The store is unreachable. Reported once per outage, and again if the kind of failure changes.</summary>
+    public sealed record StoreLost(string Reason, Instant Since) : LeadershipEvent
+    {
+        /// <inheritdoc cref="LeadershipInput.StoreFailed.IsUnconfirmed"/>
+        internal bool IsUnconfirmed { get; init; }
+    }
 
     public sealed record StoreBack(Instant Since, int Tries) : LeadershipEvent;
 

@@ -29,6 +29,7 @@ public sealed class LeadershipMachine
     private int _resignations;
     private int _failures;
     private Instant _failingSince;
+    private bool _isUnconfirmed;
 
     /// <summary>Creates a machine that is idle until it receives <see cref="LeadershipInput.Start"/>.</summary>
     public LeadershipMachine(SeedIncarnation self, LeadershipOptions options)
@@ -138,10 +139,13 @@ public sealed class LeadershipMachine
             return;
         }
 
-        if (_failures++ == 0)
+        bool isFirst = _failures++ == 0;
+        _failingSince = isFirst ? failed.AskedAt : _failingSince;
+        if (isFirst || failed.IsUnconfirmed != _isUnconfirmed)
         {
-            _failingSince = failed.AskedAt;
-            effects.Add(new LeadershipEffect.Report(new LeadershipEvent.StoreLost(failed.Reason, failed.AskedAt)));
+            _isUnconfirmed = failed.IsUnconfirmed;
+            effects.Add(new LeadershipEffect.Report(
+                new LeadershipEvent.StoreLost(failed.Reason, _failingSince) { IsUnconfirmed = _isUnconfirmed }));
         }
 
         SetClaimTimer(Doubled(_options.RetryDelay, _failures - 1, _options.RetryDelayMax), effects);

@@ -63,7 +63,12 @@ internal sealed record CertificateStatus(DateTimeOffset ValidUntil, DateTimeOffs
 /// <summary>The status of a seed node's store.</summary>
 /// <param name="Kind">Either sqlite or postgresql.</param>
 /// <param name="Trouble">The error from the last call to the store, if that call failed.</param>
-internal sealed record StoreStatus(string Kind, bool IsReachable, string? Trouble, DateTimeOffset? Since);
+internal sealed record StoreStatus(string Kind, bool IsReachable, string? Trouble, DateTimeOffset? Since)
+{
+    /// <summary>Whether the store counts as unreachable only because its replica does not confirm the commits.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnconfirmed { get; init; }
+}
 
 /// <summary>The status of a run.</summary>
 /// <param name="Wish">The desired state: run, pause or stop.</param>

@@ -47,7 +47,11 @@ internal sealed class StoreQuestions(ISeedView view)
     }
 
     /// <summary>Returns the opening clause of an error message, which states when the store stopped responding.</summary>
-    public static string Silence(StoreStatus store) => $"The {store.Kind} store has not answered{(store.Since is { } moment ? $" since {moment:u}" : "")}";
+    public static string Silence(StoreStatus store)
+    {
+        string failure = store.IsUnconfirmed ? "has not had its commits confirmed by replication" : "has not answered";
+        return $"The {store.Kind} store {failure}{(store.Since is { } moment ? $" since {moment:u}" : "")}";
+    }
 
     public static Problem Unavailable(string detail) => new(503, Reasons.StoreUnavailable, detail, Retryable: true, RetryAfterMilliseconds: 1000);
 

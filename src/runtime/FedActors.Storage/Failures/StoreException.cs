@@ -6,4 +6,8 @@ namespace FedActors.Storage.Failures;
 /// </summary>
 /// <param name="doing">The attempted operation, such as "appending round 12 of run digits".</param>
 internal sealed class StoreException(string store, string doing, string what, Exception? cause = null)
-    : IOException($"{store}: {doing} failed. {what}", cause);
+    : IOException($"{store}: {doing} failed. {what}", cause)
+{
+    /// <summary>Whether the database answers, but its synchronous replica does not confirm the commits.</summary>
+    public bool IsUnconfirmed { get; init; }
+}

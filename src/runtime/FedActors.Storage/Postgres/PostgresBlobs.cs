@@ -19,7 +19,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
         using FileStream file = cache.Open(digest, write);
         string doing = $"storing blob {digest.Short}";
         _ = file.Length <= ChunkBytes
-            ? database.Do(doing, session => StoreSmall(session, digest, file))
+            ? database.Write(doing, session => StoreSmall(session, digest, file))
             : database.Together(doing, session => Store(session, digest, file));
     }
 
@@ -40,7 +40,8 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
 
     public void Delete(Sha256Digest digest)
     {
-        database.Do($"deleting blob {digest.Short}", session => session.Execute("delete from blobs where digest = $1", digest));
+        database.Write(
+            $"deleting blob {digest.Short}", session => session.Execute("delete from blobs where digest = $1", digest));
         cache.Delete(digest);
     }
 
@@ -50,7 +51,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database, BlobCache cache) 
     /// </summary>
     public bool DeleteAs(Sha256Digest digest, SeedIncarnation holder, Epoch epoch)
     {
-        bool deleted = database.Do($"deleting blob {digest.Short}", session => session.Execute(
+        bool deleted = database.Ahead($"deleting blob {digest.Short}", session => session.Execute(
             """
             with held as (select 1 from lease where epoch = $2 and holder = $3 for share)
             delete from blobs

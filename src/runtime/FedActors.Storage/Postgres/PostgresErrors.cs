@@ -45,10 +45,36 @@ internal static class PostgresErrors
     public static StoreException Lost(Exception error, string store, string doing) =>
         new(store, doing, $"The connection was lost ({Plain(error.Message)}). The operation will be retried.", error);
 
-    /// <summary>Whether the statement may have taken effect despite the error.</summary>
-    public static bool IsUnknown(NpgsqlException error) =>
-        error is not PostgresException refused || refused.SqlState.StartsWith("08", StringComparison.Ordinal)
-        || refused.SqlState is PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown or IdleSessionTimeout;
+    /// <summary>Returns the exception for an operation whose commit, or whose input, the replica may lack.</summary>
+    public static StoreException DescribeUnconfirmed(string store, string doing) => new(
+        store, doing, "Replication has stalled: no synchronous replica confirms the database's commits, so a failover could "
+            + "lose them.")
+    { IsUnconfirmed = true };
+
+    /// <summary>Returns the exception for an address of which no server has accepted a connection.</summary>
+    /// <param name="errors">Each server's error, in the order of the address.</param>
+    public static Exception DescribeRefusals(IReadOnlyList<Exception> errors, string store, string doing)
+    {
+        Exception[] each = [.. errors.Select(
+            error => error is NpgsqlException refused ? Of(refused, store, doing) : Lost(error, store, doing))];
+        if (each.All(error => error.Message == each[0].Message) || each.All(error => error is MalformedInputException))
+        {
+            return each[0];
+        }
+
+        IEnumerable<string> reasons = errors.Select((error, index) => $"host {index + 1}: {Plain(error.GetBaseException().Message)}");
+        return new StoreException(store, doing, $"No host of the address is an available primary ({string.Join("; ", reasons)}). "
+            + "Start the primary or promote its replica; the operation will be retried.", new AggregateException(errors));
+    }
+
+    /// <summary>Whether an operation that has begun may have taken effect despite the failure.</summary>
+    public static bool IsUnknown(StoreException failure) => failure.InnerException is not PostgresException refused || IsCut(refused);
+
+    /// <summary>Whether a statement has given up waiting, for a lock or for its result.</summary>
+    public static bool HasWaited(NpgsqlException error) => error.InnerException is TimeoutException
+        || error.SqlState is PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled;
+
+    public static bool IsReadOnly(Exception error) => error is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction };
 
     /// <summary>
     /// Whether the error means that the server or the network closed the connection. Returns false for a timeout.
@@ -76,7 +102,7 @@ internal static class PostgresErrors
             PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn or PostgresErrorCodes.InvalidSchemaName => NeedsHand(
                 "A table is missing or has been altered: restore the schema from a backup, or specify another schema."),
             PostgresErrorCodes.ReadOnlySqlTransaction => MayPass("The server is a read-only standby; the address must point to "
-                + "the primary."),
+                + "the primary, or list it too."),
             PostgresErrorCodes.DiskFull => MayPass("The database's disk is full; nothing was changed. Free space, and the "
                 + "operation will resume automatically."),
             PostgresErrorCodes.TooManyConnections => MayPass("Raise max_connections or close other connections; the operation "

@@ -37,14 +37,24 @@ internal sealed class PostgresLease(PostgresDatabase database) : ILeaseStore
     private const string LookStatement =
         "select holder, address, epoch, extract(epoch from expires_at - clock_timestamp())::float8 from lease";
 
-    public LeaseView Claim(LeaseClaim claim) => database.DoWithLease($"claiming the lease for {claim.Holder}", session =>
-        session.Rows(View, ClaimStatement, claim.Holder.ToString(), claim.Address, claim.TimeToLive.TotalSeconds, claim.Over?.Value ?? -1L)
-            is [var taken] ? taken : ReadView(session));
+    public LeaseView Claim(LeaseClaim claim) => database.WriteLease($"claiming the lease for {claim.Holder}", session =>
+    {
+        List<LeaseView> claimed = session.Rows(
+            View, ClaimStatement, claim.Holder.ToString(), claim.Address, claim.TimeToLive.TotalSeconds, claim.Over?.Value ?? -1L);
+        if (claimed is not [var taken])
+        {
+            return ReadView(session);
+        }
 
-    public LeaseView Look() => database.Do("reading the lease", ReadView);
+        session.LeaseTerm = claim.TimeToLive;
+        return taken;
+    });
 
-    public void Release(SeedIncarnation holder, Epoch epoch) => database.DoWithLease($"releasing the lease of {holder}", session => session.Execute(
-        "update lease set expires_at = clock_timestamp() where holder = $1 and epoch = $2", holder.ToString(), epoch.Value));
+    public LeaseView Look() => database.ReadLease("reading the lease", ReadView);
+
+    public void Release(SeedIncarnation holder, Epoch epoch) => database.WriteLease(
+        $"releasing the lease of {holder}", session => session.Execute(
+            "update lease set expires_at = clock_timestamp() where holder = $1 and epoch = $2", holder.ToString(), epoch.Value));
 
     private static LeaseView ReadView(SqlSession session) =>
         session.Rows(View, LookStatement) is [var view] ? view : LeaseView.Never;

@@ -13,12 +13,13 @@ internal sealed class PostgresStore : FederationStore
     private readonly PostgresBlobs _blobs;
     private readonly BlobCache _cache;
     private readonly StoreOptions _options;
+    private readonly string _address;
 
     public PostgresStore(StoreAddress.Postgres address, StoreOptions options)
-        : base(address.ToString())
+        : base(options.ChooseName(address))
     {
-        _options = options;
-        _database = new PostgresDatabase(address, options.ReadOnly ? 0 : RehearsedAtOnce, options.Trouble);
+        (_options, _address) = (options, address.ToString());
+        _database = new PostgresDatabase(address, options, options.ReadOnly ? 0 : RehearsedAtOnce);
         try
         {
             Prepare(address.Schema);
@@ -57,11 +58,11 @@ internal sealed class PostgresStore : FederationStore
     private protected override IBlobStore FenceBlobs(SeedIncarnation holder, Epoch epoch) =>
         new FencedBlobs(_blobs, digest => _blobs.DeleteAs(digest, holder, epoch));
 
-    private void Prepare(string schema) => _database.Together("opening the store", session =>
+    private void Prepare(string schema) => _database.Open(session =>
     {
         if (session.Scalar("select current_setting('search_path')") is var path && path as string != schema)
         {
-            throw new MalformedInputException(Name, $"the connection was opened for the schema {schema}, but the database's "
+            throw new MalformedInputException(_address, $"the connection was opened for the schema {schema}, but the database's "
                 + $"search path is {path}. {PostgresErrors.PastThePooler}");
         }
 
@@ -77,10 +78,10 @@ internal sealed class PostgresStore : FederationStore
 
         // Any other missing table was lost, and an empty one would hide that.
         string[] added = _options.ReadOnly || !(isNew || missing.All(LaterTables.Contains)) ? [] : missing;
-        PostgresPrivileges.Require(session, Name, schema, present, added, _options.ReadOnly);
+        PostgresPrivileges.Require(session, _address, schema, present, added, _options.ReadOnly);
         if (!isNew)
         {
-            StoreSettings.RequireVersion(Name, Setting(session, "schema"), StoreSchema.Version);
+            StoreSettings.RequireVersion(_address, Setting(session, "schema"), StoreSchema.Version);
             RequireNone([.. missing.Except(added).Except(OptionalTables)]);
         }
 
@@ -102,7 +103,7 @@ internal sealed class PostgresStore : FederationStore
             session.Execute("insert into store (key, value) values ('federation', $1) on conflict do nothing", federation);
         }
 
-        StoreSettings.RequireFederation(Name, Setting(session, "federation"), _options.Federation);
+        StoreSettings.RequireFederation(_address, Setting(session, "federation"), _options.Federation);
         return true;
     });
 
@@ -111,12 +112,12 @@ internal sealed class PostgresStore : FederationStore
     {
         if (_options.ReadOnly)
         {
-            throw new MalformedInputException(Name, $"the schema {schema} does not contain a store. Specify another schema.");
+            throw new MalformedInputException(_address, $"the schema {schema} does not contain a store. Specify another schema.");
         }
 
         if (session.Scalar("select 1 from pg_namespace where nspname = $1", schema) is null)
         {
-            PostgresPrivileges.RequireNewSchema(session, Name, schema);
+            PostgresPrivileges.RequireNewSchema(session, _address, schema);
 
             // A schema name cannot be a parameter. It is safe to embed, because the address parser allows only a-z, 0-9 and _.
             session.Execute($"create schema \"{schema}\"");
@@ -128,7 +129,7 @@ internal sealed class PostgresStore : FederationStore
         if (missing.Length > 0)
         {
             (string tables, string are) = missing.Length > 1 ? ("tables", "are") : ("table", "is");
-            throw new MalformedInputException(Name, $"the {tables} {string.Join(", ", missing)} of the store {are} missing. "
+            throw new MalformedInputException(_address, $"the {tables} {string.Join(", ", missing)} of the store {are} missing. "
                 + (missing.All(LaterTables.Contains)
                     ? "An earlier release created this store: open it with a seed node of this release first. " : "")
                 + "Restore the schema from a backup, or specify another schema for a new store.");
