@@ -1,4 +1,5 @@
 using System.Globalization;
+using Contracts.Postgres;
 using FedActors.Core.Rounds;
 using FedActors.Storage;
 using FedActors.Storage.Audit;
@@ -134,7 +135,7 @@ public sealed class ReplicaTests : IAsyncDisposable
     }
 
     /// <summary>Counts a table's rows, and gives a replica some time to apply the log that it has received.</summary>
-    private static int Count(Contracts.Postgres.PostgresServer server, string table, int expected)
+    private static int Count(PostgresServer server, string table, int expected)
     {
         int CountNow() => (int)server.Administer($"select count(*)::int from paired.{table}")!;
         SpinWait.SpinUntil(() => CountNow() >= expected, TimeSpan.FromSeconds(10));

@@ -167,7 +167,8 @@ internal static class SeedSettings
             + "and the listen port. A wss address, here or in seeds, makes the listen port accept tunnels from an HTTPS ingress.")
         .Set("store", Store, o => o.Store,
             "The store for rounds, the lease, sites and models. sqlite:DIRECTORY supports one seed node. "
-            + "postgres://USER@HOST:PORT/DATABASE supports several, with failover. Put the password in "
+            + "postgres://USER@HOST:PORT/DATABASE supports several, with failover. List a database's primary and "
+            + "replicas as HOST:PORT,HOST:PORT. Put the password in "
             + "${?FEDACTORS_STORE_PASSWORD} or libpq's ~/.pgpass, not in this file. A remote database must present a "
             + "certificate for its host name, issued by a root in $PGSSLROOTCERT or ~/.postgresql/root.crt "
             + "(sslmode=verify-full). For a local database, encryption is optional. Append "

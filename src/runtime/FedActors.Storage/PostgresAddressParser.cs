@@ -35,7 +35,7 @@ internal sealed class PostgresAddressParser(string text, string source)
         };
     }
 
-    /// <summary>As in libpq, the settings replace the hosts or ports before them, and a single port applies to every host.</summary>
+    /// <summary>As in libpq, settings replace the hosts or ports before them, and a single port applies to all hosts.</summary>
     private StoreAddress.Server[] ParseServers(string written, Dictionary<string, string> settings)
     {
         (string Host, string Port)[] entries = [.. written.Split(',').Select(SplitPort)];
@@ -46,8 +46,9 @@ internal sealed class PostgresAddressParser(string text, string source)
             throw Refuse($"has {ports.Length} ports; expected one port, or one for each host.");
         }
 
+        string? tls = settings.GetValueOrDefault("sslmode");
         return [.. hosts.Select(ParseHost).Select((host, index) => new StoreAddress.Server(
-            host, ParsePort(ports[index % ports.Length]), settings.GetValueOrDefault("sslmode", IsHere(host) ? TlsHere : TlsAway)))];
+            host, ParsePort(ports[index % ports.Length]), tls ?? (IsHere(host) ? TlsHere : TlsAway)))];
     }
 
     private static (string Host, string Port) SplitPort(string entry)
@@ -114,7 +115,8 @@ internal sealed class PostgresAddressParser(string text, string source)
     private static (string Before, string After) Split(string whole, char separator) =>
         whole.Split(separator, 2) is [var before, var after] ? (before, after) : (whole, "");
 
-    private static bool IsHere(string host) => host.StartsWith('/') || host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+    private static bool IsHere(string host) =>
+        host.StartsWith('/') || host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
         || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
 
     private static bool IsSchemaName(string name) =>

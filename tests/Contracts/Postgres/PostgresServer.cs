@@ -97,7 +97,8 @@ public sealed partial class PostgresServer : IDisposable
     /// <summary>Copies this server, and starts the copy as its replica.</summary>
     /// <param name="port">The port of a proxy through which the replica reaches this server.</param>
     public PostgresServer StartReplica(int port) => new(
-        0, _isDurable, Password, $"PGPASSWORD={Password} pg_basebackup -h 127.0.0.1 -p {port} -U {Administrator} -D data -R -c fast -N");
+        0, _isDurable, Password,
+        $"PGPASSWORD={Password} pg_basebackup -h 127.0.0.1 -p {port} -U {Administrator} -D data -R -c fast -N");
 
     /// <summary>Runs a statement in the stores' database as its administrator, and returns the first value.</summary>
     public object? Administer(string sql)
@@ -145,7 +146,8 @@ public sealed partial class PostgresServer : IDisposable
                 while [ ! -e stop ]; do
                     rm -f data/postmaster.pid
                     postgres -D data {(_isDurable ? "" : "-F")} -p {Port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c max_connections=200 \
-                        -c shared_buffers=32MB -c wal_retrieve_retry_interval=100ms -c log_min_messages=fatal >>server.log 2>&1 </dev/null
+                        -c shared_buffers=32MB -c wal_retrieve_retry_interval=100ms \
+                        -c log_min_messages=fatal >>server.log 2>&1 </dev/null
                     [ -e stop ] || sleep 0.2
                 done
             ) &

@@ -130,7 +130,8 @@ public sealed class PostgresReplicaTests : IAsyncDisposable
 
     private static async Task RequireUnconfirmed(params Func<object?>[] operations)
     {
-        StoreException[] errors = await Task.WhenAll(operations.Select(run => OnThread(() => Assert.Throws<StoreException>(run))));
+        StoreException[] errors =
+            await Task.WhenAll(operations.Select(run => OnThread(() => Assert.Throws<StoreException>(run))));
         Assert.All(errors, error => Assert.True(error.IsUnconfirmed, error.Message));
         Assert.All(errors, error => Assert.Contains("Replication has stalled", error.Message));
     }

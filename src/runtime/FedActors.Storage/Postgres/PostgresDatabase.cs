@@ -44,7 +44,8 @@ internal sealed class PostgresDatabase(StoreAddress.Postgres address, StoreOptio
     public TResult WriteLease<TResult>(string doing, Func<PostgresSession, TResult> work) =>
         Run(new(Access.Lease, _address, doing), work);
 
-    public TResult ReadLease<TResult>(string doing, Func<SqlSession, TResult> work) => Run(new(Access.Read, _address, doing), work);
+    public TResult ReadLease<TResult>(string doing, Func<SqlSession, TResult> work) =>
+        Run(new(Access.Read, _address, doing), work);
 
     /// <summary>Runs the transaction that creates or checks the tables.</summary>
     public void Open(Func<SqlSession, bool> prepare)
@@ -110,7 +111,8 @@ internal sealed class PostgresDatabase(StoreAddress.Postgres address, StoreOptio
             {
                 return RunConfirmed(operation, host.Trust, session, work);
             }
-            catch (Exception error) when (attempt < AttemptsMax && IsBroken(connection, error) && operation.MayRepeat?.Invoke() != false)
+            catch (Exception error)
+                when (attempt < AttemptsMax && IsBroken(connection, error) && operation.MayRepeat?.Invoke() != false)
             {
                 // The other pooled connections are probably broken too.
                 host.GetSource(isForLease).Clear();
@@ -124,7 +126,13 @@ internal sealed class PostgresDatabase(StoreAddress.Postgres address, StoreOptio
                     host.GetSource(isForLease).Clear();
                 }
 
-                _hosts.Leave(host);
+                // A former primary may hang, or accept writes that it can never confirm.
+                bool isSilent = connection.State != ConnectionState.Open && error.InnerException is TimeoutException;
+                if (isSilent || failure is StoreException { IsUnconfirmed: true })
+                {
+                    _hosts.Leave(host);
+                }
+
                 throw failure;
             }
         }
@@ -136,7 +144,7 @@ internal sealed class PostgresDatabase(StoreAddress.Postgres address, StoreOptio
         using ReadTrust.Write? write = operation.Access is Access.Write or Access.Lease ? trust.BeginWrite() : null;
         try
         {
-            TResult result = RunUnlessBlocked(operation, session, work);
+            TResult result = RunAndExplainWait(operation, session, work);
             if (!IsConfirmed(operation.Access, trust, session) && !session.TryConfirm())
             {
                 throw PostgresErrors.DescribeUnconfirmed(operation.Store, operation.Doing);
@@ -157,7 +165,8 @@ internal sealed class PostgresDatabase(StoreAddress.Postgres address, StoreOptio
     }
 
     /// <summary>A commit holds its locks while it waits for the replica, so replication may be why a lock is not free.</summary>
-    private static TResult RunUnlessBlocked<TResult>(Operation operation, PostgresSession session, Func<PostgresSession, TResult> work)
+    private static TResult RunAndExplainWait<TResult>(
+        Operation operation, PostgresSession session, Func<PostgresSession, TResult> work)
     {
         try
         {
@@ -174,8 +183,9 @@ internal sealed class PostgresDatabase(StoreAddress.Postgres address, StoreOptio
         }
     }
 
-    private static bool IsConfirmed(Access access, ReadTrust trust, PostgresSession session) => !session.IsInDoubt && access switch
+    private static bool IsConfirmed(Access access, ReadTrust trust, PostgresSession session) => access switch
     {
+        _ when session.IsInDoubt => false,
         Access.Read => trust.CoversRead,
         Access.WriteAhead => trust.HoldsLease,
         _ => session.HasWritten,
@@ -192,7 +202,8 @@ internal sealed class PostgresDatabase(StoreAddress.Postgres address, StoreOptio
     {
         NpgsqlException failed => PostgresErrors.Of(failed, operation.Store, operation.Doing),
         StoreException failed => failed.IsUnconfirmed ? failed : null,
-        _ when error is IOException || IsBroken(connection, error) => PostgresErrors.Lost(error, operation.Store, operation.Doing),
+        _ when error is IOException || IsBroken(connection, error) =>
+            PostgresErrors.Lost(error, operation.Store, operation.Doing),
         _ => null,
     };
 

@@ -10,6 +10,9 @@ internal static class PostgresErrors
     // The driver has no constants for these error conditions.
     private const string IdleSessionTimeout = "57P05", NoTls = "No SSL enabled connection", NoPassword = "No password has been provided";
 
+    private const string Stalled =
+        "Replication has stalled: no synchronous replica confirms the database's commits, so a failover could lose them.";
+
     /// <summary>
     /// The advice shown if the connection's session settings do not reach the database, as happens behind a connection pooler.
     /// </summary>
@@ -46,10 +49,8 @@ internal static class PostgresErrors
         new(store, doing, $"The connection was lost ({Plain(error.Message)}). The operation will be retried.", error);
 
     /// <summary>Returns the exception for an operation whose commit, or whose input, the replica may lack.</summary>
-    public static StoreException DescribeUnconfirmed(string store, string doing) => new(
-        store, doing, "Replication has stalled: no synchronous replica confirms the database's commits, so a failover could "
-            + "lose them.")
-    { IsUnconfirmed = true };
+    public static StoreException DescribeUnconfirmed(string store, string doing) =>
+        new(store, doing, Stalled) { IsUnconfirmed = true };
 
     /// <summary>Returns the exception for an address of which no server has accepted a connection.</summary>
     /// <param name="errors">Each server's error, in the order of the address.</param>
@@ -62,19 +63,21 @@ internal static class PostgresErrors
             return each[0];
         }
 
-        IEnumerable<string> reasons = errors.Select((error, index) => $"host {index + 1}: {Plain(error.GetBaseException().Message)}");
+        IEnumerable<string> reasons = errors.Select((error, index) => $"host {index + 1}: {Summarise(error)}");
         return new StoreException(store, doing, $"No host of the address is an available primary ({string.Join("; ", reasons)}). "
             + "Start the primary or promote its replica; the operation will be retried.", new AggregateException(errors));
     }
 
     /// <summary>Whether an operation that has begun may have taken effect despite the failure.</summary>
-    public static bool IsUnknown(StoreException failure) => failure.InnerException is not PostgresException refused || IsCut(refused);
+    public static bool IsUnknown(StoreException failure) =>
+        failure.InnerException is not PostgresException refused || IsCut(refused);
 
     /// <summary>Whether a statement has given up waiting, for a lock or for its result.</summary>
     public static bool HasWaited(NpgsqlException error) => error.InnerException is TimeoutException
         || error.SqlState is PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled;
 
-    public static bool IsReadOnly(Exception error) => error is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction };
+    public static bool IsReadOnly(Exception error) =>
+        error is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction };
 
     /// <summary>
     /// Whether the error means that the server or the network closed the connection. Returns false for a timeout.
@@ -116,6 +119,9 @@ internal static class PostgresErrors
             _ => NeedsHand("The tables do not match this version's schema; restore a backup."),
         };
     }
+
+    private static string Summarise(Exception error) =>
+        Plain(error is PostgresException refused ? refused.MessageText : error.GetBaseException().Message);
 
     private static string Plain(string text) => string.Create(CultureInfo.InvariantCulture, $"{text.TrimEnd('.', ' ', '\n')}");
 }

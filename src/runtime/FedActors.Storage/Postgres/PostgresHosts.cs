@@ -9,7 +9,8 @@ namespace FedActors.Storage.Postgres;
 /// <param name="kept">The number of connections to keep open when idle.</param>
 internal sealed class PostgresHosts(StoreAddress.Postgres address, bool isReadOnly, int kept) : IDisposable
 {
-    private readonly PostgresHost[] _hosts = [.. address.Servers.Select(server => new PostgresHost(address, server, isReadOnly, kept))];
+    private readonly PostgresHost[] _hosts =
+        [.. address.Servers.Select(server => new PostgresHost(address, server, isReadOnly, kept))];
     private int _preferred;
 
     /// <param name="store">The store's name in the error message.</param>

@@ -40,7 +40,7 @@ internal sealed class PostgresLease(PostgresDatabase database) : ILeaseStore
     public LeaseView Claim(LeaseClaim claim) => database.WriteLease($"claiming the lease for {claim.Holder}", session =>
     {
         List<LeaseView> claimed = session.Rows(
-            View, ClaimStatement, claim.Holder.ToString(), claim.Address, claim.TimeToLive.TotalSeconds, claim.Over?.Value ?? -1L);
+            View, ClaimStatement, $"{claim.Holder}", claim.Address, claim.TimeToLive.TotalSeconds, claim.Over?.Value ?? -1L);
         if (claimed is not [var taken])
         {
             return ReadView(session);

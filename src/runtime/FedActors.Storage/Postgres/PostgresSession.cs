@@ -86,5 +86,6 @@ internal sealed class PostgresSession : SqlSession, IDisposable
         Connection.Dispose();
     }
 
-    private void NoteWarning(object sender, NpgsqlNoticeEventArgs told) => _isWarned |= told.Notice.InvariantSeverity == "WARNING";
+    private void NoteWarning(object sender, NpgsqlNoticeEventArgs told) =>
+        _isWarned |= told.Notice.InvariantSeverity == "WARNING";
 }

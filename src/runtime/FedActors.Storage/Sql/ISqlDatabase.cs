@@ -14,7 +14,7 @@ internal interface ISqlDatabase
     /// <summary>The SQL fragments that differ between the two databases.</summary>
     SqlDialect Dialect { get; }
 
-    /// <summary>Runs a read operation. It returns only what is durable, apart from writes made with <see cref="Ahead"/>.</summary>
+    /// <summary>Runs a read operation. It returns only what is durable, apart from the writes of <see cref="Ahead"/>.</summary>
     /// <param name="doing">Describes the operation in messages, for example "reading round 12".</param>
     /// <param name="work">The operation. It may be retried if the connection breaks.</param>
     TResult Do<TResult>(string doing, Func<SqlSession, TResult> work);

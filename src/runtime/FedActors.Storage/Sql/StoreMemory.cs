@@ -8,8 +8,8 @@ namespace FedActors.Storage.Sql;
 internal sealed class StoreMemory(string store)
 {
     private const string Fix = "The database was probably restored from an older backup or failed over to a lagging replica. "
-        + "Recover the missing rounds. If that is impossible, restart every seed node and start the run under a new name, because "
-        + "a site that has seen those rounds refuses to continue without them.";
+        + "Recover the missing rounds. If that is impossible, restart every seed node and start the run under a new name, "
+        + "because a site that has seen those rounds refuses to continue without them.";
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (int Round, Sha256Digest Hash)> _rounds = [];
