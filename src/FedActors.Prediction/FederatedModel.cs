@@ -74,7 +74,7 @@ public sealed class FederatedModel
     }
 
     /// <summary>Replaces the file atomically, so that a program which reloads it never sees half a model.</summary>
-    public void Save(string path) => DurableFile.Replace(path, Save, isDurable: false);
+    public void Save(string path) => ResultFiles.Write(path, Save);
 
     /// <summary>Writes the model as a safetensors file, with all that a prediction needs and with its digest.</summary>
     public void Save(Stream destination)

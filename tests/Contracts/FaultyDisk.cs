@@ -30,6 +30,10 @@ public sealed class FaultyDisk : IDisk
 
     public Stream Create(string path, UnixFileMode? mode) => new BoundedStream(this, (FileStream)LocalDisk.Instance.Create(path, mode));
 
+    public Stream Continue(string path) => LocalDisk.Instance.Continue(path);
+
+    public void Rename(string source, string target) => LocalDisk.Instance.Rename(source, target);
+
     public void Flush(Stream file)
     {
         FileStream real = file is BoundedStream bounded ? bounded.File : (FileStream)file;

@@ -76,6 +76,9 @@ internal sealed class CliProcess : IDisposable
         return new CliOutcome(_process.ExitCode, output.GetAwaiter().GetResult(), _errors.GetAwaiter().GetResult());
     }
 
+    /// <summary>Like <see cref="End"/>, if the caller is already reading the output.</summary>
+    public void WaitForExit() => Assert.True(_process.WaitForExit(Patience), "The command still runs.");
+
     public void Dispose()
     {
         if (!_process.HasExited)

@@ -3,6 +3,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using FedActors.Cli.Tests.Faults;
+using FedActors.Core.Files;
 
 namespace FedActors.Cli.Tests;
 
@@ -59,13 +61,26 @@ internal sealed class CliWorker
         {
             string[] request = JsonSerializer.Deserialize<string[]>(line)!;
             Environment.CurrentDirectory = request[0];
-            int code = CommandLine.Run(request[1..]);
+            int code = RunCommand(request[1..]);
             Environment.CurrentDirectory = AppContext.BaseDirectory;
             Console.Error.Write(End);
             Console.Out.WriteLine($"{End}{code}");
         }
 
         Environment.Exit(0);
+    }
+
+    private static int RunCommand(string[] arguments)
+    {
+        if (arguments is not [FailingDisk.Argument, var step, .. var command])
+        {
+            return CommandLine.Run(arguments);
+        }
+
+        ResultFiles.Disk = new FailingDisk(int.Parse(step, CultureInfo.InvariantCulture));
+        int code = CommandLine.Run(command);
+        ResultFiles.Disk = LocalDisk.Instance;
+        return code;
     }
 
     private static Task<string> ReadAsync(StreamReader stream) => Task.Factory.StartNew(() =>

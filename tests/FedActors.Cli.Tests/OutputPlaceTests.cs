@@ -63,9 +63,10 @@ public sealed class OutputPlaceTests : IDisposable
     [Fact]
     public void A_report_that_fails_at_the_end_costs_no_result()
     {
-        // The first file to be written is a dangling symbolic link, which the check before the run cannot detect.
+        // The first file leads to a full device, which the check before the run cannot detect.
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has /dev/full.");
         Directory.CreateDirectory(_directory["report"]);
-        File.CreateSymbolicLink(_directory["report/rounds.csv.partial"], _directory["gone/rounds.csv"]);
+        File.CreateSymbolicLink(_directory["report/rounds.csv"], "/dev/full");
         CliOutcome run = CliProcess.Run(_directory.Path, "simulate", _directory.Configuration(2), "--report", "report", "--json");
         RunCommandTests.AssertOneError(run, 1);
         Assert.Contains("report (--report)", run.Errors, StringComparison.Ordinal);

@@ -6,7 +6,6 @@ import atexit
 import contextlib
 import json
 import os
-import shutil
 import subprocess
 import tempfile
 import time
@@ -16,6 +15,7 @@ from typing import Any
 
 from ._program import FedActorsError, FilePath, Program, failure, set_options, warn_of
 from ._progress import Progress
+from ._result_file import copy_whole
 from ._run import Run
 from ._tables import figures, headline
 
@@ -74,7 +74,7 @@ class LocalRun(Run):
 
     def export(self, to: FilePath, format: str | None = None) -> Path:
         if format == "safetensors" or (format is None and Path(to).suffix == ".safetensors"):
-            return Path(shutil.copyfile(self._model_file(), to))
+            return copy_whole(self._model_file(), Path(to))
         return super().export(to, format)
 
     def log(self) -> str:

@@ -64,7 +64,7 @@ internal static class InstallTrainerCommand
         {
             // The site cannot fetch a replacement, so damage must be found here.
             PackageArchive.Extract(file, _ => Stream.Null);
-            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)), overwrite: true);
+            ResultFiles.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
         }
 
         Console.WriteLine($"Saved {packages}. At the site, run: "

@@ -49,7 +49,7 @@ internal static class PartitionCommand
     {
         try
         {
-            DurableFile.Write(file, text);
+            ResultFiles.Write(file, text);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -7,7 +7,8 @@ namespace FedActors.Cli.Commands;
 /// </summary>
 internal static class ResultsCommand
 {
-    public static Command Build()
+    /// <param name="stop">Ends the retries of a caller that handles Ctrl-C itself.</param>
+    public static Command Build(CancellationToken stop = default)
     {
         Option<string?> run = Options.Text("--run", "NAME", "The name of the run. Default: the most recent analysis run, or "
             + "else the current run.");
@@ -35,58 +36,41 @@ internal static class ResultsCommand
                 OutputPlace.RequireDirectory("--to", directory);
             }
 
-            (StoredStudy? study, ScoredNetwork? network) = Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
-            if (directory is not null)
-            {
-                new ClusterRun(connection, network?.Run.RunId ?? study!.Facts.Run).SaveColumns(directory, study);
-            }
-
+            (StoredStudy? study, ScoredNetwork? network) = Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait), stop);
             if (network is not null)
             {
                 var trained = new ClusterRun(connection, network.Run.RunId);
-                NetworkFiles files = directory is not null
-                    ? NetworkFiles.Fetch(trained, directory)
-                    : new NetworkFiles(Model: null, page is null ? null : trained.FetchReport());
-                FinishNetwork(parsed, network, study, files, directory, page);
+                PrintNetwork(parsed, network, study, SavedRun.SaveNetwork(trained, study, directory, page, stop));
                 return;
             }
 
-            string command = CommandText.Of("results", "--run", study!.Facts.Run, "--report", page ?? "report");
-            StudyFacts facts = study.Facts with { Command = command };
-            string[] written =
-            [
-                .. directory is null ? [] : StudyFiles.Write(directory, study.Result, facts),
-                .. page is null ? [] : (string[])[StudyReport.Write(page, study.Result, facts)],
-            ];
-            bool mayHaveVerdict = facts.Predecessor is not null && connection.Site is null;
-            Print(parsed, study, written, successor: mayHaveVerdict ? new ClusterRun(connection, facts.Run).FetchStatus() : null);
+            bool mayHaveVerdict = study!.Facts.Predecessor is not null && connection.Site is null;
+            RunStatus? successor = mayHaveVerdict ? new ClusterRun(connection, study.Facts.Run).FetchStatus(stop) : null;
+            Print(parsed, study, SavedRun.SaveStudy(study, directory, page).Paths, successor: successor);
         }, isForNodes: true);
     }
 
-    /// <summary>Writes a network's reports, and prints its result.</summary>
     /// <param name="validation">Null unless the network was cross-validated.</param>
-    public static void FinishNetwork(
-        ParseResult parsed, ScoredNetwork network, StoredStudy? validation, NetworkFiles files, string? directory, string? report)
+    public static void PrintNetwork(ParseResult parsed, ScoredNetwork network, StoredStudy? validation, SavedRun saved)
     {
-        string[] pages = files.WriteReports(directory, report);
         if (validation is null)
         {
-            TrainedResult.Print(parsed, network, pages, files.Model);
+            TrainedResult.Print(parsed, network, saved.Pages, saved.NetworkFile);
             return;
         }
 
-        string[] saved = directory is null ? [] : [StudyFiles.WriteResult(directory, validation.Result), files.Model!];
-        Print(parsed, validation, [.. saved, .. pages], summary: network.Summary, successor: network.Run);
+        Print(parsed, validation, saved.Paths, summary: network.Summary, successor: network.Run);
     }
 
-    private static (StoredStudy?, ScoredNetwork?) Fetch(ClusterConnection connection, string? run, bool waits)
+    private static (StoredStudy?, ScoredNetwork?) Fetch(
+        ClusterConnection connection, string? run, bool waits, CancellationToken stop)
     {
         try
         {
-            (StoredStudy? study, ScoredNetwork? network) = ClusterResults.Fetch(connection, run, waits);
+            (StoredStudy? study, ScoredNetwork? network) = ClusterResults.Fetch(connection, run, waits, stop);
             return (study, network);
         }
-        catch (Exception error) when (error is ProblemException or NoSeedException && connection.Site is { } site)
+        catch (Exception error) when (Reply.Classify(error) is not null && connection.Site is { } site)
         {
             if (site.Models.List().Where(folder => run is null || folder.Record.Run == run).Select(folder => folder.FindModel())
                 .LastOrDefault(file => file is not null) is { } model)

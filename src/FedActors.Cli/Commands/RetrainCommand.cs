@@ -47,19 +47,9 @@ internal static class RetrainCommand
         }
     }
 
-    private static string[] Save(RetrainedRun retrained, string directory)
-    {
-        (ClusterRun run, StoredStudy? study) = (retrained.Run, retrained.Result.Study);
-        run.SaveColumns(directory, study);
-        if (study is not null)
-        {
-            StudyFacts facts = study.Facts with { Command = CommandText.Of("results", "--run", run.Name, "--report", "report") };
-            return [.. StudyFiles.Write(directory, study.Result, facts)];
-        }
-
-        var files = NetworkFiles.Fetch(run, directory);
-        return [files.Model!, .. files.WriteReports(directory, report: null)];
-    }
+    private static string[] Save(RetrainedRun retrained, string directory) => retrained.Result.Study is { } study
+        ? SavedRun.SaveStudy(study, directory, report: null).Paths
+        : SavedRun.SaveNetwork(retrained.Run, validation: null, directory, report: null).Paths;
 
     private static void Print(ParseResult parsed, RetrainedRun retrained, string[] written)
     {

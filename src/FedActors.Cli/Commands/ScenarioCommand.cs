@@ -17,7 +17,7 @@ internal static class ScenarioCommand
             RunOrder scenario = connection.Ask(client => client.ScenarioAsync(run));
             if (parsed.GetValue(to) is { } file)
             {
-                DurableFile.Write(
+                ResultFiles.Write(
                     Path.Exists(file) ? throw new UsageException($"{file} exists. Name a new file.") : file, scenario.Settings);
                 Console.Error.WriteLine(Screen.Printable(
                     $"To try another deadline: {CommandText.Of("simulate", file, "--set", "run.deadline=30s")}"));

@@ -97,25 +97,14 @@ internal static class StartCommand
         }
 
         result.RequireResult();
-        if (parsed.GetValue(To) is { } directory)
-        {
-            run.SaveColumns(directory, result.Study);
-        }
-
         if (result.Study is { } study)
         {
-            FinishStudy(parsed, study, result.Status);
+            SavedRun saved = SavedRun.SaveStudy(study, parsed.GetValue(To), report: null);
+            ResultsCommand.Print(parsed, study, saved.Paths, result.Status.Outcome);
             return;
         }
 
         FinishTraining(parsed, run, result.Status, result.Scores!);
-    }
-
-    private static void FinishStudy(ParseResult parsed, StoredStudy study, RunStatus ended)
-    {
-        StudyFacts facts = study.Facts with { Command = CommandText.Of("results", "--run", ended.RunId, "--report", "report") };
-        string[] written = parsed.GetValue(To) is { } directory ? [.. StudyFiles.Write(directory, study.Result, facts)] : [];
-        ResultsCommand.Print(parsed, study, written, ended.Outcome);
     }
 
     private static void FinishTraining(ParseResult parsed, StartedClusterRun run, RunStatus ended, CentresSummary sites)
@@ -140,17 +129,16 @@ internal static class StartCommand
 
     private static void SaveModel(StartedClusterRun run, RunStatus ended, string directory, TextWriter output)
     {
-        string model = Path.Combine(directory, SavedModel.FileName);
-        Directory.CreateDirectory(directory);
-        ModelPlace place = run.SaveModel(model);
+        SavedRun saved = SavedRun.SaveNetwork(run, validation: null, directory, report: null);
+        ModelPlace place = saved.Network!;
         if (place.Round != ended.Committed)
         {
             string scored = ended.Partial is null ? "was scored and " : "";
             output.WriteLine($"The model of round {place.Round} was the best, so it {scored}is saved.");
         }
 
-        output.WriteLine(Screen.Printable($"Written: {model}"));
-        foreach (string page in new NetworkFiles(model, run.FetchReport()).WriteReports(directory, report: null))
+        output.WriteLine(Screen.Printable($"Written: {saved.NetworkFile}"));
+        foreach (string page in saved.Pages)
         {
             output.WriteLine(Screen.Printable($"Report: {page}"));
         }

@@ -58,9 +58,9 @@ internal static class StatusCommand
             CentresSummary? sites = mayHelp ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
             return run.MeasuresSites || sites?.Summary is not null ? sites : null;
         }
-        catch (ProblemException)
+        catch (ProblemException error)
         {
-            // The status is still useful without the summary.
+            WarnOfOmission("the sites' scores", error);
             return null;
         }
     }
@@ -73,9 +73,9 @@ internal static class StatusCommand
                 && connection.Ask(client => client.FailuresAsync(run.RunId)) is [_, ..] released
                 ? run with { ReleasedFailures = released } : status.Run;
         }
-        catch (ProblemException)
+        catch (ProblemException error)
         {
-            // Seed nodes of earlier releases lack the route.
+            WarnOfOmission("the errors that sites have released", error);
             return status.Run;
         }
     }
@@ -91,9 +91,19 @@ internal static class StatusCommand
                         && run.RunId != present.RunId && run.InitialModel == $"{default(Sha256Digest)}"))
                             .Select(run => run.RunId)];
         }
-        catch (ProblemException)
+        catch (ProblemException error)
         {
+            WarnOfOmission("the queued runs", error);
             return [];
+        }
+    }
+
+    /// <summary>The status is still useful without a part. Earlier releases lack some parts, and some kits may not see all.</summary>
+    private static void WarnOfOmission(string part, ProblemException error)
+    {
+        if (Reply.Classify(error) is ReplyKind.Retryable)
+        {
+            ErrorLine.Warn([$"this status lacks {part}: {error.Problem.Detail}"]);
         }
     }
 

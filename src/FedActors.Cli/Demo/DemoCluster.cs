@@ -73,7 +73,7 @@ internal sealed class DemoCluster : IDisposable
             {
                 // The rounds have outrun the download of a model. The next pass asks for the current one.
             }
-            catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
+            catch (Exception error) when (Reply.Classify(error) is ReplyKind.Retryable)
             {
                 // The seed node is starting, or has exited, which the next pass reports.
             }

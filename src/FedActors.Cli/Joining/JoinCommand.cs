@@ -104,9 +104,7 @@ internal static class JoinCommand
             .GetAwaiter().GetResult();
         Polling.Until(() => newcomer.AskAsync(default), invitation.Expires,
             () => $"the operator, whose `fedactors invite {invitation.Name}` must be running");
-        File.AppendAllText(file, settings);
-        DurableFile.Write(Path.Combine(kit, SavedFile), settings);
-        DurableFile.Write(Path.Combine(kit, OriginFile), invitation.Id);
+        AppendSettings(file, settings, (Path.Combine(kit, SavedFile), settings), (Path.Combine(kit, OriginFile), invitation.Id));
         PeerIdentity self = SiteKit.Load(kit).Identity;
         Console.Out.WriteLine($"Joined '{self.Federation}' as {self}. The kit is in {kit}; keep {SiteKit.KeyFile} secret.");
         if (node is not null)
@@ -163,10 +161,18 @@ internal static class JoinCommand
         }
         else
         {
-            File.AppendAllText(file, $"\n{settings}");
-            DurableFile.Write(Path.Combine(kit, SavedFile), settings);
+            AppendSettings(file, $"\n{settings}", (Path.Combine(kit, SavedFile), settings));
             Console.Out.WriteLine($"This command's settings are now at the end of {file}. Other settings there still apply.");
         }
+    }
+
+    /// <param name="records">The files that tell a repeated command that this has been done.</param>
+    private static void AppendSettings(string file, string settings, params (string Path, string Text)[] records)
+    {
+        using var files = new ResultFiles();
+        files.Add(ResultFiles.FollowLink(file), [.. File.ReadAllBytes(file), .. Encoding.UTF8.GetBytes(settings)]);
+        Array.ForEach(records, record => files.Add(record.Path, record.Text));
+        files.Commit();
     }
 
     private static ConfigSection Parse(Invitation invitation, string settings) =>
@@ -180,7 +186,7 @@ internal static class JoinCommand
             new ProjectConsent(cluster.Site!, kit, Console.IsInputRedirected ? null : Console.In, Console.Out)
                 .Ask(cluster.Signer.ListProjects(cluster), approved);
         }
-        catch (Exception error) when (error is NoSeedException or ProblemException)
+        catch (Exception error) when (Reply.Classify(error) is not null)
         {
             throw new MalformedInputException("the projects", $"{error.Message.TrimEnd('.')}. The kit is complete, but nothing "
                 + $"is approved; {CommandText.Of("project", "list", "--kit", kit)} tries again.");

@@ -19,7 +19,7 @@ internal static class Polling
 
                 outage = null;
             }
-            catch (NoSeedException error) when (DateTimeOffset.UtcNow < end)
+            catch (Exception error) when (Reply.Classify(error) is ReplyKind.Retryable && DateTimeOffset.UtcNow < end)
             {
                 ErrorLine.Warn(outage is null ? [$"{error.Message} Trying again."] : []);
                 outage = error.Message;

@@ -48,7 +48,7 @@ internal sealed class LiveFolder : Session
             federation.Imitate(site, _folder.NodeFileOf(site));
         }
 
-        (StoredStudy? Study, ScoredNetwork? Network, NetworkFiles? Files) result = default;
+        (StoredStudy? Study, ScoredNetwork? Network, SavedRun? Files) result = default;
         if (live.Play(federation, (cluster, run) => result = Fetch(cluster, run, output, stop.Token), stop.Token) is { } stuck)
         {
             ErrorLine.Print(stuck);
@@ -58,7 +58,7 @@ internal sealed class LiveFolder : Session
         Say("");
         if (result.Files is { } files)
         {
-            ResultsCommand.FinishNetwork(_parsed, result.Network!, result.Study, files, output, ReportDirectory);
+            ResultsCommand.PrintNetwork(_parsed, result.Network!, result.Study, files);
         }
         else
         {
@@ -69,9 +69,10 @@ internal sealed class LiveFolder : Session
         return ExitCode.Done;
     });
 
-    private static (StoredStudy? Study, ScoredNetwork? Network, NetworkFiles? Files) Fetch(
+    private (StoredStudy? Study, ScoredNetwork? Network, SavedRun? Files) Fetch(
         ClusterConnection cluster, RunStatus status, string output, CancellationToken stop)
     {
+        // The folder has this run's logs now, so an earlier run's model would pass for its result.
         File.Delete(Path.Combine(output, SavedModel.FileName));
         if (status.Phase != RunPhase.Ended)
         {
@@ -79,7 +80,8 @@ internal sealed class LiveFolder : Session
         }
 
         (StoredStudy? study, ScoredNetwork? network) = ClusterResults.Fetch(cluster, status.RunId, waits: true, stop);
-        return (study, network, network is null ? null : NetworkFiles.Fetch(new ClusterRun(cluster, status.RunId), output, stop));
+        var run = new ClusterRun(cluster, status.RunId);
+        return (study, network, network is null ? null : SavedRun.SaveNetwork(run, study, output, ReportDirectory, stop));
     }
 
     private ScenarioRunOptions ReadRun(ScenarioOverrides overrides)

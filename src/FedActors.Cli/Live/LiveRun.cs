@@ -146,7 +146,8 @@ internal sealed class LiveRun(LivePlan plan, TextWriter lines, Action<PageRelay>
 
             return run;
         }
-        catch (Exception error) when (error is NoSeedException or ProblemException { Problem: { Retryable: true } or { Reason: Reasons.RunEnded } })
+        catch (Exception error)
+            when (Reply.Classify(error) is ReplyKind.Retryable || error is ProblemException { Problem.Reason: Reasons.RunEnded })
         {
             return null;
         }

@@ -87,18 +87,21 @@ internal sealed class LiveTraining(
         Array.ForEach([model, measured], File.Delete);
         if (run.Committed > 0)
         {
-            connection.Ask(async client =>
+            string tensors = connection.Ask(
+                async client => await client.DownloadBesideAsync(await client.ModelAsync(run.RunId), model, default));
+            try
             {
-                ModelPlace place = await client.ModelAsync(run.RunId);
-                await client.ExportAsync(place, model);
-                return place;
-            });
-            scenario.Federated.Card.CopyTo(model, model);
+                scenario.Federated.Card.CopyTo(tensors, model);
+            }
+            finally
+            {
+                DurableFile.Discard(tensors);
+            }
         }
 
         if (run.Committed > 0 && scenario.Run.Privacy?.Mechanism != PrivacyMechanism.Central)
         {
-            DurableFile.Write(measured, connection.Ask(client => client.ScenarioAsync(run.RunId)).Settings);
+            ResultFiles.Write(measured, connection.Ask(client => client.ScenarioAsync(run.RunId)).Settings);
         }
     }
 

@@ -18,11 +18,15 @@ internal sealed class UpMonitor(
     // A wait is reported only after these delays, because shorter waits are normal while the processes start.
     private static readonly TimeSpan QuietWait = TimeSpan.FromSeconds(7), QuietStart = TimeSpan.FromSeconds(30);
 
+    // A seed node may have to upgrade a large store before it listens.
+    private static readonly TimeSpan StartMax = TimeSpan.FromMinutes(10);
+
     private readonly UpResults _results = new(federation, connection, processes, isBrief, stop);
     private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
     private readonly HashSet<string> _seen = [], _finished = [];
     private IReadOnlyList<string> _revoked = [], _dead = [];
     private bool _hasFailedRun, _hasPartialRun, _hasPolled;
+    private long? _failingSince;
 
     /// <summary>Polls until a stop is requested, a process fails or, if <paramref name="exits"/>, all runs have ended.</summary>
     /// <param name="onServing">Called when the seed node first answers.</param>
@@ -71,9 +75,21 @@ internal sealed class UpMonitor(
                     int code = _hasPartialRun ? ExitCode.Expired : ExitCode.Done;
                     return _hasFailedRun || progress.IsRunFileChanged ? ExitCode.Failed : code;
                 }
+
+                _failingSince = null;
             }
-            catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true })
+            catch (Exception error) when (stop.IsCancellationRequested
+                && (error is OperationCanceledException || Reply.Classify(error) is not null))
             {
+                break;
+            }
+            catch (Exception error) when (Reply.Classify(error) is ReplyKind.Retryable or ReplyKind.Malformed)
+            {
+                if (exits && IsHopeless(error, isServing))
+                {
+                    return Fail($"the seed node gives no usable answer, so no result can be saved: {error.Message}");
+                }
+
                 // The seed node is starting or has exited. If it has exited, the next poll reports the failure.
                 ShowWait(Seed, processes.IsRunning(LocalFederation.SeedName)
                     ? $"the seed node is not responding yet: {error.Message}"
@@ -82,6 +98,21 @@ internal sealed class UpMonitor(
         }
 
         return exits ? ExitCode.Interrupted : ExitCode.Done;
+    }
+
+    /// <summary>Whether a command that is to exit must give up. A seed node that the user has killed can be restored.</summary>
+    private bool IsHopeless(Exception error, bool isServing)
+    {
+        if (!processes.IsRunning(LocalFederation.SeedName))
+        {
+            _failingSince = null;
+            return false;
+        }
+
+        _failingSince ??= Stopwatch.GetTimestamp();
+        bool isStarting = !isServing && error is NoSeedException;
+        return Reply.Classify(error) is ReplyKind.Malformed
+            || Stopwatch.GetElapsedTime(_failingSince.Value) > (isStarting ? StartMax : ClusterPoller.OutageMax);
     }
 
     /// <returns>Whether all runs have ended.</returns>
@@ -185,7 +216,7 @@ internal sealed class UpMonitor(
         {
             return connection.Status().Revoked ?? [];
         }
-        catch (NoSeedException)
+        catch (Exception error) when (Reply.Classify(error) is not null)
         {
             return _revoked;
         }

@@ -26,7 +26,7 @@ internal sealed class UpResults(
             ErrorLine.Warn([partial.Message]);
         }
         catch (Exception error) when ((isStaying || run.Outcome != RunOutcome.Finished)
-            && error is not (NoSeedException or ProblemException { Problem.Retryable: true }))
+            && Reply.Classify(error) is not ReplyKind.Retryable && !stop.IsCancellationRequested)
         {
             // The result of one run must not end the federation.
             ErrorLine.Warn([$"nothing was saved for run {run.RunId}: {error.Message}"]);
@@ -68,7 +68,7 @@ internal sealed class UpResults(
     /// <summary>Only a command that has the option --verbose shortens its output.</summary>
     private Command BuildResults()
     {
-        Command command = ResultsCommand.Build();
+        Command command = ResultsCommand.Build(stop);
         if (isBrief)
         {
             command.Add(Options.Verbose);

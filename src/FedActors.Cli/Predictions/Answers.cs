@@ -42,7 +42,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
 
         if (To is not null)
         {
-            DurableFile.Replace(To, file => WriteCsv(file, predictor, kept, classes), isDurable: false);
+            ResultFiles.Write(To, file => WriteCsv(file, predictor, kept, classes));
         }
         else if (!WantsJson)
         {
@@ -101,7 +101,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         }
 
         var page = new ForecastPage(trace);
-        StudyFiles.WriteFile(Chart, Encoding.UTF8.GetBytes(page.Draw()));
+        ResultFiles.Write(Chart, Encoding.UTF8.GetBytes(page.Draw()));
         if (!WantsJson)
         {
             Summary.WriteLine(Screen.Printable($"{Chart}: a chart of {page.DescribeSeries()}"));

@@ -99,7 +99,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
                     say(what);
                 }
             }
-            catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true }
+            catch (Exception error) when (Reply.Classify(error) is ReplyKind.Retryable
                 && Environment.TickCount64 - seen < AwayMax.TotalMilliseconds)
             {
                 // A failover is in progress. The run continues with the new leader.

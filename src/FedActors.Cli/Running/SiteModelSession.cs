@@ -19,11 +19,11 @@ internal sealed class SiteModelSession(ParseResult parsed) : Session(parsed)
 
             // A site's name is a cell of the table, and may contain a slash.
             string stem = Path.Combine(directory, Uri.EscapeDataString(name));
-            StudyFiles.WriteFile($"{stem}.safetensors", built.Combined ?? built.Global);
+            ResultFiles.Write($"{stem}.safetensors", built.Combined ?? built.Global);
             Say($"wrote {stem}.safetensors: {built.Result.Method}");
             if (built.Result.Assessment!.Recommended == SiteModelKind.Own)
             {
-                StudyFiles.WriteFile($"{stem}+own.safetensors", built.Own!);
+                ResultFiles.Write($"{stem}+own.safetensors", built.Own!);
                 Say($"wrote {stem}+own.safetensors");
             }
         }

@@ -67,7 +67,13 @@ internal static class AuditCommand
         IEnumerable<string> pieces = csv is not null ? SiteLogCsv.Lines(entries, withNoise: false)
             : parsed.WantsJson ? SiteLogCommand.Json(entries)
             : entries.SelectMany(Lines).DefaultIfEmpty("No entries.").Select(line => $"{line}\n");
-        SiteLogCommand.Write(csv is null or "-" ? Console.OpenStandardOutput() : SiteLogCommand.Create(csv, site), pieces);
+        if (csv is null or "-")
+        {
+            SiteLogCommand.Write(Console.OpenStandardOutput(), pieces);
+            return;
+        }
+
+        SiteLogCommand.Export(csv, site, pieces);
     }
 
     private static IEnumerable<string> Lines(SiteLogEntry entry)

@@ -25,7 +25,7 @@ internal static class CodeCommand
             string? folder = parsed.GetValue(to);
             if (folder is not null)
             {
-                code.Code.ExtractTo(!Path.Exists(folder) ? Path.GetFullPath(folder)
+                code.Code.ExtractTo(isDurable: true, folder: !Path.Exists(folder) ? Path.GetFullPath(folder)
                     : throw new UsageException($"{folder} already exists; name a new directory with --to."));
             }
 

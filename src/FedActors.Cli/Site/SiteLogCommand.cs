@@ -50,7 +50,7 @@ internal static class SiteLogCommand
                     Write(Console.OpenStandardOutput(), SiteLogCsv.Lines(entries));
                     break;
                 case { } file:
-                    Write(Create(file, site), SiteLogCsv.Lines(entries));
+                    Export(file, site, SiteLogCsv.Lines(entries));
                     JsonAnswer.Print(parsed, () => new JsonObject { ["file"] = file, ["entries"] = count, ["damaged"] = damaged },
                         $"Wrote {count} {(count == 1 ? "entry" : "entries")} to {SafeText.Visible(file)}.");
                     break;
@@ -98,24 +98,27 @@ internal static class SiteLogCommand
         .Select((entry, i) => $"{(i > 0 ? "," : "")}\n{JsonSerializer.Serialize(entry, SiteJson.Default.SiteLogEntry)}")
         .Prepend("{\"entries\":[").Append("\n]}\n");
 
-    public static FileStream Create(string file, SiteRecords? site)
+    public static void Export(string file, SiteRecords? site, IEnumerable<string> pieces)
     {
         OutputPlace.RequireFile("--csv", file);
-        if (site is null)
+        if (site is not null && IsRecordOf(site, file))
         {
-            return File.Create(file);
+            throw new UsageException($"--csv is {file}, which is one of the node's own records; specify another file.");
         }
 
+        ResultFiles.Write(ResultFiles.FollowLink(file), stream => Write(stream, pieces));
+    }
+
+    private static bool IsRecordOf(SiteRecords site, string file)
+    {
         string state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(site.State)) + Path.DirectorySeparatorChar;
         return File.Exists(file) && Path.GetFullPath(file).StartsWith(state, StringComparison.Ordinal)
-            && !file.EndsWith(".csv", StringComparison.Ordinal)
-            ? throw new UsageException($"--csv is {file}, which is one of the node's own records; specify another file.")
-            : File.Create(file);
+            && !file.EndsWith(".csv", StringComparison.Ordinal);
     }
 
     public static void Write(Stream stream, IEnumerable<string> pieces)
     {
-        using var output = new StreamWriter(stream, bufferSize: BufferBytes);
+        using var output = new StreamWriter(stream, bufferSize: BufferBytes, leaveOpen: true);
         foreach (string piece in pieces)
         {
             output.Write(piece);

@@ -32,7 +32,7 @@ internal sealed class StatementSender(NodeOptions node, string file, string[] se
                 $"the seed nodes know no revoked site named {site}. Until a site is revoked, only its own steward can decide, "
                 + $"with {ChangeDecisions.ConsentCommand}."));
         }
-        catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound)
+        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
         {
             throw new UsageException("the seed nodes run an earlier release, which relays no such decision. Upgrade them.");
         }
@@ -45,7 +45,7 @@ internal sealed class StatementSender(NodeOptions node, string file, string[] se
         {
             Send(signed);
         }
-        catch (Exception error) when (error is NoSeedException or ProblemException)
+        catch (Exception error) when (Reply.Classify(error) is not null)
         {
             ErrorLine.Warn([$"the decision is recorded, but the other sites cannot learn it yet: {error.Message.TrimEnd('.')}. "
                 + "A running node sends it as soon as it can; otherwise repeat the decision later."]);

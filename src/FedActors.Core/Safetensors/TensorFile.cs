@@ -68,7 +68,7 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
     }
 
     /// <summary>Writes the file atomically.</summary>
-    public void Save(string path) => DurableFile.Replace(path, stream => Write(stream.Write), isDurable: false);
+    public void Save(string path) => ResultFiles.Write(path, stream => Write(stream.Write));
 
     /// <summary>
     /// Returns the file's SHA-256 digest. If the file has no metadata, this equals the <see cref="ModelFile.Digest"/> of a

@@ -144,8 +144,8 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         {
             return (FederatedModel.FromBytes(handle.ReadModel(cancellation), $"the model of run {ended.Run}"), "");
         }
-        catch (Exception error)
-            when (error is UsageException or InvalidModelException or ProblemException { Problem.Retryable: false })
+        catch (Exception error) when (error is UsageException or InvalidModelException
+            || Reply.Classify(error) is ReplyKind.Refused or ReplyKind.MissingRoute)
         {
             return (null, error.Message);
         }

@@ -76,7 +76,7 @@ internal sealed class RunListWatch(NodeContext node, RunInbox<SiteInput> site, C
         {
             // The thread of the default address encounters the same failure and reports it.
             node.Log.Event(LogLevel.Debug, "runs-unknown", $"the list of concurrent runs is unavailable: {error.Message}");
-            _olderSeeds = error is ProblemException { Problem.Reason: Reasons.NotFound } ? seeds : null;
+            _olderSeeds = Reply.Classify(error) is ReplyKind.MissingRoute ? seeds : null;
             return null;
         }
     }

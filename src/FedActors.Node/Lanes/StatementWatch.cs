@@ -38,7 +38,7 @@ internal sealed class StatementWatch(NodeContext node)
         {
             await node.Exit.SendStatementAsync(signed, closing);
         }
-        catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound)
+        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
         {
             node.Log.Event(LogLevel.Information, "sites-changed",
                 "the seed nodes run an earlier release, so the other sites cannot learn this site's consent");

@@ -33,10 +33,12 @@ public sealed class ParquetZoneTests : IDisposable
         Assert.Equal("2025-07-01T00:00:00+01:00", Assert.Single(future, row => row.Scores[0] > 150).Kept[0]);
     }
 
-    [Fact]
-    public void The_rush_hour_follows_the_clocks_into_summer_time()
+    [Theory]
+    [InlineData(London)]
+    [InlineData("Europe/Dublin")]
+    public void The_rush_hour_follows_the_clocks_into_summer_time(string zone)
     {
-        string file = Write(London, Hours, time => time.Hour == 8);
+        string file = Write(zone, Hours, time => time.Hour == 8);
 
         Prediction[] future = Train("24h", file).Predict(file)[Hours.Length..];
 

@@ -48,6 +48,7 @@ public sealed class SeedClientTests : IAsyncDisposable
         var client = new SeedClient(_transport, [$"https://localhost:{closed.Port}"]);
         var error = await Assert.ThrowsAsync<NoSeedException>(() => client.StatusAsync(TestContext.Current.CancellationToken));
         Assert.Contains("nothing is listening", error.Message, StringComparison.Ordinal);
+        Assert.Equal(ReplyKind.Retryable, Reply.Classify(error));
     }
 
     [Fact]
@@ -66,7 +67,8 @@ public sealed class SeedClientTests : IAsyncDisposable
         StubSeed seed = await _bench.SeedAsync();
         seed.Answers[AdminPaths.Status] = "{}"u8.ToArray();
         var client = new SeedClient(_transport, [seed.Address]);
-        await Assert.ThrowsAsync<NoSeedException>(() => client.StatusAsync(TestContext.Current.CancellationToken));
+        var error = await Assert.ThrowsAsync<NoSeedException>(() => client.StatusAsync(TestContext.Current.CancellationToken));
+        Assert.Equal(ReplyKind.Malformed, Reply.Classify(error));
     }
 
     [Fact]

@@ -88,7 +88,8 @@ internal sealed class CodeArchive
     public CodeFile? Find(string name) => Files.FirstOrDefault(file => file.Name == name);
 
     /// <summary>Writes the files into a new folder, which appears only when it is complete.</summary>
-    public void ExtractTo(string folder)
+    /// <param name="isDurable">Whether the files are for a user to keep, and so must survive a power failure.</param>
+    public void ExtractTo(string folder, bool isDurable = false)
     {
         string part = $"{Path.TrimEndingDirectorySeparator(folder)}.{Guid.NewGuid():n}.part";
         Directory.CreateDirectory(part);
@@ -100,6 +101,7 @@ internal sealed class CodeArchive
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
                 using var stream = new FileStream(path, FileMode.CreateNew);
                 stream.Write(file.Content.Span);
+                stream.Flush(flushToDisk: isDurable);
             }
 
             Directory.Move(part, folder);

@@ -25,7 +25,7 @@ internal sealed class AttackPage(string attack, string source)
     {
         Directory.CreateDirectory(directory);
         string file = Path.Combine(directory, "attack.html");
-        DurableFile.Write(file, $"{ReportPage.Begin($"Attack: {attack}")}<h1>Attack: {attack}</h1>\n<p>On {Text(source)}.</p>\n{_body}</main>\n</body>\n</html>\n");
+        ResultFiles.Write(file, $"{ReportPage.Begin($"Attack: {attack}")}<h1>Attack: {attack}</h1>\n<p>On {Text(source)}.</p>\n{_body}</main>\n</body>\n</html>\n");
         return file;
     }
 

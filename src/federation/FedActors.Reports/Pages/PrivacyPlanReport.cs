@@ -8,7 +8,7 @@ internal static class PrivacyPlanReport
     /// <summary>Returns the reason why the report cannot be written to the directory, or null if it can.</summary>
     public static string? ObstacleAt(string directory) => ReportWriter.ObstacleAt(directory)
         ?? (Directory.Exists(directory) ? Directory.EnumerateFiles(directory).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)
-            .FirstOrDefault(name => name is not (ReportWriter.PageName or SummaryName)) is { } other ?
+            .FirstOrDefault(name => name is not (ReportWriter.PageName or SummaryName) && !ResultFiles.IsTemporary(name)) is { } other ?
                 $"the directory contains {other} from a run's report" : null : null);
 
     /// <summary>Writes the page and summary.json, overwriting the files of any earlier plan.</summary>
@@ -21,10 +21,7 @@ internal static class PrivacyPlanReport
             throw new IOException(obstacle);
         }
 
-        Directory.CreateDirectory(directory);
-        DurableFile.Write(Path.Combine(directory, SummaryName), plan.Json + "\n");
-        DurableFile.Write(Path.Combine(directory, ReportWriter.PageName), Page(plan, command));
-        return Path.GetFullPath(Path.Combine(directory, ReportWriter.PageName));
+        return ReportWriter.Write(directory, [(SummaryName, plan.Json + "\n"), (ReportWriter.PageName, Page(plan, command))]);
     }
 
     private static string Page(PlanText plan, string command)

@@ -15,6 +15,7 @@ internal static class ReportWriter
 
     public const string CurvesName = "curves.csv", ChartName = "curves.svg";
 
+    // An earlier release left files with this ending if it was killed.
     private const string PartialEnding = ".partial";
 
     // The page is written last, so its presence implies that the other files exist.
@@ -38,7 +39,7 @@ internal static class ReportWriter
             return null;
         }
 
-        string? foreign = Directory.EnumerateFileSystemEntries(directory).Where(path => !IsOurs(path))
+        string? foreign = Directory.EnumerateFileSystemEntries(directory).Where(path => !IsOurs(path) && !ResultFiles.IsTemporary(path))
             .Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal).FirstOrDefault();
         if (foreign is not null)
         {
@@ -73,37 +74,33 @@ internal static class ReportWriter
     /// <summary>Writes the files in order, then deletes any other files of an earlier report.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
-    public static string Write(string directory, IReadOnlyList<(string Name, string Text)> files)
+    public static string Write(string directory, IReadOnlyList<(string Name, string Text)> contents)
+    {
+        using var files = new ResultFiles();
+        string page = Add(files, directory, contents);
+        files.Commit();
+        return Path.GetFullPath(page);
+    }
+
+    /// <summary>Builds a report as part of a larger result.</summary>
+    /// <returns>The path of the page.</returns>
+    /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
+    public static string Add(ResultFiles files, string directory, IReadOnlyList<(string Name, string Text)> contents)
     {
         if (ObstacleAt(directory) is { } obstacle)
         {
-            throw new IOException(obstacle);
+            throw new IOException($"{directory} cannot hold the report: {obstacle}");
         }
 
-        string target = Path.GetFullPath(directory);
-        bool isNew = !Directory.Exists(target);
-        Directory.CreateDirectory(target);
-        try
+        files.CreateFolder(directory);
+        foreach ((string name, string text) in contents)
         {
-            foreach ((string name, string text) in files)
-            {
-                File.WriteAllText(Path.Combine(target, name + PartialEnding), text);
-            }
-
-            foreach ((string name, _) in files)
-            {
-                DurableFile.Move(Path.Combine(target, name + PartialEnding), Path.Combine(target, name));
-            }
-
-            Delete(target, name => files.All(file => file.Name != name));
-        }
-        catch
-        {
-            TakeBack(target, isNew);
-            throw;
+            files.Add(Path.Combine(directory, name), text);
         }
 
-        return Path.Combine(target, PageName);
+        IEnumerable<string> earlier = Directory.GetFiles(directory).Where(IsOurs);
+        earlier.ExceptBy(contents.Select(file => file.Name), Path.GetFileName).ToList().ForEach(files.Remove);
+        return Path.Combine(directory, PageName);
     }
 
     private static bool IsOurs(string path)
@@ -118,9 +115,6 @@ internal static class ReportWriter
         return (Names.Contains(name) || isResult) && !Directory.Exists(path);
     }
 
-    private static void Delete(string directory, Func<string, bool> isUnwanted) =>
-        Array.ForEach([.. Directory.GetFiles(directory).Where(path => IsOurs(path) && isUnwanted(Path.GetFileName(path)))], File.Delete);
-
     private static string[] Draw(ReportContents contents) =>
     [
         ReportTables.RoundsCsv(contents.Rows),
@@ -130,13 +124,4 @@ internal static class ReportWriter
         RunSummaryJson.Write(contents.Summary) + "\n",
         new ReportPage(contents).Draw(),
     ];
-
-    private static void TakeBack(string directory, bool isNew)
-    {
-        Delete(directory, name => name.EndsWith(PartialEnding, StringComparison.Ordinal));
-        if (isNew && !Directory.EnumerateFileSystemEntries(directory).Any())
-        {
-            Directory.Delete(directory);
-        }
-    }
 }

@@ -5,6 +5,8 @@ namespace FedActors.Data.Sources;
 /// </summary>
 internal sealed class StatedZone(TimeZoneInfo zone)
 {
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+
     /// <summary>Returns null if the column has no zone other than UTC.</summary>
     /// <exception cref="DataRequestException">This machine does not know the zone.</exception>
     public static StatedZone? Find(Table table, string column)
@@ -45,12 +47,30 @@ internal sealed class StatedZone(TimeZoneInfo zone)
 
     /// <summary>Returns an offset such as +01:00. The hour that repeats in autumn gets that of winter.</summary>
     public string FormatOffset(DateTime local) =>
-        $"{new DateTimeOffset(2000, 1, 1, 0, 0, 0, zone.GetUtcOffset(Unmark(local))):zzz}";
+        $"{new DateTimeOffset(2000, 1, 1, 0, 0, 0, FindOffset(local) ?? FindOffsetAt(local, -Day)):zzz}";
 
     /// <summary>Whether the clocks skip this time in spring.</summary>
-    public bool Skips(DateTime local) => zone.IsInvalidTime(Unmark(local));
+    public bool Skips(DateTime local) => FindOffset(local) is null;
 
-    private static DateTime Unmark(DateTime time) => DateTime.SpecifyKind(time, DateTimeKind.Unspecified);
+    /// <summary>
+    /// Returns the offset, of the next day or else the last, with which the clocks show this time. <see cref="TimeZoneInfo"/> is
+    /// asked only about instants, because it misplaces local times in Dublin, whose standard time is that of summer.
+    /// </summary>
+    private TimeSpan? FindOffset(DateTime local)
+    {
+        foreach (TimeSpan offset in (ReadOnlySpan<TimeSpan>)[FindOffsetAt(local, Day), FindOffsetAt(local, -Day)])
+        {
+            if (FindOffsetAt(local, -offset) == offset)
+            {
+                return offset;
+            }
+        }
+
+        return null;
+    }
+
+    private TimeSpan FindOffsetAt(DateTime time, TimeSpan shift) =>
+        zone.GetUtcOffset(new DateTime(Math.Clamp(time.Ticks + shift.Ticks, 0, DateTime.MaxValue.Ticks), DateTimeKind.Utc));
 
     private DateTimeOffset? ToInstant(double days) => days is > -700_000 and < 2_900_000
         ? TimeZoneInfo.ConvertTime(DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Round(days * 86_400_000)), zone)

@@ -113,10 +113,13 @@ internal sealed record ModelCard
 
     /// <summary>Atomically copies a model file, replacing its metadata with this model card.</summary>
     /// <param name="model">A safetensors file.</param>
-    public void CopyTo(string model, string destination)
+    public void CopyTo(string model, string destination) => ResultFiles.Write(destination, copy => CopyTo(model, copy));
+
+    /// <summary>Writes a model file with this model card as its metadata.</summary>
+    public void CopyTo(string model, Stream destination)
     {
         using var file = new FileStream(model, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
-        DurableFile.Replace(destination, copy => SafetensorsNotes.Rewrite(file, copy, ToNotes(), model), isDurable: false);
+        SafetensorsNotes.Rewrite(file, destination, ToNotes(), model);
     }
 
     private static string RequireObject(string json, string source)

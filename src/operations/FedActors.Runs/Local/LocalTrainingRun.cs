@@ -72,7 +72,7 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         RunSummary summary = RequireModel();
         if (_steps!.Backend.ModelPath is { } published)
         {
-            File.Copy(published, file, overwrite: true);
+            ResultFiles.Copy(published, file);
         }
         else
         {

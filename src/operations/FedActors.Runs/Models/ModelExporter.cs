@@ -100,7 +100,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         var fetcher = new ModelFetcher(run.Cluster, cancellation);
         if (Format == ModelFormat.Peft)
         {
-            return WriteAdapter(run.Cluster.Ask(client => client.ModelAsync(run.Name, round, cancellation)), fetcher);
+            return WriteAdapter(run.FetchNetwork(round, cancellation), fetcher);
         }
 
         if (run.FindNetwork(round, cancellation) is { } network)
@@ -152,33 +152,29 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             throw RefuseXGBoost();
         }
 
-        string fetched = Format == ModelFormat.Onnx ? $"{destination}.safetensors" : destination;
-        fetcher.SaveNetwork(network, fetched);
-        WarnIfPartial(network.RunId, network.Partial, messages);
         if (Format == ModelFormat.Onnx)
         {
-            WriteDense(TrainedModel.Open(fetched));
-            File.Delete(fetched);
+            // The fetched model is only converted, and never committed.
+            using var scratch = new ResultFiles();
+            WriteDense(TrainedModel.Open(fetcher.AddNetwork(scratch, network, $"{destination}.safetensors")));
+        }
+        else
+        {
+            fetcher.SaveNetwork(network, destination);
         }
 
+        WarnIfPartial(network.RunId, network.Partial, messages);
         return new ExportedModel(network, destination, Format);
     }
 
     private ExportedModel WriteAdapter(ModelPlace network, ModelFetcher fetcher)
     {
-        string fetched = $"{Path.TrimEndingDirectorySeparator(Path.GetFullPath(destination))}.{Guid.NewGuid():N}";
-        Directory.CreateDirectory(Path.GetDirectoryName(fetched)!);
-        try
-        {
-            fetcher.SaveNetwork(network, fetched);
-            WarnIfPartial(network.RunId, network.Partial, messages);
-            string file = PeftExport.Write(new WeightsFile(fetched), destination, $"the model of run {network.RunId}", messages);
-            return new ExportedModel(network, file, Format);
-        }
-        finally
-        {
-            File.Delete(fetched);
-        }
+        using var scratch = new ResultFiles();
+        scratch.CreateFolder(destination);
+        var whole = new WeightsFile(fetcher.AddNetwork(scratch, network, Path.Combine(destination, "whole.safetensors")));
+        WarnIfPartial(network.RunId, network.Partial, messages);
+        string file = PeftExport.Write(whole, destination, $"the model of run {network.RunId}", messages);
+        return new ExportedModel(network, file, Format);
     }
 
     /// <returns>The format that was written.</returns>
@@ -186,11 +182,11 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
     {
         if (Format != ModelFormat.Onnx)
         {
-            DurableFile.Replace(destination, model.Write, isDurable: false);
+            ResultFiles.Write(destination, model.Write);
             return ModelFormat.Safetensors;
         }
 
-        StudyFiles.WriteFile(destination, OnnxExport.Write(model));
+        ResultFiles.Write(destination, OnnxExport.Write(model));
         WarnOfDerivedColumns(model.Card.Schema);
         return ModelFormat.Onnx;
     }
@@ -204,7 +200,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         }
         else
         {
-            StudyFiles.WriteFile(destination, model.ToBytes());
+            ResultFiles.Write(destination, model.ToBytes());
         }
 
         var place = new ModelPlace(facts.Run, 0, $"{model.Digest}", "") { Partial = facts.Partial };
@@ -216,7 +212,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         var place = new ModelPlace(model.Card.RunId ?? "", 0, $"{ModelFile.Digest(FittedModelFile.TensorOf(model))}", "");
         if (Format != ModelFormat.Onnx)
         {
-            StudyFiles.WriteFile(destination, FittedModelFile.Write(model));
+            ResultFiles.Write(destination, FittedModelFile.Write(model));
             return new ExportedModel(place, destination, ModelFormat.Safetensors) { IsOfStudy = true };
         }
 
@@ -238,7 +234,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         }
         else
         {
-            StudyFiles.WriteFile(destination, File.ReadAllBytes(model.Path));
+            ResultFiles.Copy(model.Path, destination);
         }
 
         return new ExportedModel(Identify(model.ReadWeights()), destination, Format) { IsOfStudy = true };
@@ -246,7 +242,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
 
     private void WriteOnnx(TableModel model)
     {
-        StudyFiles.WriteFile(destination, OnnxExport.Write(model));
+        ResultFiles.Write(destination, OnnxExport.Write(model));
         WarnOfDerivedColumns(model.Schema);
         if (string.Join(", ", model.Features.WideColumns) is { Length: > 0 } wide)
         {
@@ -273,7 +269,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         }
         else
         {
-            StudyFiles.WriteFile(destination, auto.ToBytes());
+            ResultFiles.Write(destination, auto.ToBytes());
         }
 
         var place = new ModelPlace(facts?.Run ?? "", 0, $"{auto.Digest}", "") { Partial = facts?.Partial };
@@ -289,29 +285,28 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         }
 
         ModelFormat format = stated is null && _extension == ".json" ? ModelFormat.XGBoost : Format;
-        StudyFiles.WriteFile(destination, format switch
+        using var files = new ResultFiles();
+        string? module = format == ModelFormat.XGBoost ? AddXGBoostModule(files, trees) : null;
+        files.Add(destination, format switch
         {
             ModelFormat.XGBoost => XGBoostJson.Write(trees),
             ModelFormat.Onnx => OnnxExport.Write(PlannedModels.Load(trees)),
             _ => trees.ToBytes(),
         });
+        files.Commit();
         if (format != ModelFormat.Safetensors)
         {
             WarnOfDerivedColumns(trees.Schema);
         }
 
         var place = new ModelPlace(facts?.Run ?? "", 0, $"{trees.Digest}", "") { Partial = facts?.Partial };
-        return new ExportedModel(place, destination, format)
-        {
-            IsOfStudy = true,
-            ReaderModule = format == ModelFormat.XGBoost ? WriteXGBoostModule(trees) : null,
-        };
+        return new ExportedModel(place, destination, format) { IsOfStudy = true, ReaderModule = module };
     }
 
-    private string WriteXGBoostModule(TreeModelFile trees)
+    private string AddXGBoostModule(ResultFiles files, TreeModelFile trees)
     {
         string module = Path.Combine(Path.GetDirectoryName(destination) ?? "", XGBoostJson.ModuleName);
-        DurableFile.Replace(module, XGBoostJson.WriteModule, isDurable: false);
+        files.Add(module, XGBoostJson.WriteModule);
         string[] renamed =
         [
             .. trees.Model.Features.Zip(XGBoostJson.FeatureNames(trees.Model))

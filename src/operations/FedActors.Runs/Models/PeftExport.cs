@@ -37,10 +37,13 @@ internal static class PeftExport
         StoredTensor FindTensor(string name) => named.GetValueOrDefault(name)
             ?? throw new MalformedInputException(source, $"the adapter tensor {name} is missing. Export the model again.");
         StoredTensor[] tensors = [.. adapter.Names.Select(pair => FindTensor(pair.Key).Named(pair.Value))];
-        string file = Path.Combine(Directory.CreateDirectory(directory).FullName, "adapter_model.safetensors");
-        new TensorFile(tensors, new Dictionary<string, string> { ["format"] = "pt" }).Save(file);
-        DurableFile.Replace(Path.Combine(directory, "adapter_config.json"), stream =>
-            stream.Write(Encoding.UTF8.GetBytes(adapter.Config)), isDurable: false);
+        string file = Path.GetFullPath(Path.Combine(directory, "adapter_model.safetensors"));
+        var weights = new TensorFile(tensors, new Dictionary<string, string> { ["format"] = "pt" });
+        using var files = new ResultFiles();
+        files.CreateFolder(directory);
+        files.Add(Path.Combine(directory, "adapter_config.json"), adapter.Config);
+        files.Add(file, content => weights.Write(content.Write));
+        files.Commit();
         return file;
     }
 }

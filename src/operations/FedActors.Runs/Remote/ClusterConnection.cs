@@ -117,6 +117,14 @@ internal sealed class ClusterConnection : IDisposable
         return Wait(question(new SeedClient(_transport, [.. leader.Concat(_seeds).Distinct(StringComparer.OrdinalIgnoreCase)])));
     }
 
+    /// <summary>Like <see cref="Ask"/>, but outlasts a failover. Sending the request twice must do no harm.</summary>
+    public TAnswer AskPatiently<TAnswer>(Func<SeedClient, Task<TAnswer>> question, CancellationToken cancellation) =>
+        Retry(() => Ask(question), cancellation);
+
+    /// <summary>Repeats a step through an outage.</summary>
+    public TAnswer Retry<TAnswer>(Func<TAnswer> step, CancellationToken cancellation) =>
+        new ClusterPoller(Messages).Retry(step, IsNoOutage, cancellation);
+
     /// <summary>Sends a request that every seed node can answer.</summary>
     public TAnswer AskAny<TAnswer>(Func<SeedClient, Task<TAnswer>> question) =>
         Wait(question(new SeedClient(_transport, _seeds)));
@@ -135,6 +143,10 @@ internal sealed class ClusterConnection : IDisposable
         Renewal?.Dispose();
         _transport.Dispose();
     }
+
+    /// <summary>Waiting mends no wrong address, and a command waits for a run's end only if it is told to.</summary>
+    private bool IsNoOutage(Exception error) =>
+        (error is NoSeedException && _answered is null) || Reply.IsPending(error);
 
     private SeedStatus AskStatus()
     {

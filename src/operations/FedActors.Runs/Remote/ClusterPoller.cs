@@ -7,8 +7,8 @@ internal sealed class ClusterPoller(MessageSink messages)
 {
     public static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
 
-    // The longest seed node outage to tolerate. The limit allows enough time for a restart or a failover.
-    private static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(1);
+    /// <summary>The longest seed node outage to tolerate. The limit allows enough time for a restart or a failover.</summary>
+    public static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(1);
 
     // The delay before reporting that the run is waiting.
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
@@ -18,6 +18,9 @@ internal sealed class ClusterPoller(MessageSink messages)
 
     /// <summary>A line to add to the first report of a wait.</summary>
     public string? Advice { get; init; }
+
+    /// <summary>How long retryable failures may follow each other.</summary>
+    public TimeSpan Patience { get; init; } = OutageMax;
 
     /// <param name="ask">Returns the result, or null to be called again.</param>
     public T Poll<T>(Func<T?> ask, CancellationToken cancellation)
@@ -41,10 +44,27 @@ internal sealed class ClusterPoller(MessageSink messages)
                 answered = Stopwatch.GetTimestamp();
                 ReportWait(error.Problem.Detail);
             }
-            catch (Exception error) when (IsOutage(error) && Stopwatch.GetElapsedTime(answered) < OutageMax)
+            catch (Exception error) when (MayRetry(error, answered))
             {
-                cancellation.WaitHandle.WaitOne(RetryPause);
-                ReportWait($"Retrying for up to {OutageMax.TotalSeconds:0} s: {error.Message}");
+                Pause(error, cancellation);
+            }
+        }
+    }
+
+    /// <summary>Repeats a request while it fails in a way that may pass.</summary>
+    /// <param name="isFinal">Whether such a failure must be reported at once all the same.</param>
+    public T Retry<T>(Func<T> ask, Func<Exception, bool> isFinal, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            try
+            {
+                return ask();
+            }
+            catch (Exception error) when (MayRetry(error, _began) && !isFinal(error))
+            {
+                Pause(error, cancellation);
             }
         }
     }
@@ -61,5 +81,12 @@ internal sealed class ClusterPoller(MessageSink messages)
         _reported = cause;
     }
 
-    private static bool IsOutage(Exception error) => error is NoSeedException or ProblemException { Problem.Retryable: true };
+    private bool MayRetry(Exception error, long since) =>
+        Reply.Classify(error) is ReplyKind.Retryable && Stopwatch.GetElapsedTime(since) + Reply.ReadRetryAfter(error) < Patience;
+
+    private void Pause(Exception error, CancellationToken cancellation)
+    {
+        cancellation.WaitHandle.WaitOne(RetryPause + Reply.ReadRetryAfter(error));
+        ReportWait($"Retrying for up to {Patience.TotalSeconds:0} s: {error.Message}");
+    }
 }

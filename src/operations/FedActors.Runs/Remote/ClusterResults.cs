@@ -15,7 +15,7 @@ internal static class ClusterResults
         StoredStudy study;
         try
         {
-            study = waits ? WaitForStudy(cluster, name, cancellation) : AskForStudy(cluster, name, waits: false, cancellation);
+            study = waits ? WaitForStudy(cluster, name, cancellation) : FetchStudy(cluster, name, cancellation);
         }
         catch (ProblemException error) when (MayBeNetwork(error.Problem, isNamed: name is not null))
         {
@@ -55,6 +55,9 @@ internal static class ClusterResults
         throw new ProblemException(new Problem(410, Reasons.RunEnded, detail, Retryable: false));
     }
 
+    private static StoredStudy FetchStudy(ClusterConnection cluster, string? name, CancellationToken cancellation) =>
+        cluster.Retry(() => AskForStudy(cluster, name, waits: false, cancellation), cancellation);
+
     private static StoredStudy AskForStudy(ClusterConnection cluster, string? name, bool waits, CancellationToken cancellation) =>
         cluster.Ask(client => client.ResultAsync(name, waits, StoredStudyJson.Default.StoredStudy, cancellation));
 
@@ -66,8 +69,9 @@ internal static class ClusterResults
     {
         try
         {
-            RunStatus? status =
-                name is null ? cluster.LeaderStatus().Run : new ClusterRun(cluster, name).FetchStatus(cancellation);
+            RunStatus? status = name is null
+                ? cluster.Retry(cluster.LeaderStatus, cancellation).Run
+                : new ClusterRun(cluster, name).FetchStatus(cancellation);
             if (status is not { IsStudy: false, IsDeleted: false })
             {
                 return null;
@@ -85,8 +89,9 @@ internal static class ClusterResults
             bool hasModel = status is { Phase: RunPhase.Ended, Committed: > 0 } and not { IsFailing: true, Partial: null };
             return scores.Summary is not null || hasModel ? new ScoredNetwork(status, scores.Summary) : null;
         }
-        catch (ProblemException error) when (!error.Problem.Retryable)
+        catch (Exception error) when (cluster.Site is not null && Reply.Classify(error) is ReplyKind.Refused)
         {
+            // A site may not read a run's status. Anyone else would get a result without its model.
             return null;
         }
     }

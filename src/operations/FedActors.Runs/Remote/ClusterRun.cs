@@ -3,9 +3,6 @@ namespace FedActors.Runs.Remote;
 /// <summary>A run on a cluster. It continues whether or not this process follows it.</summary>
 internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
 {
-    // The name differs from that of a table in use, so that saving results never replaces one.
-    private const string AgreedColumnsFile = $"agreed-{KitColumns.FileName}";
-
     private static readonly TimeSpan ScoresPause = TimeSpan.FromMilliseconds(100);
 
     // Connected sites describe tables of a usual size within this time.
@@ -21,16 +18,19 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     public string Name => name;
 
     public RunStatus FetchStatus(CancellationToken cancellation = default) =>
-        cluster.Ask(client => client.StatusOfAsync(name, cancellation));
+        cluster.AskPatiently(client => client.StatusOfAsync(name, cancellation), cancellation);
 
-    /// <summary>Saves the table of columns that the sites have agreed on, if the seed nodes have one.</summary>
-    /// <param name="study">Null for a network, whose table comes with its schema.</param>
-    public void SaveColumns(string directory, StoredStudy? study)
+    /// <summary>Returns the table of columns that the sites of a network have agreed on, if the seed nodes have one.</summary>
+    public ColumnTable? FetchColumns(CancellationToken cancellation)
     {
-        if ((study is null ? FetchColumns() : study.Facts.Columns) is { } table)
+        try
         {
-            Directory.CreateDirectory(directory);
-            DurableFile.Write(Path.Combine(directory, AgreedColumnsFile), ColumnTableText.FormatFile(table));
+            return cluster.AskPatiently(
+                client => client.SchemaAsync(name, AgreementJson.Default.RunColumns, cancellation), cancellation).Table;
+        }
+        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
+        {
+            return null;
         }
     }
 
@@ -140,7 +140,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
                 return scores;
             }
 
-            poller.ReportWait($"run {name} is waiting for its sites to score the model on their test rows");
+            poller.ReportWait(DescribeScoring());
             return null;
         }, CancellationToken.None);
     }
@@ -199,12 +199,13 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     /// <summary>Returns the files of an ended run's report; null if the seed nodes are too old to have one.</summary>
     public IReadOnlyList<(string Name, string Text)>? FetchReport(CancellationToken cancellation = default)
     {
+        var poller = new ClusterPoller(cluster.Messages);
         Dictionary<string, string> files;
         try
         {
-            files = new ClusterPoller(cluster.Messages).Poll(AskForFiles, cancellation);
+            files = poller.Poll(AskForFiles, cancellation);
         }
-        catch (ProblemException error) when (error.Problem.Status == 404)
+        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
         {
             cluster.Messages.Warn($"the seed nodes have no report of run {name}. Those of release 0.7.0 must be upgraded.");
             return null;
@@ -216,7 +217,12 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         Dictionary<string, string>? AskForFiles()
         {
             RunReport report = cluster.Ask(client => client.RunReportAsync(name, cancellation));
-            cancellation.WaitHandle.WaitOne(report.Files is null ? ScoresPause : TimeSpan.Zero);
+            if (report.Files is null)
+            {
+                cancellation.WaitHandle.WaitOne(ScoresPause);
+                poller.ReportWait(DescribeScoring());
+            }
+
             return report.Files;
         }
     }
@@ -227,7 +233,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     {
         try
         {
-            return cluster.Ask(client => client.ModelAsync(name, round, cancellation));
+            return FetchNetwork(round, cancellation);
         }
         catch (ProblemException error) when (error.Problem.Reason == Reasons.NoResult && round is null)
         {
@@ -235,9 +241,15 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         }
     }
 
+    /// <summary>Like <see cref="FindNetwork"/>, for a run that must have a network.</summary>
+    public ModelPlace FetchNetwork(int? round, CancellationToken cancellation) =>
+        cluster.AskPatiently(client => client.ModelAsync(name, round, cancellation), cancellation);
+
     /// <summary>Returns the result of an analysis, or the trees that the run has grown so far.</summary>
-    public StoredStudy FetchStudySoFar(CancellationToken cancellation = default) =>
-        cluster.Ask(client => client.ResultSoFarAsync(name, StoredStudyJson.Default.StoredStudy).WaitAsync(cancellation));
+    public StoredStudy FetchStudySoFar(CancellationToken cancellation = default) => cluster.AskPatiently(
+        client => client.ResultSoFarAsync(name, StoredStudyJson.Default.StoredStudy).WaitAsync(cancellation), cancellation);
+
+    private string DescribeScoring() => $"run {name} is waiting for its sites to score the model on their test rows";
 
     private void ReportCore(RunStatus status)
     {
@@ -267,19 +279,6 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     /// <summary>Whether the status says what holds the run up.</summary>
     private static bool IsStalled(RunStatus run) =>
         run.Detail is not null && (run.Lifecycle != LifecycleKind.Running || run.IsFailing || run.Phase == RunPhase.Collecting);
-
-    private ColumnTable? FetchColumns()
-    {
-        try
-        {
-            return cluster.Ask(client => client.SchemaAsync(name, AgreementJson.Default.RunColumns)).Table;
-        }
-        catch (Exception error) when (error is ProblemException { Problem.Retryable: false } or JsonException)
-        {
-            // Seed nodes of other releases may have no such route, or answer in another form.
-            return null;
-        }
-    }
 }
 
 /// <summary>A run that this process has submitted.</summary>

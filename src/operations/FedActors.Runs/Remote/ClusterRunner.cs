@@ -59,7 +59,7 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
 
     private string FindCurrentRun(CancellationToken cancellation)
     {
-        SeedStatus status = cluster.LeaderStatus();
+        SeedStatus status = cluster.Retry(cluster.LeaderStatus, cancellation);
         if (RunText.OthersUnderWay(status) is { } others)
         {
             cluster.Messages.Warn(others);
@@ -71,7 +71,8 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
         }
 
         var filter = new RunFilter { Limit = RunsSearched };
-        return cluster.Ask(client => client.RunsAsync(filter, cancellation)).LastOrDefault(run => !run.IsConcurrent)?.RunId
+        IReadOnlyList<RunRow> runs = cluster.AskPatiently(client => client.RunsAsync(filter, cancellation), cancellation);
+        return runs.LastOrDefault(run => !run.IsConcurrent)?.RunId
             ?? throw new UsageException("the cluster has no run yet in its queue. Start one with `fedactors start FILE.conf`, or "
                 + "name a concurrent run with --run.");
     }

@@ -6,54 +6,99 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
     /// <summary>Writes the trained tensors, the frozen tensors of the run's initial model, and the model's card.</summary>
     public void SaveNetwork(ModelPlace network, string file)
     {
-        ModelCard card = FetchCard(network);
-        if (network.Whole is not { } initialDigest)
-        {
-            Download(network, file);
-            card.CopyTo(file, file);
-            return;
-        }
+        using var files = new ResultFiles();
+        AddNetwork(files, network, file);
+        files.Commit();
+    }
 
-        string trained = $"{file}.trained", initial = $"{file}.first";
-        Download(network, trained);
-        Download(network with { Digest = initialDigest }, initial);
-        ModelRest.Of(new WeightsFile(initial)).Join(TensorFile.Open(trained), card.ToNotes()).Save(file);
-        File.Delete(initial);
-        File.Delete(trained);
+    /// <summary>Like <see cref="SaveNetwork"/>, but leaves the commit to the caller.</summary>
+    /// <returns>The path at which the model can be read until then.</returns>
+    public string AddNetwork(ResultFiles files, ModelPlace network, string file)
+    {
+        ModelCard card = FetchCard(network) ?? AcceptBareTensors(network, file);
+        string trained = Download(network, file);
+        string? initial = network.Whole is { } digest ? Download(network with { Digest = digest }, file) : null;
+        try
+        {
+            return files.Add(file, content =>
+            {
+                if (initial is null)
+                {
+                    card.CopyTo(trained, content);
+                    return;
+                }
+
+                ModelRest.Of(new WeightsFile(initial)).Join(TensorFile.Open(trained), card.ToNotes()).Write(content.Write);
+            });
+        }
+        finally
+        {
+            DurableFile.Discard(trained);
+            DurableFile.Discard(initial ?? trained);
+        }
     }
 
     /// <summary>Extracts the code that a run brought into a new folder. It runs none of that code.</summary>
     public (ModelPlace Network, CodeArchive Code) SaveCode(string run, string folder)
     {
-        ModelPlace network = cluster.Ask(client => client.ModelAsync(run, round: null, cancellation));
-        Sha256Digest? named = Sha256Digest.ReadName(FetchCard(network).Code ?? "");
-        if (named is not { } digest || cluster.Ask(client => FindCodeAsync(client, digest)) is not { } code)
+        ModelPlace network = cluster.AskPatiently(client => client.ModelAsync(run, round: null, cancellation), cancellation);
+        Sha256Digest? named = Sha256Digest.ReadName(FetchCard(network)?.Code ?? "");
+        if (named is not { } digest || cluster.AskPatiently(client => FindCodeAsync(client, digest), cancellation) is not { } code)
         {
             throw new MalformedInputException(
                 $"run {run}", "the seed nodes have no code of this run. If the sites have installed it, ask one for a copy.");
         }
 
-        code.ExtractTo(folder);
+        code.ExtractTo(folder, isDurable: true);
         return (network, code);
     }
 
-    private void Download(ModelPlace model, string file) => cluster.Ask(client => client.ExportAsync(model, file, cancellation));
+    private static ModelCard BeginCard(ModelPlace network) =>
+        new() { RunId = network.RunId, Round = network.Round, Partial = network.Partial };
 
-    private ModelCard FetchCard(ModelPlace network) => cluster.Ask(async client =>
+    private static bool HoldsUsableModel(string file)
     {
-        var known = new ModelCard { RunId = network.RunId, Round = network.Round, Partial = network.Partial };
         try
         {
-            using JsonDocument columns = await client.SchemaAsync(network.RunId, AdminJson.Default.JsonDocument, cancellation);
-            return ClusterModel.CompleteCard(known, columns.RootElement, cluster.Messages.Note);
+            return File.Exists(file) && !PathStatus.IsStream(file)
+                && SavedModel.Open(file).Notes.Keys.Any(note => note.StartsWith("fedactors.", StringComparison.Ordinal));
         }
-        catch (ProblemException)
+        catch (MalformedInputException)
         {
-            cluster.Messages.Note($"the seed nodes run an earlier release and do not provide the schema of run {network.RunId}; "
-                + "the model file contains only the tensors.");
-            return known;
+            return false;
         }
-    });
+    }
+
+    private string Download(ModelPlace model, string beside) =>
+        cluster.AskPatiently(client => client.DownloadBesideAsync(model, beside, cancellation), cancellation);
+
+    /// <summary>Returns null if the seed nodes lack the route.</summary>
+    private ModelCard? FetchCard(ModelPlace network)
+    {
+        try
+        {
+            using JsonDocument columns = cluster.AskPatiently(
+                client => client.SchemaAsync(network.RunId, AdminJson.Default.JsonDocument, cancellation), cancellation);
+            return ClusterModel.CompleteCard(BeginCard(network), columns.RootElement, cluster.Messages.Note);
+        }
+        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
+        {
+            return null;
+        }
+    }
+
+    private ModelCard AcceptBareTensors(ModelPlace network, string file)
+    {
+        string lack = $"the seed nodes run an earlier release and do not provide the schema of run {network.RunId}";
+        if (HoldsUsableModel(file))
+        {
+            throw new MalformedInputException(file, $"{lack}, so this model would be replaced by tensors that cannot predict. "
+                + "It is unchanged. Upgrade the seed nodes, or save the tensors elsewhere.");
+        }
+
+        cluster.Messages.Note($"{lack}; the model file contains only the tensors.");
+        return BeginCard(network);
+    }
 
     private async Task<CodeArchive?> FindCodeAsync(SeedClient client, Sha256Digest digest)
     {
@@ -64,7 +109,7 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
             await client.DownloadAsync(digest, file, CodeArchive.BytesMax, cancellation);
             return CodeArchive.Open(file, digest);
         }
-        catch (ProblemException error) when (!error.Problem.Retryable)
+        catch (ProblemException error) when (error.Problem is { Retryable: false, Reason: Reasons.UnknownBlob })
         {
             return null;
         }

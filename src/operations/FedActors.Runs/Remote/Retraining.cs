@@ -66,6 +66,7 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
     private RunVerdict Judge(string run)
     {
         var successor = new ClusterRun(cluster, run);
+        Dictionary<string, long> endedAt = [];
         while (true)
         {
             if (successor.FetchStatus(cancellation).Verdict is { } verdict)
@@ -87,6 +88,17 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
             // The store can learn of a run's end a moment after its status does.
             string awaited = open.Stage == SuccessorStage.Training ? run : open.Comparison;
             new ClusterRun(cluster, awaited).WaitForEnd(onRound: null, advice: null, cancellation);
+            if (endedAt.TryAdd(awaited, TimeProvider.System.GetTimestamp()))
+            {
+                continue;
+            }
+
+            if (TimeProvider.System.GetElapsedTime(endedAt[awaited]) > ClusterPoller.OutageMax)
+            {
+                return Decline($"run {awaited} has ended, but the seed nodes have recorded no verdict");
+            }
+
+            cancellation.WaitHandle.WaitOne(ClusterPoller.RetryPause);
         }
     }
 
@@ -103,7 +115,7 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
             ScoredModel pair = ModelPair.Join(ReadModel(runs[0]), ReadModel(runs[1]));
             var blob = TensorFile.Of(QueryBlob.Pack(pair.ToBytes()));
             Sha256Digest digest = blob.Digest();
-            cluster.Ask(client => client.KeepAsync(digest, blob, cancellation));
+            cluster.AskPatiently(client => client.KeepAsync(digest, blob, cancellation), cancellation);
             AnalysisSpec analysis = ComparisonMethod.Plan(pair, runs, open.EarlierSites);
             Submit(ComparisonRun.Create(successor, open.Comparison, open.Sites, pair, analysis, digest));
             return null;
@@ -112,7 +124,7 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
         {
             return error.Message;
         }
-        catch (ProblemException error) when (!error.Problem.Retryable)
+        catch (ProblemException error) when (Reply.Classify(error) is not ReplyKind.Retryable)
         {
             return error.Problem.Detail;
         }
@@ -124,16 +136,17 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
     /// <summary>Starts a run whose code and models the seed nodes have. Two callers choose the same name, and one wins.</summary>
     private void Submit(FederationOptions run)
     {
-        string settings = EffectiveConfiguration.Json(cluster.Signer.SignAgain(run, cluster));
+        string settings = EffectiveConfiguration.Json(cluster.Retry(() => cluster.Signer.SignAgain(run, cluster), cancellation));
         cancellation.ThrowIfCancellationRequested();
         try
         {
-            cluster.Messages.WarnAll(cluster.Ask(client => client.StartAsync(settings)).Warnings);
+            cluster.Messages.WarnAll(cluster.AskPatiently(client => client.StartAsync(settings), cancellation).Warnings);
         }
         catch (ProblemException error) when (error.Problem.Reason == Reasons.BadSettings)
         {
             var named = new RunFilter { Prefix = run.Name };
-            if (!cluster.Ask(client => client.RunsAsync(named, cancellation)).Any(other => other.RunId == run.Name))
+            IReadOnlyList<RunRow> runs = cluster.AskPatiently(client => client.RunsAsync(named, cancellation), cancellation);
+            if (!runs.Any(other => other.RunId == run.Name))
             {
                 throw;
             }
@@ -146,9 +159,9 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
         new ClusterRun(cluster, run).FetchStatus(cancellation);
         try
         {
-            return cluster.Ask(client => client.LineAsync(run, cancellation));
+            return cluster.AskPatiently(client => client.LineAsync(run, cancellation), cancellation);
         }
-        catch (ProblemException error) when (error.Problem.Status == 404)
+        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
         {
             throw new UnsupportedByRunnerException("the seed nodes run an earlier release, which cannot retrain. Upgrade them.");
         }

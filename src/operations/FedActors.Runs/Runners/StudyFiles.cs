@@ -12,34 +12,42 @@ internal static class StudyFiles
     public static IReadOnlyList<string> Write(
         string directory, StudyResult result, StudyFacts facts, string? report = null, IReadOnlyList<string>? missingWords = null)
     {
-        List<(string Name, byte[] Bytes)> files = [];
+        using var files = new ResultFiles();
+        string[] saved = Add(files, directory, result, facts, missingWords);
+
+        // A run in this process cannot be fetched again, so a report that fails must not cost its models.
+        files.Commit();
+        report ??= Path.Combine(directory, "report");
+        return [.. saved, Path.Combine(report, Path.GetFileName(StudyReport.Write(report, result, facts)))];
+    }
+
+    /// <summary>Builds the result and then the models, without the report.</summary>
+    /// <returns>Their paths.</returns>
+    public static string[] Add(
+        ResultFiles files, string directory, StudyResult result, StudyFacts facts, IReadOnlyList<string>? missingWords = null)
+    {
+        List<(string Name, byte[] Bytes)> models = [];
         if (facts.Plan is { } plan)
         {
-            files.AddRange(FittedModelFile.All(plan, result, facts.Run, missingWords));
+            models.AddRange(FittedModelFile.All(plan, result, facts.Run, missingWords));
         }
 
         if (StudyModels.Find(result, missingWords) is { } trees)
         {
-            files.Add((SavedModel.FileName, trees.ToBytes()));
+            models.Add((SavedModel.FileName, trees.ToBytes()));
         }
 
-        string json = WriteResult(directory, result);
-        foreach ((string name, byte[] bytes) in files)
-        {
-            WriteFile(Path.Combine(directory, name), bytes);
-        }
-
-        report ??= Path.Combine(directory, "report");
-        string page = Path.Combine(report, Path.GetFileName(StudyReport.Write(report, result, facts)));
-        return [json, .. files.Select(file => Path.Combine(directory, file.Name)), page];
+        string json = AddResult(files, directory, result);
+        models.ForEach(model => files.Add(Path.Combine(directory, model.Name), model.Bytes));
+        return [json, .. models.Select(model => Path.Combine(directory, model.Name))];
     }
 
     /// <returns>The path of the JSON file.</returns>
-    public static string WriteResult(string directory, StudyResult result)
+    public static string AddResult(ResultFiles files, string directory, StudyResult result)
     {
         string file = Path.Combine(directory, "result.json");
-        Directory.CreateDirectory(directory);
-        WriteFile(file, Encoding.UTF8.GetBytes(StudyJson.ToObject(result).ToJsonString()));
+        files.CreateFolder(directory);
+        files.Add(file, StudyJson.ToObject(result).ToJsonString());
         return file;
     }
 
@@ -48,12 +56,12 @@ internal static class StudyFiles
     {
         if (StudyModels.Find(study.Result, missingWords) is { } trees)
         {
-            WriteFile(file, trees.ToBytes());
+            ResultFiles.Write(file, trees.ToBytes());
             return new ModelPlace(study.Facts.Run, 0, $"{trees.Digest}", "") { Partial = study.Facts.Partial };
         }
 
         FittedModel fitted = RequireOneModel(study, missingWords);
-        WriteFile(file, FittedModelFile.Write(fitted));
+        ResultFiles.Write(file, FittedModelFile.Write(fitted));
         return new ModelPlace(study.Facts.Run, 0, $"{ModelFile.Digest(FittedModelFile.TensorOf(fitted))}", "");
     }
 
@@ -70,7 +78,4 @@ internal static class StudyFiles
                 + $"{CommandText.Of("results", "--run", run, "--to", "DIR")}, then export one with --model FILE."),
         };
     }
-
-    public static void WriteFile(string file, byte[] bytes) =>
-        DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
 }

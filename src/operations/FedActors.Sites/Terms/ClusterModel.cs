@@ -8,8 +8,14 @@ internal static class ClusterModel
     /// <param name="warn">Is told if the file cannot have a schema.</param>
     public static ModelCard CompleteCard(ModelCard known, JsonElement columns, Action<string>? warn = null)
     {
-        ModelCard read = ModelCard.ReadJson(columns.GetRawText(), $"the schema of run {known.RunId}");
+        string source = $"the schema of run {known.RunId}";
+        ModelCard read = ModelCard.ReadJson(columns.GetRawText(), source);
         Schema? schema = read.Schema;
+        if (schema is null && !(columns.TryGetProperty("model", out JsonElement model) && model.ValueKind == JsonValueKind.Object))
+        {
+            throw new MalformedInputException(source, "the seed node's answer describes neither columns nor a model.");
+        }
+
         if (schema is { IsScaled: false } && !IsAgreed(schema))
         {
             warn?.Invoke($"each site in run {known.RunId} scales numeric columns using its own rows, so the model file cannot "

@@ -1,6 +1,9 @@
 namespace FedActors.Core.Files;
 
-/// <summary>Writes files atomically: after a crash, a file is either complete or absent.</summary>
+/// <summary>
+/// Writes files atomically: after a crash, a file is either complete or absent. A file must have only one writer at a time, as a
+/// process's own state has. What a user takes away goes through <see cref="ResultFiles"/>.
+/// </summary>
 internal static class DurableFile
 {
     private const int PauseMillisecondsMax = 1024, WindowsSharingViolation = unchecked((int)0x80070020);
@@ -15,27 +18,10 @@ internal static class DurableFile
     public static void Replace(string path, Action<Stream> write, UnixFileMode? mode = null, bool isDurable = true, IDisk? disk = null)
     {
         disk ??= LocalDisk.Instance;
-        string temporary = $"{path}.tmp";
-        try
-        {
-            using (Stream file = disk.Create(temporary, mode))
-            {
-                write(file);
-                if (isDurable)
-                {
-                    disk.Flush(file);
-                }
-            }
-
-            Move(temporary, path);
-        }
-        catch
-        {
-            // Delete the temporary file after any failure, including a failed flush. The next attempt writes a new file.
-            Discard(temporary);
-            throw;
-        }
-
+        using var file = new StagedFile(path, $"{path}.tmp", mode, disk);
+        write(file.Content);
+        file.Close(isDurable);
+        file.Rename();
         if (isDurable)
         {
             disk.FlushDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);

@@ -6,8 +6,6 @@ namespace FedActors.Core.Files;
 /// </summary>
 internal static partial class FileOwner
 {
-    private const int CurrentDirectory = -100, FollowLink = 0, KeepLink = 0x100, WantsUser = 0x8;
-
     /// <param name="otherwise">A second fix for the message; null to suggest that root takes the files over.</param>
     /// <exception cref="MalformedInputException">There is an <see cref="Objection"/>.</exception>
     public static void RequireNotForeign(string path, string? otherwise = null)
@@ -36,10 +34,10 @@ internal static partial class FileOwner
 
         // With a trailing separator, the system would follow the link in either case.
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        foreach (int links in (ReadOnlySpan<int>)[FollowLink, KeepLink])
+        foreach (bool followsLink in (ReadOnlySpan<bool>)[true, false])
         {
             // The caller's own access reports a path that cannot be examined.
-            if (Statx(CurrentDirectory, full, links, WantsUser, out Status status) == 0 && status.User != 0)
+            if (PathStatus.Find(full, followsLink) is { User: not 0 } status)
             {
                 string? name = NameOf(status.User);
                 (string owner, string argument) = (name ?? $"{status.User}", name ?? $"'#{status.User}'");
@@ -55,17 +53,6 @@ internal static partial class FileOwner
     private static string? NameOf(uint user) =>
         GetPasswordEntry(user) is not 0 and var entry ? Marshal.PtrToStringUTF8(Marshal.ReadIntPtr(entry)) : null;
 
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Statx(int directory, string path, int flags, int fields, out Status status);
-
     [LibraryImport("libc", EntryPoint = "getpwuid")]
     private static partial nint GetPasswordEntry(uint user);
-
-    /// <summary>Linux's struct statx, which has the same layout on every processor.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private struct Status
-    {
-        [FieldOffset(20)]
-        public uint User;
-    }
 }

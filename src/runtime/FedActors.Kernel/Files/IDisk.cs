@@ -7,7 +7,13 @@ internal interface IDisk
     /// <param name="mode">The file permissions, applied at creation; null uses the process's defaults.</param>
     Stream Create(string path, UnixFileMode? mode);
 
-    /// <summary>Blocks until a file that was opened with <see cref="Create"/> has been written to disk.</summary>
+    /// <summary>Opens a file at its end, or creates it. The returned stream is unbuffered.</summary>
+    Stream Continue(string path);
+
+    /// <summary>Renames a file over another.</summary>
+    void Rename(string source, string target);
+
+    /// <summary>Blocks until a file that was opened here has been written to disk.</summary>
     /// <exception cref="IOException">
     /// The flush failed. Discard the file, because its content is unknown and a second flush would not report the error.
     /// </exception>

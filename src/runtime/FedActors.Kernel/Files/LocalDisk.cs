@@ -5,6 +5,7 @@ namespace FedActors.Core.Files;
 internal sealed partial class LocalDisk : IDisk
 {
     private const uint BeginToWrite = 2;
+    private const int BadDescriptor = 9, NoAccess = 13, InvalidArgument = 22, NotSupported = 95;
 
     private LocalDisk()
     {
@@ -30,6 +31,15 @@ internal sealed partial class LocalDisk : IDisk
 
         return new FileStream(path, options);
     }
+
+    public Stream Continue(string path)
+    {
+        var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0);
+        file.Seek(0, SeekOrigin.End);
+        return file;
+    }
+
+    public void Rename(string source, string target) => DurableFile.Move(source, target);
 
     public void Flush(Stream file) => ((FileStream)file).Flush(flushToDisk: true);
 
@@ -72,6 +82,10 @@ internal sealed partial class LocalDisk : IDisk
                 + $"{Marshal.GetPInvokeErrorMessage(error)}.", error);
         }
     }
+
+    /// <summary>Whether <see cref="FlushDirectory"/> failed as it always does on some shares, and in write-only folders.</summary>
+    public static bool CannotFlushDirectories(IOException error) =>
+        error.HResult is BadDescriptor or NoAccess or InvalidArgument or NotSupported;
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);

@@ -30,8 +30,7 @@ internal static class DialFailure
             _ when fault is not null => $"{fault}",
             ProblemException problem => $"{at} returned the error {problem.Problem.Reason}: {problem.Problem.Detail}",
             OperationCanceledException => $"{at} did not answer in time. `fedactors check --connection` tests the path.",
-            Core.MalformedInputException or Wire.WireException or JsonException =>
-                $"{at} sent an invalid response: {error.Message}",
+            _ when Reply.IsMalformed(error) => $"{at} sent an invalid response: {error.Message}",
             _ when dialer.Credentials.TlsContext is { } own && WasClosed(error) => $"{Distrusted(seed, own.TargetCertificate)}",
             _ => $"the connection to {at} broke: {error.GetBaseException().Message.TrimEnd('.')}.",
         };

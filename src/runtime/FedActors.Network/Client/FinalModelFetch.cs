@@ -27,25 +27,14 @@ internal static class FinalModelFetch
     /// <summary>Writes the body to a file, which appears only when it is complete.</summary>
     public static async Task SaveAsync(HttpResponseMessage response, string path, CancellationToken cancellation)
     {
-        string part = $"{path}.tmp";
-        try
-        {
-            await using (FileStream file = File.Create(part))
-            {
-                using var clock = new TransferClock(IdleTimeout, cancellation);
-                await BlobTransfer.TakeAsync(response, new FileSink(file), clock);
-                file.Flush(flushToDisk: true);
-            }
-
-            DurableFile.Move(part, path);
-        }
-        finally
-        {
-            DurableFile.Discard(part);
-        }
+        using var file = new StagedFile(path, $"{path}.tmp", mode: null, LocalDisk.Instance);
+        using var clock = new TransferClock(IdleTimeout, cancellation);
+        await BlobTransfer.TakeAsync(response, new FileSink(file.Content), clock);
+        file.Close();
+        file.Rename();
     }
 
-    private sealed class FileSink(FileStream file) : IBlobSink
+    private sealed class FileSink(Stream file) : IBlobSink
     {
         public long Position => file.Position;
 

@@ -212,6 +212,15 @@ internal sealed class SeedClient
         return await export.RunAsync(Seeds, cancellation);
     }
 
+    /// <summary>Like <see cref="ExportAsync"/>, but leaves the verified .part file for the caller to read and delete.</summary>
+    /// <returns>The path of that file.</returns>
+    public async Task<string> DownloadBesideAsync(ModelPlace model, string path, CancellationToken cancellation)
+    {
+        var export = new ModelExport(_transport, Sha256Digest.Parse(model.Digest), path);
+        await export.DownloadAsync(Seeds, cancellation);
+        return export.Part;
+    }
+
     /// <summary>Downloads the final model of a run that this site has trained.</summary>
     /// <param name="analysis">The model's analysis, if the run fits several.</param>
     /// <inheritdoc cref="StatusAsync" path="/exception"/>
@@ -238,8 +247,7 @@ internal sealed class SeedClient
         using HttpResponseMessage response =
             await FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.Report(run)), cancellation);
         using var clock = new TransferClock(_transport.ForLink(ReportTimeout), cancellation);
-        await using Stream body = await response.Content.ReadAsStreamAsync(clock.Token);
-        return (await JsonSerializer.DeserializeAsync(body, AdminJson.Default.RunReport, clock.Token))!;
+        return Parse(await response.Content.ReadAsByteArrayAsync(clock.Token), AdminPaths.Report(run), AdminJson.Default.RunReport);
     }, cancellation);
 
     /// <summary>Forwards a request to the first reachable seed node and returns its response unchanged, even a refusal.</summary>
@@ -290,8 +298,7 @@ internal sealed class SeedClient
     private async Task<T> AskEachAsync<T>(
         IReadOnlyList<Uri> seeds, Func<Uri, Task<T>> ask, CancellationToken cancellation, bool retries = false)
     {
-        var reasons = new List<string>();
-        ProblemException? refused = null;
+        List<(Exception Cause, string Reason)> failures = [];
         for (List<Uri> left = [.. seeds]; left.Count > 0;)
         {
             Reached reached = await _transport.ReachAsync(left, isBulk: true, retries, cancellation);
@@ -302,29 +309,32 @@ internal sealed class SeedClient
                 reached.ThrowIfFailed();
                 return await ask(seed);
             }
-            catch (ProblemException error) when (error.Problem.Retryable)
+            catch (ProblemException error) when (Reply.Classify(error) is ReplyKind.Retryable)
             {
                 // Another seed node may be able to serve the request.
-                refused = error;
-                reasons.Add(_transport.Explain(error, seed));
+                failures.Add((error, _transport.Explain(error, seed)));
             }
             catch (Exception error) when (error is not ProblemException && DialFailure.IsExpected(error) && !cancellation.IsCancellationRequested)
             {
-                reasons.Add(_transport.Explain(error, seed));
+                failures.Add((error, _transport.Explain(error, seed)));
             }
         }
 
-        throw refused is not null && reasons.Count == 1 ? refused : new NoSeedException(reasons);
+        throw failures is [(ProblemException refused, _)] ? refused : new NoSeedException(failures);
     }
 
     private async Task<T> AskOneAsync<T>(
         Uri seed, HttpMethod method, string path, Func<HttpContent>? body, JsonTypeInfo<T> type, CancellationToken cancellation)
     {
         SeedAnswer answer = await SendAsync(seed, method, path, body, isRefusalPassedOn: false, cancellation);
+        return Parse(answer.Body, path, type);
+    }
+
+    private static T Parse<T>(ReadOnlySpan<byte> body, string path, JsonTypeInfo<T> type)
+    {
         try
         {
-            return JsonSerializer.Deserialize(answer.Body, type) ?? throw new WireException(Reasons.Malformed,
-                "the response is null.");
+            return JsonSerializer.Deserialize(body, type) ?? throw new WireException(Reasons.Malformed, "the response is null.");
         }
         catch (JsonException error)
         {
@@ -368,10 +378,13 @@ internal sealed class SeedClient
 /// <param name="Policy">The content security policy of an HTML page; null for other content.</param>
 internal sealed record SeedAnswer(int Status, string? ContentType, string? Policy, byte[] Body);
 
-/// <summary>Thrown if no seed node responded. The message gives the reason for each seed node.</summary>
-internal sealed class NoSeedException(IReadOnlyList<string> reasons)
-    : Exception($"no seed node answered: {string.Join(" ", reasons.Distinct(StringComparer.Ordinal))}")
+/// <summary>Thrown if no seed node gave a usable answer. The message gives the reason for each seed node.</summary>
+internal sealed class NoSeedException(IReadOnlyList<(Exception Cause, string Reason)> failures)
+    : Exception($"no seed node answered: {string.Join(" ", failures.Select(each => each.Reason).Distinct(StringComparer.Ordinal))}")
 {
+    /// <summary>The error of each attempt.</summary>
+    public IReadOnlyList<Exception> Causes { get; } = [.. failures.Select(each => each.Cause)];
+
     /// <summary>Whether all attempts are known to have failed before mutual TLS, so that other credentials cannot help.</summary>
     public bool IsUnreachable { get; init; }
 }

@@ -34,7 +34,9 @@ internal static class KitDirectory
         }
 
         if (Directory.Exists(directory)
-            && Directory.EnumerateFileSystemEntries(directory).Select(entry => Path.GetFileName(entry)).FirstOrDefault(name => name is not (SiteKit.KeyFile or SigningRequest.FileName)) is { } other)
+            && Directory.EnumerateFileSystemEntries(directory).Where(entry => !ResultFiles.IsTemporary(entry))
+                .Select(entry => Path.GetFileName(entry))
+                .FirstOrDefault(name => name is not (SiteKit.KeyFile or SigningRequest.FileName)) is { } other)
         {
             throw new ArgumentException($"--to is {directory}, which already contains {other}. Specify a new or empty "
                 + "directory; `fedactors provision renew` renews a kit in place.");
@@ -75,13 +77,17 @@ internal static class KitDirectory
     public static void Create(string directory, IssuedKit kit, KitSettings settings)
     {
         RequireFree(directory);
+        using var files = new ResultFiles();
         if (!Directory.Exists(directory))
         {
+            files.CreateFolder(directory);
             SecretFile.CreatePrivateFolder(directory);
         }
 
-        SecretFile.WritePublic(Path.Combine(directory, ConfigurationFile(kit.Entry.Role)), KitTexts.Configuration(kit, settings, RunOf(directory, settings)));
-        WriteIdentity(directory, kit);
+        string configuration = KitTexts.Configuration(kit, settings, AddRun(files, directory, settings));
+        SecretFile.AddPublic(files, Path.Combine(directory, ConfigurationFile(kit.Entry.Role)), configuration);
+        AddIdentity(files, directory, kit);
+        files.Commit();
     }
 
     /// <summary>
@@ -91,8 +97,10 @@ internal static class KitDirectory
     public static void Renew(string directory, IssuedKit kit)
     {
         RequireKitOf(directory, kit.Federation, kit.Entry);
-        Directory.CreateDirectory(directory);
-        WriteIdentity(directory, kit);
+        using var files = new ResultFiles();
+        files.CreateFolder(directory);
+        AddIdentity(files, directory, kit);
+        files.Commit();
     }
 
     /// <summary>Checks that a directory contains either no kit or the given member's kit.</summary>
@@ -121,7 +129,7 @@ internal static class KitDirectory
         path => FileOwner.RequireNotForeign(path, "Or specify a new directory, and copy its files into the kit as that user."));
 
     /// <summary>Returns the run file's path relative to the kit, because the kit will be moved to another machine.</summary>
-    private static string? RunOf(string directory, KitSettings settings)
+    private static string? AddRun(ResultFiles files, string directory, KitSettings settings)
     {
         if (settings.RunFile is not { } file)
         {
@@ -130,7 +138,7 @@ internal static class KitDirectory
 
         if (settings.CopiesRun)
         {
-            SecretFile.WritePublic(Path.Combine(directory, RunFile), File.ReadAllText(file));
+            SecretFile.AddPublic(files, Path.Combine(directory, RunFile), File.ReadAllText(file));
             return RunFile;
         }
 
@@ -163,27 +171,25 @@ internal static class KitDirectory
         }
     }
 
-    private static void WriteIdentity(string directory, IssuedKit kit)
+    private static void AddIdentity(ResultFiles files, string directory, IssuedKit kit)
     {
-        SecretFile.WritePublic(Path.Combine(directory, ReadmeFile), KitTexts.Readme(kit));
-        SecretFile.WritePublic(Path.Combine(directory, TrustAnchors.RootsFile), kit.Roots);
-        SecretFile.WritePublic(Path.Combine(directory, TrustAnchors.RevocationsFile), kit.Revocations);
+        SecretFile.AddPublic(files, Path.Combine(directory, ReadmeFile), KitTexts.Readme(kit));
+        SecretFile.AddPublic(files, Path.Combine(directory, TrustAnchors.RootsFile), kit.Roots);
+        SecretFile.AddPublic(files, Path.Combine(directory, TrustAnchors.RevocationsFile), kit.Revocations);
 
         if (kit.Carried is { } carried)
         {
             // The seed node of `fedactors init` carries the renewals of all members.
             (carried with { Renewals = carried.Renewals.UnionBy(EarlierRenewals(directory), pair => pair.Key).ToDictionary() })
-                .WriteTo(directory);
+                .AddTo(files, directory);
         }
 
         if (kit.Key is not null)
         {
-            // Skip the flush to disk, which is slow when generating a thousand kits for a trial. A kit lost in a power failure
-            // can be reissued.
-            SecretFile.WriteSecret(Path.Combine(directory, SiteKit.KeyFile), kit.Key, isDurable: false);
+            SecretFile.AddSecret(files, Path.Combine(directory, SiteKit.KeyFile), kit.Key);
         }
 
         // Write the certificate last. A process that watches the kit keeps using the old files until the certificate changes.
-        SecretFile.WritePublic(Path.Combine(directory, SiteKit.CertificateFile), kit.Certificate);
+        SecretFile.AddPublic(files, Path.Combine(directory, SiteKit.CertificateFile), kit.Certificate);
     }
 }

@@ -62,8 +62,15 @@ internal sealed record Publication(TrustBulletin Bulletin, Dictionary<string, Re
         }
     }
 
-    public void WriteTo(string kit) =>
-        SecretFile.WritePublic(Path.Combine(kit, FileName), JsonSerializer.Serialize(this, RelayJson.Default.Publication));
+    public void WriteTo(string kit)
+    {
+        using var files = new ResultFiles();
+        AddTo(files, kit);
+        files.Commit();
+    }
+
+    public void AddTo(ResultFiles files, string kit) =>
+        SecretFile.AddPublic(files, Path.Combine(kit, FileName), JsonSerializer.Serialize(this, RelayJson.Default.Publication));
 }
 
 /// <summary>What a seed node has for one member.</summary>

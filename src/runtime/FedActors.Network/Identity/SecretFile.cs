@@ -14,6 +14,12 @@ internal static class SecretFile
 
     public static void WritePublic(string path, string text, bool isDurable = false) => Write(path, text, Readable, isDurable);
 
+    /// <summary>Like <see cref="WriteSecret"/>, for one of several files that belong together.</summary>
+    public static void AddSecret(ResultFiles files, string path, string text) => files.Add(RequireOwnFolder(path), text, Owner);
+
+    public static void AddPublic(ResultFiles files, string path, string text) =>
+        files.Add(RequireOwnFolder(path), text, Readable);
+
     /// <summary>Creates a folder if necessary, and closes it to other users.</summary>
     public static void CreatePrivateFolder(string path)
     {
@@ -48,14 +54,12 @@ internal static class SecretFile
                 + $"{Convert.ToString((int)mode, 8)}). Run: chmod 600 {path}";
     }
 
-    private static void Write(string path, string text, UnixFileMode mode, bool isDurable)
-    {
-        // For root, another user's kit is read-only. Commands such as status still work with it.
-        if (FileOwner.Objection(Path.GetDirectoryName(Path.GetFullPath(path))!) is { } objection)
-        {
-            throw new UnauthorizedAccessException(objection);
-        }
+    private static void Write(string path, string text, UnixFileMode mode, bool isDurable) =>
+        DurableFile.Replace(RequireOwnFolder(path), file => file.Write(Encoding.UTF8.GetBytes(text)), mode, isDurable);
 
-        DurableFile.Replace(path, file => file.Write(Encoding.UTF8.GetBytes(text)), mode, isDurable);
-    }
+    /// <summary>For root, another user's kit is read-only. Commands such as status still work with it.</summary>
+    private static string RequireOwnFolder(string path) =>
+        FileOwner.Objection(Path.GetDirectoryName(Path.GetFullPath(path))!) is { } objection
+            ? throw new UnauthorizedAccessException(objection)
+            : path;
 }

@@ -33,13 +33,15 @@ internal static class SigningRequest
             }
         }
 
-        Directory.CreateDirectory(directory);
+        using var files = new ResultFiles();
+        files.CreateFolder(directory);
         using ECDsa key = PrivateKeys.New();
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(name);
         var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256);
-        SecretFile.WriteSecret(Path.Combine(directory, SiteKit.KeyFile), PrivateKeys.Pem(key));
-        SecretFile.WritePublic(Path.Combine(directory, FileName), $"{request.CreateSigningRequestPem()}\n", isDurable: true);
+        SecretFile.AddSecret(files, Path.Combine(directory, SiteKit.KeyFile), PrivateKeys.Pem(key));
+        SecretFile.AddPublic(files, Path.Combine(directory, FileName), $"{request.CreateSigningRequestPem()}\n");
+        files.Commit();
     }
 
     /// <summary>Verifies a request's signature and returns its public key. Names in the request are ignored.</summary>

@@ -77,13 +77,13 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
                 File.SetLastWriteTimeUtc(Stamp, seeds.Time.GetUtcNow().UtcDateTime);
             }
         }
-        catch (ProblemException)
+        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
         {
             // A seed node of an earlier release logs each request as a refusal. The kit warns of its own expiry.
             _skippedUntil[seed.Seeds[0]] = seeds.Time.GetUtcNow() + Fresh;
         }
-        catch (Exception error)
-            when (error is NoSeedException or OperationCanceledException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (Reply.Classify(error) is ReplyKind.Retryable
+            || error is OperationCanceledException or IOException or UnauthorizedAccessException)
         {
             // The caller's own requests report an unreachable seed node. A missing stamp only causes another check.
         }

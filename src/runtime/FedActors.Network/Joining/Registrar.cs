@@ -36,10 +36,10 @@ internal sealed class Registrar(CertificateAuthority authority, RelayClient seed
                 await seed.PublishAsync(new Publication(all.Bulletin, []), stop);
                 confirmed.AddRange(seed.Seeds);
             }
-            catch (Exception error) when (error is NoSeedException or ProblemException)
+            catch (Exception error) when (Reply.Classify(error) is { } kind)
             {
                 failures.Add($"{seed.Seeds[0]} did not confirm: "
-                    + (error is ProblemException { Problem.Reason: Reasons.NotFound }
+                    + (kind == ReplyKind.MissingRoute
                     ? "it runs an earlier release. Upgrade it, or copy the files by hand." : error.Message));
             }
         }

@@ -48,7 +48,7 @@ internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy
     private async Task<T> SendAsync<T>(string path, string? body, JsonTypeInfo<T> type, CancellationToken stop)
     {
         using var transport = new PeerTransport(this, time: Time, proxy: Proxy) { Waiting = Waiting };
-        List<string> reasons = [];
+        List<(Exception Cause, string Reason)> failures = [];
         bool isUnreachable = true;
         for (List<Uri> left = [.. Seeds.Select(seed => new Uri(seed))]; left.Count > 0;)
         {
@@ -66,11 +66,11 @@ internal sealed record RelayClient(IReadOnlyList<string> Seeds, SeedProxy? Proxy
                     && (error is JsonException || DialFailure.IsExpected(error)) && !stop.IsCancellationRequested)
             {
                 isUnreachable &= error is DialException { Fault.Stage: < DialStage.Tls };
-                reasons.Add(transport.Explain(error, reached.Seed));
+                failures.Add((error, transport.Explain(error, reached.Seed)));
             }
         }
 
-        throw new NoSeedException(reasons) { IsUnreachable = isUnreachable };
+        throw new NoSeedException(failures) { IsUnreachable = isUnreachable };
     }
 
     public static async Task<T> AskAsync<T>(
