@@ -76,8 +76,12 @@ internal sealed class CliProcess : IDisposable
         return new CliOutcome(_process.ExitCode, output.GetAwaiter().GetResult(), _errors.GetAwaiter().GetResult());
     }
 
-    /// <summary>Like <see cref="End"/>, if the caller is already reading the output.</summary>
-    public void WaitForExit() => Assert.True(_process.WaitForExit(Patience), "The command still runs.");
+    /// <summary>Ends the process, and waits until it no longer uses its files.</summary>
+    public void Kill()
+    {
+        _process.Kill(entireProcessTree: true);
+        _process.WaitForExit();
+    }
 
     public void Dispose()
     {

@@ -33,7 +33,7 @@ internal static class ResultsCommand
 
             if (directory is not null)
             {
-                OutputPlace.RequireDirectory("--to", directory);
+                OutputPlace.RequireResults("--to", directory);
             }
 
             (StoredStudy? study, ScoredNetwork? network) = Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait), stop);

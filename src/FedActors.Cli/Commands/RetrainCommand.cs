@@ -21,7 +21,7 @@ internal static class RetrainCommand
             string? directory = parsed.GetValue(to);
             if (directory is not null)
             {
-                OutputPlace.RequireDirectory("--to", directory);
+                OutputPlace.RequireResults("--to", directory);
             }
 
             RetrainedRun retrained = Repeat(connection, parsed, parsed.GetValue(run)!);

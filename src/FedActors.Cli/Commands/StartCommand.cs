@@ -38,7 +38,7 @@ internal static class StartCommand
                     throw new UsageException("--to applies only with --wait.");
                 }
 
-                OutputPlace.RequireDirectory("--to", directory);
+                OutputPlace.RequireResults("--to", directory);
             }
 
             RunJob job = JobOptions.Read(parsed, parsed.Settings, parsed.GetValue(file));

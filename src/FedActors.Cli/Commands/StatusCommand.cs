@@ -98,7 +98,7 @@ internal static class StatusCommand
         }
     }
 
-    /// <summary>The status is still useful without a part. Earlier releases lack some parts, and some kits may not see all.</summary>
+    /// <summary>The status is still useful without a part. Earlier releases lack some, and not every kit sees all.</summary>
     private static void WarnOfOmission(string part, ProblemException error)
     {
         if (Reply.Classify(error) is ReplyKind.Retryable)

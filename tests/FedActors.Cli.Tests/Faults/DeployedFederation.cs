@@ -16,16 +16,19 @@ public sealed class DeployedFederation : IDisposable
         int port = FreePorts.Take();
         Array.ForEach(Sites, site => File.WriteAllText(Folder[$"{site}.csv"], "age,dose,ill\n"));
         AddRows(400);
-        Require($"init --to trial anna=anna.csv ben=ben.csv --label ill --model logistic --set name=old --set run.rounds=1 --port {port}");
-        _processes.Add(CliProcess.Start(Folder.Path, "seed", "--kit", "trial/kits/seed-1"));
-        _processes.AddRange(Sites.Select(site => CliProcess.Start(Folder.Path, "node", "--kit", $"trial/kits/{site}")));
-        _processes.ForEach(process => process.Output.ReadToEndAsync());
-        Assert.True(SpinWait.SpinUntil(() => Run("runs --kit trial/kits/operator").Code == 0, TimeSpan.FromMinutes(2)));
-        Require("results --run old --wait --to old --kit trial/kits/operator");
-        const string Start = "start --label ill --wait --set run.rounds=2 --kit trial/kits/operator";
-        Require($"{Start} --model logistic --set name=network --set training.automatic=false");
-        Require($"{Start} --model trees --set name=trees");
+        Require("init --to trial anna=anna.csv ben=ben.csv --label ill --model logistic --set name=old --set run.rounds=1 "
+            + $"--port {port}");
         Relay = new FailingRelay(Folder["trial/kits"], port);
+        try
+        {
+            Train();
+        }
+        catch
+        {
+            // A fixture whose constructor fails is not disposed of, and its processes would stay.
+            Dispose();
+            throw;
+        }
     }
 
     internal WorkDirectory Folder { get; } = new();
@@ -43,8 +46,7 @@ public sealed class DeployedFederation : IDisposable
     public void Dispose()
     {
         Relay.Dispose();
-        _processes.ForEach(process => process.Interrupt());
-        _processes.ForEach(process => process.WaitForExit());
+        _processes.ForEach(process => process.Kill());
         _processes.ForEach(process => process.Dispose());
         Folder.Dispose();
     }
@@ -55,6 +57,19 @@ public sealed class DeployedFederation : IDisposable
     {
         CliOutcome outcome = Run(command);
         Assert.True(outcome.Code == 0, $"{command}: {outcome}");
+    }
+
+    private void Train()
+    {
+        const string Start = "start --label ill --wait --kit trial/kits/operator";
+        _processes.Add(CliProcess.Start(Folder.Path, "seed", "--kit", "trial/kits/seed-1"));
+        _processes.AddRange(Sites.Select(site => CliProcess.Start(
+            Folder.Path, "node", "--kit", $"trial/kits/{site}", "--set", "node.policy.permissions=[unmasked-histograms]")));
+        _processes.ForEach(process => process.Output.ReadToEndAsync());
+        Assert.True(SpinWait.SpinUntil(() => Run("runs --kit trial/kits/operator").Code == 0, TimeSpan.FromMinutes(2)));
+        Require("results --run old --wait --to old --kit trial/kits/operator");
+        Require($"{Start} --model logistic --set name=network --set run.rounds=2 --set training.automatic=false");
+        Require($"{Start} --model trees --set name=trees --set model.trees.count=3");
     }
 
     private string DrawRow()

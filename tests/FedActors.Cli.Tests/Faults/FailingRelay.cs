@@ -111,7 +111,8 @@ internal sealed partial class FailingRelay : IDisposable
         client.NoDelay = true;
         await using var tls = new SslStream(client.GetStream());
         using TcpClient owned = client;
-        await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions { ServerCertificateContext = _seedKit.TlsContext });
+        await tls.AuthenticateAsServerAsync(
+            new SslServerAuthenticationOptions { ServerCertificateContext = _seedKit.TlsContext });
 
         // Latin-1 keeps a body's bytes.
         using var reader = new StreamReader(tls, Encoding.Latin1, detectEncodingFromByteOrderMarks: false);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using FedActors.Cli.Failures;
 using FedActors.Learning.Models;
+using Shared;
 
 namespace FedActors.Cli.Tests.Faults;
 
@@ -31,8 +32,13 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
         Trial clean = Try(command);
         Assert.True(clean.Outcome.Code == ExitCode.Done, $"{clean.Outcome}");
         string[] steps = clean.Steps;
-        Assert.Equal(clean.After.Except(clean.Before).Count(), steps.Count(step => step == "rename"));
-        for (int step = 1; step <= steps.Length; step++)
+
+        // Each file is renamed once. To compare two models, retrain first saves them in a temporary folder.
+        int compared = command == Retrain ? 2 : 0;
+        Assert.Equal(clean.After.Except(clean.Before).Count() + compared, steps.Count(step => step == "rename"));
+        int[] chosen =
+            [.. Enumerable.Range(1, steps.Length).Where(step => !IsSampled(command) || (steps.Length - step) % 6 == 2)];
+        foreach (int step in chosen)
         {
             Trial trial = Try(command, step);
 
@@ -44,9 +50,11 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
             {
                 Assert.Equal(trial.Before, trial.After);
             }
+
+            SettleLine(command, trial);
         }
 
-        Report($"{command}: {steps.Length} steps failed, {string.Join(", ", steps.CountBy(step => step))}");
+        Report($"{command}: {chosen.Length} steps failed of {string.Join(", ", steps.CountBy(step => step))}");
     }
 
     [Theory]
@@ -55,7 +63,8 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
     {
         Trial clean = Try(command);
         Assert.True(clean.Outcome.Code == ExitCode.Done, $"{clean.Outcome}");
-        string[] requests = [.. clean.Requests.Where(each => !Polled.Any(each.Contains) || each.EndsWith("#1;", StringComparison.Ordinal))];
+        string[] requests =
+            [.. clean.Requests.Where(each => !Polled.Any(each.Contains) || each.EndsWith("#1;", StringComparison.Ordinal))];
         List<int> codes = [];
         foreach ((int index, string request) in requests.Index())
         {
@@ -70,7 +79,8 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
         }
 
         Assert.True(codes.Count >= requests.Length - 2, $"Only {codes.Count} faults were met.");
-        Report($"{command}: {requests.Length} replies, {codes.Count} faults, exit codes {string.Join(", ", codes.CountBy(code => code))}");
+        Report($"{command}: {requests.Length} replies, {codes.Count} faults, "
+            + $"exit codes {string.Join(", ", codes.CountBy(code => code))}");
     }
 
     [Fact]
@@ -98,11 +108,51 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
         Assert.Equal(trial.Before, trial.After);
     }
 
-    /// <summary>Each call of retrain trains twice, so its replies usually share the kinds of fault among them.</summary>
+    [Theory]
+    [InlineData("Forbidden", true)]
+    [InlineData("HalfBody", true)]
+    [InlineData("MissingRoute", false)]
+    [InlineData("Unavailable", false)]
+    public void A_check_for_renewals_warns_unless_its_failure_passes_or_comes_from_an_earlier_release(string fault, bool warns)
+    {
+        string stamp = federation.Folder["trial/kits/operator/trust.checked"];
+        File.WriteAllText(stamp, "");
+        File.SetLastWriteTimeUtc(stamp, DateTime.UnixEpoch);
+
+        Trial trial = Try("runs", request: "GET /v1/trust", fault: Enum.Parse<ReplyFault>(fault));
+        File.Delete(stamp);
+
+        Assert.Contains(trial.Requests, request => request.StartsWith("GET /v1/trust", StringComparison.Ordinal));
+        Assert.Equal(
+            (ExitCode.Done, warns), (trial.Outcome.Code, trial.Outcome.Errors.Contains("renewal", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("GET /v1/status")]
+    [InlineData("GET /v1/page/report")]
+    public void Up_that_is_to_exit_fails_on_a_malformed_reply(string route)
+    {
+        using var folder = new WorkDirectory();
+        int port = FreePorts.Take();
+        string init = $"init --to trial anna ben --port {port} --set run.rounds=1";
+        Assert.Equal(ExitCode.Done, CliProcess.Run(folder.Path, init.Split(' ')).Code);
+        using var relay = new FailingRelay(folder["trial/kits"], port);
+        File.AppendAllText(folder["trial/kits/operator/operator.conf"], $"\noperator.seeds = [\"{relay.Address}\"]\n");
+        relay.Plan(route, ReplyFault.HalfBody);
+
+        CliOutcome up = CliProcess.Run(folder.Path, "up", "trial", "--exit-when-run-ends");
+
+        Assert.Equal(ExitCode.Failed, up.Code);
+        Assert.Contains("sent an invalid response", up.Errors, StringComparison.Ordinal);
+    }
+
+    /// <summary>Each call of retrain starts two runs, so only the full sweep gives it every fault at every place.</summary>
+    private static bool IsSampled(string command) => command == Retrain && !IsFullSweep;
+
     private static ReplyFault[] ChooseFaults(string command, int request)
     {
         ReplyFault[] all = Enum.GetValues<ReplyFault>();
-        return command != Retrain || IsFullSweep ? all : [all[request % all.Length]];
+        return IsSampled(command) ? [all[request % all.Length]] : all;
     }
 
     private static void RequireHonestCode(Trial trial, Trial clean, string request, ReplyFault fault)
@@ -117,12 +167,16 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
         }
 
         // A seed node of an earlier release has no report, and the command warns of that.
-        bool lacksReport = fault == ReplyFault.MissingRoute && trial.Outcome.Errors.Contains("no report", StringComparison.Ordinal);
+        bool lacksReport =
+            fault == ReplyFault.MissingRoute && trial.Outcome.Errors.Contains("no report", StringComparison.Ordinal);
         bool lacksColumns = fault is ReplyFault.MissingRoute or ReplyFault.EmptyObject && request.Contains("/schema ");
         Assert.True(lacksReport || lacksColumns || ListNew(trial).SequenceEqual(ListNew(clean)), what);
 
         static IEnumerable<string> ListNew(Trial each) => each.After.Except(each.Before).Select(file => file.Key);
     }
+
+    /// <summary>The report is asked for only after the verdict, when no run is open.</summary>
+    private static bool IsForReport(string request) => request.StartsWith("GET /v1/page/report", StringComparison.Ordinal);
 
     private static void Report(string line) => TestContext.Current.TestOutputHelper!.WriteLine(line);
 
@@ -151,7 +205,7 @@ public sealed class ResultFaultTests(DeployedFederation federation) : IClassFixt
     /// <summary>After a failure, the next call of retrain must succeed. It also ends the runs that were left open.</summary>
     private void SettleLine(string command, Trial trial)
     {
-        if (command == Retrain && trial.Outcome.Code != ExitCode.Done)
+        if (command == Retrain && trial.Outcome.Code != ExitCode.Done && !trial.Requests.Any(IsForReport))
         {
             CliOutcome next = Try(command).Outcome;
             Assert.True(next.Code == ExitCode.Done, $"After {trial.Outcome}: {next}");

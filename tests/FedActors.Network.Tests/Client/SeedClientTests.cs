@@ -103,6 +103,22 @@ public sealed class SeedClientTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_download_that_is_always_cut_and_then_damaged_ends()
+    {
+        StubSeed seed = await _bench.SeedAsync();
+        Sha256Digest digest = Sha256Digest.Of("other"u8);
+        seed.Blobs[digest.ToString()] = new byte[400_000];
+        await using var cutting = new FaultyProxy(seed.Port) { CutDownAfter = 300_000, CutsQuietly = true };
+        var client = new SeedClient(_transport, [$"https://localhost:{cutting.Port}"]);
+        var place = new ModelPlace("run", 1, digest.ToString(), WirePaths.Blob(digest));
+        string path = Path.Combine(_bench.Federation.Path, "model.safetensors");
+
+        await Assert.ThrowsAsync<NoSeedException>(() => client.ExportAsync(place, path, TestContext.Current.CancellationToken));
+
+        Assert.False(File.Exists(path));
+    }
+
+    [Fact]
     public async Task A_model_that_no_seed_has_is_asked_of_each_once()
     {
         StubSeed first = await _bench.SeedAsync(), second = await _bench.SeedAsync();

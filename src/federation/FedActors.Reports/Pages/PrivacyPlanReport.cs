@@ -8,7 +8,8 @@ internal static class PrivacyPlanReport
     /// <summary>Returns the reason why the report cannot be written to the directory, or null if it can.</summary>
     public static string? ObstacleAt(string directory) => ReportWriter.ObstacleAt(directory)
         ?? (Directory.Exists(directory) ? Directory.EnumerateFiles(directory).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)
-            .FirstOrDefault(name => name is not (ReportWriter.PageName or SummaryName) && !ResultFiles.IsTemporary(name)) is { } other ?
+            .Where(name => !ResultFiles.IsTemporary(name))
+            .FirstOrDefault(name => name is not (ReportWriter.PageName or SummaryName)) is { } other ?
                 $"the directory contains {other} from a run's report" : null : null);
 
     /// <summary>Writes the page and summary.json, overwriting the files of any earlier plan.</summary>

@@ -39,7 +39,8 @@ internal static class ReportWriter
             return null;
         }
 
-        string? foreign = Directory.EnumerateFileSystemEntries(directory).Where(path => !IsOurs(path) && !ResultFiles.IsTemporary(path))
+        string? foreign = Directory.EnumerateFileSystemEntries(directory)
+            .Where(path => !IsOurs(path) && !ResultFiles.IsTemporary(path))
             .Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal).FirstOrDefault();
         if (foreign is not null)
         {

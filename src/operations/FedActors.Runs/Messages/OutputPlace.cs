@@ -16,6 +16,18 @@ internal static class OutputPlace
         }
     }
 
+    /// <summary>Checks a directory that gets a run's model, and its report in a subfolder.</summary>
+    public static void RequireResults(string option, string directory)
+    {
+        RequireDirectory(option, directory);
+        string report = Path.Combine(directory, "report");
+        if (ReportWriter.ObstacleAt(report) is { } obstacle)
+        {
+            throw new UsageException($"{option} is {directory}, but {report} cannot hold the report: {obstacle}. Move that away, "
+                + "or specify another directory.");
+        }
+    }
+
     /// <summary>Checks that the directory is writable or can be created, without creating anything.</summary>
     public static void RequireDirectory(string option, string directory)
     {

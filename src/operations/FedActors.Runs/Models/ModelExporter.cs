@@ -156,7 +156,8 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         {
             // The fetched model is only converted, and never committed.
             using var scratch = new ResultFiles();
-            WriteDense(TrainedModel.Open(fetcher.AddNetwork(scratch, network, $"{destination}.safetensors")));
+            using FileStream fetched = File.OpenRead(fetcher.AddNetwork(scratch, network, destination));
+            WriteDense(TrainedModel.Read(fetched, $"the model of run {network.RunId}"));
         }
         else
         {

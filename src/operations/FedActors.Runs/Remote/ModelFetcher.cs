@@ -43,7 +43,8 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
     {
         ModelPlace network = cluster.AskPatiently(client => client.ModelAsync(run, round: null, cancellation), cancellation);
         Sha256Digest? named = Sha256Digest.ReadName(FetchCard(network)?.Code ?? "");
-        if (named is not { } digest || cluster.AskPatiently(client => FindCodeAsync(client, digest), cancellation) is not { } code)
+        if (named is not { } digest
+            || cluster.AskPatiently(client => FindCodeAsync(client, digest), cancellation) is not { } code)
         {
             throw new MalformedInputException(
                 $"run {run}", "the seed nodes have no code of this run. If the sites have installed it, ask one for a copy.");
@@ -56,16 +57,21 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
     private static ModelCard BeginCard(ModelPlace network) =>
         new() { RunId = network.RunId, Round = network.Round, Partial = network.Partial };
 
+    /// <summary>A file in another format, such as ONNX, counts too.</summary>
     private static bool HoldsUsableModel(string file)
     {
+        if (PathStatus.IsStream(file) || new FileInfo(file) is not { Exists: true, Length: > 0 })
+        {
+            return false;
+        }
+
         try
         {
-            return File.Exists(file) && !PathStatus.IsStream(file)
-                && SavedModel.Open(file).Notes.Keys.Any(note => note.StartsWith("fedactors.", StringComparison.Ordinal));
+            return SavedModel.Open(file).Notes.Keys.Any(note => note.StartsWith("fedactors.", StringComparison.Ordinal));
         }
         catch (MalformedInputException)
         {
-            return false;
+            return true;
         }
     }
 

@@ -11,7 +11,8 @@ internal static class ClusterModel
         string source = $"the schema of run {known.RunId}";
         ModelCard read = ModelCard.ReadJson(columns.GetRawText(), source);
         Schema? schema = read.Schema;
-        if (schema is null && !(columns.TryGetProperty("model", out JsonElement model) && model.ValueKind == JsonValueKind.Object))
+        bool hasModel = columns.TryGetProperty("model", out JsonElement model) && model.ValueKind == JsonValueKind.Object;
+        if (schema is null && !hasModel)
         {
             throw new MalformedInputException(source, "the seed node's answer describes neither columns nor a model.");
         }

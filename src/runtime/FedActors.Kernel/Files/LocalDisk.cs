@@ -83,7 +83,7 @@ internal sealed partial class LocalDisk : IDisk
         }
     }
 
-    /// <summary>Whether <see cref="FlushDirectory"/> failed as it always does on some shares, and in write-only folders.</summary>
+    /// <summary>Whether <see cref="FlushDirectory"/> failed as it always does on some shares and in write-only folders.</summary>
     public static bool CannotFlushDirectories(IOException error) =>
         error.HResult is BadDescriptor or NoAccess or InvalidArgument or NotSupported;
 

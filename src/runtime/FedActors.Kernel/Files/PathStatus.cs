@@ -6,7 +6,7 @@ namespace FedActors.Core.Files;
 [StructLayout(LayoutKind.Explicit, Size = 256)]
 internal partial struct PathStatus
 {
-    private const int CurrentDirectory = -100, FollowLink = 0, KeepLink = 0x100, WantsTypeModeAndOwners = 0x1B;
+    private const int CurrentDirectory = -100, FollowLink = 0, KeepLink = 0x100, WantsModeAndOwners = 0x1B;
     private const int TypeBits = 0xF000, RegularType = 0x8000, DirectoryType = 0x4000, PermissionBits = 0x1FF;
 
     [FieldOffset(20)]
@@ -24,7 +24,7 @@ internal partial struct PathStatus
     public static PathStatus? Find(string path, bool followsLink)
     {
         int links = followsLink ? FollowLink : KeepLink;
-        return OperatingSystem.IsLinux() && Statx(CurrentDirectory, path, links, WantsTypeModeAndOwners, out PathStatus found) == 0
+        return OperatingSystem.IsLinux() && Statx(CurrentDirectory, path, links, WantsModeAndOwners, out PathStatus found) == 0
             ? found
             : null;
     }

@@ -26,7 +26,7 @@ internal sealed class ModelExport(PeerTransport transport, Sha256Digest digest, 
         return length;
     }
 
-    /// <summary>Completes and verifies <see cref="Part"/>. After a failure, it stays only if a later call can resume it.</summary>
+    /// <summary>Completes and verifies <see cref="Part"/>. After a failure, it stays only if it can be resumed.</summary>
     public async Task DownloadAsync(IReadOnlyList<Uri> seeds, CancellationToken cancellation)
     {
         try

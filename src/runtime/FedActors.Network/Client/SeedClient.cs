@@ -247,7 +247,8 @@ internal sealed class SeedClient
         using HttpResponseMessage response =
             await FinalModelFetch.AskAsync(_transport, seed.At(AdminPaths.Report(run)), cancellation);
         using var clock = new TransferClock(_transport.ForLink(ReportTimeout), cancellation);
-        return Parse(await response.Content.ReadAsByteArrayAsync(clock.Token), AdminPaths.Report(run), AdminJson.Default.RunReport);
+        byte[] body = await response.Content.ReadAsByteArrayAsync(clock.Token);
+        return Parse(body, AdminPaths.Report(run), AdminJson.Default.RunReport);
     }, cancellation);
 
     /// <summary>Forwards a request to the first reachable seed node and returns its response unchanged, even a refusal.</summary>
@@ -380,7 +381,7 @@ internal sealed record SeedAnswer(int Status, string? ContentType, string? Polic
 
 /// <summary>Thrown if no seed node gave a usable answer. The message gives the reason for each seed node.</summary>
 internal sealed class NoSeedException(IReadOnlyList<(Exception Cause, string Reason)> failures)
-    : Exception($"no seed node answered: {string.Join(" ", failures.Select(each => each.Reason).Distinct(StringComparer.Ordinal))}")
+    : Exception($"no seed node answered: {string.Join(" ", failures.Select(each => each.Reason).Distinct())}")
 {
     /// <summary>The error of each attempt.</summary>
     public IReadOnlyList<Exception> Causes { get; } = [.. failures.Select(each => each.Cause)];
