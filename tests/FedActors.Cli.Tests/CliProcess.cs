@@ -76,6 +76,13 @@ internal sealed class CliProcess : IDisposable
         return new CliOutcome(_process.ExitCode, output.GetAwaiter().GetResult(), _errors.GetAwaiter().GetResult());
     }
 
+    /// <summary>Ends the process, and waits until it no longer uses its files.</summary>
+    public void Kill()
+    {
+        _process.Kill(entireProcessTree: true);
+        _process.WaitForExit();
+    }
+
     public void Dispose()
     {
         if (!_process.HasExited)

@@ -48,6 +48,7 @@ public sealed class SeedClientTests : IAsyncDisposable
         var client = new SeedClient(_transport, [$"https://localhost:{closed.Port}"]);
         var error = await Assert.ThrowsAsync<NoSeedException>(() => client.StatusAsync(TestContext.Current.CancellationToken));
         Assert.Contains("nothing is listening", error.Message, StringComparison.Ordinal);
+        Assert.Equal(ReplyKind.Retryable, Reply.Classify(error));
     }
 
     [Fact]
@@ -66,7 +67,8 @@ public sealed class SeedClientTests : IAsyncDisposable
         StubSeed seed = await _bench.SeedAsync();
         seed.Answers[AdminPaths.Status] = "{}"u8.ToArray();
         var client = new SeedClient(_transport, [seed.Address]);
-        await Assert.ThrowsAsync<NoSeedException>(() => client.StatusAsync(TestContext.Current.CancellationToken));
+        var error = await Assert.ThrowsAsync<NoSeedException>(() => client.StatusAsync(TestContext.Current.CancellationToken));
+        Assert.Equal(ReplyKind.Malformed, Reply.Classify(error));
     }
 
     [Fact]
@@ -98,6 +100,22 @@ public sealed class SeedClientTests : IAsyncDisposable
         Assert.Equal(file.Length, length);
         Assert.Equal(file, await File.ReadAllBytesAsync(path, TestContext.Current.CancellationToken));
         Assert.Empty(Directory.GetFiles(_bench.Federation.Path, "*.part"));
+    }
+
+    [Fact]
+    public async Task A_download_that_is_always_cut_and_then_damaged_ends()
+    {
+        StubSeed seed = await _bench.SeedAsync();
+        Sha256Digest digest = Sha256Digest.Of("other"u8);
+        seed.Blobs[digest.ToString()] = new byte[400_000];
+        await using var cutting = new FaultyProxy(seed.Port) { CutDownAfter = 300_000, CutsQuietly = true };
+        var client = new SeedClient(_transport, [$"https://localhost:{cutting.Port}"]);
+        var place = new ModelPlace("run", 1, digest.ToString(), WirePaths.Blob(digest));
+        string path = Path.Combine(_bench.Federation.Path, "model.safetensors");
+
+        await Assert.ThrowsAsync<NoSeedException>(() => client.ExportAsync(place, path, TestContext.Current.CancellationToken));
+
+        Assert.False(File.Exists(path));
     }
 
     [Fact]
