@@ -1,4 +1,3 @@
-using System.Text.Json;
 using static FedActors.EndToEnd.Tests.OperatorCommand;
 
 namespace FedActors.EndToEnd.Tests;
@@ -38,8 +37,12 @@ public sealed class AllowanceTests : IDisposable
 
         Assert.Matches($"{WriteCode(3)}.*other", File.ReadAllText(_cluster.PathOf("deployed/model.safetensors")));
         Assert.All(Sites, site => Assert.DoesNotContain(WriteCode(20), ReadLog(site)));
-        JsonElement published = Ask("site", "allow", "--kit", KitOf(0)).GetProperty("published")[0];
-        Assert.Equal(8, published.GetProperty("values").GetArrayLength());
+
+        // An earlier release has only its log, and a steward may archive the log.
+        File.Delete(Path.Combine(KitOf(0), "state", "published-values.json"));
+        File.Delete(Path.Combine(KitOf(1), "state", "site-log.jsonl"));
+        Assert.All(Sites, site => Assert.Equal(
+            8, Ask("site", "allow", "--kit", KitOf(site)).GetProperty("published")[0].GetProperty("values").GetArrayLength()));
     }
 
     [Fact]

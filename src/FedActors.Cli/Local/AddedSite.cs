@@ -36,7 +36,7 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(file, own));
         CertificateAuthority authority = CertificateAuthority.Open(federation.Authority, ProvisionCommand.Passphrase());
         KitDirectory.Create(Kit, authority.Issue(new IssueOrder { Role = PeerRole.Node, Name = site.Name }), new KitSettings());
-        DurableFile.Write(federation.NodeFileOf(site.Name),
+        ResultFiles.Write(federation.NodeFileOf(site.Name),
             $"# The settings of {site.Name}: a copy of those of {first}, and at the end its own.\n{File.ReadAllText(file)}\n"
             + $"# Only for {site.Name}:\n{HoconText.Lines(own)}");
         federation.ShareColumns(site.Name, federation.ColumnsFile);

@@ -17,10 +17,10 @@ internal sealed class InitCode(LocalFederation federation)
 
         if (agreed is not null)
         {
-            File.WriteAllText(InKit(Shape), JsonSerializer.Serialize(agreed, AgreementJson.Default.InputShape));
+            ResultFiles.Write(InKit(Shape), JsonSerializer.Serialize(agreed, AgreementJson.Default.InputShape));
         }
 
-        File.AppendAllText(federation.SeedFile, "\n# The first run's code, which this seed node passes on and never loads.\n"
+        ResultFiles.Append(federation.SeedFile, "\n# The first run's code, which this seed node passes on and never loads.\n"
             + $"model.archive = {Archive}\nmodel.from = {FirstModel}\n");
         return Write(run, CodePacker.Pack(run.Model));
     }
@@ -71,7 +71,7 @@ internal sealed class InitCode(LocalFederation federation)
     {
         if (trainer.Python != new TrainerOptions().Python)
         {
-            File.AppendAllText(Path.Combine(federation.OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator)),
+            ResultFiles.Append(Path.Combine(federation.OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator)),
                 "\n# The Python with which `fedactors start` makes initial models.\n"
                 + $"operator.python = {HoconText.Quoted(trainer.Python)}\n");
         }
@@ -102,11 +102,11 @@ internal sealed class InitCode(LocalFederation federation)
         OwnCode.List(run.Model, code.Archive!, messages);
 
         // If this is interrupted, the next start packs again.
-        File.WriteAllText(InKit(Inputs), "");
-        File.WriteAllBytes(InKit(Archive), code.Archive!.Bytes.Span);
+        ResultFiles.Write(InKit(Inputs), "");
+        ResultFiles.Write(InKit(Archive), file => file.Write(code.Archive!.Bytes.Span));
         using FileStream weights = File.OpenRead(first.Open().Path);
         DurableFile.Replace(InKit(FirstModel), weights.CopyTo, isDurable: false);
-        File.WriteAllText(InKit(Inputs), InputsOf(run, packed));
+        ResultFiles.Write(InKit(Inputs), InputsOf(run, packed));
         return code.Archive;
     }
 

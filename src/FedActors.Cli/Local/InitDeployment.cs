@@ -58,7 +58,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         var code = new InitCode(federation);
         code.RememberPython(run.Trainer);
         code.Pack(run, agreed: null);
-        File.AppendAllText(
+        ResultFiles.Append(
             federation.SeedFile, HoconText.Lines(network.ListSettings(Path.GetDirectoryName(Path.GetFullPath(network.File))!)));
     }
 
@@ -110,7 +110,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
             new KitSettings { Listen = $"{host.Listen}", Advertise = host.Address });
         Issue(new IssueOrder { Role = PeerRole.Operator, Name = LocalFederation.OperatorName },
             new KitSettings { Seeds = [host.Address] });
-        File.AppendAllText(federation.SeedFile, HoconText.Lines(seedSettings));
+        ResultFiles.Append(federation.SeedFile, HoconText.Lines(seedSettings));
         SeedReader.Read(ConfigurationLoader.Load(federation.SeedFile, []));
     }
 }

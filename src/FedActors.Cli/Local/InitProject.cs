@@ -41,7 +41,7 @@ internal static class InitProject
         }
 
         ProjectMember owner = OwnerOf(federation);
-        DurableFile.Write(FileOf(federation), $"""
+        ResultFiles.Write(FileOf(federation), $"""
             # After a change, register this file with `fedactors project add`.
             name = {Name}
             purpose = "Any study of the files that were given to fedactors init, by the person who holds them"
@@ -54,7 +54,7 @@ internal static class InitProject
             optional = true
 
             """);
-        File.AppendAllText(Path.Combine(federation.OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator)),
+        ResultFiles.Append(Path.Combine(federation.OperatorKit, KitDirectory.ConfigurationFile(PeerRole.Operator)),
             $"\n# The project of runs that name none.\noperator.project = {Name}\n");
         Approve(federation, sites, "fedactors init was given this site's data");
     }

@@ -49,10 +49,10 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     private void WriteAll(CancellationToken stop)
     {
         CertificateAuthority authority = CreateAuthority(federation);
-        DurableFile.Write(federation.RunFile, plan.RunText(federation.Root));
+        ResultFiles.Write(federation.RunFile, plan.RunText(federation.Root));
         if (plan.Columns is { } columns)
         {
-            DurableFile.Write(federation.ColumnsFile, ColumnTableText.FormatFile(columns));
+            ResultFiles.Write(federation.ColumnsFile, ColumnTableText.FormatFile(columns));
         }
 
         string address = LocalFederation.AddressOf(port);
@@ -62,7 +62,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         Issue(
             new IssueOrder { Role = PeerRole.Seed, Name = LocalFederation.SeedName, Hosts = ["127.0.0.1", "localhost"] },
             new KitSettings { RunFile = plan.HasRun ? federation.RunFile : null, Listen = $"127.0.0.1:{port}", Advertise = address });
-        File.AppendAllText(federation.SeedFile,
+        ResultFiles.Append(federation.SeedFile,
             $"seed-node.sites = [{string.Join(", ", plan.Sites.Select(site => HoconText.Quoted(site.Name)))}]\n");
         Issue(new IssueOrder { Role = PeerRole.Operator, Name = LocalFederation.OperatorName },
             new KitSettings { Seeds = [address] });
@@ -75,7 +75,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
                 RunFile = plan.NodesIncludeRun ? federation.RunFile : null,
                 Partition = plan.UsesSiteData ? null : (number + 1, plan.Sites.Count),
             });
-            File.AppendAllText(federation.NodeFileOf(site.Name),
+            ResultFiles.Append(federation.NodeFileOf(site.Name),
                 plan.NodeText(site, federation.KitOf(site.Name)) + InitSandbox.WriteSettings(plan, site));
             federation.ShareColumns(site.Name, federation.ColumnsFile);
         }
@@ -93,11 +93,11 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
         string model = !plan.SendsCode ? network.FormatFile(federation.Root)
             : "# `fedactors predict --config` reads this file: the run's script and settings, with this machine's Python.\n"
                 + $"include required({HoconText.Quoted(LocalFederation.RunFileName)})\n";
-        DurableFile.Write(federation.NetworkFile, model + (network.Kind != ModelKind.Python ? ""
+        ResultFiles.Write(federation.NetworkFile, model + (network.Kind != ModelKind.Python ? ""
             : HoconText.Lines(plan.NodeSettings.Where(setting => setting.StartsWith("trainer.", StringComparison.Ordinal)))));
         foreach (InitSite site in plan.SendsCode || plan.NodesIncludeRun ? [] : plan.Sites)
         {
-            File.AppendAllText(federation.NodeFileOf(site.Name),
+            ResultFiles.Append(federation.NodeFileOf(site.Name),
                 $"\ninclude required({HoconText.PathFrom(federation.KitOf(site.Name), federation.NetworkFile)})\n");
         }
     }
@@ -142,7 +142,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             throw;
         }
 
-        File.AppendAllText(settings, "\n# A seed node does not run your code, so it loads the initial model from a file.\n"
+        ResultFiles.Append(settings, "\n# A seed node does not run your code, so it loads the initial model from a file.\n"
             + $"model.from = {HoconText.PathFrom(Path.GetDirectoryName(settings)!, file)}\n");
     }
 

@@ -54,7 +54,7 @@ internal sealed record LocalFederation(string Root)
     {
         if (File.Exists(file))
         {
-            DurableFile.Write(Path.Combine(KitOf(site), KitColumns.FileName),
+            ResultFiles.Write(Path.Combine(KitOf(site), KitColumns.FileName),
                 "# The node reads this site's table of columns for every run. Rows below the next line apply only to this site.\n"
                 + $"include required({HoconText.PathFrom(KitOf(site), file)})\n");
         }
@@ -101,7 +101,7 @@ internal sealed record LocalFederation(string Root)
         // Rewrite the seed node's file last, so that the user can repeat the port change if it is interrupted.
         foreach (string file in (string[])[.. Sites.Select(NodeFileOf), operatorFile, SeedFile])
         {
-            DurableFile.Write(file, address.Replace(File.ReadAllText(file), $"{to}"));
+            ResultFiles.Write(file, address.Replace(File.ReadAllText(file), $"{to}"));
         }
     }
 

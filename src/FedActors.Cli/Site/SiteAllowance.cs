@@ -54,14 +54,14 @@ internal sealed class SiteAllowance
 
         string root = _dataSet is null ? "data" : $"node.data-sets.{HoconText.Quoted(_dataSet)}";
         string section = $"{root}.{(_node.Federation.Data.Source == DataSource.Sql ? "sql" : "csv")}";
-        string before = File.ReadAllText(NodeFile);
+        byte[] before = File.ReadAllBytes(NodeFile);
         string note = $"# Allowed by {SafeText.Line(Environment.UserName)} on {DateTimeOffset.UtcNow:yyyy-MM-dd}.";
         string lines = HoconText.Lines(added.Select(name => WithheldListText.WriteAllowance(name, section)));
-        DurableFile.Replace(NodeFile, $"{before}\n{note}\n{lines}");
+        ResultFiles.Append(NodeFile, $"\n{note}\n{lines}");
         NodeOptions changed = ReadNode();
         if (Array.Find(added, name => !IsAllowed(changed, name)) is { } overridden)
         {
-            DurableFile.Replace(NodeFile, before);
+            ResultFiles.Write(ResultFiles.FollowLink(NodeFile), before);
             throw new UsageException($"an allowance of \"{overridden}\" in {NodeFile} would have no effect, because --set or "
                 + $"the kit's {KitColumns.FileName} overrides {section}.categorical. Allow the column there.");
         }

@@ -117,7 +117,7 @@ internal static class NodeProgram
 
         options = options with { SiteName = kit.Identity.Name };
         using var state = StateDirectory.Take(options.State, "node.state");
-        using SiteLog record = OpenSiteLog(options.State);
+        using SiteLog record = OpenSiteLog(options.State, out PublishedValues published);
         contact ??= new SeedContact();
         using NodeProbes? probes = options.Probes is { } address ? NodeProbes.Start(address, contact, log) : null;
         SeedProxy? proxy = SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable);
@@ -155,7 +155,7 @@ internal static class NodeProgram
             var exit = new SiteExit(transport, options.Seeds, record, log, TimeProvider.System);
             var site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), own is not null)
             {
-                VerifySigner = kit.Anchors.VerifySigner,
+                VerifySigner = kit.Anchors.VerifySigner, Published = published,
             };
             var comparisons = new ComparisonQueue((run, result) => site.Keep(run, result, log));
             using var models = new ModelDelivery(site, exit, log);
@@ -265,11 +265,13 @@ internal static class NodeProgram
         }
     }
 
-    private static SiteLog OpenSiteLog(string state)
+    private static SiteLog OpenSiteLog(string state, out PublishedValues published)
     {
         try
         {
-            return SiteLog.Open(state, DisclosureLedger.Open(state).Record);
+            published = PublishedValues.Open(state);
+            Action<SiteLogEntry> remember = DisclosureLedger.Open(state).Record;
+            return SiteLog.Open(state, remember + published.Record);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

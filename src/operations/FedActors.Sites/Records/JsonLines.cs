@@ -84,22 +84,6 @@ internal static class JsonLines
         }
     }
 
-    /// <summary>Returns the lines from a byte position on. The first is incomplete if the position is inside a line.</summary>
-    public static IEnumerable<string> ReadFrom(string path, long position)
-    {
-        if (!File.Exists(path))
-        {
-            yield break;
-        }
-
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite) { Position = position };
-        using var lines = new StreamReader(file);
-        while (lines.ReadLine() is { } line)
-        {
-            yield return line;
-        }
-    }
-
     /// <summary>Durably appends values, and creates the file's directory if necessary.</summary>
     public static void Append<T>(string path, JsonTypeInfo<T> type, params IEnumerable<T> values) =>
         Append(LocalDisk.Instance, path, type, values);

@@ -31,6 +31,14 @@ internal sealed partial class ResultFiles : IDisposable
     /// <inheritdoc cref="Write(string, Action{Stream})"/>
     public static void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
 
+    /// <summary>Adds text to the end of a kit's file, which a process may be reading.</summary>
+    public static void Append(string path, string text)
+    {
+        using var files = new ResultFiles();
+        files.AddLonger(path, text);
+        files.Commit();
+    }
+
     /// <summary>Writes a result that is a copy of a file.</summary>
     public static void Copy(string source, string path) => Write(path, file =>
     {
@@ -94,6 +102,10 @@ internal sealed partial class ResultFiles : IDisposable
 
     /// <inheritdoc cref="Add(string, Action{Stream}, UnixFileMode?)"/>
     public string Add(string path, string text, UnixFileMode? mode = null) => Add(path, Encoding.UTF8.GetBytes(text), mode);
+
+    /// <summary>Builds an existing file again, with text at its end. A symbolic link stays.</summary>
+    public void AddLonger(string path, string text) =>
+        Add(FollowLink(path), [.. File.ReadAllBytes(path), .. Encoding.UTF8.GetBytes(text)]);
 
     /// <summary>Has the commit delete a file of the earlier result that the new one lacks.</summary>
     public void Remove(string path) => _outdated.Add(Path.GetFullPath(path));

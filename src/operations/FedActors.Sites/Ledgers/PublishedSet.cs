@@ -1,0 +1,60 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Sites.Ledgers;
+
+/// <summary>What a site has disclosed of one data set's columns. The keys are normalised names.</summary>
+internal sealed class PublishedSet
+{
+    public string? Label { get; set; }
+
+    public Dictionary<string, HashSet<string>> Values { get; set; } = [];
+
+    public Dictionary<string, PublicUse> Uses { get; set; } = [];
+
+    public PublicColumn Find(string column) =>
+        new([.. Values.GetValueOrDefault(Wording.Key(column)) ?? []], Uses.GetValueOrDefault(Wording.Key(column)));
+
+    /// <summary>Takes a table's description, an offer of new words or a catalogue's entry, as any release has logged it.</summary>
+    /// <param name="isOfRun">False for a catalogue, which also lists columns that no run may use.</param>
+    public void Add(JsonObject sent, bool isOfRun)
+    {
+        Label = $"{sent["label"]}" is not ("" or DataRequest.NoLabel) and var label ? label : Label;
+        Add(Label, ListTexts(sent["classes"]));
+        foreach (JsonObject word in ListObjects(sent["newWords"]))
+        {
+            Add(word["column"]?.ToString() ?? Label, [$"{word["word"]}"]);
+        }
+
+        foreach (JsonObject column in ListObjects(sent["columns"]))
+        {
+            string name = $"{column["name"]}";
+            Add(name, ListTexts(column["words"] ?? column["levels"]));
+            if (isOfRun)
+            {
+                Uses[Wording.Key(name)] = FindUse(column);
+            }
+        }
+    }
+
+    private static IEnumerable<JsonObject> ListObjects(JsonNode? list) => (list as JsonArray)?.OfType<JsonObject>() ?? [];
+
+    private static string[] ListTexts(JsonNode? list) => [.. (list as JsonArray)?.Select(word => $"{word}") ?? []];
+
+    private static PublicUse FindUse(JsonObject column) => column switch
+    {
+        _ when column["passedOver"] is not null || column["isText"] is not null => PublicUse.None,
+        _ when column["words"] is null => PublicUse.Numbers,
+        _ => ListTexts(column["words"]) is [] ? PublicUse.None : PublicUse.Levels,
+    };
+
+    private void Add(string? column, string[] values)
+    {
+        if (column is null || values is [])
+        {
+            return;
+        }
+
+        Values.TryAdd(Wording.Key(column), []);
+        Values[Wording.Key(column)].UnionWith(values);
+    }
+}
