@@ -45,7 +45,7 @@ public sealed partial class ExitTests
             "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin GivesSums "
             + "GroupName GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude "
             + "Memory MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin StaggersTrees "
-            + "Stride WithholdsNewWords",
+            + "Stride WithholdsClasses WithholdsNewWords",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
         [typeof(SiteStatement)] = "Consents OwnSums Removals Time",
@@ -54,8 +54,8 @@ public sealed partial class ExitTests
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] =
-            "Calendar Choice HasNewWords HasOffsets HasOther IsBinary IsLongList IsPercent IsStamp IsText IsTicked Kind "
-            + "Magnitude Name PassedOver SeemsMisspelt Slot Unit Words",
+            "Calendar Choice HasNewWords HasOffsets HasOther IsBinary IsLongList IsPercent IsStamp IsText IsTicked "
+            + "IsUnreadable Kind Magnitude Name NeedsAllowance PassedOver SeemsMisspelt Slot Unit Words",
         [typeof(SiteColumn).GetProperty("Choice")!.PropertyType] = "IsShortScale Kinds",
         [typeof(SiteColumn).GetProperty("Slot")!.PropertyType] = "Index Length Name Vector",
         [typeof(JudgedModel)] =

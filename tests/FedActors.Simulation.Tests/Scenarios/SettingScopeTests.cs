@@ -38,7 +38,7 @@ public sealed class SettingScopeTests : IDisposable
 
         // These settings need other files or a larger model, or affect only some hosts.
         "data.csv.numeric", "data.csv.dates", "data.csv.delimiter", "data.csv.decimal", "data.centres", "partition.kind", "partition.correlation",
-        "data.csv.recurring", "compression.block", "compression.automatic", "strategy.perfedavg.delta",
+        "data.csv.recurring", "data.csv.shared-values", "compression.block", "compression.automatic", "strategy.perfedavg.delta",
     ];
 
     private readonly SettingTrials _trials = new();
