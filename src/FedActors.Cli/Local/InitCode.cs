@@ -103,11 +103,12 @@ internal sealed class InitCode(LocalFederation federation)
 
         // If this is interrupted, the next start packs again.
         ResultFiles.Write(InKit(Inputs), "");
-        ResultFiles.Write(InKit(Archive), file => file.Write(code.Archive!.Bytes.Span));
+        CodeArchive archive = code.Archive!;
+        ResultFiles.Write(InKit(Archive), file => file.Write(archive.Bytes.Span));
         using FileStream weights = File.OpenRead(first.Open().Path);
         DurableFile.Replace(InKit(FirstModel), weights.CopyTo, isDurable: false);
         ResultFiles.Write(InKit(Inputs), InputsOf(run, packed));
-        return code.Archive;
+        return archive;
     }
 
     private InputShape AgreedShape() => File.Exists(InKit(Shape))
