@@ -76,22 +76,25 @@ public sealed class PeopleEvidenceTests : IDisposable
                 .Select(same => same.Key).Distinct();
 
             Assert.Equal(
-                frequent.Where(value => sites.Count(cells => cells.Contains(value)) > 1).Order(), Disclose(sites, heading).Order());
+                frequent.Where(value => sites.Count(cells => cells.Contains(value)) > 1).Order(),
+                Disclose(sites, heading).Order());
         });
 
     /// <summary>A, a and 9 stand for random letters and digits, and * for several letters.</summary>
     [Fact]
     public void No_value_of_a_long_list_leaves_whatever_its_format_and_counts()
     {
-        string[] parts = ["A*", "*", "a*", "AA", "99", "9999", "A9", "Dr", "王", "医生", "CORP"], gaps = [" ", "", ".", "-", "\\", "_", ", "];
+        string[] parts = ["A*", "*", "a*", "AA", "99", "9999", "A9", "Dr", "王", "医生", "CORP"];
+        string[] gaps = [" ", "", ".", "-", "\\", "_", ", "];
         for (int seed = 0; seed < 60; seed++)
         {
             _random = new(seed);
             string format = string.Join(_random.GetItems(gaps, 1)[0], [.. _random.GetItems(parts, _random.Next(4)), "A*"]);
-            string[] people = [.. Enumerable.Range(0, 2000).Select(_ => Fill(format)).DistinctBy(value => value.ToUpperInvariant())];
+            string[] people = [.. Enumerable.Range(0, 2000).Select(_ => Fill(format))
+                .DistinctBy(each => each.ToUpperInvariant())];
             int[] sizes = [_random.Next(25, 200), _random.Next(25, 200), _random.Next(3, 25)];
-            string[][] sites = [.. sizes.Select((size, site) => Draw(people[(200 * site)..][..size], 2 * _random.NextDouble(), 2000)
-                .Concat(people[(200 * site)..][..size]).ToArray())];
+            string[][] sites = [.. sizes.Select((size, site) => people[(200 * site)..][..size])
+                .Select(own => Draw(own, 2 * _random.NextDouble(), 2000).Concat(own).ToArray())];
 
             Assert.True(Disclose(sites) is [], $"seed {seed}: {format} in init");
             Assert.True(Disclose(sites[..1]) is [], $"seed {seed}: {format} at a site alone");

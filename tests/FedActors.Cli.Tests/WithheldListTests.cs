@@ -88,7 +88,8 @@ public sealed class WithheldListTests : IDisposable
     [Fact]
     public void An_allowed_column_that_does_not_exist_gets_the_nearest_name()
     {
-        Assert.Contains("nearest name is \"diagnosis\"", Try(FormatInit("--label ill --set data.csv.categorical=[diagnose]")).Errors);
+        Assert.Contains(
+            "nearest name is \"diagnosis\"", Try(FormatInit("--label ill --set data.csv.categorical=[diagnose]")).Errors);
         Init($"--label ill {Trees}");
         Assert.Contains("Did you mean \"diagnosis\"?", Try("site allow diagnose --kit study/kits/a").Errors);
 
@@ -116,7 +117,8 @@ public sealed class WithheldListTests : IDisposable
     {
         WritePeople("patient_id,user_id");
 
-        string[] answers = [.. Regex.Matches(Try(FormatInit("--label ill")).Errors, "--set '?([^'\n]*)").Select(each => each.Groups[1].Value)];
+        string[] answers = [.. Regex.Matches(Try(FormatInit("--label ill")).Errors, "--set '?([^'\n]*)")
+            .Select(each => each.Groups[1].Value)];
 
         Assert.Equal(["data.csv.group=\"patient_id\"", "data.csv.group=\"user_id\"", "data.csv.group=null"], answers);
         Assert.Contains("Each row counts as one person", Init($"--label ill --set {answers[2]}"));
@@ -156,7 +158,8 @@ public sealed class WithheldListTests : IDisposable
         foreach (string site in Sites)
         {
             var random = new Random(site[0]);
-            File.WriteAllLines(_directory[$"{site}.csv"], [header(site), .. Enumerable.Range(0, 600).Select(_ => draw(site, random))]);
+            File.WriteAllLines(
+                _directory[$"{site}.csv"], [header(site), .. Enumerable.Range(0, 600).Select(_ => draw(site, random))]);
         }
     }
 

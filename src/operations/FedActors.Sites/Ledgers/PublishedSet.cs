@@ -14,7 +14,7 @@ internal sealed class PublishedSet
     public PublicColumn Find(string column) =>
         new([.. Values.GetValueOrDefault(Wording.Key(column)) ?? []], Uses.GetValueOrDefault(Wording.Key(column)));
 
-    /// <summary>Takes a table's description, an offer of new words or a catalogue's entry, as any release has logged it.</summary>
+    /// <summary>Takes a table's description, an offer of new words or a catalogue's entry, as any release logs it.</summary>
     /// <param name="isOfRun">False for a catalogue, which also lists columns that no run may use.</param>
     public void Add(JsonObject sent, bool isOfRun)
     {
