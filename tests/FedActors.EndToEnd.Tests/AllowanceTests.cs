@@ -46,6 +46,20 @@ public sealed class AllowanceTests : IDisposable
     }
 
     [Fact]
+    public void A_withheld_list_stays_withheld_when_a_later_export_is_short_and_the_operator_is_told()
+    {
+        Begin(codes: 30);
+        Train("long", "trees");
+
+        Array.ForEach(Sites, site => Export(site, codes: 8));
+        string printed = Run("start", "--set", "name=short", "--label", "ill", "--model", "logistic", "--set", "run.rounds=3",
+            "--wait", "--kit", _cluster.Kit);
+
+        Assert.Matches("\"diagnosis\".* is skipped: its values stay", string.Join(' ', printed.Split()));
+        Assert.All(Sites, site => Assert.DoesNotContain(WriteCode(3), ReadLog(site)));
+    }
+
+    [Fact]
     public void A_doubt_stops_only_a_run_that_uses_the_column_and_the_operator_learns_the_setting()
     {
         Begin(codes: 8);

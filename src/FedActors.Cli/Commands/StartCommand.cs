@@ -110,6 +110,7 @@ internal static class StartCommand
     private static void FinishTraining(ParseResult parsed, StartedClusterRun run, RunStatus ended, CentresSummary sites)
     {
         ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
+        NoteSkippedColumns(run, parsed.WantsJson ? Console.Error : Console.Out);
         string? directory = parsed.GetValue(To);
         if (directory is not null && !parsed.WantsJson && ended.Partial is null)
         {
@@ -125,6 +126,21 @@ internal static class StartCommand
         }
 
         PartialResultException.ThrowIfPartial(ended.RunId, ended.Partial);
+    }
+
+    /// <summary>A study's result has this note. A model that lacks a withheld column must not look poor for no reason.</summary>
+    private static void NoteSkippedColumns(StartedClusterRun run, TextWriter output)
+    {
+        var notes = new ColumnNotes();
+        foreach (ColumnEntry entry in run.FetchColumns(CancellationToken.None)?.Entries ?? [])
+        {
+            if (entry is { Role: ColumnUse.Unused, Stated: null, Guess: ColumnUse.Unused, Reason: { } reason })
+            {
+                notes.Skip(ColumnTopic.Unused, entry.Name, reason);
+            }
+        }
+
+        Array.ForEach(notes.ListRemarks(), remark => output.WriteLine(Screen.Printable(SafeText.Line($"note: {remark}"))));
     }
 
     private static void SaveModel(StartedClusterRun run, RunStatus ended, string directory, TextWriter output)

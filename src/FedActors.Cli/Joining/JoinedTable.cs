@@ -28,13 +28,15 @@ internal sealed record JoinedTable(string Settings, IReadOnlyList<string> Lines)
         string? person = SubjectDraft.IsStated(stated) || table.Options.Group is not null ? null : ChoosePerson(table);
         WithheldList[] lists = [.. WithheldList.Find(table, node.Rules.CellMin, data.Label).Where(list => list.Column != person)];
         string[] lines = [.. DescribeLists(lists, data.Label, kit)];
+        var own = new SiteLists(table, node.Rules);
+        IEnumerable<string> settings = table.Options.SharedValues.Count == 0 ? new SharedValues([own]).WriteSetting(own) : [];
         if (person is null)
         {
-            return new("", lines);
+            return new(HoconText.Lines(settings), lines);
         }
 
         string notice = $"{SubjectDraft.Explain(person)} If that is wrong, delete data.csv.group in the kit's node.conf.";
-        return new(HoconText.Lines([SubjectDraft.Write(person)]), [SafeText.Line(notice), .. lines]);
+        return new(HoconText.Lines(settings.Prepend(SubjectDraft.Write(person))), [SafeText.Line(notice), .. lines]);
     }
 
     private static IEnumerable<string> DescribeLists(WithheldList[] lists, string? label, string kit)

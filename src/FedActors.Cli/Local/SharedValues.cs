@@ -11,7 +11,7 @@ internal sealed class SharedValues
     // The keys of the shared values, for each column that is a list in some file or in all together.
     private readonly Dictionary<string, HashSet<string>> _lists;
 
-    public SharedValues(IReadOnlyList<SiteLists> sites) => _lists = sites.Count < 2 ? [] : sites
+    public SharedValues(IReadOnlyList<SiteLists> sites) => _lists = sites
         .SelectMany(site => site.Columns, (site, column) => (Site: site, Column: column))
         .GroupBy(each => Wording.Key(each.Column.Name))
         .Where(same => IsList([.. same.Select(each => each.Column)]))
@@ -19,7 +19,7 @@ internal sealed class SharedValues
 
     /// <summary>
     /// Returns the setting for one of the sites, or nothing if it has no list. A list is named even without a shared value, so
-    /// that a site with only a few of its values withholds them too.
+    /// that a site or a later export with only a few of its values withholds them too.
     /// </summary>
     public IEnumerable<string> WriteSetting(SiteLists site)
     {

@@ -73,6 +73,9 @@ internal static class AllowCommand
 
         string[] columns = [.. offered.Where(name => DataRequest.Names(asked, name))];
         Array.ForEach(sites, site => site.Allow(columns));
+        ErrorLine.Warn([.. columns.Where(name => sites.Any(site => site.Measures(name))).Select(name =>
+            $"\"{name}\" holds numbers or dates, which runs now read as categories. If it is a measurement, it needs no "
+            + "allowance, so delete its line at the end of node.conf.")]);
         string place = sites is [var only] ? only.NodeFile : $"the node.conf of {Figures.Count(sites.Length, "site")}";
         string said = $"Allowed {Cells.List(columns)} in {place}. Runs that begin from now on can use the frequent values. "
             + "No restart is needed.";

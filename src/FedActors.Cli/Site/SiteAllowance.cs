@@ -34,6 +34,9 @@ internal sealed class SiteAllowance
 
     public bool Excludes(string column) => DataRequest.Names(_table.Options.Ignored.Concat(_table.Options.Owners()), column);
 
+    /// <summary>Whether an allowance changes the column's kind.</summary>
+    public bool Measures(string column) => _table.Profile.Find(column) is { Kind: ColumnKind.Number or ColumnKind.Date };
+
     /// <summary>Returns the values of guarded lists that the site has disclosed.</summary>
     public IEnumerable<PublishedList> ListPublished() =>
         from column in _table.Profile.Columns

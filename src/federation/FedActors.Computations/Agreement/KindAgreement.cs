@@ -175,7 +175,9 @@ internal static class KindAgreement
     {
         // The sites that skip a column may have another kind in it.
         entry = entry with { Kind = entry.Kind ?? (column.All(own => own.PassedOver is null) ? FindCommonKind(column) : null) };
-        if (entry.Stated is not null || entry.Role == ColumnUse.Unused)
+
+        // An unused column keeps its first reason, until the sites allow it.
+        if (entry.Stated is not null || (entry.Role == ColumnUse.Unused && column.Any(own => own.PassedOver is not null)))
         {
             return entry;
         }

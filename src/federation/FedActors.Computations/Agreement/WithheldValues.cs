@@ -34,8 +34,8 @@ internal sealed class WithheldValues(IReadOnlyList<(string Site, SiteColumn Colu
         if (Obstacle is not null)
         {
             throw new AgreementException($"the run needs the values of \"{name}\", but they stay at {SchemaMerge.Names(_sites)}, "
-                + "because they could identify people. If they identify nobody, each steward can allow the column with "
-                + $"`fedactors site allow` or data.csv.categorical, or the run can list them in {setting}.")
+                + "because they could identify people. If they identify nobody, each steward can allow the column that "
+                + $"holds them with `fedactors site allow` or data.csv.categorical, or the run can list them in {setting}.")
             {
                 WithheldColumn = name,
             };

@@ -140,7 +140,7 @@ internal sealed class ValueReader
                 $"the column {string.Join(" and the column ", doubtful.Select(column => $"\"{column.Name}\""))} "
                 + $"{(doubtful.Length == 1 ? "has" : "each have")} a value that cannot be read unless the site specifies its "
                 + $"format: {string.Join("; ", doubtful.Select(column => column.AdviseOnDoubt()).Distinct())}. "
-                + "See the site's log for details.");
+                + "A model can also leave such columns out with data.ignored. See the site's log for details.");
         }
     }
 

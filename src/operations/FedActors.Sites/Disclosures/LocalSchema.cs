@@ -126,7 +126,8 @@ internal static class LocalSchema
             .Take(NamedMax)];
         bool namesDoubts = doubtful is not [] && part.Rules.Metrics.Allows(SiteMetrics.Columns);
         string remedies = string.Join("; ", doubtful.Select(column => column.AdviseOnDoubt()).Distinct());
-        string place = namesDoubts ? $" in the column {Cells.List(doubtful.Select(column => column.Name))}: {remedies}" : "";
+        string names = Wording.NameColumns([.. doubtful.Select(column => column.Name)]);
+        string place = namesDoubts ? $" in {names}: {remedies}, unless the run lists the column in data.ignored" : "";
         string reason = part.WordRefusal?.TrimEnd('.') ?? "the site's log has the reason";
         string advised = part.WordRefusal is null ? own : $"{own.TrimEnd('.')}. If the value is correct: {part.WordRefusal}";
         return error is DataRequestException ? RunRefusal.OfData(error, part.Rules)

@@ -11,24 +11,34 @@ internal sealed class PublishedSet
 
     public Dictionary<string, PublicUse> Uses { get; set; } = [];
 
-    public PublicColumn Find(string column) =>
-        new([.. Values.GetValueOrDefault(Wording.Key(column)) ?? []], Uses.GetValueOrDefault(Wording.Key(column)));
+    /// <summary>The columns of which the site has withheld values.</summary>
+    public HashSet<string> Lists { get; set; } = [];
+
+    public PublicColumn Find(string column)
+    {
+        string key = Wording.Key(column);
+        return new([.. Values.GetValueOrDefault(key) ?? []], Uses.GetValueOrDefault(key)) { IsList = Lists.Contains(key) };
+    }
 
     /// <summary>Takes a table's description, an offer of new words or a catalogue's entry, as any release logs it.</summary>
     /// <param name="isOfRun">False for a catalogue, which also lists columns that no run may use.</param>
     public void Add(JsonObject sent, bool isOfRun)
     {
-        Label = $"{sent["label"]}" is not ("" or DataRequest.NoLabel) and var label ? label : Label;
-        Add(Label, ListTexts(sent["classes"]));
+        string? label = $"{sent["label"]}" is not ("" or DataRequest.NoLabel) and var named ? named : null;
+        Add(label, ListTexts(sent["classes"]), isList: sent["withholdsClasses"] is not null);
+
+        // A label without any public class has failed its run.
+        bool hasFailed = sent["withholdsClasses"] is not null && ListTexts(sent["classes"]) is [];
+        Label = hasFailed ? Label : label ?? Label;
         foreach (JsonObject word in ListObjects(sent["newWords"]))
         {
-            Add(word["column"]?.ToString() ?? Label, [$"{word["word"]}"]);
+            Add(word["column"]?.ToString() ?? Label, [$"{word["word"]}"], isList: false);
         }
 
         foreach (JsonObject column in ListObjects(sent["columns"]))
         {
             string name = $"{column["name"]}";
-            Add(name, ListTexts(column["words"] ?? column["levels"]));
+            Add(name, ListTexts(column["words"] ?? column["levels"]), isList: column["needsAllowance"] is not null);
             if (isOfRun)
             {
                 Uses[Wording.Key(name)] = FindUse(column);
@@ -47,11 +57,16 @@ internal sealed class PublishedSet
         _ => ListTexts(column["words"]) is [] ? PublicUse.None : PublicUse.Levels,
     };
 
-    private void Add(string? column, string[] values)
+    private void Add(string? column, string[] values, bool isList)
     {
-        if (column is null || values is [])
+        if (column is null)
         {
             return;
+        }
+
+        if (isList)
+        {
+            Lists.Add(Wording.Key(column));
         }
 
         Values.TryAdd(Wording.Key(column), []);

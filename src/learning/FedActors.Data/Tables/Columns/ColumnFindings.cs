@@ -54,7 +54,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         string? reason = isOpen ? WhyNoMeasurement(sorted, spread, numbers) : null;
         Suspicion? suspicion = isOpen && reason is null ? SuspectNumbers(numbers, sorted) : null;
         bool mayBePeople = suspicion is not null || reason == Personal;
-        bool isList = NeedsAllowance && (IsShared || LongLists.IsLong(sorted, kind));
+        bool isList = NeedsAllowance && (IsKnownList || LongLists.IsLong(sorted, kind));
         return new ColumnProfile(column.Name, kind)
         {
             Present = spread.Count,
@@ -78,7 +78,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
 
     private bool NeedsAllowance => options.FindPublic is not null && !column.Role.IsAllowed;
 
-    private bool IsShared => options.FindShared(column.Name) is not null;
+    private bool IsKnownList => options.FindShared(column.Name) is not null || options.FindPublic!(column.Name).IsList;
 
     private bool IsInUse(PublicUse use) => options.FindPublic?.Invoke(column.Name).Use == use;
 
@@ -202,7 +202,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
         Suspicion? suspicion = twin ?? SuspectLevels(shape, levels, column.SampledWords);
         bool isPersonal = Identifiers.TellWhose(column.Name, levels), isText = IsFreeText(levels);
         bool isSuspected = isPersonal || suspicion is not null;
-        if (NeedsAllowance && (isSuspected || IsShared || LongLists.IsLong([.. levels.Select(level => level.Value)])))
+        if (NeedsAllowance && (isSuspected || IsKnownList || LongLists.IsLong([.. levels.Select(level => level.Value)])))
         {
             profile = profile with { Guard = ListGuard.Create(column.Name, options) with { IsSuspected = isSuspected } };
         }
