@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using FedActors.Analyses.SavedModels.Inference;
+using FedActors.Cli.Joining;
 
 namespace FedActors.Cli.Tests;
 
@@ -95,6 +96,19 @@ public sealed class WithheldListTests : IDisposable
 
         File.AppendAllText(_directory["study/kits/a/node.conf"], "data.csv.categorical = [diagnose]\n");
         Assert.Matches("warning: .*nearest name is \"diagnosis\"", Run("simulate study --out out"));
+    }
+
+    [Fact]
+    public void Join_shows_each_list_once_with_its_worth_and_records_it_in_the_kit()
+    {
+        ConfigSection stated = ConfigurationLoader.Parse("node.seeds = [\"https://localhost:7443\"]\n"
+            + "data { source = csv, csv.file = \"../a.csv\", label = ill }", "--set", []);
+
+        JoinedTable table = JoinedTable.Inspect(NodeReader.Read(stated), stated, _directory["kit"]);
+
+        Assert.Single(table.Lines, line => Regex.IsMatch(line, "diagnosis: 24 frequent values, such as .* % of ill"));
+        Assert.Single(table.Lines, line => line.Contains("site allow diagnosis --kit", StringComparison.Ordinal));
+        Assert.Equal("data.csv.shared-values = { \"login\" = [], \"diagnosis\" = [] }\n", table.Settings);
     }
 
     [Theory]

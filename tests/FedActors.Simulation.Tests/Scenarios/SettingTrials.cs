@@ -53,6 +53,7 @@ internal sealed class SettingTrials : IDisposable
 
     private static readonly Dictionary<string, string[]> Examples = new()
     {
+        ["data.csv.shared-values"] = ["{ z = [up] }"], ["data.sql.shared-values"] = ["{ z = [up] }"],
         ["model.hidden"] = ["[3]"], ["model.layers"] = ["[\"dense 4\"]"], ["model.from"] = ["first.safetensors"],
         ["data.schema"] = ["{ label = y, columns = [{ name = a, kind = number }] }"],
         ["data.agreed-schema"] = ["{ label = y, classes = [no, yes], columns = [{ name = a, kind = number }] }"],
