@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using FedActors.Cli.Processes;
 
 namespace FedActors.Cli.Tests;
@@ -43,7 +44,8 @@ public sealed class InitPrivacyTests : IDisposable
     public void What_an_exact_run_would_notice_is_said_before_the_budget_is_spent()
     {
         File.WriteAllLines(_directory["c.csv"], Draw("c", 1500).Select(line => line.Replace("town", "city")));
-        Assert.Matches("(?s)same \"customer_id\".*data.csv.group.*\"city\" is skipped", Try(Private).Errors);
+        Assert.Matches("(?s)same \"customer_id\".*data.csv.group.*\"city\" is skipped",
+            Try($"{Private} --set data.csv.group=null").Errors);
 
         File.WriteAllLines(
             _directory["c.csv"], Draw("c", 1500).Select(line => line.Replace(",yes", ",settled").Replace(",no", ",open")));
@@ -67,10 +69,11 @@ public sealed class InitPrivacyTests : IDisposable
 
         CliOutcome guessed = Run(command);
 
-        Assert.Matches("\"ref\" is skipped: .*data.csv.group.*data.csv.categorical", guessed.Errors);
-        Assert.Matches("(?s)names public:.*town: .*Each row counts as one person", guessed.Output);
-        Assert.DoesNotContain("qa1", guessed.Output);
-        Assert.Contains("qa1", Run($"{command.Replace("study", "declared")} --set data.csv.categorical=[ref]").Output);
+        Assert.Matches("(?s)are withheld.*\n  ref: .*data.csv.categorical\\+=\"ref\"", guessed.Output + guessed.Errors);
+        Assert.Contains("town: ", FindPublicNames(guessed));
+        Assert.DoesNotContain("qa1", FindPublicNames(guessed) + File.ReadAllText(_directory["study/run.conf"]));
+        CliOutcome allowed = Run($"{command.Replace("study", "declared")} --set data.csv.categorical+=ref");
+        Assert.Contains("qa1", FindPublicNames(allowed));
     }
 
     [Fact]
@@ -84,7 +87,7 @@ public sealed class InitPrivacyTests : IDisposable
 
         Run($"{Init} --label paid");
 
-        Assert.Contains("data.csv.ignored = [\"ref\"]", File.ReadAllText(_directory["study/kits/b/node.conf"]));
+        Assert.Contains("shared-values = { \"ref\" = []", File.ReadAllText(_directory["study/kits/b/node.conf"]));
     }
 
     [Fact]
@@ -117,7 +120,7 @@ public sealed class InitPrivacyTests : IDisposable
 
     [Theory]
     [InlineData(
-        $"{Init} --label paid --epsilon 0.1 --confirm-public", "drown the signal: the sites have 4,500 people.*share the noise")]
+        $"{Init} --label paid --epsilon 0.1 --confirm-public", "drown the signal: the sites have 2,250 people.*share the noise")]
     [InlineData($"{Confirmed} --set training.learning-rate=0.5", "learning-rate has no effect with person-privacy")]
     [InlineData(
         $"{Init} --label paid --set privacy.mechanism=central --set privacy.epsilon=3", "With 3 sites in a round.*--epsilon")]
@@ -172,6 +175,8 @@ public sealed class InitPrivacyTests : IDisposable
             "(?s)encoding = \"Windows-1252\".*decimal = \",\"", File.ReadAllText(_directory["study/kits/b/node.conf"]));
         Assert.DoesNotContain("encoding", File.ReadAllText(_directory["study/kits/a/node.conf"]));
     }
+
+    private static string FindPublicNames(CliOutcome init) => Regex.Match(init.Output, "names public:\n(  .*\n)+").Value;
 
     private static IEnumerable<string> Draw(string site, int rows)
     {
