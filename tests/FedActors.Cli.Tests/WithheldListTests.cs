@@ -1,6 +1,9 @@
 using System.Text.RegularExpressions;
 using FedActors.Analyses.SavedModels.Inference;
 using FedActors.Cli.Joining;
+using FedActors.Configuration;
+using FedActors.Configuration.Reading;
+using FedActors.Hocon;
 
 namespace FedActors.Cli.Tests;
 
