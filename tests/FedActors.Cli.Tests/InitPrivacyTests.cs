@@ -71,7 +71,8 @@ public sealed class InitPrivacyTests : IDisposable
 
         Assert.Matches("(?s)are withheld.*\n  ref: .*data.csv.categorical\\+=\"ref\"", guessed.Output + guessed.Errors);
         Assert.Contains("town: ", FindPublicNames(guessed));
-        Assert.DoesNotContain("qa1", FindPublicNames(guessed) + File.ReadAllText(_directory["study/run.conf"]));
+        Assert.DoesNotContain("qa1", FindPublicNames(guessed));
+        Assert.DoesNotContain("qa2", File.ReadAllText(_directory["study/run.conf"]));
         CliOutcome allowed = Run($"{command.Replace("study", "declared")} --set data.csv.categorical+=ref");
         Assert.Contains("qa1", FindPublicNames(allowed));
     }
