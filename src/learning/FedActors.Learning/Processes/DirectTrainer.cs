@@ -36,7 +36,7 @@ internal sealed class DirectTrainer : TrainerWorker
         TrainerMessage.Part part, ReadOnlySpan<float> whole = default)
     {
         float[] first = whole.ToArray();
-        return (new TrainerMessage.Taken(0) { ExamplePrivacyFlaw = Call(() => _program.TrainOnly(part.Trained, first)) }, []);
+        return Call(() => PartRequests.Answer(_program, part, first));
     }
 
     public override TrainerMessage.Trained Train(

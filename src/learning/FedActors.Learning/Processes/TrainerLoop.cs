@@ -114,8 +114,9 @@ public static partial class TrainerLoop
                 pipe.Write(FrameKind.Taken, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Taken(about.Set), TrainerJson.Default.Taken));
                 break;
             case FrameKind.Part:
-                string? flaw = program.TrainOnly(JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Part)!.Trained, numbers);
-                pipe.Write(FrameKind.Taken, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Taken(0) { ExamplePrivacyFlaw = flaw }, TrainerJson.Default.Taken));
+                (TrainerMessage.Taken taken, float[] selected) =
+                    PartRequests.Answer(program, JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Part)!, numbers);
+                pipe.Write(FrameKind.Taken, JsonSerializer.SerializeToUtf8Bytes(taken, TrainerJson.Default.Taken), selected);
                 break;
             case FrameKind.Train:
                 TrainerMessage.Train task = JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Train)!;

@@ -88,6 +88,10 @@ public static class TrainerMessage
         /// </summary>
         public IReadOnlyList<Tensor>? Others { get; init; }
 
+        /// <summary>The name of the model's last parameter, whose layer may have another size in <c>model.from</c>.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        internal string? LastParameter { get; init; }
+
         /// <summary>The text of PEFT's adapter_config.json; null if the model has no adapter.</summary>
         public string? Adapter { get; init; }
 
@@ -167,6 +171,13 @@ public static class TrainerMessage
 
         /// <summary>The tensor's name in a PEFT adapter file.</summary>
         public string? AdapterName { get; init; }
+
+        /// <summary>Whether this is a running statistic of a frozen layer, which the trainer can keep fixed.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        internal bool IsOfFrozenLayer { get; init; }
+
+        /// <summary>Whether this is the batch counter of a normalisation layer, which has no effect on predictions.</summary>
+        internal bool IsCounter => Name.EndsWith("num_batches_tracked", StringComparison.Ordinal);
 
         internal IEnumerable<string> Names => [Name, .. Aliases ?? [], .. AdapterName is null ? [] : (string[])[AdapterName]];
 
