@@ -6,6 +6,7 @@ using FedActors.Bench.Cluster;
 using FedActors.Bench.Compression;
 using FedActors.Bench.Configuration;
 using FedActors.Bench.Costs;
+using FedActors.Bench.Deep;
 using FedActors.Bench.Learning;
 using FedActors.Bench.Library;
 using FedActors.Bench.Precompilation;
@@ -54,6 +55,8 @@ internal static class Catalogue
         },
         new("own-loop", "the manual's loop on unlike sites, with Adam and SGD, beside the same loop on pooled rows",
             UnlikeLoopBench.Run),
+        new("deep-networks", "five TorchSharp networks at unlike sites and with faults, beside pooled training and plain FedAvg",
+            DeepNetworksBench.Run),
         new("sandbox", "training speed in the sandbox, over without", SandboxBench.Python, SandboxBench.TorchSharp),
         new("python", "memory and time added to a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 "
             + "million",

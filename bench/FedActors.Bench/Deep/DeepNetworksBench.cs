@@ -1,0 +1,180 @@
+using System.Text.Json;
+using FedActors.Bench.Harness;
+using FedActors.Federation.Programs;
+using FedActors.Learning.Processes;
+using FedActors.Torch.Native;
+using Shared.Deep;
+using static TorchSharp.torch;
+
+namespace FedActors.Bench.Deep;
+
+/// <summary>Own TorchSharp loops at four sites, beside pooled training and plain FedAvg.</summary>
+internal sealed class DeepNetworksBench(BenchReport report, DeepSelection selection)
+{
+    private const double PointsLostMax = 3, LossExcessMax = 5, ExcusedShareMax = 0.2;
+
+    // These networks were used to choose the rules.
+    private static readonly Entry[] Networks =
+    [
+        new("resnet", images => DeepTask.CreateResNet(images!.Draw), NeedsImages: true),
+        new("unet", _ => DeepTask.UNet),
+        new("lstm", _ => DeepTask.Lstm),
+        new("signals", _ => DeepTask.Signals),
+        new("frozen", images => DeepTask.CreateFrozenBase(images!.Draw), NeedsImages: true),
+    ];
+
+    private static readonly string[] LostData = ["sites-departed", "model-predates-join"];
+    private static readonly string[] NeedlessOnAlikeData = ["normalis", "statistics", "clip"];
+
+    private readonly Func<int, FashionImages>? _images =
+        BenchData.FindFashionMnist() is { } folder ? FashionImages.Load(folder) : null;
+
+    private readonly List<(bool IsCostly, bool IsNamed)> _faultDraws = [];
+    private readonly List<string> _alikeFindings = [];
+
+    public static void Run(BenchReport report)
+    {
+        TorchLibrary.LoadIfInstalled(LibtorchFolders.LibrariesIn(TorchProgram.FindLibraries()!));
+        set_num_threads(1);
+        var selection = new DeepSelection([.. Networks.Select(entry => entry.Name)], report.IsQuick);
+        new DeepNetworksBench(report, selection).MeasureSet("five networks", Networks);
+    }
+
+    /// <summary>Returns how much worse a score is than another: in points, or for a loss in percent.</summary>
+    private static double ComputeGap(DeepTask task, double score, double reference) =>
+        task.Measure == DeepMeasure.Loss ? 100 * ((score / reference) - 1) : reference - score;
+
+    private static string NameUnit(DeepTask task) => task.Measure switch
+    {
+        DeepMeasure.Accuracy => "%",
+        DeepMeasure.Dice => "% Dice",
+        _ => "loss",
+    };
+
+    private static string List(IEnumerable<double> scores) => string.Join(", ", scores.Select(score => $"{score:G3}"));
+
+    private void MeasureSet(string name, Entry[] networks)
+    {
+        foreach (Entry entry in networks.Where(entry => selection.Has(entry.Name)))
+        {
+            if (entry.NeedsImages && _images is null)
+            {
+                report.Skip(entry.Name, "there is no fashion-mnist under FEDACTORS_DATA");
+                continue;
+            }
+
+            MeasureNetwork(seed => entry.Create(_images?.Invoke(seed)));
+        }
+
+        if (_faultDraws.Count > 0)
+        {
+            int excused = _faultDraws.Count(draw => draw is { IsCostly: true, IsNamed: true });
+            report.Ours(
+                $"{name}, faults: draws that cost more, with a finding", excused, $"of {_faultDraws.Count}",
+                atMost: Math.Floor(ExcusedShareMax * _faultDraws.Count));
+            report.Ours($"{name}, faults: without one", _faultDraws.Count(draw => draw.IsCostly) - excused, "draws", atMost: 0);
+        }
+
+        if (selection.Has(Situation.Alike))
+        {
+            int needless = _alikeFindings.Count(kind => NeedlessOnAlikeData.Any(kind.Contains));
+            string all = _alikeFindings is [] ? "none" : string.Join(", ", _alikeFindings.Distinct());
+            report.Ours($"{name}, alike: findings on normalisation or clipping", needless, "", atMost: 0, note: $"kinds: {all}");
+        }
+    }
+
+    private void MeasureNetwork(Func<int, DeepTask> createTask)
+    {
+        DeepTask task = createTask(0);
+        foreach (Situation situation in task.Situations)
+        {
+            DeepTrial[] trials =
+                [.. selection.Seeds.Select(seed => new DeepTrial(createTask(seed), situation, seed, selection.UsesDefaults))];
+            if (selection.Has(situation))
+            {
+                MeasureSituation(task, situation, trials);
+            }
+
+            if (selection.HasFaults && situation == task.Situations[^1])
+            {
+                MeasureFaults(task, trials);
+            }
+        }
+    }
+
+    private void MeasureSituation(DeepTask task, Situation situation, DeepTrial[] trials)
+    {
+        string what = $"{task.Name}, {DeepSelection.Name(situation)}";
+        double[] scores = [.. trials.Select(trial => trial.Score(trial.Calm))];
+        double ours = scores.Average();
+        report.Ours(what, ours, NameUnit(task), note: List(scores));
+        if (situation == Situation.Alike)
+        {
+            _alikeFindings.AddRange(trials.SelectMany(trial => trial.Calm.Findings).Select(finding => finding.Kind));
+            MeasureUpload(task, trials[0].Calm);
+        }
+
+        if (!selection.HasPeers)
+        {
+            return;
+        }
+
+        double pooled = trials.Average(trial => trial.TrainPooled());
+        double? plain = DeepTrial.TrainPlainFedAvg(trials)?.Average();
+        report.Peer($"{what}: pooled", pooled, NameUnit(task));
+        report.Peer($"{what}: plain FedAvg in PyTorch", plain, NameUnit(task), plain is null ? "PyTorch is missing" : null);
+        if (situation is Situation.Alike or Situation.Instruments)
+        {
+            ReportGap(task, $"{what}: worse than pooled", ComputeGap(task, ours, pooled), situation == Situation.Alike ? 2 : 3);
+            return;
+        }
+
+        double? released = selection.UsesDefaults ? null : ReleasedScores.Find(task.Name, situation, selection.Seeds);
+        report.Peer($"{what}: release 0.9.0", released, NameUnit(task), released is null ? "not recorded" : null);
+        if (new[] { plain, released }.Max() is { } better)
+        {
+            ReportGap(task, $"{what}: worse than the better of both", ComputeGap(task, ours, better), pointsMax: 1);
+        }
+    }
+
+    private void ReportGap(DeepTask task, string what, double gap, double pointsMax)
+    {
+        bool isLoss = task.Measure == DeepMeasure.Loss;
+        report.Ours(what, gap, isLoss ? "%" : "points", atMost: isLoss ? LossExcessMax : pointsMax);
+    }
+
+    private void MeasureFaults(DeepTask task, DeepTrial[] trials)
+    {
+        bool isLoss = task.Measure == DeepMeasure.Loss;
+        List<double> costs = [], scores = [];
+        foreach (DeepTrial trial in trials)
+        {
+            RunResult faulty = trial.RunWithFaults();
+            scores.Add(trial.Score(faulty));
+            costs.Add(ComputeGap(task, scores[^1], trial.Score(trial.Calm)));
+            bool isNamed = faulty.Findings.Any(finding => LostData.Contains(finding.Kind));
+            _faultDraws.Add((costs[^1] > (isLoss ? LossExcessMax : PointsLostMax), isNamed));
+        }
+
+        report.Ours($"{task.Name}, faults", scores.Average(), NameUnit(task), note: List(scores));
+        report.Ours($"{task.Name}, faults: worse than without", costs.Average(), isLoss ? "%" : "points", note: List(costs));
+    }
+
+    /// <summary>Reports the bytes of an update if the network has frozen tensors.</summary>
+    private void MeasureUpload(DeepTask task, RunResult result)
+    {
+        using DeepNetwork network = task.CreateNetwork();
+        if (network.parameters().All(parameter => parameter.requires_grad))
+        {
+            return;
+        }
+
+        long trained = sizeof(float) * network.parameters().Where(each => each.requires_grad).Sum(each => each.numel());
+        string summary = result.ListReportFiles(CancellationToken.None)!.Single(file => file.Name == "summary.json").Text;
+        double uploaded = JsonElement.Parse(summary).GetProperty("uploadedBytes").GetDouble();
+        double update = uploaded / result.Rounds.Sum(round => round.Contributors.Count);
+        report.Ours($"{task.Name}: bytes of an update over the trained tensors", update / trained, "times", atMost: 1.1);
+    }
+
+    private sealed record Entry(string Name, Func<FashionImages?, DeepTask> Create, bool NeedsImages = false);
+}
