@@ -14,7 +14,7 @@ from typing import Any, Callable, Dict, Iterable, NamedTuple, Tuple
 
 PROTOCOL = 1
 START, READY, EXAMPLES, TAKEN, TRAIN, PROGRESS, TRAINED, EVALUATE, EVALUATED, STOP, FAILED, PART = range(1, 13)
-FINISH = 22
+FINISH, FETCH = 22, 23
 
 
 # Payloads up to this size are read with their frame. Larger ones stay in the pipe until they are needed.
@@ -101,15 +101,23 @@ class Pipe:
         self._drained = threading.Semaphore(0)
         self.start = self._read_head()[1]
         self._requests: queue.Queue[Request] = queue.Queue()
+        self._fetched: queue.Queue[bytearray] = queue.Queue()
+        self._fetching = threading.Lock()
         threading.Thread(target=self._listen, daemon=True).start()
 
     def receive(self) -> Request:
         """Waits for the next request."""
         return self._requests.get()
 
+    def fetch(self, number: int, rows: list[int]) -> bytearray:
+        """Returns the features of some rows of a set, during a task or an evaluation."""
+        with self._fetching:
+            self.write(FETCH, {"set": number, "rows": rows})
+            return self._fetched.get()
+
     def write(self, kind: int, text: dict[str, Any], numbers: Any = b"") -> None:
         """Writes a frame whose payload is a buffer or an Outgoing. A response first discards the request's unread payload."""
-        if kind != PROGRESS:
+        if kind not in (PROGRESS, FETCH):
             # FedActors reads no response until it has written the whole request.
             self._unread.skip()
         left, pieces = numbers if isinstance(numbers, Outgoing) else (memoryview(numbers).nbytes, [numbers])
@@ -147,6 +155,11 @@ class Pipe:
             kind, text, size = self._read_head()
             if kind == STOP:
                 turn["keep"] = text["keep"]
+                continue
+            if kind == FETCH:
+                features = bytearray(size)
+                self._fill(memoryview(features))
+                self._fetched.put(features)
                 continue
             turn = {}
             if size <= BUFFERED_BYTES_MAX:

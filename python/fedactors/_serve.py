@@ -12,6 +12,7 @@ from ._errors import ShareableError, warn_once
 from ._evaluation import Evaluator
 from ._fork import FORK
 from ._frameworks import seed_task
+from ._images import FetchedRows
 from ._pipe import EVALUATED, EXAMPLES, FAILED, FINISH, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED, Incoming
 from ._sites import Sites, announce_examples
 from ._task import Task
@@ -67,6 +68,8 @@ def tasks(
         **trained.describe(),
         "has_tests": test is not None or evaluate is not None,
         "selects_rows": True,
+        # Only the first rank of torchrun has a pipe.
+        "fetches": session.ranks is None,
         "finishes": session.finishes,
         **announce_examples(data),
     }
@@ -157,9 +160,13 @@ def _wrap(model: Any, data: Any, labels: Any, predict: Any) -> Any:
 
 def _examples(trained: Any, text: dict[str, Any], numbers: Incoming, are_pictures: bool) -> tuple[Any, Any]:
     """Converts the examples that a node sends to the model's input format."""
-    x = trained.rows(numbers.read(4 * text["rows"] * text["features"]), text["features"], False)
+
+    def convert(features: bytearray) -> Any:
+        rows = trained.rows(features, text["features"], False)
+        return rows.view(-1, *session.picture) if are_pictures and session.picture else rows
+
+    x = FetchedRows(text, convert) if text.get("is_fetched") else convert(numbers.read(4 * text["rows"] * text["features"]))
     y = trained.rows(numbers.read(), text["targets"] or 1, text["classes"] > 0)
-    x = x.view(-1, *session.picture) if are_pictures and session.picture else x
     return x, y.reshape(-1) if isinstance(trained, LinearModel) and text["targets"] == 1 else y
 
 

@@ -23,18 +23,18 @@ internal static class HashedWords
         (ulong previous, bool wasUnspaced) = (0, false);
         foreach (string token in Split(text).Take(TokensMax))
         {
-            ulong hash = RowFingerprints.Hash(token);
+            ulong hash = ContentHash.Hash(token);
             buckets.Add(BucketOf(hash));
             if (token.Length > StemLength)
             {
-                buckets.Add(BucketOf(RowFingerprints.Hash(token.AsSpan(0, StemLength))));
+                buckets.Add(BucketOf(ContentHash.Hash(token.AsSpan(0, StemLength))));
             }
 
             // In a script without spaces, two characters are often one word.
             bool isUnspaced = Sentences.IsUnspaced(Rune.GetRuneAt(token, 0));
             if (previous != 0)
             {
-                buckets.Add(BucketOf(RowFingerprints.Mix(previous) + hash) + (isUnspaced && wasUnspaced ? 0 : WordBuckets));
+                buckets.Add(BucketOf(ContentHash.Mix(previous) + hash) + (isUnspaced && wasUnspaced ? 0 : WordBuckets));
             }
 
             (previous, wasUnspaced) = (hash, isUnspaced);
@@ -75,5 +75,5 @@ internal static class HashedWords
         }
     }
 
-    private static int BucketOf(ulong hash) => (int)(RowFingerprints.Mix(hash) % WordBuckets);
+    private static int BucketOf(ulong hash) => (int)(ContentHash.Mix(hash) % WordBuckets);
 }

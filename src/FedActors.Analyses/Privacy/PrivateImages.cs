@@ -17,7 +17,7 @@ internal static class PrivateImages
         int[] classes = [.. folder.Classes.Select(name => declared.Of(name))];
         (string Path, int Class)[] all = [.. folder.Train, .. folder.Test],
         known = Array.FindAll(all, file => classes[file.Class] >= 0);
-        ulong HashName(string path) => RowFingerprints.Hash(Path.GetRelativePath(directory, path).Replace('\\', '/'));
+        ulong HashName(string path) => ContentHash.Hash(Path.GetRelativePath(directory, path).Replace('\\', '/'));
         double[]? ReadRow((string Path, int Class) file)
         {
             var pixels = new float[filters.Picture.Length];

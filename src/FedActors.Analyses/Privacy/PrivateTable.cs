@@ -32,7 +32,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
 
     /// <summary>Returns a digest of hashes in any order.</summary>
     public static string ComputeVersion(IEnumerable<ulong> hashes) =>
-        $"{hashes.Aggregate(0UL, (sum, hash) => unchecked(sum + RowFingerprints.Mix(hash))):x16}";
+        $"{hashes.Aggregate(0UL, (sum, hash) => unchecked(sum + ContentHash.Mix(hash))):x16}";
 
     /// <summary>
     /// Adds what a site records when it pays. The version covers all rows, so a refusal cannot tell whether a filter selects a
@@ -82,7 +82,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
             if (isComplete && personOf(row, values) is { } person)
             {
                 values[^1] = SeededRandom.FirstDouble(
-                    RowFingerprints.Hash(person.Key) ^ study.Privacy.Seed, person.Copy, 0, RandomPurpose.Partition);
+                    ContentHash.Hash(person.Key) ^ study.Privacy.Seed, person.Copy, 0, RandomPurpose.Partition);
                 draws.Add((row.Line, values[^1]));
                 people.TryAdd(person, (row.Line, []), out int at);
                 List<double[]> own = people.GetAt(at).Value.Rows;
@@ -92,7 +92,7 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
 
         int surplus = complete - people.Values.Sum(person => person.Rows.Count);
         bool hasCopies = table.Options.Group is null
-            && RepeatedRows.AreCopies([.. people.Keys.Select(each => RowFingerprints.Hash(each.Key))]);
+            && RepeatedRows.AreCopies([.. people.Keys.Select(each => ContentHash.Hash(each.Key))]);
         string?[] notes =
         [
             $"people selected: {people.Count}",

@@ -55,7 +55,7 @@ internal sealed record UnitCounts(ProtectedUnit Unit, IReadOnlyDictionary<string
         new(table.PlaceOf(SchemaFit.Require(table.Profile, name).Name)!.Value, new Cells(table.Options.MissingWords));
 
     private static ulong? HashKey(GroupColumn column, CellRows row) =>
-        column.KeyOf(row) is { } key ? RowFingerprints.Hash(key) : null;
+        column.KeyOf(row) is { } key ? ContentHash.Hash(key) : null;
 
     private sealed class Tally(Table table, string name)
     {
@@ -72,7 +72,7 @@ internal sealed record UnitCounts(ProtectedUnit Unit, IReadOnlyDictionary<string
         public bool TryAdd(CellRows row, ulong unit)
         {
             string? key = _column.KeyOf(row);
-            ulong person = key is null ? Unnamed : RowFingerprints.Hash(key);
+            ulong person = key is null ? Unnamed : ContentHash.Hash(key);
             ref int count = ref CollectionsMarshal.GetValueRefOrAddDefault(_counts, person, out _);
             count += _pairs.Add((person, unit)) ? 1 : 0;
             bool isFraction = double.TryParse(key, CultureInfo.InvariantCulture, out double number) && Math.Abs(number % 1) > 0;

@@ -78,7 +78,7 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
         int outputs = _label.Classes.Count > 2 ? _label.Classes.Count : 1;
         int work = (int)Math.Min(WorkMax, heapBytes / HeapBytesPerCell);
         int count = Math.Max(SampleMin, work / Math.Max(1, columns) / outputs);
-        return [.. split.Training.OrderBy(row => RowFingerprints.Mix((ulong)row)).Take(count).Order()];
+        return [.. split.Training.OrderBy(row => ContentHash.Mix((ulong)row)).Take(count).Order()];
     }
 
     private int[] ChooseClasses(int[] sample)

@@ -50,7 +50,7 @@ internal static class TreeCovers
         int[] all = [.. Enumerable.Range(0, own.Lines.Length)], features = planned.Plan.SelectForTrees();
 
         // A fixed stride could pick one weekday or one series.
-        int[] chosen = [.. all.OrderBy(row => RowFingerprints.Mix((ulong)row)).Take(RowsMax).Order()];
+        int[] chosen = [.. all.OrderBy(row => ContentHash.Mix((ulong)row)).Take(RowsMax).Order()];
         if (planned.Plan.Series is null)
         {
             // No feature reads another row.

@@ -37,8 +37,8 @@ internal static class FoldDraw
         (ulong[] contents, double[] values) = (new ulong[data.Rows], new double[data.Rows]);
         foreach (StudyColumn column in study.Columns.Where(column => column.Name != Study.SiteColumn))
         {
-            ulong name = RowFingerprints.Hash(Wording.Key(column.Name));
-            ulong[]? levels = column.Levels?.Select(level => RowFingerprints.Hash(Wording.Key(level))).ToArray();
+            ulong name = ContentHash.Hash(Wording.Key(column.Name));
+            ulong[]? levels = column.Levels?.Select(level => ContentHash.Hash(Wording.Key(level))).ToArray();
             data.ColumnOf(column.Name).CopyTo(0, values);
             AddHashes(name, levels, values, contents);
         }
@@ -52,7 +52,7 @@ internal static class FoldDraw
         for (int row = 0; row < contents.Length; row++)
         {
             contents[row] += double.IsNaN(values[row]) ? 0
-                : RowFingerprints.Mix(name ^ (levels?[(int)values[row]] ?? BitConverter.DoubleToUInt64Bits(values[row] + 0.0)));
+                : ContentHash.Mix(name ^ (levels?[(int)values[row]] ?? BitConverter.DoubleToUInt64Bits(values[row] + 0.0)));
         }
     }
 
@@ -80,7 +80,7 @@ internal static class FoldDraw
     {
         var numbers = new Dictionary<int, int>(contents.Length);
         var units = new Unit[contents.Length];
-        ulong salt = RowFingerprints.Mix(seed + 1);
+        ulong salt = ContentHash.Mix(seed + 1);
         for (int row = 0; row < contents.Length; row++)
         {
             numbers.TryAdd(groups[row], numbers.Count);
@@ -94,7 +94,7 @@ internal static class FoldDraw
         foreach (ref Unit unit in units.AsSpan(0, numbers.Count))
         {
             ulong earlier = CollectionsMarshal.GetValueRefOrAddDefault(occurrences, unit.Key, out _)++;
-            unit = unit with { Key = RowFingerprints.Mix(RowFingerprints.Mix(unit.Key) + earlier) };
+            unit = unit with { Key = ContentHash.Mix(ContentHash.Mix(unit.Key) + earlier) };
         }
 
         return units[..numbers.Count];

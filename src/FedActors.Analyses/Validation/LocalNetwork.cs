@@ -10,6 +10,9 @@ internal sealed record LocalNetwork(
     // The work of a dense model is its parameters times the examples.
     private const long DenseWorkMax = 20_000_000_000, DenseExamplesMax = 1_000_000;
 
+    // The number of images that are read from their files at once.
+    private const int StoredRowsMax = 64;
+
     /// <summary>The model if it has no hidden layer; otherwise null.</summary>
     public ModelSpec? Linear { get; private init; }
 
@@ -41,7 +44,13 @@ internal sealed record LocalNetwork(
         var model = new TrainedModel(spec, new ModelVector(spec.Shape, weights), new ModelCard());
         var scores = new double[rows.Count * model.AnswerCount];
         using var scorer = new Scorer(model);
-        scorer.Score(rows.Features, scores);
+        int block = rows.Stored is null ? rows.Count : StoredRowsMax;
+        for (int first = 0; first < rows.Count; first += block)
+        {
+            int count = Math.Min(block, rows.Count - first);
+            scorer.Score(rows.GetRows(first, count), scores.AsSpan(first * model.AnswerCount, count * model.AnswerCount));
+        }
+
         return scores;
     }
 }

@@ -99,7 +99,9 @@ internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeight
     private IEnumerable<float[]> ByPenalty(ModelSpec spec, ExampleSet rows)
     {
         ITrainer trainer = network.TrainerOn(rows);
-        double rate = 0.5 / Math.Sqrt(1 + (TensorPrimitives.SumOfSquares(rows.Features) / rows.Count));
+        float squares = rows.Stored is null ? TensorPrimitives.SumOfSquares(rows.Features)
+            : Enumerable.Range(0, rows.Count).Sum(row => TensorPrimitives.SumOfSquares(rows.GetRows(row, 1)));
+        double rate = 0.5 / Math.Sqrt(1 + (squares / rows.Count));
         double[] rates = [rate, rate / 4, rate / 16];
 
         // Batches are equally large, because a small last one would add noise.

@@ -36,9 +36,7 @@ internal sealed class TrainedFolds
     public static int[] Draw(ExampleSet examples, int[] groups, FoldTerms terms)
     {
         double[] outcomes = LocalNetwork.OutcomesOf(examples);
-        ulong[] contents = [.. outcomes.Select((outcome, row) => RowFingerprints.Hash(
-            MemoryMarshal.Cast<float, char>(examples.EncodeAsAtFirst(row)),
-            BitConverter.DoubleToUInt64Bits(outcome)))];
+        ulong[] contents = [.. outcomes.Select((outcome, row) => examples.HashRow(row, outcome))];
         return FoldDraw.Of(contents, groups, examples.IsClassification ? outcomes : null, terms.Count, terms.Seed);
     }
 

@@ -31,10 +31,16 @@ internal interface IExamples
 }
 
 /// <summary>Examples that FedActors has read and encoded.</summary>
-/// <param name="features">The features, float32[rows x features].</param>
+/// <param name="fetch">Copies the features of a batch.</param>
 /// <param name="answers">One class per row, or the target values.</param>
-internal sealed class SentExamples(TrainerMessage.Examples about, float[] features, float[] answers) : IExamples
+internal sealed class SentExamples(TrainerMessage.Examples about, FetchRows fetch, float[] answers) : IExamples
 {
+    /// <param name="features">The features, float32[rows x features].</param>
+    public SentExamples(TrainerMessage.Examples about, float[] features, float[] answers)
+        : this(about, CopyFrom(features, about.Features), answers)
+    {
+    }
+
     public int Count => about.Rows;
 
     /// <summary>The shape in which a user's loop gets each example; null for a flat row.</summary>
@@ -52,8 +58,9 @@ internal sealed class SentExamples(TrainerMessage.Examples about, float[] featur
             [.. Enumerable.Range(0, Rows).SelectMany(Row)], new float[Rows * Math.Max(1, start.Targets)]);
     }
 
-    public (Tensor Inputs, Tensor Targets) Load(ReadOnlySpan<int> rows) => (Gather(features, about.Features, rows),
-        about.Classes > 0 ? Gather(answers, 1, rows).flatten().to_type(int64) : Gather(answers, about.Targets, rows));
+    public (Tensor Inputs, Tensor Targets) Load(ReadOnlySpan<int> rows) => (Gather(fetch, about.Features, rows), about.Classes > 0
+        ? Gather(CopyFrom(answers, 1), 1, rows).flatten().to_type(int64)
+        : Gather(CopyFrom(answers, about.Targets), about.Targets, rows));
 
     public Dictionary<string, Tensor> LoadNamed(ReadOnlySpan<int> rows)
     {
@@ -73,15 +80,18 @@ internal sealed class SentExamples(TrainerMessage.Examples about, float[] featur
         return new() { [NamedExamples.Inputs] = inputs, [NamedExamples.Targets] = targets };
     }
 
-    private static Tensor Gather(float[] all, int width, ReadOnlySpan<int> rows)
+    public static FetchRows CopyFrom(float[] all, int width) => (rows, into) =>
     {
-        Tensor batch = empty([rows.Length, width], float32, CPU);
-        Span<float> into = HostMemory.ValuesOf(batch);
         for (int i = 0; i < rows.Length; i++)
         {
             all.AsSpan(rows[i] * width, width).CopyTo(into[(i * width)..]);
         }
+    };
 
+    private static Tensor Gather(FetchRows copy, int width, ReadOnlySpan<int> rows)
+    {
+        Tensor batch = empty([rows.Length, width], float32, CPU);
+        copy(rows, HostMemory.ValuesOf(batch));
         return batch;
     }
 }

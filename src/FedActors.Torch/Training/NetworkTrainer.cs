@@ -5,7 +5,7 @@ namespace FedActors.Torch.Training;
 
 /// <summary>Trains a TorchSharp network on the examples that FedActors sends, or on those that the network loads.</summary>
 /// <param name="device">The value of <c>training.device</c>.</param>
-internal sealed class NetworkTrainer(NetworkSource source, string device) : ITrainerProgram, IDisposable
+internal sealed class NetworkTrainer(NetworkSource source, string device) : ITrainerProgram, IFetchingProgram, IDisposable
 {
     private readonly Dictionary<int, IExamples> _sets = [];
     private readonly Dictionary<int, OwnExamples> _sites = [];
@@ -77,7 +77,10 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         return PrivacyFlaw();
     }
 
-    public void Take(TrainerMessage.Examples about, float[] features, float[] answers)
+    public void Take(TrainerMessage.Examples about, float[] features, float[] answers) =>
+        Take(about, SentExamples.CopyFrom(features, about.Features), answers);
+
+    public void Take(TrainerMessage.Examples about, FetchRows fetch, float[] answers)
     {
         if (_sets.Count == 0 && OwnsProcess)
         {
@@ -85,7 +88,7 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         }
 
-        _sets[about.Set] = new SentExamples(about, features, answers) { Picture = _picture, HasNoLabel = _hasNoLabel };
+        _sets[about.Set] = new SentExamples(about, fetch, answers) { Picture = _picture, HasNoLabel = _hasNoLabel };
     }
 
     public TrainerMessage.Trained Train(

@@ -134,9 +134,9 @@ internal sealed class TrainingRows
             units[groups[row]] += contents[row];
         }
 
-        ulong salt = RowFingerprints.Mix(seed), limit = (ulong)Math.ScaleB(share, 53);
+        ulong salt = ContentHash.Mix(seed), limit = (ulong)Math.ScaleB(share, 53);
         ulong start = ulong.MaxValue / TrialFolds * (ulong)fold;
-        return Array.ConvertAll(groups, group => (RowFingerprints.Mix(units[group] + salt) - start) >> 11 < limit);
+        return Array.ConvertAll(groups, group => (ContentHash.Mix(units[group] + salt) - start) >> 11 < limit);
     }
 
     /// <summary>Released models with row sampling depend on these values, which differ from fingerprints.</summary>
@@ -144,6 +144,6 @@ internal sealed class TrainingRows
     {
         var seen = new Dictionary<ulong, uint>(contents.Length);
         return Array.ConvertAll(
-            contents, content => RowFingerprints.Mix(content + CollectionsMarshal.GetValueRefOrAddDefault(seen, content, out _)++));
+            contents, content => ContentHash.Mix(content + CollectionsMarshal.GetValueRefOrAddDefault(seen, content, out _)++));
     }
 }

@@ -114,7 +114,7 @@ internal sealed class ContestRows
         new(new PlannedScorer(Basis.Plan, model).Predict(Planned.Subset(rows)), SelectOutcomes(rows));
 
     /// <summary>Returns a hash of each row's cells.</summary>
-    public ulong[] HashContents() => Array.ConvertAll(FoldDraw.ContentsOf(_raw.Study, Data), RowFingerprints.Mix);
+    public ulong[] HashContents() => Array.ConvertAll(FoldDraw.ContentsOf(_raw.Study, Data), ContentHash.Mix);
 
     public double[] SelectLabels(int[] rows) => Array.ConvertAll(rows, row => Labels[row]);
 

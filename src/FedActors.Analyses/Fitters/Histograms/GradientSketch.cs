@@ -18,7 +18,7 @@ internal static class GradientSketch
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Project(ulong seed, int iteration, ulong[][] classes, ulong[][] projections)
     {
-        ulong salt = RowFingerprints.Mix(RowFingerprints.Mix(seed + 6) + (ulong)iteration);
+        ulong salt = ContentHash.Mix(ContentHash.Mix(seed + 6) + (ulong)iteration);
         (int[] first, int[] second, int[] third) =
             (DrawSigns(salt, classes.Length), DrawSigns(salt + 1, classes.Length), DrawSigns(salt + 2, classes.Length));
         for (int row = 0; row < projections[0].Length; row++)
@@ -41,8 +41,8 @@ internal static class GradientSketch
     private static int[] DrawSigns(ulong salt, int classes)
     {
         var signs = new int[classes];
-        ulong start = RowFingerprints.Mix(salt);
-        IEnumerable<int> shuffled = Enumerable.Range(0, classes).OrderBy(output => RowFingerprints.Mix(start + (ulong)output));
+        ulong start = ContentHash.Mix(salt);
+        IEnumerable<int> shuffled = Enumerable.Range(0, classes).OrderBy(output => ContentHash.Mix(start + (ulong)output));
         foreach ((int rank, int output) in shuffled.Index())
         {
             signs[output] = 1 - (2 * (rank % 2));

@@ -34,7 +34,7 @@ internal sealed class HistogramLayout
     public HistogramLayout(TreeProblem problem, BoostSetup setup, int iteration, BinPacking packing = default, int depth = 0)
     {
         int count = problem.Features.Count;
-        ulong salt = RowFingerprints.Mix(RowFingerprints.Mix(problem.Study.Seed + 3) + (ulong)iteration);
+        ulong salt = ContentHash.Mix(ContentHash.Mix(problem.Study.Seed + 3) + (ulong)iteration);
         (double share, int stepMax) = (setup.IsStaggered, count) switch
         {
             (false, _) => (problem.Options.ColumnShare, 1),
@@ -56,7 +56,7 @@ internal sealed class HistogramLayout
         {
             int wanted = Math.Max(NestedBinsMin, problem.Options.RootBins >> depth);
             uint step = BitOperations.RoundUpToPowerOf2((uint)((setup.Edges[feature].Length / wanted) + 1));
-            return new(setup.BinsOf(problem, feature), (int)step, (int)(RowFingerprints.Mix(~salt + (ulong)feature) % step));
+            return new(setup.BinsOf(problem, feature), (int)step, (int)(ContentHash.Mix(~salt + (ulong)feature) % step));
         }
 
         foreach (int feature in Features)
@@ -114,7 +114,7 @@ internal sealed class HistogramLayout
         var hashes = new ulong[count];
         for (int feature = 0; feature < count; feature++)
         {
-            hashes[feature] = RowFingerprints.Mix(salt + (ulong)feature);
+            hashes[feature] = ContentHash.Mix(salt + (ulong)feature);
         }
 
         ulong[] sorted = [.. hashes];

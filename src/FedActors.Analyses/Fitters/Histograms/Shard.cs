@@ -225,12 +225,12 @@ internal sealed class Shard
             return;
         }
 
-        ulong salt = RowFingerprints.Mix(RowFingerprints.Mix(_problem.Study.Seed + 4) + (ulong)iteration);
+        ulong salt = ContentHash.Mix(ContentHash.Mix(_problem.Study.Seed + 4) + (ulong)iteration);
         long limit = (long)Math.ScaleB(_problem.Options.RowShare, 53);
         ReadOnlySpan<int> rows = _rows.Span;
         for (int i = 0; i < rows.Length; i++)
         {
-            var keep = (ulong)(((long)(RowFingerprints.Mix(keys[rows[i]] + salt) >> 11) - limit) >> 63);
+            var keep = (ulong)(((long)(ContentHash.Mix(keys[rows[i]] + salt) >> 11) - limit) >> 63);
             foreach (ulong[] output in pairs)
             {
                 output[i] &= keep;

@@ -28,7 +28,7 @@ internal sealed record SiteHoldOut(bool IsNeeded, bool HasCopies, bool HasGroups
             for (int at = 0; at < hashes.Length; at++)
             {
                 hashes[at] =
-                    RowFingerprints.Mix(hashes[at] + BitConverter.DoubleToUInt64Bits(values[table.CompleteRows[at]]) + 1);
+                    ContentHash.Mix(hashes[at] + BitConverter.DoubleToUInt64Bits(values[table.CompleteRows[at]]) + 1);
             }
         }
 

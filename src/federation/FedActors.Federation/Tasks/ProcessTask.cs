@@ -70,6 +70,7 @@ internal static class ProcessTask
                     + $"this model: {flaw}. Use privacy.mechanism instead of this setting, or use another model.");
             }
 
+            processes.WatchFiles(examples?.Train ?? []);
             var centres = new ProcessSites(processes, examples, secrets) { IsInTimeOrder = options.Data.TimeColumn is not null };
             return FederatedTask.Of(options, centres, first) with
             {

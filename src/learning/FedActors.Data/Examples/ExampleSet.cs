@@ -1,11 +1,13 @@
 namespace FedActors.Learning.Datasets;
 
-/// <summary>Examples in memory: features as rows of float32, and either class labels or regression targets.</summary>
+/// <summary>Examples with features as rows of float32, and either class labels or regression targets.</summary>
+/// <remarks>The images of a large folder stay in their files, and are read as needed.</remarks>
 public sealed class ExampleSet
 {
     private readonly float[] _features;
     private readonly int[] _labels;
     private readonly float[] _targets;
+    private float[]? _loaded;
 
     private ExampleSet(float[] features, int featureCount, int[] labels, int classCount, float[] targets, int targetCount, int count)
     {
@@ -46,7 +48,11 @@ public sealed class ExampleSet
     public bool IsClassification => ClassCount > 0;
 
     /// <summary>Row-major float32[Count x FeatureCount].</summary>
-    public ReadOnlySpan<float> Features => _features;
+    /// <remarks>If the examples are in files, this reads all of them into memory.</remarks>
+    public ReadOnlySpan<float> Features => Stored is null ? _features : _loaded ??= LoadAll();
+
+    /// <summary>Null if the features are in memory.</summary>
+    internal StoredExample[]? Stored { get; private init; }
 
     /// <summary>The class of each example, in [0, ClassCount); empty for regression.</summary>
     public ReadOnlySpan<int> Labels => _labels;
@@ -80,19 +86,35 @@ public sealed class ExampleSet
         return new ExampleSet(features, featureCount, [], 0, targets, targetCount, targets.Length / targetCount);
     }
 
+    /// <summary>Creates a set of labelled images that stay in their files.</summary>
+    internal static ExampleSet InFiles(StoredExample[] images, PictureShape shape, int[] labels, int classCount) =>
+        new([], shape.Length, labels, classCount, [], 0, labels.Length) { Stored = images, Picture = shape };
+
     /// <summary>Returns the same examples, marked as images of the given shape.</summary>
     /// <exception cref="ArgumentException">The shape does not match the number of features.</exception>
     public ExampleSet WithPicture(PictureShape? shape) => shape is not null && shape.Length != FeatureCount
         ? throw new ArgumentException(
             $"Images of shape {shape} have {shape.Length} features; the examples have {FeatureCount}.", nameof(shape))
-        : new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count) { TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = shape };
+        : new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count)
+        {
+            TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = shape, Stored = Stored,
+        };
 
     /// <summary>Returns the same examples, marked as having targets that were scaled as (y - mean) / deviation.</summary>
     public ExampleSet WithTargetScale(double mean, double deviation) =>
-        new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count) { TargetMean = mean, TargetDeviation = deviation };
+        new(_features, FeatureCount, _labels, ClassCount, _targets, TargetCount, Count)
+        {
+            TargetMean = mean, TargetDeviation = deviation, Stored = Stored,
+        };
 
     public ExampleSet Subset(ReadOnlySpan<int> indices)
     {
+        if (Stored is { } stored)
+        {
+            int[] rows = indices.ToArray();
+            return InFiles([.. rows.Select(row => stored[row])], Picture!, [.. rows.Select(row => _labels[row])], ClassCount);
+        }
+
         var features = new float[(long)indices.Length * FeatureCount];
         var labels = new int[IsClassification ? indices.Length : 0];
         var targets = new float[indices.Length * TargetCount];
@@ -118,7 +140,11 @@ public sealed class ExampleSet
     {
         int[] chosen = [.. Enumerable.Range(0, Count).Where(i => classes.Contains(_labels[i]))];
         ExampleSet kept = Subset(chosen);
-        return Classification(kept._features, FeatureCount, [.. chosen.Select(i => Array.IndexOf(classes, _labels[i]))], classes.Length).WithPicture(Picture);
+        int[] labels = [.. chosen.Select(i => Array.IndexOf(classes, _labels[i]))];
+        return new(kept._features, FeatureCount, labels, classes.Length, [], 0, labels.Length)
+        {
+            Picture = Picture, Stored = kept.Stored,
+        };
     }
 
     /// <summary>
@@ -128,13 +154,59 @@ public sealed class ExampleSet
     public ExampleSet Mislabelled() => new(
         _features, FeatureCount, [.. _labels.Select(label => ClassCount - 1 - label)], ClassCount, [.. _targets.Select(target => -target)], TargetCount, Count)
     {
-        TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = Picture,
+        TargetMean = TargetMean, TargetDeviation = TargetDeviation, Picture = Picture, Stored = Stored,
     };
+
+    /// <summary>Returns the features of consecutive rows. Only examples in files are copied.</summary>
+    /// <inheritdoc cref="StoredExample.Read"/>
+    internal ReadOnlySpan<float> GetRows(int first, int count)
+    {
+        if (Stored is null)
+        {
+            return _features.AsSpan(first * FeatureCount, count * FeatureCount);
+        }
+
+        var features = new float[count * FeatureCount];
+        ReadRows([.. Enumerable.Range(first, count)], features);
+        return features;
+    }
+
+    /// <summary>Copies the features of some rows. The number of threads does not affect the result.</summary>
+    /// <inheritdoc cref="StoredExample.Read"/>
+    internal unsafe void ReadRows(ReadOnlySpan<int> rows, Span<float> features)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(features.Length, (long)rows.Length * FeatureCount);
+        int[] wanted = rows.ToArray();
+        fixed (float* start = features)
+        {
+            float* first = start;
+            new PoolRangeRunner(Stored is [var any, ..] ? any.Store.ThreadsMax : 1).Run(
+                wanted.Length, at => ReadRow(wanted[at], new Span<float>(first + (at * FeatureCount), FeatureCount)));
+        }
+    }
+
+    /// <inheritdoc cref="StoredExample.Read"/>
+    internal void ReadRow(int row, Span<float> features)
+    {
+        if (Stored is null)
+        {
+            _features.AsSpan(row * FeatureCount, FeatureCount).CopyTo(features);
+        }
+        else
+        {
+            Stored[row].Read(features);
+        }
+    }
+
+    internal ulong HashRow(int row) => Stored?[row].Hashes.Features ?? ExampleHashes.Compute(GetRows(row, 1));
+
+    internal ulong HashRow(int row, double outcome) =>
+        Stored?[row].Hashes.WithOutcome ?? ExampleHashes.Compute(EncodeAsAtFirst(row), outcome);
 
     /// <summary>Returns a row's features as the run's first schema encoded them, which identifies it across a growth.</summary>
     internal ReadOnlySpan<float> EncodeAsAtFirst(int row)
     {
-        ReadOnlySpan<float> features = Features.Slice(row * FeatureCount, FeatureCount);
+        ReadOnlySpan<float> features = GetRows(row, 1);
         if (FirstFeatures is not { } places)
         {
             return features;
@@ -147,6 +219,20 @@ public sealed class ExampleSet
         }
 
         return first;
+    }
+
+    private float[] LoadAll()
+    {
+        long length = (long)Count * FeatureCount;
+        if (length > Array.MaxLength)
+        {
+            throw new MalformedInputException("data.pictures.size", "this trainer needs all images in memory, but images of "
+                + $"shape {Picture} then take more than 8 GB. Use a smaller size.");
+        }
+
+        var features = new float[length];
+        ReadRows([.. Enumerable.Range(0, Count)], features);
+        return features;
     }
 
     private static void ThrowIfLengthsDiffer(int featureLength, int featureCount, int count)

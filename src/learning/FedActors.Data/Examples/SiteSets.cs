@@ -39,6 +39,12 @@ internal sealed class SiteSets
     public static ExampleSet Pool(IReadOnlyList<ExampleSet> sets)
     {
         ExampleSet first = sets[0];
+        if (sets.FirstOrDefault(set => set.Stored is not null) is { } large)
+        {
+            return ExampleSet.InFiles([.. sets.SelectMany(set => set.Stored ?? HeldExample.ListAll(set))], large.Picture!,
+                [.. sets.SelectMany(set => set.Labels.ToArray())], large.ClassCount);
+        }
+
         int count = sets.Sum(s => s.Count);
         var features = new float[(long)count * first.FeatureCount];
         var labels = new int[first.IsClassification ? count : 0];

@@ -1,6 +1,6 @@
 namespace FedActors.Data.Images;
 
-/// <summary>Images in memory, with their classes.</summary>
+/// <summary>A site's images, with their classes.</summary>
 /// <param name="Test">The test images; null if the data has no separate test set.</param>
 /// <param name="Classes">The name of each class.</param>
 /// <param name="Notes">Notes about what was read, without final full stops.</param>
@@ -10,6 +10,11 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
     public const string Label = "class";
 
     private const int BlockFiles = 64, BrokenNamed = 20;
+
+    private const long CacheBytes = 512 << 20;
+
+    // Images in memory are copied for the held-out rows and for the trainer, so they may take only a part of that.
+    private const int Copies = 4;
 
     /// <summary>The schema that all sites use to read their images, for both training and prediction.</summary>
     public Schema Schema => SchemaOf(Train.Picture!, Classes);
@@ -47,8 +52,9 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
 
     /// <summary>Reads class folders or CIFAR files.</summary>
     /// <param name="threadsMax">The maximum number of threads. It does not affect the result.</param>
-    /// <exception cref="MalformedInputException">There are no images, or they do not fit in memory.</exception>
-    public static LabelledImages Read(string directory, ImageOptions options, int threadsMax)
+    /// <param name="cacheBytes">The memory for decoded images. It does not affect the result either.</param>
+    /// <exception cref="MalformedInputException">There are no images.</exception>
+    public static LabelledImages Read(string directory, ImageOptions options, int threadsMax, long cacheBytes = CacheBytes)
     {
         if (CifarFiles.Find(directory) is { } cifar)
         {
@@ -57,7 +63,10 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
 
         ImageFolder folder = ImageFolder.Open(directory, options);
         var broken = new ConcurrentDictionary<string, string>();
-        ExampleSet train = Load(folder, folder.Train, threadsMax, broken), test = Load(folder, folder.Test, threadsMax, broken);
+        long bytes = sizeof(float) * (long)folder.Shape.Length * (folder.Train.Count + folder.Test.Count);
+        ImageStore? store = bytes > cacheBytes / Copies ? new(folder, options.Broken, threadsMax, cacheBytes) : null;
+        ExampleSet train = Load(folder, folder.Train, threadsMax, store, broken);
+        ExampleSet test = Load(folder, folder.Test, threadsMax, store, broken);
         KeyValuePair<string, string>[] flaws = [.. broken.OrderBy(file => file.Key, StringComparer.Ordinal)];
         if (flaws.Length > 0 && (options.Broken == BrokenImages.Refuse || train.Count == 0))
         {
@@ -72,34 +81,41 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
             $"{directory}: {train.Count} images{tested} of {folder.Shape} in {folder.Classes.Count} classes "
             + $"({ImageFolder.Some(folder.Classes)})", .. folder.Notes,
             .. flaws.Take(BrokenNamed).Select(file =>
-                $"{Path.GetRelativePath(directory, file.Key)} cannot be read and is skipped: {file.Value}"),
+                $"{Path.GetRelativePath(directory, file.Key)} cannot be read and is skipped: {file.Value}. Replace or remove it"),
             .. flaws.Length > BrokenNamed ? [$"{flaws.Length - BrokenNamed} more images cannot be read and are "
                 + "skipped"] : Array.Empty<string>(),
         ]);
     }
 
-    private static ExampleSet Load(ImageFolder folder, IReadOnlyList<(string Path, int Class)> files, int threadsMax, ConcurrentDictionary<string, string> broken)
+    /// <summary>Decodes every file once, also for a store, so that the damaged ones are known before the run.</summary>
+    /// <param name="store">Null to hold the images in memory.</param>
+    private static ExampleSet Load(
+        ImageFolder folder, IReadOnlyList<(string Path, int Class)> files, int threadsMax, ImageStore? store,
+        ConcurrentDictionary<string, string> broken)
     {
         PictureShape shape = folder.Shape;
-        if ((long)files.Count * shape.Length > Array.MaxLength)
-        {
-            throw new MalformedInputException(folder.Directory,
-                $"{files.Count} images of shape {shape} need {(long)files.Count * shape.Length * sizeof(float) >> 30} GB as "
-                + "float32, which exceeds the capacity of one data set. Use a smaller data.pictures.size.");
-        }
-
-        var pixels = new float[files.Count * shape.Length];
+        var held = new float[store is null ? files.Count * shape.Length : 0];
+        var stored = new StoredExample[files.Count];
         new PoolRangeRunner(threadsMax).Run((files.Count + BlockFiles - 1) / BlockFiles, block =>
         {
+            float[]? scratch = store is null ? null : new float[shape.Length];
             for (int i = block * BlockFiles; i < Math.Min(files.Count, (block + 1) * BlockFiles); i++)
             {
-                if (ImageFile.FlawOf(files[i].Path, shape, pixels.AsSpan(i * shape.Length, shape.Length)) is { } flaw)
+                Span<float> pixels = scratch ?? held.AsSpan(i * shape.Length, shape.Length);
+                if (ImageFile.FlawOf(files[i].Path, shape, pixels) is { } flaw)
                 {
                     broken[files[i].Path] = flaw;
                 }
+                else if (store is not null)
+                {
+                    stored[i] = store.Add(files[i].Path, files[i].Class, pixels);
+                }
             }
         });
-        ExampleSet all = ExampleSet.Classification(pixels, shape.Length, [.. files.Select(file => file.Class)], folder.Classes.Count).WithPicture(shape);
+        int[] labels = [.. files.Select(file => file.Class)];
+        ExampleSet all = store is null
+            ? ExampleSet.Classification(held, shape.Length, labels, folder.Classes.Count).WithPicture(shape)
+            : ExampleSet.InFiles(stored, shape, labels, folder.Classes.Count);
         return broken.IsEmpty ? all : all.Subset([.. Enumerable.Range(0, files.Count).Where(i => !broken.ContainsKey(files[i].Path))]);
     }
 }

@@ -69,6 +69,6 @@ internal static class FreeText
             || PersonalHeadings.Any(word => Wording.Key(column).EndsWith(word, StringComparison.Ordinal));
 
     private static double Hash(string cell) =>
-        cell is "" ? double.NaN : RowFingerprints.Hash(
+        cell is "" ? double.NaN : ContentHash.Hash(
             string.Join(' ', Accents.Join(cell).Split(default(char[]), StringSplitOptions.RemoveEmptyEntries))) >> 12;
 }

@@ -1,3 +1,5 @@
+using static FedActors.Data.Examples.ContentHash;
+
 namespace FedActors.Data.Sources;
 
 /// <summary>
@@ -5,8 +7,6 @@ namespace FedActors.Data.Sources;
 /// </summary>
 internal static class RowFingerprints
 {
-    private const ulong Golden = 0x9E3779B97F4A7C15;
-
     /// <summary>Returns one fingerprint per row. Identical rows are distinguished by their occurrence number.</summary>
     /// <remarks>
     /// Index columns, ignored columns and empty cells are excluded from the hash, because they affect no result and may change
@@ -49,37 +49,8 @@ internal static class RowFingerprints
     }
 
     /// <summary>Returns fingerprints computed from the features, for examples that are not table rows.</summary>
-    public static ulong[] Of(ExampleSet examples)
-    {
-        var occurrences = new Dictionary<ulong, int>(examples.Count);
-        int width = examples.FeatureCount;
-        return [.. Enumerable.Range(0, examples.Count).Select(i => Numbered(Hash(MemoryMarshal.Cast<float, char>(examples.Features.Slice(i * width, width))), occurrences))];
-    }
-
-    /// <summary>This hash function must not change: sites store the hashes, and the test split is derived from them.</summary>
-    public static ulong Hash(ReadOnlySpan<char> text, ulong hash = Golden)
-    {
-        ulong rest = (ulong)text.Length;
-        for (; text.Length >= 4; text = text[4..])
-        {
-            hash = Mix(hash ^ MemoryMarshal.Read<ulong>(MemoryMarshal.AsBytes(text)));
-        }
-
-        foreach (char letter in text)
-        {
-            rest = (rest << 16) | letter;
-        }
-
-        return Mix(hash ^ rest);
-    }
-
-    /// <summary>The finaliser of SplitMix64.</summary>
-    public static ulong Mix(ulong value)
-    {
-        value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;
-        value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
-        return value ^ (value >> 31);
-    }
+    public static ulong[] Of(ExampleSet examples) =>
+        Number([.. Enumerable.Range(0, examples.Count).Select(row => examples.HashRow(row))]);
 
     private static ulong Numbered(ulong content, Dictionary<ulong, int> occurrences) =>
         Mix(content + (Golden * (ulong)CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++));

@@ -61,7 +61,7 @@ internal sealed class SourceRows : IDisposable
 
     /// <summary>A hash of each row's <c>data.csv.group</c>, or its fingerprint if it has none; null without groups.</summary>
     public ulong[]? Persons => field ??= GroupOfRows() is not { } groups ? null : _scanned?.Persons
-        ?? [.. Table.EachRow().Select((row, i) => groups.KeyOf(row) is { } key ? RowFingerprints.Hash(key) : Fingerprints[i])];
+        ?? [.. Table.EachRow().Select((row, i) => groups.KeyOf(row) is { } key ? ContentHash.Hash(key) : Fingerprints[i])];
 
     public People People =>
         field ??= _scanned is not null ? _scanned.People
@@ -127,7 +127,7 @@ internal sealed class SourceRows : IDisposable
         }
 
         ulong[]? keys = Persons ?? (HasLastingOrder ? null : Fingerprints);
-        bool IsTaken(long line, int row) => RowFingerprints.Mix((keys?[row] ?? (ulong)row) + SampleSalt) % (ulong)stride == 0;
+        bool IsTaken(long line, int row) => ContentHash.Mix((keys?[row] ?? (ulong)row) + SampleSalt) % (ulong)stride == 0;
         return new(this, [.. Table.Lines.Where(IsTaken)]);
     }
 

@@ -52,7 +52,7 @@ internal static class TestSplit
     /// gives the requested test fraction on average.
     /// </summary>
     public static bool ByContent(ulong fingerprint, double share, ulong seed) =>
-        SeededRandom.FirstDouble(RowFingerprints.Mix(seed) ^ fingerprint, Stream, 0, RandomPurpose.Partition) < share;
+        SeededRandom.FirstDouble(ContentHash.Mix(seed) ^ fingerprint, Stream, 0, RandomPurpose.Partition) < share;
 
     /// <summary>
     /// Splits images into training and test sets by content instead of position, because a new file may sort anywhere among the

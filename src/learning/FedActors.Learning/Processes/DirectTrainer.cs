@@ -28,6 +28,7 @@ internal sealed class DirectTrainer : TrainerWorker
     {
         (_caller, _program, _time) = (caller, caller.Create(caller.Device), time);
         (Ready, First) = Call(() => _program.Start(start));
+        Ready = Ready with { Fetches = _program is IFetchingProgram };
     }
 
     public override TrainerMessage.Ready Ready { get; }
@@ -71,8 +72,16 @@ internal sealed class DirectTrainer : TrainerWorker
 
     public override void Dispose() => (_program as IDisposable)?.Dispose();
 
-    protected override void Send(TrainerMessage.Examples about, ReadOnlySpan<float> features, float[] answers) =>
+    protected override void Send(TrainerMessage.Examples about, ReadOnlySpan<float> features, float[] answers)
+    {
+        if (FindFetched(about.Set) is { } stored)
+        {
+            ((IFetchingProgram)_program).Take(about, stored.ReadRows, answers);
+            return;
+        }
+
         _program.Take(about, features.ToArray(), answers);
+    }
 
     private static TrainerException Wrap(Exception error) =>
         new(error.Message, isOver: false, error is ShareableException ? error.Message : null);

@@ -118,6 +118,7 @@ internal sealed partial class TrainerLog
 [JsonSerializable(typeof(TrainerMessage.Start))]
 [JsonSerializable(typeof(TrainerMessage.Ready))]
 [JsonSerializable(typeof(TrainerMessage.Examples))]
+[JsonSerializable(typeof(RowRequest))]
 [JsonSerializable(typeof(TrainerMessage.Taken))]
 [JsonSerializable(typeof(TrainerMessage.Part))]
 [JsonSerializable(typeof(TrainerMessage.Train))]

@@ -37,12 +37,13 @@ public static partial class TrainerLoop
     public static void Serve(ITrainerProgram program, TrainerPipe pipe, Action gone, TimeProvider time)
     {
         using var questions = new BlockingCollection<Question>();
+        using var fetcher = new RowFetcher(pipe);
         var vectors = new VectorCache();
         var reader = new Thread(() =>
         {
             try
             {
-                Read(pipe, questions, vectors, time);
+                Read(pipe, questions, vectors, fetcher, time);
             }
             catch (Exception error) when (error is IOException or JsonException)
             {
@@ -50,6 +51,7 @@ public static partial class TrainerLoop
             }
 
             gone();
+            fetcher.Close();
             questions.CompleteAdding();
         }) { IsBackground = true, Name = "trainer-pipe" };
         reader.Start();
@@ -57,7 +59,7 @@ public static partial class TrainerLoop
         {
             try
             {
-                Answer(program, pipe, question, vectors);
+                Answer(program, pipe, question, vectors, fetcher);
             }
             catch (Exception error) when (error is not IOException)
             {
@@ -72,13 +74,20 @@ public static partial class TrainerLoop
         reader.Join();
     }
 
-    private static void Read(TrainerPipe pipe, BlockingCollection<Question> questions, VectorCache vectors, TimeProvider time)
+    private static void Read(
+        TrainerPipe pipe, BlockingCollection<Question> questions, VectorCache vectors, RowFetcher fetcher, TimeProvider time)
     {
         TrainerTurn? turn = null;
         while (pipe.Read() is { } frame)
         {
+            if (frame.Kind == FrameKind.Fetch)
+            {
+                fetcher.Receive(frame);
+                continue;
+            }
+
             // Read features and labels into separate arrays, so that a large image set is never held in memory twice.
-            int split = frame.Kind == FrameKind.Examples && JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Examples) is { } about ? about.Rows * about.Features : frame.Floats;
+            int split = frame.Kind == FrameKind.Examples && JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Examples) is { } about ? CountFeatures(about) : frame.Floats;
             float[] numbers = frame.Kind == FrameKind.Train ? vectors.Take(split) : new float[split];
             pipe.ReadFloats(numbers);
             var answers = new float[frame.Floats - split];
@@ -95,7 +104,10 @@ public static partial class TrainerLoop
         }
     }
 
-    private static void Answer(ITrainerProgram program, TrainerPipe pipe, Question question, VectorCache vectors)
+    private static int CountFeatures(TrainerMessage.Examples about) => about.IsFetched ? 0 : about.Rows * about.Features;
+
+    private static void Answer(
+        ITrainerProgram program, TrainerPipe pipe, Question question, VectorCache vectors, RowFetcher fetcher)
     {
         (TrainerFrame frame, float[] numbers, float[] truths, TrainerTurn? turn) = question;
         switch (frame.Kind)
@@ -106,11 +118,20 @@ public static partial class TrainerLoop
                 // Allocate space for three vectors: the model, the proximal anchor and the gradient correction.
                 SharedVectors? shared = SharedVectors.Inherited() ?? SharedVectors.Make(3L * first.Length);
                 pipe.Share(shared, begins: false);
+                ready = ready with { Fetches = program is IFetchingProgram };
                 pipe.Write(FrameKind.Ready, JsonSerializer.SerializeToUtf8Bytes(ready with { SharedFile = shared?.File }, TrainerJson.Default.Ready), first);
                 break;
             case FrameKind.Examples:
                 TrainerMessage.Examples about = JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Examples)!;
-                program.Take(about, numbers, truths);
+                if (about.IsFetched)
+                {
+                    ((IFetchingProgram)program).Take(about, fetcher.Open(about), truths);
+                }
+                else
+                {
+                    program.Take(about, numbers, truths);
+                }
+
                 pipe.Write(FrameKind.Taken, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Taken(about.Set), TrainerJson.Default.Taken));
                 break;
             case FrameKind.Part:

@@ -138,6 +138,10 @@ public static class TrainerMessage
         /// <summary>Whether the trainer supports <see cref="FrameKind.Fork"/>.</summary>
         public bool Forks { get; init; }
 
+        /// <summary>Whether the trainer supports <see cref="FrameKind.Fetch"/>.</summary>
+        [JsonInclude]
+        internal bool Fetches { get; init; }
+
         /// <summary>Whether the trainer supports <see cref="FrameKind.Finish"/>.</summary>
         public bool Finishes { get; init; }
 
@@ -188,7 +192,12 @@ public static class TrainerMessage
     /// A numbered set of examples for the trainer to store. The features follow row by row, and then the class or targets of
     /// each row.
     /// </summary>
-    public sealed record Examples(int Set, int Rows, int Features, int Classes, int Targets);
+    public sealed record Examples(int Set, int Rows, int Features, int Classes, int Targets)
+    {
+        /// <summary>Whether no features follow, because the trainer asks for them with <see cref="FrameKind.Fetch"/>.</summary>
+        [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        internal bool IsFetched { get; init; }
+    }
 
     /// <summary>Acknowledges a set of examples or a <see cref="Part"/> message.</summary>
     public sealed record Taken(int Set)

@@ -44,7 +44,9 @@ public sealed class TrainerPipe(Stream input, Stream output)
             BinaryPrimitives.WriteUInt32LittleEndian(head, (uint)kind);
             BinaryPrimitives.WriteUInt32LittleEndian(head[4..], (uint)text.Length);
             long floats = (long)first.Length + second.Length + third.Length;
-            bool isShared = _sharesToo && floats > 0 && floats <= _shared!.Values.Length;
+
+            // Rows are fetched during a task, whose result may already be in the shared memory.
+            bool isShared = _sharesToo && kind != FrameKind.Fetch && floats > 0 && floats <= _shared!.Values.Length;
             BinaryPrimitives.WriteUInt64LittleEndian(head[8..], (sizeof(float) * (ulong)floats) | (isShared ? IsShared : 0));
             if (isShared)
             {
@@ -214,4 +216,7 @@ public enum FrameKind : uint
 
     /// <summary>To a trainer that supports it: the run has ended. The trainer does its remaining work and exits.</summary>
     Finish = 22,
+
+    /// <summary>From the trainer, during a task or an evaluation: some rows of a set. To the trainer: their features.</summary>
+    Fetch = 23,
 }

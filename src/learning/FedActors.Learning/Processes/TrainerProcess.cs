@@ -23,6 +23,7 @@ internal sealed class TrainerProcess : TrainerWorker
 
     private readonly ConcurrentQueue<int> _released = new();
     private TrainerState? _state;
+    private float[] _rows = [];
 
     /// <summary>Starts the process and waits for its model description.</summary>
     /// <param name="origin">The process to fork from; null to run the command.</param>
@@ -231,6 +232,20 @@ internal sealed class TrainerProcess : TrainerWorker
         }
     }
 
+    private void SendRows(RowRequest request)
+    {
+        if (FindFetched(request.Set) is not { } examples || request.Rows is not { } rows
+            || rows.Length > RowRequest.CountRowsMax(examples.FeatureCount) || rows.Any(row => (uint)row >= examples.Count))
+        {
+            throw new IOException("it asked for too many rows, or for rows that it was not given");
+        }
+
+        int length = rows.Length * examples.FeatureCount;
+        _rows = _rows.Length < length ? new float[length] : _rows;
+        examples.ReadRows(rows, _rows.AsSpan(0, length));
+        _pipe.Write(FrameKind.Fetch, "{}"u8.ToArray(), _rows.AsSpan(0, length));
+    }
+
     private ForkedProcess Fork() => ForkedProcess.Start(files =>
     {
         var released = new List<int>();
@@ -298,6 +313,13 @@ internal sealed class TrainerProcess : TrainerWorker
             if (frame.Kind == FrameKind.State && _state is not null)
             {
                 _pipe.ReadFloats(_state.After = new float[frame.Floats]);
+                continue;
+            }
+
+            if (frame is { Kind: FrameKind.Fetch, Floats: 0 } && wanted is FrameKind.Trained or FrameKind.Evaluated)
+            {
+                SendRows(TrainerAnswers.Parse(frame.Text, TrainerJson.Default.RowRequest));
+                watch.Heard();
                 continue;
             }
 

@@ -186,6 +186,15 @@ internal sealed class TrainerProcesses : IDisposable
     /// </param>
     internal void WarnOnce(string? problem, bool toOutput = false) => WarnOnce(problem, toOutput ? Output.Heard : null);
 
+    /// <summary>Makes the loss of a file during the run a warning in the node's log, or for the user of a local run.</summary>
+    internal void WatchFiles(IEnumerable<ExampleSet> sets)
+    {
+        foreach (ExampleStore store in sets.SelectMany(set => set.Stored ?? []).Select(each => each.Store).Distinct())
+        {
+            store.Warned = problem => WarnOnce(problem, ValidationFailed ?? Output.Heard);
+        }
+    }
+
     internal void WarnOfValidation(string problem) => WarnOnce(problem, ValidationFailed);
 
     private void WarnOnce(string? problem, Action<string>? withoutNode)

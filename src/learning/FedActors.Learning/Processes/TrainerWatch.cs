@@ -20,7 +20,7 @@ internal sealed class TrainerWatch : IDisposable
     private readonly CancellationTokenRegistration _isCancelled, _isEnough;
     private long _heard;
     private long? _cancelled;
-    private bool _hasEnough, _isOver;
+    private bool _hasEnough, _isDiscarded, _isOver;
 
     public TrainerWatch(ChildProcess process, TrainerPipe pipe, TrainerCommand command, TimeProvider time, CancellationToken cancellation = default, CancellationToken enough = default)
     {
@@ -76,20 +76,17 @@ internal sealed class TrainerWatch : IDisposable
     {
         if (_cancellation.IsCancellationRequested)
         {
-            if (_cancelled is not { } since)
-            {
-                _cancelled = _time.GetTimestamp();
-                Tell(keep: false);
-            }
-            else if (_time.GetElapsedTime(since) > Grace)
+            _cancelled ??= _time.GetTimestamp();
+            TimeSpan waited = _time.GetElapsedTime(_cancelled.Value);
+            _isDiscarded = _isDiscarded || TryTell(keep: false);
+            if (waited > Grace)
             {
                 return new(TrainerFailure.Silence, "it kept running after its task was cancelled");
             }
         }
         else if (_enough.IsCancellationRequested && !_hasEnough)
         {
-            _hasEnough = true;
-            Tell(keep: true);
+            _hasEnough = TryTell(keep: true);
         }
 
         if (_time.GetElapsedTime(Volatile.Read(ref _heard)) > _command.SilenceMax)
@@ -102,13 +99,14 @@ internal sealed class TrainerWatch : IDisposable
         return held > _command.MemoryBytesMax ? Termination.OfMemory(held, _command.MemoryBytesMax) : null;
     }
 
-    private void Tell(bool keep)
+    /// <summary>Returns false if another frame is being written. The next tick then tries again.</summary>
+    private bool TryTell(bool keep)
     {
         // The write blocks if the process has let its input fill up, and only the end of the process unblocks it.
         byte[] text = JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Stop(keep), TrainerJson.Default.Stop);
         using ITimer? blocked = _process is not ConfinedProcess ? null : _time.CreateTimer(
             _ => _process.Terminate(new(TrainerFailure.Silence, "it did not read its input")), null, 4 * Grace,
             Timeout.InfiniteTimeSpan);
-        _pipe.TryWrite(FrameKind.Stop, text);
+        return _pipe.TryWrite(FrameKind.Stop, text);
     }
 }

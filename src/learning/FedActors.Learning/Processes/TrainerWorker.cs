@@ -8,6 +8,7 @@ internal abstract class TrainerWorker : IDisposable
     // The example sets that the trainer holds, with their set numbers, from least to most recently used.
     private readonly List<(ExampleSet Examples, int Set)> _held = [];
     private readonly Stack<int> _free = new();
+    private readonly Dictionary<int, ExampleSet> _fetched = [];
 
     public abstract TrainerMessage.Ready Ready { get; }
 
@@ -64,6 +65,14 @@ internal abstract class TrainerWorker : IDisposable
         float[] answers = examples.IsClassification
             ? [.. examples.Labels.ToArray().Select(label => (float)label)]
             : examples.Targets.ToArray();
+        if (IsFetched(examples))
+        {
+            _fetched[set] = examples;
+            Send(about with { IsFetched = true }, [], answers);
+            return;
+        }
+
+        _fetched.Remove(set);
         Send(about, examples.Features, answers);
     }
 
@@ -98,6 +107,11 @@ internal abstract class TrainerWorker : IDisposable
 
     protected int? RowsOf(int set) => _held.Find(held => held.Set == set).Examples?.Count;
 
-    private static long BytesOf(ExampleSet examples) =>
-        sizeof(float) * (long)examples.Count * (examples.FeatureCount + Math.Max(1, examples.TargetCount));
+    /// <summary>Returns the set with this number if the trainer fetches its rows; otherwise null.</summary>
+    protected ExampleSet? FindFetched(int set) => _fetched.GetValueOrDefault(set);
+
+    private bool IsFetched(ExampleSet examples) => examples.Stored is not null && Ready.Fetches;
+
+    private long BytesOf(ExampleSet examples) =>
+        sizeof(float) * (long)examples.Count * ((IsFetched(examples) ? 0 : examples.FeatureCount) + Math.Max(1, examples.TargetCount));
 }

@@ -82,7 +82,7 @@ internal sealed unsafe class BatchBuffer
         for (int row = 0; row < rows; row++)
         {
             int example = _order[start + row];
-            _examples.Features.Slice(example * features, features).CopyTo(new Span<float>(_features + ((nint)row * FeatureStride), features));
+            _examples.ReadRow(example, new Span<float>(_features + ((nint)row * FeatureStride), features));
             if (_examples.IsClassification)
             {
                 _targets.Labels[row] = _examples.Labels[example];

@@ -96,14 +96,14 @@ internal sealed unsafe class ManagedEvaluator : IEvaluator
         int start = block * BlockRows, rows = Math.Min(BlockRows, _examples.Count - start);
         using var scratch = new Scratch(ForwardPass.ScratchLength(_plan, BlockRows));
         var forward = new ForwardPass(_plan, scratch, BlockRows);
-        fixed (float* features = _examples.Features)
+        fixed (float* features = _examples.GetRows(start, rows))
         fixed (int* labels = _examples.Labels)
         fixed (float* values = _examples.Targets)
         {
             OutputTargets targets = default;
             targets.Labels = labels == null ? null : labels + start;
             targets.Values = values == null ? null : values + ((nint)start * _examples.TargetCount);
-            forward.Run(work, features + ((nint)start * _examples.FeatureCount), _examples.FeatureCount, rows);
+            forward.Run(work, features, _examples.FeatureCount, rows);
             measure(forward, rows, targets);
         }
     }

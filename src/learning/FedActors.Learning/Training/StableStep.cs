@@ -60,7 +60,7 @@ internal static class StableStep
         return batch / (2 * (((batch - 1) * largest) + longest));
     }
 
-    private static ReadOnlySpan<float> RowOf(ExampleSet examples, int row) => examples.Features.Slice(row * examples.FeatureCount, examples.FeatureCount);
+    private static ReadOnlySpan<float> RowOf(ExampleSet examples, int row) => examples.GetRows(row, 1);
 
     private static void Add(ReadOnlySpan<float> values, double factor, double[] sum)
     {

@@ -7,7 +7,7 @@ namespace FedActors.Sites.Recognition;
 /// <remarks>Sites store the codes, so this function must not change.</remarks>
 internal readonly struct CellCodes(ulong secret, string column, Cells words)
 {
-    private readonly ulong _key = RowFingerprints.Hash(column, secret) | 1;
+    private readonly ulong _key = ContentHash.Hash(column, secret) | 1;
 
     public static bool IsNumber(uint code) => (code & 1) == 1;
 
@@ -25,7 +25,7 @@ internal readonly struct CellCodes(ulong secret, string column, Cells words)
             return Encode(digits, decimals);
         }
 
-        return words.IsMissing(cell) ? 0 : MakeEven(RowFingerprints.Hash(cell, _key));
+        return words.IsMissing(cell) ? 0 : MakeEven(ContentHash.Hash(cell, _key));
     }
 
     /// <summary>Returns the code of a cell from its <see cref="PlainNumber"/>, which is faster. Returns null for NaN.</summary>
@@ -49,7 +49,7 @@ internal readonly struct CellCodes(ulong secret, string column, Cells words)
         0 => (uint)((200 * digits * _key) + 1),
         1 => (uint)((20 * digits * _key) + 1),
         2 => (uint)((2 * digits * _key) + 1),
-        _ => MakeEven(RowFingerprints.Mix((digits * _key) + (ulong)decimals)),
+        _ => MakeEven(ContentHash.Mix((digits * _key) + (ulong)decimals)),
     };
 
     private static uint MakeEven(ulong hash) => Math.Max(2, (uint)hash << 1);

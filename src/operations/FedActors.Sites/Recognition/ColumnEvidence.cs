@@ -45,7 +45,7 @@ internal sealed class ColumnEvidence(int rows)
     {
         if (!_pairs.TryGetValue((one.Name, other.Name), out double pairs))
         {
-            pairs = _sample.CountBy(row => RowFingerprints.Mix(one.Codes[row]) + other.Codes[row])
+            pairs = _sample.CountBy(row => ContentHash.Mix(one.Codes[row]) + other.Codes[row])
                 .Sum(same => same.Value * (same.Value - 1.0) / 2);
             _pairs[(one.Name, other.Name)] = pairs;
         }

@@ -65,7 +65,7 @@ internal sealed record KnownRows(ulong Secret, int Revision, ulong[] Ids, int[] 
     {
         while (!taken.Add(id))
         {
-            id = RowFingerprints.Mix(id + 1);
+            id = ContentHash.Mix(id + 1);
         }
 
         return id;

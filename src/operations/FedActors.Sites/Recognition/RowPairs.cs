@@ -97,7 +97,7 @@ internal sealed class RowPairs
             {
                 for (int at = 0; at < rows.Length; at++)
                 {
-                    hashes[at] = RowFingerprints.Mix(hashes[at] + codes[rows[at]] + 1);
+                    hashes[at] = ContentHash.Mix(hashes[at] + codes[rows[at]] + 1);
                 }
             }
 

@@ -62,7 +62,7 @@ internal sealed record TableExport(ExportColumn[] Columns, int Rows)
                     return;
                 }
 
-                value = RowFingerprints.Hash(row[place], value);
+                value = ContentHash.Hash(row[place], value);
             }
 
             ref long first = ref CollectionsMarshal.GetValueRefOrAddDefault(_lines, value, out bool isRepeated);
