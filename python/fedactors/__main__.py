@@ -23,7 +23,7 @@ def main() -> None:
         return
     # This import takes over standard output, before the script can print anything.
     from fedactors import _session as session
-    from fedactors._errors import MissingModule
+    from fedactors._errors import DENIED_EXIT_CODE, MissingModule, is_denied
 
     sys.argv = session.Arguments([script, *(session.start.get("arguments") or sys.argv[2:])])
     first_process = os.getpid()
@@ -45,7 +45,7 @@ def main() -> None:
     except Exception as error:
         traceback.print_exc()
         explain(error)
-        code = 1
+        code = DENIED_EXIT_CODE if is_denied(error) else 1
     if os.getpid() != first_process:
         # Exit handlers would delete temporary files that the other sites' processes still use.
         os._exit(code)
@@ -65,7 +65,7 @@ def speaks_protocol(script: str) -> bool:
 
 def explain(error: BaseException) -> None:
     """Prints a failed script's error, and notifies the node if the cause may be that no run has supplied settings yet."""
-    from fedactors import _pipe
+    from fedactors import _errors, _pipe
     from fedactors import _session as session
 
     reason = f"{type(error).__name__}: {error}"
@@ -78,7 +78,7 @@ def explain(error: BaseException) -> None:
         print(f"{reason}. If that is a setting, add it to model.settings, which has {known}", file=sys.stderr)
     may_pass = session.read & {"settings", "arguments"} and not isinstance(error, (ImportError, SyntaxError))
     if may_pass and session.pipe is not None and session.start.get("is_trial") and not session.is_ready:
-        session.pipe.write(_pipe.FAILED, {"reason": reason, "needs_settings": True})
+        session.pipe.write(_pipe.FAILED, {"reason": reason, "needs_settings": True, "is_denied": _errors.is_denied(error)})
 
 
 if __name__ == "__main__":

@@ -15,6 +15,17 @@ class ShareableError(ValueError):
     """An error whose message contains none of the site's data and may therefore be sent to the seed node."""
 
 
+#: The exit code of a script that was denied a path (EX_NOPERM).
+DENIED_EXIT_CODE = 77
+
+
+def is_denied(error: BaseException | None) -> bool:
+    """Whether the error or one of its causes is a refused access to a file or folder."""
+    if error is None:
+        return False
+    return (isinstance(error, PermissionError) and error.filename is not None) or is_denied(error.__cause__)
+
+
 _warned: set[str] = set()
 
 

@@ -16,7 +16,7 @@ from ._errors import ShareableError
 from ._frameworks import seed_all
 from ._metrics import Metric, MetricSet, number
 from ._pipe import PROGRESS
-from ._test_batches import TestBatches
+from ._test_batches import BATCH_SIZE, TestBatches
 from .scoring import OUTPUTS, Scores, score_module, score_rows
 
 #: The keys under which `evaluate` may return the number of examples that it used.
@@ -39,6 +39,8 @@ class Evaluator:
         self._trained, self._evaluate, self._outputs = trained, evaluate, outputs
         self._module: Any = model if torch is not None and isinstance(model, torch.nn.Module) else None
         self._told = time.monotonic()
+        #: The largest number of examples that the model gets at once.
+        self.batch_size = BATCH_SIZE
 
     def measure(self, data: Any, wants_answers: bool = False, centre: int = 0) -> tuple[dict[str, Any], bytes]:
         """Returns the JSON fields and the payload of the `evaluated` frame. `data` is None if the site has no test data."""
@@ -54,7 +56,7 @@ class Evaluator:
 
     def make_batches(self, data: Any, centre: int) -> TestBatches:
         first = None if self._module is None else next(self._module.parameters(), None)
-        return TestBatches(data, centre, None if first is None else first.device, self._progress)
+        return TestBatches(data, centre, None if first is None else first.device, self._progress, self.batch_size)
 
     def _measure(self, batches: TestBatches, data: Any, centre: int, wants_answers: bool) -> tuple[dict[str, Any], bytes]:
         # Random test transforms must not depend on what this process did before.

@@ -8,12 +8,12 @@ from typing import Any, Callable, Iterator
 from . import _session as session
 from . import _state, _steps
 from ._batches import SiteData, of_site
-from ._errors import ShareableError, warn_once
+from ._errors import ShareableError, is_denied, warn_once
 from ._evaluation import Evaluator
 from ._fork import FORK
 from ._frameworks import seed_task
 from ._images import FetchedRows
-from ._pipe import EVALUATED, EXAMPLES, FAILED, FINISH, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED, Incoming
+from ._pipe import EVALUATE, EVALUATED, EXAMPLES, FAILED, FINISH, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED, Incoming
 from ._sites import Sites, announce_examples
 from ._task import Task
 from ._validation import describe_rows
@@ -84,6 +84,9 @@ def tasks(
         kind, text, numbers, turn = pipe.receive()
         if kind == FINISH:
             return
+        # A linear model needs little memory, and scikit-learn takes long for each call.
+        if kind == EVALUATE and not isinstance(trained, LinearModel):
+            evaluator.batch_size = text.get("batch_size") or evaluator.batch_size
         try:
             if kind == EXAMPLES:
                 sets[text["set"]] = _examples(trained, text, numbers, sees)
@@ -176,4 +179,4 @@ def _fail(error: Exception) -> None:
     is_shareable = isinstance(error, ShareableError)
     reason = str(error) if is_shareable else f"{type(error).__name__}: {error}"
     assert session.pipe is not None
-    session.pipe.write(FAILED, {"reason": reason, "is_tellable": is_shareable})
+    session.pipe.write(FAILED, {"reason": reason, "is_tellable": is_shareable, "is_denied": is_denied(error)})

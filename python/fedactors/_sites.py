@@ -55,6 +55,9 @@ def announce_examples(data: Any) -> dict[str, Any]:
     """Returns each site's example count, and whether a task may report a higher one, which needs headroom in the sums."""
     if data is None and session.features:
         return {"examples": [], "counts_later": _calls_count()}
+    if session.start.get("needs_only_model") and callable(data):
+        # The researcher's machine has no site's data.
+        return {"examples": [], "counts_later": True}
     if session.is_shared and not is_of_site():
         sizes = [SiteData(data, centre).size for centre in range(session.centres)]
     else:

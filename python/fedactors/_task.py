@@ -42,7 +42,7 @@ class Task:
         self._read: set[str] = set()
         self._training = Training(model, options, lambda: self.progress(self._steps_taken()))
         self._reports = Reports()
-        self._batches = self._passes = self._rows_skipped = self._late_batches = 0
+        self._batches = self._passes = self._rows_skipped = self._late_batches = self._largest_batch = 0
         self._is_over = False
         # The number of examples in all batches and in the first pass; None after a batch of unknown size.
         self._rows_seen: int | None = 0
@@ -154,6 +154,7 @@ class Task:
                     continue
                 self._rows_seen = None if rows is None or self._rows_seen is None else self._rows_seen + rows
                 self._rows_of_pass = self._rows_seen if self._passes == 1 else self._rows_of_pass
+                self._largest_batch = 0 if self._data.has_rows else max(self._largest_batch, rows or 0)
                 with single.watching():
                     yield batch
                 self._batches += 1
@@ -229,5 +230,5 @@ class Task:
                 )
         weight, loss = self._weight(), self._loss / self._losses if self._losses else None
         reports = self._reports.answer(weight / session.rank_count)
-        loops = {"late_batches": self._late_batches, "ignores_held_out": not self._batches}
+        loops = {"late_batches": self._late_batches, "ignores_held_out": not self._batches, "largest_batch": self._largest_batch}
         return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **loops, **reports}, numbers

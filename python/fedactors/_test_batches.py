@@ -9,7 +9,7 @@ from . import _session as session
 from ._batches import SiteData, is_distributed, rows_of
 from ._errors import ShareableError
 
-#: The batch size for arrays, and for a data set without a loader.
+#: The largest batch of arrays, and of a data set without a loader.
 BATCH_SIZE, DATASET_BATCH_SIZE = 256, 16
 
 
@@ -29,7 +29,7 @@ def moved(batch: Any, device: Any) -> Any:
 class TestBatches:
     """An iterable over a site's test batches that counts the examples it yields. Each iteration is one pass."""
 
-    def __init__(self, data: Any, centre: int, device: Any, progress: Callable[[int], None]) -> None:
+    def __init__(self, data: Any, centre: int, device: Any, progress: Callable[[int], None], size: int = BATCH_SIZE) -> None:
         #: The number of the site that owns the data.
         self.centre = centre
         #: The number of examples in the longest pass so far.
@@ -39,9 +39,9 @@ class TestBatches:
             # Only the scores of rank 0 count, so it needs all examples.
             data = sys.modules["torch"].utils.data.DataLoader(data.dataset, data.batch_size, collate_fn=data.collate_fn)
         if torch is not None and (isinstance(data, torch.utils.data.Dataset) or hasattr(data, "column_names")):
-            data = torch.utils.data.DataLoader(data, batch_size=DATASET_BATCH_SIZE)
+            data = torch.utils.data.DataLoader(data, batch_size=min(size, DATASET_BATCH_SIZE))
         self._rows = SiteData(data, centre).size if isinstance(data, (tuple, Mapping)) else None
-        self._data, self._device, self._progress = data, device, progress
+        self._data, self._device, self._progress, self._size = data, device, progress, size
 
     @property
     def dataset(self) -> Any:
@@ -49,7 +49,7 @@ class TestBatches:
         return self._given().dataset if self._rows is None else range(self._rows)
 
     def __len__(self) -> int:
-        return len(self._given()) if self._rows is None else -(-self._rows // BATCH_SIZE)
+        return len(self._given()) if self._rows is None else -(-self._rows // self._size)
 
     def __bool__(self) -> bool:
         return self._data is not None
@@ -78,12 +78,14 @@ class TestBatches:
         return self._data
 
     def _batches(self) -> Any:
-        return self._given() if self._rows is None else (_slice(self._data, at) for at in range(0, self._rows, BATCH_SIZE))
+        if self._rows is None:
+            return self._given()
+        return (_slice(self._data, slice(at, at + self._size)) for at in range(0, self._rows, self._size))
 
 
-def _slice(part: Any, at: int) -> Any:
+def _slice(part: Any, rows: slice) -> Any:
     if isinstance(part, Mapping):
-        return {name: _slice(each, at) for name, each in part.items()}
+        return {name: _slice(each, rows) for name, each in part.items()}
     if isinstance(part, tuple) and not any(isinstance(each, (int, float, str)) for each in part):
-        return tuple(_slice(each, at) for each in part)
-    return getattr(part, "iloc", part)[at : at + BATCH_SIZE]
+        return tuple(_slice(each, rows) for each in part)
+    return getattr(part, "iloc", part)[rows]

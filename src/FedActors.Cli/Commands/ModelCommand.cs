@@ -170,7 +170,8 @@ internal static class ModelFirstCommand
             options = options with { Model = options.Model with { From = isOther ? from.Identified(out _) : null } };
         }
 
-        Write(options with { Protection = ProtectionOffer.NoUpdates }, file);
+        TrainerOptions trainer = options.Trainer with { NeedsOnlyModel = true };
+        Write(options with { Protection = ProtectionOffer.NoUpdates, Trainer = trainer }, file);
     }
 
     public static void Write(FederationOptions options, string file)

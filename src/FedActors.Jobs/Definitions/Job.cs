@@ -29,6 +29,9 @@ public sealed record Job
     /// <summary>The sites' learning rate.</summary>
     public double? LearningRate { get; init; }
 
+    /// <summary>The number of examples in a training batch. A network also scores no more than this at once.</summary>
+    public int? BatchSize { get; init; }
+
     /// <summary>
     /// How long a round waits for stragglers, which gives fixed pacing. If it is null, slow sites get shorter tasks instead.
     /// </summary>

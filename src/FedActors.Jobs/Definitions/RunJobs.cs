@@ -68,6 +68,7 @@ internal static class RunJobs
             ("name", job.Name), ("seed", job.Seed), ("run.deadline", job.Deadline), ("run.cohort", job.SitesPerRound),
             (growsTrees ? "model.trees.count" : "run.rounds", job.Rounds),
             (growsTrees ? "model.trees.learning-rate" : "training.learning-rate", job.LearningRate),
+            ("training.batch-size", job.BatchSize),
         ];
         return properties.Where(each => each.Value is not null).Select(each => SettingText.Format(each.Name, each.Value));
     }

@@ -102,6 +102,8 @@ internal sealed class CodeStep(NodeContext node, RunBrief brief, SiteRun part) :
             CarriedFolder = Files, Python = _code.Requirements.Python ?? own.Trainer.Python, RunEnded = _abandoned.Token,
             FetchFirstModel = FetchFirstModel,
         };
+        LocalTraining local = own.Run.Local with { BatchSize = part.Description!.Method.BatchSize };
+        own = own with { Run = own.Run with { Local = local } };
         return options with { Federation = own with { Model = _code.Archive.Over(own.Model, Files), Trainer = trainer } };
     }
 

@@ -25,6 +25,7 @@ internal sealed class RunTraining : IDisposable
             processes.Output.Heard =
                 line => log.Event(LogLevel.Information, "trainer", gate.Part?.Code is null ? line : SafeText.Visible(line));
             processes.Rounds = () => gate.Part?.Description?.Method.Rounds;
+            processes.Scoring.OfRun = () => gate.Part?.Description?.Method.BatchSize ?? options.Federation.Run.Local.BatchSize;
             processes.Objection = () => ObjectToChangedCode(node, gate.Part);
             processes.Progressed = far => log.Event(LogLevel.Information, "training", far);
             processes.Troubled = why => log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));

@@ -208,7 +208,10 @@ internal sealed record TrainerOptions
     /// <summary>Whether the user tries their own code in <see cref="CarriedFolder"/>. This is not a setting.</summary>
     public bool IsOwnTrial { get; init; }
 
-    /// <summary>Whether such a trial meets the sites' limits.</summary>
+    /// <summary>Whether the code only makes the initial model, and so needs no data. This is not a setting.</summary>
+    public bool NeedsOnlyModel { get; init; }
+
+    /// <summary>Whether a trial in <see cref="CarriedFolder"/> meets the sites' limits.</summary>
     public bool ConfinesTrial => Sandbox.Kind == SandboxKind.BuiltIn && Sandbox.MissingFeature() is null;
 
     /// <summary>Terminates a confined trainer, even while it starts. This is not a setting.</summary>

@@ -40,7 +40,11 @@ internal sealed class AutomaticTrainer(
         }
 
         Divided? divided = asked.Validates ? DividedFor(task) : null;
-        (task, float[] start, double? loss) = _protection.Apply(task, model.ToArray(), scored => divided?.LossOf(scored));
+
+        // Validation must not pass more examples at once than training does.
+        bool validatesLast = _whole is ProcessTrainer { IsBatchUnknown: true };
+        (task, float[] start, double? loss) =
+            _protection.Apply(task, model.ToArray(), scored => validatesLast ? null : divided?.LossOf(scored));
         (ITrainer trainer, string? notice) = (divided?.Trainer ?? _whole, divided?.Notice);
         TrainingOutcome outcome = trainer.Train(task, start, update, cancellation);
         for (int retry = 0; retry < RetriesMax && asked.MayLowerRate && HasDiverged(outcome, update); retry++)
@@ -54,6 +58,8 @@ internal sealed class AutomaticTrainer(
         {
             return outcome;
         }
+
+        loss = validatesLast ? divided?.LossOf(model.ToArray()) : loss;
 
         // The site keeps its weight, whatever share it holds out. A trainer may have skipped an incomplete last batch.
         long skipped = trainer.Examples - trained.Examples;

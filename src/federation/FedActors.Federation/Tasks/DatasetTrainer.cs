@@ -78,7 +78,7 @@ internal sealed class DatasetTrainer : ITrainer
     }
 
     private ProcessEvaluator CreateEvaluator(ExampleSet part) =>
-        new(_processes, _site, examples: null, isTraining: true) { Rows = ListRows(part) };
+        new(_processes, _site, examples: null, isTraining: true) { Rows = ListRows(part), WantsOnlyLoss = true };
 
     private ExampleSet? ReadIndex()
     {
@@ -87,13 +87,13 @@ internal sealed class DatasetTrainer : ITrainer
             return null;
         }
 
-        var question = new TrainerMessage.Evaluate
-        {
-            Set = 0, Centre = _site, Site = _processes.NameOf(_site), IsTraining = true, WantsAnswers = true, WantsLabels = true,
-        };
         try
         {
             using TrainerLease lease = _processes.Take(examples: null, CancellationToken.None, _site);
+            TrainerMessage.Evaluate question = lease.CreateQuestion(_site) with
+            {
+                Site = _processes.NameOf(_site), IsTraining = true, WantsAnswers = true, WantsLabels = true,
+            };
             var (found, labels) = lease.Process.Evaluate(question, new float[_processes.Shape.Dimension]);
             return found.Examples is > 0 and <= RowsMax ? CreateIndex((int)found.Examples, labels, found.Classes) : null;
         }

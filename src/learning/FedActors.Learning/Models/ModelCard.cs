@@ -9,7 +9,7 @@ internal sealed record ModelCard
 {
     private const string CodeNote = "code", PartialNote = "partial", PrivacyNote = "privacy", SettingsNote = "fedactors.settings";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
-    private const string SplitNote = "fedactors.split", NonNegativeNote = "non-negative";
+    private const string SplitNote = "fedactors.split", NonNegativeNote = "non-negative", BatchNote = "fedactors.batch-size";
 
     public string? RunId { get; init; }
 
@@ -28,6 +28,9 @@ internal sealed record ModelCard
     /// The run's <c>model.settings</c> as a JSON object. Null for a built-in model, and in the files of earlier releases.
     /// </summary>
     public string? Settings { get; init; }
+
+    /// <summary>The training batch, which predictions must not exceed; 0 for all examples, or if it is unknown.</summary>
+    public int BatchSize { get; init; }
 
     /// <summary>The model's architecture; null if the file does not record it.</summary>
     public ModelArchitecture? Architecture { get; init; }
@@ -54,6 +57,7 @@ internal sealed record ModelCard
             (PrivacyNote, Privacy),
             (NonNegativeNote, IsNonNegative ? "true" : null),
             (SettingsNote, Settings),
+            (BatchNote, BatchSize > 0 ? BatchSize.ToString(CultureInfo.InvariantCulture) : null),
             (SplitNote, Split?.Settings),
             (ArchitectureNote, Architecture?.ToJson()),
             (SchemaNote, Schema is null ? null : SchemaJson.Write(Schema)),
@@ -73,6 +77,7 @@ internal sealed record ModelCard
         IsNonNegative = notes.GetValueOrDefault(NonNegativeNote) == "true",
         Settings = notes.TryGetValue(SettingsNote, out string? settings) ? RequireObject(settings, source) : null,
         Split = notes.TryGetValue(SplitNote, out string? split) ? new SplitRecord(split) : null,
+        BatchSize = int.TryParse(notes.GetValueOrDefault(BatchNote), CultureInfo.InvariantCulture, out int rows) ? rows : 0,
         Round = int.TryParse(notes.GetValueOrDefault(RoundNote), CultureInfo.InvariantCulture, out int round) ? round : null,
         Architecture = notes.TryGetValue(ArchitectureNote, out string? architecture) ? ModelArchitecture.Read(architecture, source) : null,
         Schema = notes.TryGetValue(SchemaNote, out string? schema) ? SchemaJson.Read(schema, source) : null,
@@ -109,7 +114,7 @@ internal sealed record ModelCard
     /// Whether a metadata entry is machine-readable JSON that belongs to the model card, as opposed to text for users.
     /// </summary>
     public static bool IsOnCard(string note) =>
-        note is ArchitectureNote or SchemaNote or SettingsNote or SplitNote || TensorRoles.IsNote(note);
+        note is ArchitectureNote or SchemaNote or SettingsNote or SplitNote or BatchNote || TensorRoles.IsNote(note);
 
     /// <summary>Atomically copies a model file, replacing its metadata with this model card.</summary>
     /// <param name="model">A safetensors file.</param>

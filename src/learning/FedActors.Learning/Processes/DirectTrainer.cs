@@ -44,7 +44,7 @@ internal sealed class DirectTrainer : TrainerWorker
         TrainerMessage.Train task, ReadOnlySpan<float> model, float[]? anchor, float[]? correction, Span<float> result,
         Action<int> progressed, CancellationToken cancellation, CancellationToken enough, TrainerState? state = null)
     {
-        var turn = new TrainerTurn(_progress, task.StepsMax, _time);
+        var turn = new TrainerTurn(_progress, task.StepsMax, _time) { StateBefore = state?.Before };
         void Stop() => turn.Stop(new TrainerMessage.Stop(Keep: !cancellation.IsCancellationRequested));
         using CancellationTokenRegistration shortened = enough.Register(Stop), cancelled = cancellation.Register(Stop);
         float[] start = Copy(model);
@@ -52,7 +52,9 @@ internal sealed class DirectTrainer : TrainerWorker
         {
             using IDisposable entered = _caller.Enter();
             cancellation.ThrowIfCancellationRequested();
-            return _program.Train(task, start, anchor ?? start, correction, result, turn);
+            TrainerMessage.Trained trained = _program.Train(task, start, anchor ?? start, correction, result, turn);
+            state?.After = turn.StateAfter;
+            return trained;
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {

@@ -58,6 +58,12 @@ public sealed class TrainerTurn(TrainerPipe pipe, int stepsMax, TimeProvider tim
     /// <summary>The number of steps taken.</summary>
     public int Steps { get; private set; }
 
+    /// <inheritdoc cref="TrainerState.Before"/>
+    internal float[]? StateBefore { get; init; }
+
+    /// <inheritdoc cref="TrainerState.After"/>
+    internal float[]? StateAfter { get; set; }
+
     /// <summary>Records a completed step.</summary>
     /// <returns>Whether to take another step.</returns>
     /// <exception cref="OperationCanceledException">The task was cancelled.</exception>

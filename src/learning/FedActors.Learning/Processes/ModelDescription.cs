@@ -38,7 +38,7 @@ internal static class ModelDescription
             : shape.Tensors.FirstOrDefault(tensor => !TensorPrimitives.IsFiniteAll<float>(first.AsSpan(tensor.Offset, tensor.Length))) is { } odd
                 ? $"the trainer's initial model has non-finite values in {odd.Name}. Initialise that tensor, or make it a "
                     + "buffer if it is a constant mask."
-            : start.Features == 0 && ready.Examples.Count != start.Centres
+            : start is { Features: 0, NeedsOnlyModel: false } && ready.Examples.Count != start.Centres
                 ? $"the trainer has examples for {ready.Examples.Count} sites; expected {start.Centres}. Pass the training data "
                     + "to fedactors.tasks, or set data.source."
             : ready.Examples.Any(count => count < 1) ? "the trainer has no training examples."

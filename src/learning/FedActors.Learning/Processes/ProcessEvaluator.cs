@@ -8,6 +8,9 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     /// <inheritdoc cref="TrainerMessage.Evaluate.Rows"/>
     public IReadOnlyList<int>? Rows { get; init; }
 
+    /// <inheritdoc cref="TrainerMessage.Evaluate.WantsOnlyLoss"/>
+    public bool WantsOnlyLoss { get; init; }
+
     /// <remarks>If the process fails, the result has an error message and no loss, so that the run can continue.</remarks>
     public Evaluation Evaluate(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: false).Measured;
 
@@ -21,7 +24,8 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     {
         const string NoLoss = "the run needs the loss of the received model (for training.evaluate-first, or for the run's "
             + "strategy). Return \"loss\" from evaluate";
-        TrainerMessage.Evaluated found = lease.Process.Evaluate(Question(lease, centre, isTraining), model).Result;
+        TrainerMessage.Evaluate question = lease.CreateQuestion(centre) with { IsTraining = isTraining };
+        TrainerMessage.Evaluated found = lease.Process.Evaluate(question, model).Result;
         return found is { IsCustom: true, Loss: null } ? throw new TrainerException(NoLoss, isOver: false, NoLoss) : EvaluationOf(found, examples);
     }
 
@@ -41,8 +45,6 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         NamedMetric InUnits(NamedMetric metric) => metric is { Name: "loss", Kind: MetricKind.Mean } && found.Loss is { } loss && loss != measured.Loss
             ? metric with { Total = measured.Loss * metric.Count } : metric;
     }
-
-    private static TrainerMessage.Evaluate Question(TrainerLease lease, int centre, bool isTraining) => new() { Set = lease.Set, Centre = centre, IsTraining = isTraining };
 
     /// <summary>
     /// Evaluates the model. If the site index is -1 (all sites), evaluates at each site that has its own test data and pools
@@ -92,8 +94,9 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         try
         {
             using TrainerLease lease = processes.Take(examples, CancellationToken.None, site);
-            TrainerMessage.Evaluate question = Question(lease, site, isTraining) with
+            TrainerMessage.Evaluate question = lease.CreateQuestion(site) with
             {
+                IsTraining = isTraining, WantsOnlyLoss = WantsOnlyLoss,
                 WantsAnswers = wantsAnswers, Site = processes.NameOf(Math.Max(0, site)), Rows = Rows,
             };
             (TrainerMessage.Evaluated found, float[] answers) = lease.Process.Evaluate(question, model.Span);

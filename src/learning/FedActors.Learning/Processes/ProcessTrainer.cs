@@ -11,6 +11,9 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
     /// <inheritdoc cref="TrainerMessage.Trained.IgnoresHeldOut"/>
     public bool IgnoresHeldOut { get; private set; }
 
+    /// <summary>Whether the user's loop may take smaller batches than the run's, and has not shown them yet.</summary>
+    public bool IsBatchUnknown => processes.Ready.MayHaveLoader && !processes.Scoring.HasTrained(centre);
+
     private long Declared => processes.ExamplesMax ?? examples?.Count ?? processes.Ready.Examples[centre];
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
@@ -32,6 +35,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             lease.IsStateless = trained.IsStateless;
             processes.Succeeded();
             processes.LastTrained = trained;
+            processes.Scoring.Observe(centre, trained);
             IgnoresHeldOut |= trained.IgnoresHeldOut;
             cancellation.ThrowIfCancellationRequested();
             TrainingOutcome outcome = Checked(what, task, trained, received, model, update);

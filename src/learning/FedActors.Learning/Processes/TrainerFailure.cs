@@ -1,7 +1,7 @@
 namespace FedActors.Learning.Processes;
 
-/// <summary>The kind of a trainer's failure. The node determines it, so it may leave the site whatever the code does.</summary>
-internal enum TrainerFailure { Error, Crash, Silence, Memory, Processes, Disk, Output, Protocol, Model, Sandbox }
+/// <summary>The kind of a trainer's failure. The node words it, so it may leave the site whatever the code does.</summary>
+internal enum TrainerFailure { Error, Crash, Silence, Memory, Processes, Disk, Output, Protocol, Model, Sandbox, Denied }
 
 /// <summary>Why the node terminated a trainer.</summary>
 internal sealed record Termination(TrainerFailure Kind, string Reason)
@@ -31,6 +31,7 @@ internal static class TrainerFailures
         TrainerFailure.Protocol => "the code left its task loop or broke the trainer protocol",
         TrainerFailure.Model => "the code's model does not fit the run",
         TrainerFailure.Sandbox => "the site could not start its sandbox",
+        TrainerFailure.Denied => "the sandbox denied the code a path; the site can let it read that in trainer.sandbox.files",
         _ => "the code raised an error",
     };
 }

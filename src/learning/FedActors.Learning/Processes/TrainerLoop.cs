@@ -66,6 +66,7 @@ public static partial class TrainerLoop
                 var failed = new TrainerMessage.Failed(error.Message)
                 {
                     IsShareable = error is ShareableException, NeedsSettings = error is TrainerException { NeedsSettings: true },
+                    IsDenied = IsDenied(error),
                 };
                 pipe.Write(FrameKind.Failed, JsonSerializer.SerializeToUtf8Bytes(failed, TrainerJson.Default.Failed));
             }
@@ -74,10 +75,14 @@ public static partial class TrainerLoop
         reader.Join();
     }
 
+    private static bool IsDenied(Exception? error) => error is UnauthorizedAccessException
+        || (error is not null && IsDenied((error as TrainerException)?.Cause ?? error.InnerException));
+
     private static void Read(
         TrainerPipe pipe, BlockingCollection<Question> questions, VectorCache vectors, RowFetcher fetcher, TimeProvider time)
     {
         TrainerTurn? turn = null;
+        float[]? state = null;
         while (pipe.Read() is { } frame)
         {
             if (frame.Kind == FrameKind.Fetch)
@@ -99,7 +104,15 @@ public static partial class TrainerLoop
                 continue;
             }
 
-            turn = frame.Kind == FrameKind.Train ? new TrainerTurn(pipe, JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Train)!.StepsMax, time) : null;
+            if (frame.Kind == FrameKind.State)
+            {
+                state = numbers;
+                continue;
+            }
+
+            turn = frame.Kind != FrameKind.Train ? null
+                : new(pipe, JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Train)!.StepsMax, time) { StateBefore = state };
+            state = null;
             questions.Add(new Question(frame, numbers, answers, turn));
         }
     }
@@ -147,6 +160,11 @@ public static partial class TrainerLoop
                 float[]? own = room.IsEmpty ? vectors.Take(length) : null;
                 Span<float> result = own ?? room;
                 TrainerMessage.Trained trained = program.Train(task, model, task.HasAnchor ? numbers[length..(2 * length)] : model, task.HasCorrection ? numbers[^length..] : null, result, turn!);
+                if (turn!.StateAfter is { } state)
+                {
+                    pipe.Write(FrameKind.State, "{}"u8.ToArray(), state);
+                }
+
                 pipe.Write(FrameKind.Trained, JsonSerializer.SerializeToUtf8Bytes(trained, TrainerJson.Default.Trained), result);
                 vectors.Return(own is null ? [numbers] : [numbers, own]);
                 break;

@@ -41,6 +41,12 @@ public static class TrainerMessage
         /// <summary>True if the targets are only placeholders, as for an autoencoder; otherwise null.</summary>
         public bool? HasNoLabel { get; init; }
 
+        /// <summary>The training batch, which probes must not exceed; 0 for all examples, or if it is unknown.</summary>
+        public int BatchSize { get; init; }
+
+        /// <summary>Whether no task will follow, so that the trainer need not load any data.</summary>
+        public bool NeedsOnlyModel { get; init; }
+
         /// <summary>The script-specific settings, as a JSON object; null for none.</summary>
         public JsonElement? Settings { get; init; }
 
@@ -153,6 +159,9 @@ public static class TrainerMessage
 
         /// <summary>Whether a prediction depends on the other examples, so that they must all be scored together.</summary>
         public bool MixesRows { get; init; }
+
+        /// <summary>Whether only a task can reveal the batch size, so that a site validates after its first task.</summary>
+        public bool MayHaveLoader { get; init; }
     }
 
     /// <summary>The name and shape of one tensor in the trainer's model.</summary>
@@ -393,6 +402,9 @@ public static class TrainerMessage
         /// <summary>The number of batches that later loops got after the task had been cut short: one for each loop.</summary>
         public int LateBatches { get; init; }
 
+        /// <summary>The number of examples in the largest batch, if the user's own loader made batches; otherwise 0.</summary>
+        public int LargestBatch { get; init; }
+
         /// <summary>Whether a stop frame cut training short; null if the trainer does not report this.</summary>
         public bool? Stopped { get; init; }
 
@@ -426,6 +438,13 @@ public static class TrainerMessage
 
         /// <summary>Whether to also return the predictions for all examples.</summary>
         public bool WantsAnswers { get; init; }
+
+        /// <summary>Whether other scores than the loss will be ignored.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool WantsOnlyLoss { get; init; }
+
+        /// <summary>The largest number of examples to pass through the model at once; 0 leaves it to the trainer.</summary>
+        public int BatchSize { get; init; }
 
         /// <summary>The indices of the trainer's own training examples to evaluate on; null for all examples.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -494,5 +513,8 @@ public static class TrainerMessage
         /// tests the script before there is a run.
         /// </summary>
         public bool NeedsSettings { get; init; }
+
+        /// <summary>Whether the system has denied the access to a file or folder.</summary>
+        public bool IsDenied { get; init; }
     }
 }

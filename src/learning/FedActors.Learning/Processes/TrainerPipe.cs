@@ -45,8 +45,9 @@ public sealed class TrainerPipe(Stream input, Stream output)
             BinaryPrimitives.WriteUInt32LittleEndian(head[4..], (uint)text.Length);
             long floats = (long)first.Length + second.Length + third.Length;
 
-            // Rows are fetched during a task, whose result may already be in the shared memory.
-            bool isShared = _sharesToo && kind != FrameKind.Fetch && floats > 0 && floats <= _shared!.Values.Length;
+            // Rows are fetched during a task, whose result may already be in the shared memory. A model follows a state.
+            bool isShared = _sharesToo && kind is not (FrameKind.Fetch or FrameKind.State)
+                && floats > 0 && floats <= _shared!.Values.Length;
             BinaryPrimitives.WriteUInt64LittleEndian(head[8..], (sizeof(float) * (ulong)floats) | (isShared ? IsShared : 0));
             if (isShared)
             {

@@ -9,6 +9,9 @@ internal sealed class TrainerProcess : TrainerWorker
 {
     private const long OutputPerMinuteMax = 64 << 20;
 
+    // EX_NOPERM of sysexits.h.
+    private const int DeniedExitCode = 77;
+
     // Startup has a longer timeout than a training step, because a framework may take a minute to load if its files are not
     // cached.
     private static readonly TimeSpan StartMin = TimeSpan.FromMinutes(2), EndMax = TimeSpan.FromSeconds(1), ExitMax = TimeSpan.FromSeconds(10), TellAgain = TimeSpan.FromSeconds(10);
@@ -71,6 +74,8 @@ internal sealed class TrainerProcess : TrainerWorker
 
     public override long MemoryOwned => _process.MemoryOwned();
 
+    private bool LimitsPaths => _command.Confinement?.Options.Kind == SandboxKind.BuiltIn;
+
     protected override void Send(TrainerMessage.Examples about, ReadOnlySpan<float> features, float[] answers)
     {
         using TrainerWatch watch = Watch();
@@ -111,7 +116,7 @@ internal sealed class TrainerProcess : TrainerWorker
         try
         {
             _state = state;
-            if (Ready.HasState && state?.Before is { } kept)
+            if (state?.Before is { } kept)
             {
                 _pipe.Write(FrameKind.State, "{}"u8.ToArray(), kept);
             }
@@ -197,6 +202,14 @@ internal sealed class TrainerProcess : TrainerWorker
             throw new TrainerException($"\"{command}\" cannot be started: {error.Message.TrimEnd('.')}", isOver: true);
         }
     }
+
+    /// <param name="reason">The code's own words, which name the path and so stay at the site.</param>
+    private TrainerException DescribeDenial(string reason, bool isOver) => new(
+        $"{reason.TrimEnd('.')}. In the sandbox, code can write only to its working folder. To let it read this path, add it to "
+            + "trainer.sandbox.files", isOver, TrainerFailure.Denied.Describe())
+    {
+        Kind = TrainerFailure.Denied, Output = _words.Tail(),
+    };
 
     private void CountOutput(int characters)
     {
@@ -297,8 +310,14 @@ internal sealed class TrainerProcess : TrainerWorker
             if (frame.Kind == FrameKind.Failed)
             {
                 TrainerMessage.Failed failed = TrainerAnswers.Parse(frame.Text, TrainerJson.Default.Failed);
+                bool isDenied = failed.IsDenied && LimitsPaths;
                 failed = _command.IsCarried ? new(TrainerAnswers.Printable(failed.Reason)) : failed;
                 IsBusy = false;
+                if (isDenied)
+                {
+                    throw DescribeDenial(failed.Reason, isOver: false);
+                }
+
                 throw new TrainerException(failed.Reason, isOver: false, failed.IsShareable ? failed.Reason : null)
                 {
                     NeedsSettings = failed.NeedsSettings, Output = _words.Tail(),
@@ -370,6 +389,11 @@ internal sealed class TrainerProcess : TrainerWorker
                 + "task in fedactors.tasks(model):\""
             : $"ended with exit code {_process.ExitCode}";
         string last = _words.Last(), told = $"the trainer process {reason}";
+        if (ended is null && _process.ExitCode == DeniedExitCode && LimitsPaths)
+        {
+            return DescribeDenial(last, isOver: true);
+        }
+
         return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true,
             _command.IsCarried ? kind.Describe() : told)
         {

@@ -40,6 +40,7 @@ internal sealed class TrainerProcesses : IDisposable
             : (command, start with { Parent = Environment.ProcessId });
         (_time, _failures, Output) = (time, new FailureStreak(time), new(command.IsCarried ? new MinuteCounter(time) : null));
         _places = new SemaphoreSlim(processesMax, processesMax);
+        Scoring = new ScoringBatch(start.BatchSize);
 
         // Every process may end up holding every site's examples, so limit each process's examples to a fraction of the total
         // memory limit.
@@ -88,6 +89,8 @@ internal sealed class TrainerProcesses : IDisposable
     public TrainerMessage.Ready Ready { get; private set; }
 
     public TrainerTensors Tensors { get; }
+
+    public ScoringBatch Scoring { get; }
 
     /// <summary>The latest training result, for a caller that runs one task at a time.</summary>
     public TrainerMessage.Trained? LastTrained { get; set; }
@@ -301,7 +304,7 @@ internal sealed class TrainerProcesses : IDisposable
         {
             using TrainerLease lease = Take(null, CancellationToken.None);
             lease.Process.Take(Passing, examples);
-            return lease.Process.Evaluate(new TrainerMessage.Evaluate { Set = Passing, Centre = 0, WantsAnswers = true }, model).Answers;
+            return lease.Process.Evaluate(lease.CreateQuestion(0) with { Set = Passing, WantsAnswers = true }, model).Answers;
         }
         catch (TrainerException error)
         {
@@ -506,6 +509,10 @@ internal sealed class TrainerLease(TrainerProcesses owner, TrainerWorker process
 
     /// <summary>Whether the trainer reported that the task left no state in the process.</summary>
     public bool IsStateless { get; set; }
+
+    /// <summary>Returns a request to evaluate on the lease's examples.</summary>
+    public TrainerMessage.Evaluate CreateQuestion(int centre) =>
+        new() { Set = set, Centre = centre, BatchSize = owner.Scoring.CountRows(centre) };
 
     public void Dispose() => owner.Return(this);
 }
