@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
 import sys
 from typing import Any, Callable, Iterator
 
 from . import _session as session
-from . import _state, _steps
+from . import _state, _statistics, _steps
 from ._batches import SiteData, of_site
 from ._errors import ShareableError, is_denied, warn_once
 from ._evaluation import Evaluator
@@ -68,6 +70,7 @@ def tasks(
         **trained.describe(),
         "has_tests": test is not None or evaluate is not None,
         "selects_rows": True,
+        "measures_statistics": bool(_statistics.list_layers(trained)),
         # Only the first rank of torchrun has a pipe.
         "fetches": session.ranks is None,
         "finishes": session.finishes,
@@ -120,13 +123,18 @@ def tasks(
                 wanted = sets[text["set"]] if text["set"] else of_site(data if text["is_training"] else test, centre)
                 if text.get("rows"):
                     wanted = SiteData(wanted, centre).select(text["rows"])
-                pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
+                if text.get("wants_statistics"):
+                    run = functools.partial(evaluator.measure, wanted, False, centre)
+                    pipe.write(EVALUATED, {"examples": 0}, _statistics.measure(trained, run))
+                else:
+                    pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
         except Exception as error:
             _fail(error)
             continue
         if kind != TRAIN:
             continue
-        yield task
+        with _statistics.freeze(trained, task._steps_taken) if text.get("freezes_statistics") else contextlib.nullcontext():
+            yield task
         try:
             fields = trained.finish()
             answer, result = task._end()

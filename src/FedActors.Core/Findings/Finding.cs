@@ -26,6 +26,7 @@ internal partial record Finding
         .. evidence.OnData,
         .. CheckSites(evidence),
         .. LabelLeak.Find(evidence),
+        .. CheckSiteModels(evidence),
         .. CheckScores(evidence),
         .. CheckTraining(evidence),
     ];

@@ -37,6 +37,12 @@ internal sealed record ModelEvidence(RunOptions? Run = null)
     /// <summary>Whether a built-in model has manual settings on an artificial partition, as in a paper's experiment.</summary>
     public bool IsExperiment { get; init; }
 
+    /// <summary>The name of the run's strategy if it keeps some layers at the sites; otherwise null.</summary>
+    public string? PartlyLocalStrategy { get; init; }
+
+    /// <summary>Whether the test rows belong to no site, so that no site's own model can be scored on them.</summary>
+    public bool HasOnlyPooledTests { get; init; }
+
     /// <summary>The sites that have checked their own label, and found it reversed.</summary>
     public IReadOnlyList<string> ReversedSites { get; init; } = [];
 

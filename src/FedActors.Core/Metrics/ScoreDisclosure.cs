@@ -43,7 +43,11 @@ internal static class ScoreDisclosure
         }
 
         CentreReport limited = report with { Scores = Limit(counts, cellMin) is { } left ? PackedScores.Of(left) : null };
-        limited = TellsCell(counts, report.Accuracy, cellMin) ? limited with { Accuracy = null, Loss = null, Metrics = null } : limited;
+        if (TellsCell(counts, report.Accuracy ?? report.PersonalAccuracy, cellMin))
+        {
+            limited = limited with { Accuracy = null, Loss = null, Metrics = null };
+        }
+
         return TellsCell(counts, report.PersonalAccuracy, cellMin) ? limited with { PersonalAccuracy = null, PersonalLoss = null } : limited;
     }
 

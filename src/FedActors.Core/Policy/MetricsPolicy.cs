@@ -76,7 +76,7 @@ public sealed record MetricsPolicy
     /// </summary>
     internal bool Allows(NamedMetric metric) => Allows(metric switch
     {
-        { IsOfTraining: false, Name: "loss" or AutomaticTask.LossName } => SiteMetrics.TestLoss,
+        { IsOfTraining: false, Name: "loss" or AutomaticTask.LossName or AutomaticTask.OwnLossName } => SiteMetrics.TestLoss,
         { IsOfTraining: false, Name: "accuracy" } => SiteMetrics.TestAccuracy,
         { Kind: MetricKind.Sum } => SiteMetrics.NamedMetrics | SiteMetrics.Examples,
         _ => SiteMetrics.NamedMetrics,
@@ -105,7 +105,8 @@ public sealed record MetricsPolicy
         }
 
         double mean = metric.Total / metric.Count, count = Allows(SiteMetrics.Examples) ? metric.Count : 1;
-        bool isLoss = metric.Name is "loss" or AutomaticTask.LossName || metric.Kind == MetricKind.Perplexity;
+        bool isLoss = metric.Name is "loss" or AutomaticTask.LossName or AutomaticTask.OwnLossName
+            || metric.Kind == MetricKind.Perplexity;
         bool isShare = metric.Name is "accuracy" or "dice" or "micro-f1";
 
         // The range of metrics other than losses and fractions is unknown, so they are clamped only if adding noise requires a

@@ -51,7 +51,10 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
         if (finalist.RecalledIn == model.Round)
         {
             IEnumerable<ValidationScore> others = finalist.Scores.Where(score => model.FindScore(score.Sites) is null);
-            return finalist with { Scores = [.. others, .. model.Scores], PrecedesOverfitting = false };
+            return finalist with
+            {
+                Scores = [.. others, .. model.Scores], PrecedesOverfitting = false, Statistics = model.Statistics,
+            };
         }
 
         finalist = AddStandIns(finalist, model, previous);

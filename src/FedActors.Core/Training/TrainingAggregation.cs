@@ -103,6 +103,7 @@ internal sealed class TrainingAggregation : IAggregation
             MeanNorm = taken.MeanNorm,
             Convex = taken.Convex,
             Dimension = Dimension,
+            HasStatistics = model.Shape.Statistics.Count > 0,
         };
     }
 

@@ -18,12 +18,14 @@ internal sealed class TrainingController
     private readonly ProtectionPlanner _protection;
     private readonly FinalistRecall _recall;
     private readonly StepKinds _steps;
+    private readonly StatisticsPlanner _statistics;
 
     public TrainingController(
         RunOptions options, Func<ClientId, bool> isMember, Func<ClientId, Capabilities?> capabilitiesOf, StepKinds steps)
     {
         (_options, _may, _steps) = (options, options.Automatic!, steps);
         _capabilitiesOf = capabilitiesOf;
+        _statistics = new StatisticsPlanner(options);
         _attendance = new Attendance(options, isMember);
         _protection = new ProtectionPlanner(_may, _attendance, site => capabilitiesOf(new ClientId(site))?.Classes);
         _recall = new FinalistRecall(options, site => capabilitiesOf(new ClientId(site)) is { PermitsOwnSums: true });
@@ -39,9 +41,10 @@ internal sealed class TrainingController
         TrainingControl control = _protection.Plan(before, _attendance.AdmitNewcomers(before, plan), plan);
         control = _steps.For(control).Plan(control, plan.Round.Value, _attendance.AsksAll(control));
         control = _attendance.AsksAll(control) ? _recall.Plan(control, plan) : control;
-        IReadOnlyList<int>?[] classes = [.. plan.Slots.Select(slot => _capabilitiesOf(slot.Client)?.Classes)];
+        IReadOnlyList<int>?[] classes = ListClasses(plan);
         control = OwnTasks.Plan(_options, CompareClasses(control, classes), classes);
         LocalTraining local = new AutomaticRound(_options, control, plan.Round.Value).Local;
+        local = StatisticsPlanner.Plan(control, plan.Round.Value, local);
         PlannedSlot Resize(PlannedSlot slot) => slot.Local is not { } own ? slot : slot with
         {
             Local = local with { BatchSize = own.BatchSize, StepsMax = Math.Min(own.StepsMax, local.StepsOn(slot.ExamplesMax)) },
@@ -58,7 +61,7 @@ internal sealed class TrainingController
 
     /// <summary>Adds the validation loss, the best model and the next decisions to a round's record.</summary>
     /// <param name="best">The best model before this round.</param>
-    public RoundRecord Decide(RoundRecord record, RoundPlan plan, BestModel? best, ValidationSum[] parts, CloseResult result)
+    public RoundRecord Decide(RoundRecord record, RoundPlan plan, BestModel? best, ValidationParts parts, CloseResult result)
     {
         int round = plan.Round.Value;
         TrainingControl control = _attendance.Record(plan.Control! with { Gain = result.Gain ?? 1 }, record);
@@ -94,13 +97,24 @@ internal sealed class TrainingController
     private TrainingControl CompareClasses(TrainingControl control, IReadOnlyList<int>?[] classes)
     {
         bool needsGain = OwnTasks.AreAdapted(_options) || _may is { IsLinear: true, ChoosesLocalRate: true };
-        int all = classes.SelectMany(own => own ?? []).Union(control.Classes ?? []).Count();
-        return needsGain && classes.Any(own => own?.Count < all) ? control with { AreSitesUnlike = true } : control;
+        return needsGain && AreClassesUnlike(control, classes) ? control with { AreSitesUnlike = true } : control;
     }
 
-    private State Validate(State state, RoundPlan plan, ValidationSum[] parts, CloseResult result)
+    private static bool AreClassesUnlike(TrainingControl control, IReadOnlyList<int>?[] classes)
     {
-        (int round, TrainingControl control) = (plan.Round.Value, state.Control);
+        int all = classes.SelectMany(own => own ?? []).Union(control.Classes ?? []).Count();
+        return classes.Any(own => own?.Count < all);
+    }
+
+    private IReadOnlyList<int>?[] ListClasses(RoundPlan plan) =>
+        [.. plan.Slots.Select(slot => _capabilitiesOf(slot.Client)?.Classes)];
+
+    private State Validate(State state, RoundPlan plan, ValidationParts reported, CloseResult result)
+    {
+        int round = plan.Round.Value;
+        (TrainingControl control, ValidationSum[] parts) = result.HasStatistics
+            ? _statistics.Record(state.Control, plan, reported, AreClassesUnlike(state.Control, ListClasses(plan)))
+            : (state.Control, reported.Averaged);
         ValidationSum sum = ValidationPool.Add(control, parts, plan.Slots.Count, out bool isComplete);
 
         // Near the end, the remaining rounds must still get a chance to give the best model.
@@ -131,7 +145,10 @@ internal sealed class TrainingController
     private State Elect(State state, RoundPlan plan, ValidationScore[] scores)
     {
         (int round, TrainingControl control) = (plan.Round.Value, state.Control);
-        var model = new Finalist(round - 1, plan.Model, scores) { ForgetsClass = _protection.WillForget(control, plan) };
+        var model = new Finalist(round - 1, plan.Model, scores)
+        {
+            ForgetsClass = _protection.WillForget(control, plan), Statistics = control.Statistics?.InFavourOfOwn,
+        };
         ValidationEvidence evidence = control.Evidence ?? ValidationEvidence.None;
 
         // No site of a new shift has seen a finalist, and only its own models have learnt from both shifts.

@@ -15,12 +15,22 @@ internal static class ValidationPool
     // Eight long tasks without a validation loss could overfit the model unnoticed.
     private const int ChancesOfLongTasks = 2;
 
-    /// <summary>Returns the losses that a round has disclosed: one for each site, or one for all of them.</summary>
+    /// <summary>Returns the losses that a round has disclosed.</summary>
     /// <remarks>The loss in a late update belongs to an earlier model, so it is left out.</remarks>
     /// <param name="isRobust">Whether to take the sites' median, so that a minority cannot steer the run.</param>
-    public static ValidationSum[] PartsOf(
-        RoundRecord record, RoundPlan plan, IReadOnlyList<UpdateNote> notes, CloseResult result, bool isRobust)
+    public static ValidationParts PartsOf(
+        RoundRecord record, RoundPlan plan, IReadOnlyList<UpdateNote> notes, CloseResult result, bool isRobust) => new(
+        ReadLosses(AutomaticTask.LossName, record, plan, notes, result, isRobust),
+        plan.Local.Automatic is { ComparesStatistics: true }
+            ? ReadLosses(AutomaticTask.OwnLossName, record, plan, notes, result, isRobust)
+            : []);
+
+    private static ValidationSum[] ReadLosses(
+        string name, RoundRecord record, RoundPlan plan, IReadOnlyList<UpdateNote> notes, CloseResult result, bool isRobust)
     {
+        NamedMetric? LossIn(IEnumerable<NamedMetric>? metrics) =>
+            metrics?.FirstOrDefault(metric => IsLoss(metric) && metric.Name == name);
+
         (int Site, NamedMetric Loss)[] told =
         [
             .. from pair in record.Accepted.Zip(notes)
@@ -93,9 +103,7 @@ internal static class ValidationPool
     }
 
     public static bool IsLoss(NamedMetric metric) =>
-        metric is { Name: AutomaticTask.LossName, Kind: MetricKind.Mean, IsOfTraining: false };
-
-    private static NamedMetric? LossIn(IEnumerable<NamedMetric>? metrics) => metrics?.FirstOrDefault(IsLoss);
+        metric is { Name: AutomaticTask.LossName or AutomaticTask.OwnLossName, Kind: MetricKind.Mean, IsOfTraining: false };
 
     private static ValidationSum Sum(ValidationSum[] parts, int rounds) => new(
         [.. parts.SelectMany(part => part.Sites).Distinct().Order()], parts.Sum(part => part.Total),

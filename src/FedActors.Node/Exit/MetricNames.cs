@@ -16,7 +16,8 @@ internal sealed partial class MetricNames(CodeArchive code, Action<string> withh
     // The words that FedActors and training libraries add by themselves.
     private static readonly HashSet<string> Usual = ["loss", "accuracy", "train", "test", "val", "validation", "eval"];
 
-    private readonly ConcurrentDictionary<string, bool> _known = new() { [AutomaticTask.LossName] = true };
+    private readonly ConcurrentDictionary<string, bool> _known =
+        new() { [AutomaticTask.LossName] = true, [AutomaticTask.OwnLossName] = true };
     private int _allowed;
 
     public IReadOnlyList<NamedMetric>? Filter(IReadOnlyList<NamedMetric>? metrics) => metrics?.Where(metric =>

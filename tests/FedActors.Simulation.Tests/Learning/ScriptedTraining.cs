@@ -92,7 +92,8 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
         int[] reporting = [.. sites.Except(Excluded ?? [])];
         ValidationSum Add(params int[] some) => new(some, some.Sum(site => 100 * lossAt(site, round)), 100 * some.Length, 0);
         ValidationSum[] parts = isMasked ? [Add(reporting)] : [.. reporting.Select(site => Add(site))];
-        record = controller.Decide(record, Plan, Last?.Best, parts, new CloseResult(record.NextModel, default, 0, null));
+        var result = new CloseResult(record.NextModel, default, 0, null);
+        record = controller.Decide(record, Plan, Last?.Best, new ValidationParts(parts, Own: []), result);
         Last = RoundRecordJson.Read(record.ToJson(), "test");
     }
 }

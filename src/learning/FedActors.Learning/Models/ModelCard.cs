@@ -10,6 +10,7 @@ internal sealed record ModelCard
     private const string CodeNote = "code", PartialNote = "partial", PrivacyNote = "privacy", SettingsNote = "fedactors.settings";
     private const string RunNote = "run", RoundNote = "round", ArchitectureNote = "fedactors.model", SchemaNote = "fedactors.schema";
     private const string SplitNote = "fedactors.split", NonNegativeNote = "non-negative", BatchNote = "fedactors.batch-size";
+    private const string StatisticsNote = "needs-site-statistics";
 
     public string? RunId { get; init; }
 
@@ -46,6 +47,9 @@ internal sealed record ModelCard
     /// <summary>Whether a predicted number below zero is raised to zero.</summary>
     public bool IsNonNegative { get; init; }
 
+    /// <summary>Whether the model's statistics of batch normalisation are averages that fit the run's sites badly.</summary>
+    public bool NeedsSiteStatistics { get; init; }
+
     public IReadOnlyDictionary<string, string> ToNotes()
     {
         (string Name, string? Value)[] notes =
@@ -56,6 +60,7 @@ internal sealed record ModelCard
             (PartialNote, Partial),
             (PrivacyNote, Privacy),
             (NonNegativeNote, IsNonNegative ? "true" : null),
+            (StatisticsNote, NeedsSiteStatistics ? "true" : null),
             (SettingsNote, Settings),
             (BatchNote, BatchSize > 0 ? BatchSize.ToString(CultureInfo.InvariantCulture) : null),
             (SplitNote, Split?.Settings),
@@ -75,6 +80,7 @@ internal sealed record ModelCard
         Partial = notes.GetValueOrDefault(PartialNote),
         Privacy = notes.GetValueOrDefault(PrivacyNote),
         IsNonNegative = notes.GetValueOrDefault(NonNegativeNote) == "true",
+        NeedsSiteStatistics = notes.GetValueOrDefault(StatisticsNote) == "true",
         Settings = notes.TryGetValue(SettingsNote, out string? settings) ? RequireObject(settings, source) : null,
         Split = notes.TryGetValue(SplitNote, out string? split) ? new SplitRecord(split) : null,
         BatchSize = int.TryParse(notes.GetValueOrDefault(BatchNote), CultureInfo.InvariantCulture, out int rows) ? rows : 0,

@@ -58,7 +58,8 @@ internal sealed class DirectTrainer : TrainerWorker
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
-            throw Report(error);
+            // The site repeats such a task without freezing, and a mistake in the code then fails again.
+            throw task.FreezesStatistics ? Wrap(error) : Report(error);
         }
     }
 
@@ -68,7 +69,7 @@ internal sealed class DirectTrainer : TrainerWorker
         float[] weights = Copy(model);
 
         // Code that was written for a data set's test items may fail on its training items. The run then warns, as on a cluster.
-        bool isForValidation = asked is { Rows: not null } or { WantsLabels: true };
+        bool isForValidation = asked is { Rows: not null } or { WantsLabels: true } or { WantsStatistics: true };
         return Call(() => _program.Evaluate(asked, weights), isOptional: isForValidation);
     }
 

@@ -64,12 +64,16 @@ public sealed class TrainerTurn(TrainerPipe pipe, int stepsMax, TimeProvider tim
     /// <inheritdoc cref="TrainerState.After"/>
     internal float[]? StateAfter { get; set; }
 
+    /// <summary>Is called after each step, before the next batch is read.</summary>
+    internal Action? Stepped { get; set; }
+
     /// <summary>Records a completed step.</summary>
     /// <returns>Whether to take another step.</returns>
     /// <exception cref="OperationCanceledException">The task was cancelled.</exception>
     public bool GoesOn()
     {
         Steps++;
+        Stepped?.Invoke();
         if (time.GetElapsedTime(_told) > TellAfter)
         {
             _told = time.GetTimestamp();

@@ -18,6 +18,30 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
 
     public (Evaluation Measured, ScoreCounts? Scores) EvaluateAndScore(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: true);
 
+    /// <summary>Returns the model with the statistics of batch normalisation of these examples; null if there are none.</summary>
+    public float[]? MeasureStatistics(float[] model)
+    {
+        if (!processes.Ready.MeasuresStatistics)
+        {
+            return null;
+        }
+
+        try
+        {
+            using TrainerLease lease = processes.Take(examples, CancellationToken.None, centre);
+            TrainerMessage.Evaluate question = lease.CreateQuestion(centre) with
+            {
+                IsTraining = isTraining, Site = processes.NameOf(centre), Rows = Rows, WantsAnswers = true, WantsStatistics = true,
+            };
+            return RunningStatistics.Replace(processes.Shape, model, lease.Process.Evaluate(question, model).Answers);
+        }
+        catch (TrainerException error)
+        {
+            processes.WarnOfValidation(processes.Tell("The site's own statistics of batch normalisation are not measured", error));
+            return null;
+        }
+    }
+
     /// <summary>Evaluates the received model on the training examples, for a task that must report that model's loss.</summary>
     /// <exception cref="TrainerException">The trainer reports no loss.</exception>
     internal static Evaluation Measure(TrainerLease lease, int centre, bool isTraining, ExampleSet? examples, ReadOnlySpan<float> model)

@@ -134,6 +134,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             BatchesMax = local.Automatic?.BatchesMax,
             HeldOut = HeldOut,
             Reweights = local is { GradientOnly: false, Automatic.MustReweight: true },
+            FreezesStatistics = local is { GradientOnly: false, Automatic.FreezesStatistics: true },
             IsCutShort = task.IsCutShort,
             GradientOnly = local.GradientOnly,
             ClassWeights = local.ClassWeights is not { } weights ? null : examples is null ? [.. weights.Numbers.Select(weight => (float)weight)] : ClassWeighting.Of(weights, examples, local),

@@ -118,6 +118,9 @@ public static class TrainerMessage
         /// </summary>
         public bool SelectsRows { get; init; }
 
+        /// <summary>Whether the trainer supports <see cref="Evaluate.WantsStatistics"/>.</summary>
+        public bool MeasuresStatistics { get; init; }
+
         /// <summary>Whether the trainer has its own test examples.</summary>
         public bool HasTests { get; init; }
 
@@ -338,6 +341,12 @@ public static class TrainerMessage
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool Reweights { get; init; }
 
+        /// <summary>
+        /// Whether the running statistics of batch normalisation stay as they are, and normalise the batch of every second step.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool FreezesStatistics { get; init; }
+
         /// <summary>Whether the trainer should return the mean gradient instead of taking steps and returning a model.</summary>
         public bool GradientOnly { get; init; }
 
@@ -456,6 +465,13 @@ public static class TrainerMessage
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool WantsLabels { get; init; }
+
+        /// <summary>
+        /// Whether to measure the statistics of batch normalisation on the examples instead of evaluating. The answer has the
+        /// values of each tensor named running_mean or running_var, in the order of the vector.
+        /// </summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool WantsStatistics { get; init; }
     }
 
     /// <summary>

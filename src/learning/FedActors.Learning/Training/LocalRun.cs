@@ -167,6 +167,7 @@ internal sealed unsafe class LocalRun : IDisposable
             for (int start = 0; start < _examples && !IsEnough(steps); start += _batchSize)
             {
                 int rows = Math.Min(_batchSize, _examples - start);
+                _forward.Normalisation.Mode = ChooseStatistics(steps);
                 double batchLoss = IsDirect ? DirectStep(start, rows, cancellation) : StoredStep(start, rows, cancellation);
                 _plan.KeepRest(_work, _plan.CopyLength);
                 steps++;
@@ -188,6 +189,16 @@ internal sealed unsafe class LocalRun : IDisposable
         return TensorPrimitives.IsFiniteAll<float>(update)
             ? new TrainingOutcome.Trained(_examples, steps, lossSum / seen, received)
             : Diverged("a parameter is not finite", epoch - 1, steps);
+    }
+
+    private BatchStatistics ChooseStatistics(int step)
+    {
+        if (_local.Automatic is not { FreezesStatistics: true })
+        {
+            return BatchStatistics.Tracked;
+        }
+
+        return step % 2 == 0 ? BatchStatistics.Untracked : BatchStatistics.Stored;
     }
 
     private bool IsEnough(int steps) => (_local.StepsMax > 0 && steps >= _local.StepsMax) || (steps > 0 && _task.Enough.IsCancellationRequested);

@@ -13,7 +13,8 @@ namespace FedActors.Learning.Training;
 /// </remarks>
 internal sealed unsafe class NormalisationPass
 {
-    private const float Epsilon = 1e-5f, Momentum = 0.1f;
+    public const float Momentum = 0.1f;
+    private const float Epsilon = 1e-5f;
 
     private readonly NetworkPlan _plan;
     private readonly float*[] _normalised, _inverse;
@@ -32,6 +33,9 @@ internal sealed unsafe class NormalisationPass
             }
         }
     }
+
+    /// <summary>How batch normalisation treats the next training batch.</summary>
+    public BatchStatistics Mode { get; set; }
 
     public static long ScratchLength(NetworkPlan plan, int rowsMax)
     {
@@ -74,7 +78,7 @@ internal sealed unsafe class NormalisationPass
         }
         else
         {
-            NormaliseBatch(layer, work, y, normalised, inverse, rows, isTraining);
+            NormaliseBatch(layer, work, y, normalised, inverse, rows, isTraining ? Mode : BatchStatistics.Stored);
         }
 
         ReadOnlySpan<float> scale = new(work + layer.Norm.WorkOffset, width), shift = new(work + layer.Norm.WorkOffset + layer.Layout.PaddedOutputs, width);
@@ -111,7 +115,12 @@ internal sealed unsafe class NormalisationPass
         {
             Span<float> d = new(gradient + ((nint)row * stride), width);
             ReadOnlySpan<float> x = new(normalised + ((nint)row * stride), width);
-            if (layer.Norm.IsOfBatch)
+            if (layer.Norm.IsOfBatch && Mode == BatchStatistics.Stored)
+            {
+                TensorPrimitives.Multiply(d, scale, d);
+                TensorPrimitives.Multiply(d, new ReadOnlySpan<float>(inverse, width), d);
+            }
+            else if (layer.Norm.IsOfBatch)
             {
                 for (int i = 0; i < width; i++)
                 {
@@ -143,12 +152,13 @@ internal sealed unsafe class NormalisationPass
         }
     }
 
-    private static void NormaliseBatch(in LayerPlan layer, float* work, float* y, float* normalised, float* inverse, int rows, bool isTraining)
+    private static void NormaliseBatch(
+        in LayerPlan layer, float* work, float* y, float* normalised, float* inverse, int rows, BatchStatistics mode)
     {
         int width = layer.Layout.Outputs, stride = layer.OutputStride;
         Span<float> running = new(work + layer.Norm.StatisticsOffset, width), variances = new(work + layer.Norm.StatisticsOffset + layer.Layout.PaddedOutputs, width);
         float[] mean = running.ToArray(), variance = variances.ToArray();
-        if (isTraining)
+        if (mode != BatchStatistics.Stored)
         {
             Array.Clear(mean);
             Array.Clear(variance);
@@ -166,7 +176,10 @@ internal sealed unsafe class NormalisationPass
                     variance[i] += apart * apart / rows;
                 }
             }
+        }
 
+        if (mode == BatchStatistics.Tracked)
+        {
             TensorPrimitives.Multiply(running, 1 - Momentum, running);
             TensorPrimitives.MultiplyAdd(mean, Momentum, running, running);
             TensorPrimitives.Multiply(variances, 1 - Momentum, variances);
@@ -185,4 +198,17 @@ internal sealed unsafe class NormalisationPass
             TensorPrimitives.Multiply(x, new ReadOnlySpan<float>(inverse, width), x);
         }
     }
+}
+
+/// <summary>The statistics by which a training batch is normalised.</summary>
+internal enum BatchStatistics
+{
+    /// <summary>The batch's own, towards which the running statistics move.</summary>
+    Tracked,
+
+    /// <summary>The batch's own, while the running statistics stay as they are.</summary>
+    Untracked,
+
+    /// <summary>The running statistics, as in an evaluation.</summary>
+    Stored,
 }

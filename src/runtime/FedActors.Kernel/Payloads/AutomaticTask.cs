@@ -13,6 +13,9 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     /// <summary>The named metric that carries the loss. Its count is the site's weight.</summary>
     internal const string LossName = "fedactors.validation-loss";
 
+    /// <summary>The named metric that carries the same loss with the site's own statistics of batch normalisation.</summary>
+    internal const string OwnLossName = "fedactors.own-statistics-loss";
+
     /// <summary>A site holds out one in this many rows.</summary>
     internal const int Folds = 7;
 
@@ -46,6 +49,21 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     /// <summary>If set, the site checks its update before it is sent.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UpdateBound? Bound { get; init; }
+
+    /// <summary>Whether the site also reports the validation loss with its own statistics of batch normalisation.</summary>
+    [DefaultValue(false)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ComparesStatistics { get; init; }
+
+    /// <summary>Whether the sites' own statistics have been clearly better than the averaged ones so far.</summary>
+    [DefaultValue(false)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PrefersOwnStatistics { get; init; }
+
+    /// <summary>Whether the received statistics stay as they are, and normalise every second batch.</summary>
+    [DefaultValue(false)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FreezesStatistics { get; init; }
 
     /// <summary>Large sites hold out a smaller share, so that validating costs no more than a round's training.</summary>
     internal static int FoldsFor(long rows) => Math.Max(Folds, (int)(Math.Sqrt(rows) / 15));

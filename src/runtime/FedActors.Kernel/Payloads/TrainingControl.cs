@@ -67,6 +67,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     [JsonIgnore]
     public int? LongSteps => TakesLongTasks ? LongTasks!.Steps : null;
 
+    /// <summary>Null unless the model has batch normalisation.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StatisticsCheck? Statistics { get; init; }
+
     /// <summary>The validation losses that are being collected; null if there are none.</summary>
     public ValidationSum? Pending { get; init; }
 

@@ -28,6 +28,10 @@ internal sealed record Finalist(int Round, Sha256Digest Model, IReadOnlyList<Val
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PrecedesOverfitting { get; init; }
 
+    /// <summary>The comparison that made its scores those with the sites' own statistics; null if they are not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public StatisticsLosses? Statistics { get; init; }
+
     /// <summary>The last round after which the run returned to it, so that new sites could score it; null if none.</summary>
     public int? RecalledIn { get; init; }
 

@@ -40,6 +40,9 @@ public sealed record CloseResult(
     /// <summary>The number of values in the model.</summary>
     internal int Dimension { get; init; }
 
+    /// <summary>Whether the model has running statistics of batch normalisation.</summary>
+    internal bool HasStatistics { get; init; }
+
     /// <summary>The query for the next round of a computation; null for training and after the last round.</summary>
     internal QueryTask? NextQuery { get; init; }
 }

@@ -34,6 +34,9 @@ public sealed class ModelShape : IEquatable<ModelShape>
     /// </summary>
     internal IReadOnlyList<TensorShape> Buffers { get; }
 
+    /// <summary>The running means and variances of batch normalisation.</summary>
+    internal IReadOnlyList<TensorShape> Statistics => field ??= [.. _tensors.Where(tensor => IsRunningStatistic(tensor.Name))];
+
     /// <summary>Returns the shape of a model that is a single flat vector.</summary>
     /// <param name="dimension">The number of elements, d; at least 1.</param>
     /// <param name="name">The name of the only tensor.</param>
