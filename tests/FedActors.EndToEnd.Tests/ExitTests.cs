@@ -43,9 +43,9 @@ public sealed partial class ExitTests
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] =
             "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin GivesSums "
-            + "GroupName GroupSize GrowsTrial HasDependentRows HasRareClass HoldOut IdleConsent IsSmall Label Lacks Magnitude "
-            + "Memory MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin StaggersTrees "
-            + "Stride WithholdsClasses WithholdsNewWords",
+            + "GroupName GroupSize GrowsTrial HasDependentRows HasPeaks HasRareClass HoldOut IdleConsent IsGrey IsSmall Label "
+            + "Lacks Magnitude Memory MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin "
+            + "StaggersTrees Stride WithholdsClasses WithholdsNewWords",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
         [typeof(SiteStatement)] = "Consents OwnSums Removals Time",

@@ -43,14 +43,14 @@ internal static class InitImages
     }
 
     public static string Explain(PictureShape shape) => $"Images are read as {shape} (channels, height, width). To change that, "
-        + "use --set 'data.pictures.size=[H,W]' or --set data.pictures.grey=true.";
+        + "use --set 'data.pictures.size=[H,W]' or --set data.pictures.grey=" + (shape.Channels == 1 ? "false." : "true.");
 
     /// <summary>Returns the description that the site's node will send to the seed node.</summary>
     public static SiteTable Describe(InitPlan plan, InitSite site)
     {
         ImageOptions options = OptionsOf(plan, site, plan.Run.Data.SchemaInForce);
         return SiteTable.Of(LabelledImages.Look(site.File!, options), LabelledImages.CountByClass(site.File!, options),
-            plan.NodeOf(site).Rules.CellMin);
+            plan.NodeOf(site).Rules.CellMin) with { IsGrey = ImageFolder.MayStayGrey(site.File!, options) };
     }
 
     /// <summary>Returns the number of images that the run will use at a site, and warns about the files that it skips.</summary>

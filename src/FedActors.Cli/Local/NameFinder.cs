@@ -157,7 +157,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
 
         return _stated.HasValue("data.declared.picture") || options.Size is not [var height, var width]
             ? names
-            : names.With(new PictureShape(options.Grey ? 1 : 3, height, width));
+            : names.With(new PictureShape(options.Grey == true ? 1 : 3, height, width));
     }
 
     /// <exception cref="MalformedInputException">The sites seem to spell the same classes differently.</exception>

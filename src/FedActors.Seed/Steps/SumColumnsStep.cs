@@ -65,7 +65,15 @@ internal sealed class SumColumnsStep : IRunStep
             + "standard deviations", ("rows", found.Rows),
             ("run", sums.Name));
         Schema scaled = found.Complete(draft.Schema);
-        return run.FirstShift is null ? scaled : ScaleConstants(scaled, found, draft.Schema);
+        scaled = run.FirstShift is null ? scaled : ScaleConstants(scaled, found, draft.Schema);
+        scaled = found.UniteVectors(scaled, run.Options.Model);
+        if (scaling.FindClipping(totals.Values, scaled, run.Options.Model.Kind) is { } clipping)
+        {
+            StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name).Add(clipping));
+            run.Log.Event(LogLevel.Warning, "columns", clipping.Describe());
+        }
+
+        return scaled;
     }
 
     /// <summary>A column that is constant or empty in one shift may vary in another, so it keeps the draft's scale.</summary>

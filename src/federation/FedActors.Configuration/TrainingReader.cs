@@ -94,6 +94,11 @@ internal static class TrainingReader
 
         from = from.Identified(out ModelCard card);
         bool hasTables = options.Data.IsTable || options.Data.Source == DataSource.Declared;
+        if (options.Data is { Source: DataSource.Pictures, Pictures.Grey: null } data && card.Schema?.Picture?.Channels == 1)
+        {
+            options = options with { Data = data with { Pictures = data.Pictures with { Grey = true } } };
+        }
+
         return options with
         {
             Model = options.Model with { From = from },

@@ -10,6 +10,7 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
     {
         SchemaDraft draft = new SchemaMerge([.. sites], run.Data.Schema).Run();
         draft = draft with { Schema = SchemaOrder.Arrange(AddLevels(draft.Schema, run), run) };
+        draft = sites.All(site => site.Table.IsGrey) ? draft with { Schema = KeepGrey(draft.Schema, run) } : draft;
         ModelFit.Require(run, draft.Schema);
 
         SiteTable[] tables = [.. sites.Select(site => site.Table)];
@@ -21,6 +22,8 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
             .. UnknownColumns.Find(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]),
             .. sharesHoldOut ? new SplitAgreement(sites).CheckRounds() : [],
             .. RowMemory.Check(sites),
+            .. Finding.ClippedValues.Find(
+                [.. sites.Where(site => site.Table.HasPeaks).Select(site => site.Site).Order(StringComparer.Ordinal)], []),
         ];
         return new(draft, SiteChecks.Collect(sites) with { OnTables = findings }, SiteTable.SeriesWarning(tables));
     }
@@ -30,6 +33,12 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         $"{string.Join(", ", sites)}: the site's policy does not allow disclosing column names, so columns are matched by "
         + "position (see data.declared) and a wrong column order cannot be detected. Each site scales its columns using only "
         + "its own rows. Add \"columns\" and \"column-sums\" to node.policy.metrics, or set data.schema in the run file";
+
+    private static Schema KeepGrey(Schema schema, FederationOptions run)
+    {
+        Schema grey = schema with { Picture = schema.Picture is { } shape ? shape with { Channels = 1 } : null };
+        return ImageChannels.AllowGrey(run, InputShape.Of(grey)) ? grey : schema;
+    }
 
     /// <summary>Keeps the shape of a network whose inputs were counted over sites that may now be absent.</summary>
     private static Schema AddLevels(Schema schema, FederationOptions run)

@@ -136,7 +136,11 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     /// <summary>Merges image descriptions. The sites must agree on the classes and the image size.</summary>
     private SchemaDraft Pictures()
     {
-        IGrouping<PictureShape?, (string Site, SiteTable Table)>[] alike = [.. sites.GroupBy(each => PictureShape.Of(each.Table.Picture))];
+        // A site with grey images follows those that have stated one channel.
+        bool isGreyStated = sites.Any(each => each.Table.Picture is [1, ..]);
+        PictureShape? ShapeOf(SiteTable table) => PictureShape.Of(table.Picture) is { } own && isGreyStated && table.IsGrey
+            ? own with { Channels = 1 } : PictureShape.Of(table.Picture);
+        IGrouping<PictureShape?, (string Site, SiteTable Table)>[] alike = [.. sites.GroupBy(each => ShapeOf(each.Table))];
         return alike is [{ Key: { } shape }]
             ? AddNotes(new(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit: 1))
             : throw new AgreementException(

@@ -41,6 +41,10 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
         };
     }
 
+    /// <summary>Adds what the pooled sums show. It names the columns, and so replaces what the sites have said.</summary>
+    public SiteChecks Add(Finding.ClippedValues clipping) =>
+        this with { OnTables = [.. (OnTables ?? []).Where(finding => finding is not Finding.ClippedValues), clipping] };
+
     /// <summary>Returns all findings on the sites' tables.</summary>
     public Finding[] ListFindings(Schema? schema) =>
     [

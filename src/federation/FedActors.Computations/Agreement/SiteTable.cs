@@ -22,6 +22,17 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>The channels, height and width of the site's images; null for a table.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
+    /// <summary>
+    /// Whether all images are grey, and the site leaves their channels to the run. <see cref="Picture"/> has three even so,
+    /// which is what a seed node of an earlier release expects.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsGrey { get; init; }
+
+    /// <summary>Whether the run's network would get many clipped values from this table.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasPeaks { get; init; }
+
     /// <summary>For regression, the base-2 exponent of the label's scale, as in <see cref="SiteColumn.Magnitude"/>.</summary>
     public int Magnitude { get; init; }
 
@@ -189,6 +200,15 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
             ? new(IsNeeded: false, HasCopies: rows.People.All >= cellMin && rows.TestsOnCopies)
             : null,
     };
+
+    /// <summary>Applies <see cref="ClippingCheck"/> with the scales that the site's own sums would give.</summary>
+    public static bool FindPeaks(SiteRows rows, ModelKind kind, int cellMin, int rowsMin) => ClippingCheck.ListClipped(
+        from column in Offered(rows.Table.Profile, rows.Table.Options)
+        where column.PassedOver is null && ClippingCheck.Matters(kind, rows.Table.FindSupplied(column.Name)?.Slot is not null)
+        let told = NumberDisclosure.Limit(column, column.Present, cellMin, isMasked: false)
+        where told.Present > 0
+        select (column, told.Mean, told.Squares > 0 ? Math.Sqrt(told.Squares / told.Present) : 1),
+        Math.Max(rowsMin, DataSetRules.CellMinDefault)) is not [];
 
     /// <summary>Returns the column with the given name, ignoring differences in spelling, or null.</summary>
     public SiteColumn? Find(string name) => NameIndex.Find(Columns, column => column.Name, name);

@@ -34,4 +34,31 @@ internal sealed class ColumnScaling(SchemaDraft draft, IReadOnlyList<SiteTable> 
 
     public FederationStatistics Read(ReadOnlySpan<float> totals) =>
         FederationStatistics.Of(new ColumnLayout(draft), totals, RowsMin, _cellMin);
+
+    /// <summary>Finds the columns whose pooled histogram has many values beyond the limit. It works under masks too.</summary>
+    public Finding.ClippedValues? FindClipping(ReadOnlySpan<float> totals, Schema scaled, ModelKind kind)
+    {
+        var layout = new ColumnLayout(draft);
+        List<string> clipped = [];
+        foreach ((int field, SchemaColumn column) in scaled.Columns.Index())
+        {
+            if (column.Kind == ColumnKind.Number && ClippingCheck.Matters(kind, column.Slot is not null)
+                && !giving.Any(table => table.Find(column.Name) is { IsBinary: true })
+                && HasHeavyTails(layout, totals.Slice(layout.HistogramOf(field), layout.Bins)))
+            {
+                clipped.Add(column.Name);
+            }
+        }
+
+        return clipped is [] ? null : new([], clipped);
+    }
+
+    private bool HasHeavyTails(ColumnLayout layout, ReadOnlySpan<float> histogram)
+    {
+        long[] bins = [.. histogram.ToArray().Select(share => layout.RowsOf(share))];
+        int below = Array.IndexOf(ColumnLayout.Edges, -TableScale.Limit);
+        int above = Array.IndexOf(ColumnLayout.Edges, TableScale.Limit);
+        long beyond = bins.Where((_, bin) => bin <= below || bin > above).Sum();
+        return beyond >= Math.Max(Math.Max(1, RowsMin), ClippingCheck.ColumnShareMin * bins.Sum());
+    }
 }

@@ -72,6 +72,10 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
         };
     }
 
+    /// <summary>Scales the vectors of a completed schema as wholes, if the model is a user's network.</summary>
+    public Schema UniteVectors(Schema scaled, ModelOptions model) =>
+        model.IsKnownToSites ? VectorScale.Unite(scaled, column => Columns[column].Deviation) : scaled;
+
     /// <summary>
     /// Finds a level whose count differs from an earlier run's count by less than the disclosure threshold. If there is none,
     /// but the total of the remaining rows changed by less than the threshold, returns the level with the smallest count.

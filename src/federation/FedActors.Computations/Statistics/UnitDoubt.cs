@@ -19,7 +19,7 @@ internal static class UnitDoubt
     /// <param name="agreed">The agreed schema, with the means and standard deviations over all sites.</param>
     public static string? Of(Schema agreed, TableProfile own)
     {
-        string[] doubts = [.. agreed.Columns.Where(column => column.Kind == ColumnKind.Number)
+        string[] doubts = [.. agreed.Columns.Where(column => column.Kind == ColumnKind.Number && !VectorScale.IsUnited(column))
             .Select(column => Compare(column, own.Find(column.Name))).OfType<string>().Take(NamedMax)];
         return doubts is [] ? null : $"{string.Join("; ", doubts)}: does another site use a different unit?";
     }

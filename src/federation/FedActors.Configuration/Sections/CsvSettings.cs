@@ -114,7 +114,8 @@ internal static class CsvSettings
         .Then((_, o) => o with { Table = o.Table with { Categories = o.Categories.ToDictionary(declared => declared.Column, declared => declared.Values, StringComparer.Ordinal) } })
         .Set("standardise", Flag, o => o.Standardise,
             "Scales numeric columns to mean 0 and standard deviation 1, so that columns with large values do not dominate. "
-            + "Values are clipped at 5 standard deviations from the mean, which limits the effect of outliers. In a "
+            + "Values are clipped at 5 standard deviations from the mean, which limits the effect of outliers. "
+            + "A vector for your own network is scaled as a whole, and is not clipped. In a "
             + "single-process run, the statistics come from the training rows of all sites. If the run has a schema or the "
             + "sites agree on one, the schema's "
             + "scaling is used instead.")

@@ -193,7 +193,10 @@ internal static class ImageSettings
         .Then((section, o) => o.Size.Count is 0 or 2 ? o : throw section.Error("size",
             $"found {o.Size.Count} {(o.Size.Count == 1 ? "number" : "numbers")}; expected height and width, for example size = "
             + "[64, 64]."))
-        .Set("grey", Flag, o => o.Grey, "Whether to convert images to one greyscale channel instead of red, green and blue.")
+        .Set("grey", Flag.OrNull(true), o => o.Grey,
+            "Whether images have one greyscale channel instead of red, green and blue. With null, they have one if the files "
+            + "of all sites are grey and training is automatic.")
+            .CountsWhen(o => o.Grey == true).OmittedIfUsual()
         .Set("classes", Texts, o => o.Classes,
             "The classes to use, in order. An empty list uses all class folders, sorted by name. In a cluster, the sites agree "
             + "on a common list of classes.")

@@ -180,6 +180,9 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     public IReadOnlyList<string> Lines =>
         [.. Notes, .. Warnings.ToNotes().Concat(SeriesColumn is { } time ? [$"warning: {TimeSeries.Warning(time)}"] : [])];
 
+    /// <summary>See <see cref="ClippingCheck"/>. They are known only where the table is.</summary>
+    public IReadOnlyList<string> ClippedColumns { get; init; } = [];
+
     /// <summary>What was found while the sites agreed on their columns; null if they have not described them.</summary>
     public IReadOnlyList<Finding>? AgreedFindings { get; init; }
 
@@ -213,7 +216,8 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     public Finding[] CheckData(FederationOptions run) =>
     [
-        .. AgreedFindings ?? [.. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables)],
+        .. AgreedFindings
+            ?? [.. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables), .. Finding.ClippedValues.Find([], ClippedColumns)],
         .. RunSplit.ForRounds(run, HasGroups).FindSeenRows(),
     ];
 

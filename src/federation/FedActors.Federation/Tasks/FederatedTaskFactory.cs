@@ -26,7 +26,7 @@ internal static class FederatedTaskFactory
             return ProcessTask.Create(options, dataDirectoryOverride, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance));
         }
 
-        SiteExamples examples = ExampleLoader.Load(options, dataDirectoryOverride);
+        SiteExamples examples = ExampleLoader.Load(ImageChannels.Settle(options, dataDirectoryOverride), dataDirectoryOverride);
         RefuseClasses(options, examples.Train[0], dataDirectoryOverride);
         return Create(options, examples, secrets);
     }

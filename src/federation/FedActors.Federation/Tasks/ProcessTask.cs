@@ -19,7 +19,7 @@ internal static class ProcessTask
         DataSource.Declared => throw new MalformedInputException("data.source = declared",
             "this source is only for seed nodes, but a run needs data to train on. Specify a source with examples, or set "
             + "data.source = none if the script loads its own data."),
-        _ => ExampleLoader.Load(options, dataDirectory),
+        _ => ExampleLoader.Load(ImageChannels.Settle(options, dataDirectory), dataDirectory),
     }, secrets);
 
     /// <param name="examples">The sites' examples; null if the trainer process loads the data itself.</param>

@@ -46,7 +46,10 @@ internal static class TableLoader
 
         if (isFitted)
         {
-            (schema, rows) = TableScale.Fit(schema, rows, [.. trained.SelectMany(held => held).Order()], csv.Standardise);
+            bool isOwn = options.Model.IsKnownToSites;
+            (schema, rows) = TableScale.Fit(
+                isOwn ? AddSlots(schema, table) : schema, rows, [.. trained.SelectMany(held => held).Order()], csv.Standardise,
+                unitesVectors: isOwn);
         }
 
         ExampleSet RowsOf(int[] held)
@@ -58,6 +61,7 @@ internal static class TableLoader
 
         int[] GroupsOf(int[] held) => Array.ConvertAll(held, row => rows.Groups![row]);
         bool isTested = csv.TestShare > 0 || options.Partition.TestShare > 0;
+        string[] clipped = ClippingCheck.ListClipped(schema, table, options.Model.Kind);
         var loaded = new SiteExamples([.. trained.Select(RowsOf)],
             RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
         {
@@ -69,6 +73,7 @@ internal static class TableLoader
                 && own.All(site => site.Length == 1) && own.DistinctBy(site => site[0]).Count() == own.Length ? [.. own.Select(site => site[0])] : null,
             SeriesColumn = selected.SeriesColumn,
             Warnings = selected.Warnings,
+            ClippedColumns = clipped,
             CopiedTables = options.Data.Split == SplitKind.Shared && selected.TestsOnCopies
                 ? [Path.GetFileName(table.Profile.Source)]
                 : [],
@@ -77,6 +82,10 @@ internal static class TableLoader
                 .. TableSummary.Of(table.Profile, schema, rows), .. opened?.Notes ?? [],
                 .. options.Partition.WarnOfKey(csv.Table.Key, options.Data.Centres),
                 .. isTested ? OfGroups(table, rows, test) : [],
+
+                // Only the node's log gets this, so it holds under masks too.
+                .. Finding.ClippedValues.Find([], options.Site is null ? [] : clipped)
+                    .Select(own => $"warning: {own.Describe()}"),
             ],
         };
 
@@ -93,6 +102,11 @@ internal static class TableLoader
 
         return loaded with { OwnRows = [.. trained.Select(ListRows)] };
     }
+
+    private static Schema AddSlots(Schema schema, Table table) => schema with
+    {
+        Columns = [.. schema.Columns.Select(each => each with { Slot = each.Slot ?? table.FindSupplied(each.Name)?.Slot })],
+    };
 
     private static Side[] FindSides(FederationOptions options, SiteRows selected, TableRows rows)
     {

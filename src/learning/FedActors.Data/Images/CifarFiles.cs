@@ -42,7 +42,7 @@ internal sealed class CifarFiles
         ? throw new MalformedInputException(_directory,
             $"CIFAR images are {Shape.Height} x {Shape.Width} pixels, but data.pictures.size is [{height}, {width}]. Remove "
             + "that setting.")
-        : options.Grey ? Shape with { Channels = 1 } : Shape;
+        : options.Grey == true ? Shape with { Channels = 1 } : Shape;
 
     public string[] Names()
     {

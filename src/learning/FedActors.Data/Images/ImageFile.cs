@@ -19,10 +19,16 @@ internal static class ImageFile
     /// <summary>Whether a file has the signature or the extension of an image.</summary>
     public static bool IsPicture(string path)
     {
+        // A file that cannot be opened is then reported like a damaged one.
+        if (Endings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase))
+        {
+            return true;
+        }
+
         Span<byte> first = stackalloc byte[16];
         using FileStream file = File.OpenRead(path);
         int length = file.ReadAtLeast(first, first.Length, throwOnEndOfStream: false);
-        return PngImageDecoder.CanDecode(first[..length]) || JpegImageDecoder.CanDecode(first[..length]) || Endings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
+        return PngImageDecoder.CanDecode(first[..length]) || JpegImageDecoder.CanDecode(first[..length]);
     }
 
     /// <summary>
@@ -31,12 +37,23 @@ internal static class ImageFile
     /// </summary>
     public static (int Height, int Width) SizeOf(ReadOnlySpan<byte> file)
     {
-        ImageInfo info = default;
-        bool isRead = PngImageDecoder.CanDecode(file) ? PngImageDecoder.TryReadInfo(file, out info) : JpegImageDecoder.CanDecode(file) && JpegImageDecoder.TryReadInfo(file, out info);
-        return !isRead ? throw new InvalidDataException("its header is damaged, or it is not a PNG or JPEG file")
+        return !TryReadInfo(file, out ImageInfo info) ? throw new InvalidDataException("its header is damaged, or it is not a PNG or JPEG file")
             : (long)info.Width * info.Height > PixelsMax ? throw new InvalidDataException($"it is {info.Width} x {info.Height} "
                 + $"pixels, which exceeds the limit of {PixelsMax / 1_000_000} million pixels")
             : info.SwapsDimensions ? (info.Width, info.Height) : (info.Height, info.Width);
+    }
+
+    /// <summary>Whether the header has colour channels. A damaged file has none, and is reported when it is decoded.</summary>
+    public static bool HasColour(string path)
+    {
+        try
+        {
+            return TryReadInfo(File.ReadAllBytes(path), out ImageInfo info) && info.Channels > 2;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Reads an image file. Returns null on success, or the reason for the failure without a final full stop.</summary>
@@ -99,6 +116,13 @@ internal static class ImageFile
                 scale.Value.Columns.Apply(narrow.AsSpan(column), shape.Width, into[column..], shape.Width);
             }
         }
+    }
+
+    private static bool TryReadInfo(ReadOnlySpan<byte> file, out ImageInfo info)
+    {
+        info = default;
+        return PngImageDecoder.CanDecode(file) ? PngImageDecoder.TryReadInfo(file, out info)
+            : JpegImageDecoder.CanDecode(file) && JpegImageDecoder.TryReadInfo(file, out info);
     }
 
     private static void Decode<TDecoder>(ReadOnlySpan<byte> file, Span<byte> colours)

@@ -63,6 +63,18 @@ internal sealed class ImageFolder
         // Any stated size prevents the error for images of different sizes.
         Open(directory, options with { Size = [1, 1] }).Sizes().Select(image => image.Size);
 
+    /// <summary>Whether every readable image is stored with one colour channel, and the options state no channels.</summary>
+    public static bool MayStayGrey(string directory, ImageOptions options)
+    {
+        if (options.Grey is not null || CifarFiles.Find(directory) is not null)
+        {
+            return false;
+        }
+
+        ImageFolder folder = Open(directory, options with { Size = [1, 1] });
+        return !folder.Train.Concat(folder.Test).Any(file => ImageFile.HasColour(file.Path));
+    }
+
     /// <summary>Lists all images under a folder, in the same order on every machine.</summary>
     internal static IEnumerable<string> PicturesBelow(string folder) => FilesBelow(folder).Where(ImageFile.IsPicture);
 
@@ -144,7 +156,7 @@ internal sealed class ImageFolder
 
     private PictureShape ShapeOf(ImageOptions options)
     {
-        int channels = options.Grey ? 1 : 3;
+        int channels = options.Grey == true ? 1 : 3;
         if (options.Size is [int height, int width])
         {
             return new PictureShape(channels, height, width);
@@ -175,7 +187,7 @@ internal sealed class ImageFolder
             {
                 size = ImageFile.SizeOf(File.ReadAllBytes(path));
             }
-            catch (InvalidDataException)
+            catch (Exception error) when (error is InvalidDataException or IOException or UnauthorizedAccessException)
             {
                 // Ignore the error here; it is reported when the image is loaded.
                 continue;

@@ -7,7 +7,8 @@ internal sealed record ImageOptions
 
     public IReadOnlyList<int> Size { get; init; } = [];
 
-    public bool Grey { get; init; }
+    /// <summary>Null reads three channels, unless the run finds that all its images are grey.</summary>
+    public bool? Grey { get; init; }
 
     public IReadOnlyList<string> Classes { get; init; } = [];
 

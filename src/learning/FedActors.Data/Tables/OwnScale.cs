@@ -6,7 +6,14 @@ internal static class OwnScale
     /// <summary>
     /// Returns a copy of the schema that uses this table's means, standard deviations and most frequent levels.
     /// </summary>
-    public static Schema Of(Schema schema, TableProfile profile) => schema with { Columns = [.. schema.Columns.Select(column => Of(column, profile.Find(column.Name)))] };
+    /// <param name="unitesVectors">Whether <see cref="VectorScale"/> applies.</param>
+    public static Schema Of(Schema schema, TableProfile profile, bool unitesVectors = false)
+    {
+        Schema scaled = schema with { Columns = [.. schema.Columns.Select(column => Of(column, profile.Find(column.Name)))] };
+        double? DeviationOf(int column) =>
+            profile.Find(schema.Columns[column].Name) is { Present: > 0 } own ? Math.Sqrt(own.Squares / own.Present) : null;
+        return unitesVectors ? VectorScale.Unite(scaled, DeviationOf) : scaled;
+    }
 
     private static SchemaColumn Of(SchemaColumn column, ColumnProfile? own)
     {

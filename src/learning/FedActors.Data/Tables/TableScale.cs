@@ -13,8 +13,10 @@ internal static class TableScale
     /// <param name="isStandardised">
     /// Whether features are standardised. Missing values are filled with the mean in either case.
     /// </param>
+    /// <param name="unitesVectors">Whether <see cref="VectorScale"/> applies.</param>
     /// <returns>The schema with the fitted scaling, and the scaled examples.</returns>
-    public static (Schema Schema, TableRows Rows) Fit(Schema schema, TableRows rows, ReadOnlySpan<int> trained, bool isStandardised)
+    public static (Schema Schema, TableRows Rows) Fit(
+        Schema schema, TableRows rows, ReadOnlySpan<int> trained, bool isStandardised, bool unitesVectors = false)
     {
         int width = schema.FeatureCount;
         var columns = new List<SchemaColumn>(schema.Columns);
@@ -32,9 +34,15 @@ internal static class TableScale
         {
             columns[places[i].Column] = columns[places[i].Column] with
             {
-                Mean = isStandardised ? means[i] : 0, Deviation = isStandardised ? deviations[i] : 1,
+                Mean = isStandardised ? means[i] : 0, Deviation = isStandardised ? ScaleOf(deviations[i]) : 1,
                 Limit = isStandardised ? Limit : null, FillNumber = means[i], IsRaw = !isStandardised,
             };
+        }
+
+        if (isStandardised && unitesVectors)
+        {
+            var byColumn = places.Zip(deviations).ToDictionary(each => each.First.Column, each => each.Second);
+            columns = [.. VectorScale.Unite(schema with { Columns = columns }, column => byColumn[column]).Columns];
         }
 
         for (int start = 0; start < rows.Features.Length; start += width)
@@ -43,7 +51,9 @@ internal static class TableScale
             {
                 ref float value = ref rows.Features[start + places[i].Feature];
                 value = float.IsNaN(value) ? (float)means[i] : value;
-                value = isStandardised ? (float)Math.Clamp((value - means[i]) / deviations[i], -Limit, Limit) : value;
+                SchemaColumn column = columns[places[i].Column];
+                double limit = column.Limit ?? double.PositiveInfinity;
+                value = isStandardised ? (float)Math.Clamp((value - column.Mean) / column.Deviation, -limit, limit) : value;
             }
         }
 
@@ -53,7 +63,7 @@ internal static class TableScale
     private static (Schema Schema, TableRows Rows) WithTargets(Schema schema, TableRows rows, ReadOnlySpan<int> trained)
     {
         (double[] means, double[] deviations) = Moments(rows.Targets, 1, [0], trained);
-        SchemaLabel label = SchemaFit.Scaled(schema.Label, means[0], deviations[0]);
+        SchemaLabel label = SchemaFit.Scaled(schema.Label, means[0], ScaleOf(deviations[0]));
         for (int i = 0; i < rows.Targets.Length; i++)
         {
             rows.Targets[i] = (float)((rows.Targets[i] - label.Mean) / label.Deviation);
@@ -93,7 +103,9 @@ internal static class TableScale
             }
         }
 
-        // Use a scale of 1 for a column that is constant in the training rows, to avoid dividing by zero.
-        return (means, [.. squares.Select((sum, i) => Math.Sqrt(sum / Math.Max(1, counts[i])) is > 0 and var deviation ? deviation : 1)]);
+        return (means, [.. squares.Select((sum, i) => Math.Sqrt(sum / Math.Max(1, counts[i])))]);
     }
+
+    // Use a scale of 1 for a column that is constant in the training rows, to avoid dividing by zero.
+    private static double ScaleOf(double deviation) => deviation > 0 ? deviation : 1;
 }

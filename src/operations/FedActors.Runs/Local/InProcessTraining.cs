@@ -93,7 +93,8 @@ internal sealed class InProcessTraining : TrainingBackend
         }
     }
 
-    private static bool HasColumns(FederationOptions options) => options.Data.IsTable || options.ReadsSiteData;
+    private static bool HasColumns(FederationOptions options) =>
+        options.Data is { IsTable: true } or { Source: DataSource.Pictures } || options.ReadsSiteData;
 
     private static FederationOptions Read(LocalJob job, ConfigSection root) =>
         Scenario.AddSites(FederationReader.ReadAlone(root, job.Overrides.Installed), job.Overrides.Sites);
@@ -127,6 +128,9 @@ internal sealed class InProcessTraining : TrainingBackend
         if (earlier is not null && HasColumns(options))
         {
             data = data with { AgreedSchema = earlier.Columns ?? data.AgreedSchema, Csv = data.Csv with { KeepsOrder = true } };
+
+            // Earlier releases stored no schema of images, and read three channels by default.
+            data = data with { Pictures = data.Pictures with { Grey = data.Pictures.Grey ?? false } };
         }
 
         return options with { Data = data, Model = options.Model with { Layout = earlier?.Layout } };

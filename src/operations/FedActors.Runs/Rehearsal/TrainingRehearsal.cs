@@ -66,7 +66,7 @@ internal sealed class TrainingRehearsal
             try
             {
                 ColumnAgreement? agreement = Agree();
-                RunBrief brief = agreement is null ? UseGivenSchema() : Scale(agreement.Draft);
+                RunBrief brief = agreement is null ? UseGivenSchema() : Scale(ref agreement);
                 SiteExamples?[] sites = [.. _parts.Select(part => part.Refusal is null ? Read(part, brief) : null)];
                 Array.ForEach(Accepting, part => part.PrepareUpdate());
                 IReadOnlyList<string> remarks = agreement?.Draft.Remarks ?? [];
@@ -144,8 +144,10 @@ internal sealed class TrainingRehearsal
         Schema = _run.Data.SchemaInForce, IsUnscaled = ColumnScaling.LacksScales(_run.Data.AgreedSchema),
     };
 
-    private RunBrief Scale(SchemaDraft draft)
+    /// <param name="agreement">Gains what the sums show.</param>
+    private RunBrief Scale(ref ColumnAgreement agreement)
     {
+        SchemaDraft draft = agreement.Draft;
         var brief = new RunBrief(_run.Name, RunStage.Train) { Schema = draft.Schema };
         if (draft.Schema.Picture is not null)
         {
@@ -161,7 +163,15 @@ internal sealed class TrainingRehearsal
 
         AddingTrainer[] sums = [.. giving.Select(part => Ask(part, draft.Schema, () => TableRelease.SumColumns(part, draft)))];
         var scaling = new ColumnScaling(draft, [.. giving.Select(part => TableRelease.Describe(part)!)]);
-        return brief with { Schema = scaling.Read(AddingTrainer.AddUp(sums)).Complete(draft.Schema) };
+        float[] totals = AddingTrainer.AddUp(sums);
+        FederationStatistics found = scaling.Read(totals);
+        Schema scaled = found.UniteVectors(found.Complete(draft.Schema), _run.Model);
+        if (scaling.FindClipping(totals, scaled, _run.Model.Kind) is { } clipping)
+        {
+            agreement = agreement with { Checks = agreement.Checks.Add(clipping) };
+        }
+
+        return brief with { Schema = scaled };
     }
 
     private SiteExamples Read(SiteRun part, RunBrief brief) => Ask(part, brief.Schema, () =>

@@ -48,6 +48,9 @@ internal sealed class RunData : IDisposable
     /// <summary>The schema inferred from the site's images; null if the site has no images.</summary>
     public Schema? Pictures { get; private init; }
 
+    /// <inheritdoc cref="ImageFolder.MayStayGrey"/>
+    public bool HasGreyPictures { get; private init; }
+
     /// <summary>See <see cref="LabelledImages.CountByClass"/>.</summary>
     public IReadOnlyList<long>? PicturesByClass { get; private init; }
 
@@ -89,6 +92,7 @@ internal sealed class RunData : IDisposable
         {
             Pictures = LabelledImages.Look(directory, wanted),
             PicturesByClass = LabelledImages.CountByClass(directory, wanted),
+            HasGreyPictures = ImageFolder.MayStayGrey(directory, wanted),
         };
     }
 

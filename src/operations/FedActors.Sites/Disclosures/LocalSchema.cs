@@ -62,7 +62,7 @@ internal static class LocalSchema
         }
         else if (table is not null && brief.IsUnscaled)
         {
-            schema = OwnScale.Of(schema!, table.ProfileBy(schema!));
+            schema = OwnScale.Of(schema!, table.ProfileBy(schema!), part.Options.Federation.Model.IsKnownToSites);
         }
         else if (table is not null && UnitDoubt.Of(schema!, table.ProfileBy(schema!)) is { } doubt)
         {

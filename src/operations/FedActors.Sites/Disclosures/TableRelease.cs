@@ -81,7 +81,7 @@ internal static class TableRelease
 
         if (part.Data is { Pictures: { } pictures } data)
         {
-            return SiteTable.Of(pictures, data.PicturesByClass, rules.CellMin);
+            return SiteTable.Of(pictures, data.PicturesByClass, rules.CellMin) with { IsGrey = data.HasGreyPictures };
         }
 
         if (part.Data?.Rows is not { } rows)
@@ -94,6 +94,9 @@ internal static class TableRelease
         {
             GivesSums = withSums && GivesSums(part), Lacks = ListLacking(part, rows.Table.Options.Unused),
             RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson, Memory = part.Data.Known?.Memory,
+            HasPeaks = withSums && GivesSums(part)
+                && part.Description is { Protection.IsMasked: false, Method.Model.Kind: var kind }
+                && SiteTable.FindPeaks(rows, kind, rules.CellMin, rules.RowsMin),
         };
     }
 

@@ -27,6 +27,8 @@ internal static class DisclosureList
     [
         new(Tables, None, "column names, types and orders of magnitude, and the names of categories and classes"),
         new(Tables, None, Variety),
+        new(new SendingRuns("Training a network on a table, without masks", MayReportPeaks).IfAllowed(SiteMetrics.ColumnSums),
+            None, "whether many values lie beyond five standard deviations"),
         new(new SendingRuns(Tables.Name, request => Tables.Includes(request) && request.Columns is not null)
                 .IfAllowed(SiteMetrics.ColumnSums),
             Hidden, "counts, means, standard deviations and a coarse histogram of each column"),
@@ -198,4 +200,8 @@ internal static class DisclosureList
             Remark = "The log has their names. Masks do not hide a value to which only one site adds",
         },
     };
+
+    private static bool MayReportPeaks(SiteRequest request) => Tables.Includes(request) && request.Columns is not null
+        && request.Description is { Protection.IsMasked: false, Method.Model.Kind: var kind }
+        && (ClippingCheck.Matters(kind, isOfVector: false) || ClippingCheck.Matters(kind, isOfVector: true));
 }

@@ -43,6 +43,7 @@ internal static class ClusterModel
     /// Whether the column scales were computed from the sites' pooled sums. Even then, a column that is almost always 0 keeps
     /// the default mean of 0 and standard deviation of 1.
     /// </summary>
-    private static bool IsAgreed(Schema schema) => schema.Columns.All(column => column.HasCategories || column.Limit is not null)
+    private static bool IsAgreed(Schema schema) =>
+        schema.Columns.All(column => column.HasCategories || column.Limit is not null || VectorScale.IsUnited(column))
         && schema.Columns.Any(column => column is { HasCategories: false } and not { Mean: 0, Deviation: 1 });
 }
