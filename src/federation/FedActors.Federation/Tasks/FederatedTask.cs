@@ -27,7 +27,11 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     public IReadOnlyList<string>? ClassNames { get; init; }
 
     /// <summary>The metadata that is written into the run's model files.</summary>
-    public ModelCard Card { get; init; } = new();
+    public ModelCard Card
+    {
+        get => Processes?.Scoring.OfOwnLoader is { } rows ? field with { BatchSize = rows } : field;
+        init;
+    } = new();
 
     /// <summary>A chart of how the examples are distributed over the sites; null if there are no examples.</summary>
     public PartitionChart? Picture { get; init; }

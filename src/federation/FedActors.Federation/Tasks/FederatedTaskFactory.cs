@@ -242,6 +242,7 @@ internal static class FederatedTaskFactory
             Code = options.Model.Code?.Identity,
             Privacy = ExampleStatement.Describe(options.Run.Local),
             Settings = options.Model.IsOfSiteCode ? options.Model.Settings : null,
+            BatchSize = options.Model.IsOfProcess ? options.Run.Local.BatchSize : 0,
             Architecture = options.Model.Kind == ModelKind.None || options.Model.IsKnownToSites ? null
                 : options.Model.IsBuiltInNetwork ? new ModelArchitecture
                 {
