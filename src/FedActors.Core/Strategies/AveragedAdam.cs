@@ -29,8 +29,11 @@ internal sealed class AveragedAdam(bool isAdaptive, bool isConvex = false, Avera
     public static CurvatureMemory OpenMemory(Span<float> own, int dimension) => new(own[(2 * dimension)..], dimension);
 
     /// <summary>Raises the gain while the updates continue the server's course, and lowers it when they turn back.</summary>
-    public static double NextGain(double gain, double cosine, bool areSitesUnlike = false) =>
-        Math.Clamp(cosine < 0 ? gain / (1 - cosine) : gain * (1 + cosine), GainMin, areSitesUnlike ? UnlikeGainMax : GainMax);
+    public static double NextGain(TrainingControl control, double cosine)
+    {
+        double most = Math.Min(control.AreSitesUnlike ? UnlikeGainMax : GainMax, control.GainLimit ?? double.MaxValue);
+        return Math.Clamp(cosine < 0 ? control.Gain / (1 - cosine) : control.Gain * (1 + cosine), GainMin, most);
+    }
 
     /// <summary>Returns the norm of the mean update, and its cosine with the server's course.</summary>
     /// <param name="own">The server's vectors.</param>

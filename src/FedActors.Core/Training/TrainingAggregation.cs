@@ -129,7 +129,7 @@ internal sealed class TrainingAggregation : IAggregation
             if (strategy is AveragedAdam adam)
             {
                 (meanNorm, double cosine) = AveragedAdam.MeasureMean(sum, own, model.Shape);
-                gain = AveragedAdam.NextGain(control.Gain, cosine, control.AreSitesUnlike);
+                gain = AveragedAdam.NextGain(control, cosine);
                 AveragedAdam.Terms terms =
                     chosen.ServerTerms(model.Shape, gain.Value) with { Coasts = sum.Count < control.CoastsBelow };
                 strategy = adam.With(chosen.MayFitNoise(model.Shape)

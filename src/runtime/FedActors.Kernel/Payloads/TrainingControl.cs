@@ -18,6 +18,10 @@ internal sealed record TrainingControl(long Rows, long SiteRows, IReadOnlyList<i
     /// <summary>The server's shortest step, as a multiple of the sites' mean update.</summary>
     public double Gain { get; init; } = 1;
 
+    /// <summary>The largest gain; null unless a step has raised the validation loss of a user's network.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? GainLimit { get; init; }
+
     /// <summary>The round since which sites train on all rows and the rate falls to zero; null while the run validates.</summary>
     public int? AnnealsAfter { get; init; }
 

@@ -1,0 +1,38 @@
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// Limits the server's gain for a user's network once a step has overshot. Decision record 101 gives the reasons.
+/// </summary>
+internal static class GainLimiter
+{
+    // The step of plain FedAvg.
+    private const double LimitMin = 1;
+
+    // The ratio of two successive validation losses that shows an overshoot.
+    private const double Overshoot = 1.05;
+
+    // A false alarm is forgotten after about seven new best models.
+    private const double Recovery = 1.1;
+
+    /// <summary>Returns the limit for the next round, or null if no step has overshot.</summary>
+    /// <param name="planned">The round's decisions. They hold the gain of the step that led to the model.</param>
+    /// <param name="model">The model that the round has scored.</param>
+    public static double? Follow(TrainingControl planned, Finalist model, bool isBest)
+    {
+        if (HasOvershot(planned.Evidence ?? ValidationEvidence.None, model))
+        {
+            return Math.Max(LimitMin, Math.Min(planned.Gain / 2, planned.GainLimit ?? double.MaxValue));
+        }
+
+        bool isHeldBack = planned.Gain >= planned.GainLimit;
+        return isBest && isHeldBack ? Recovery * planned.GainLimit : planned.GainLimit;
+    }
+
+    /// <summary>Compares the model with the one before it, on the sites that have scored both. A recall is no step.</summary>
+    private static bool HasOvershot(ValidationEvidence evidence, Finalist model)
+    {
+        ValidationScore[] before = [.. evidence.Latest.Where(score => model.FindScore(score.Sites) is not null)];
+        return before is not [] && evidence.FindRecalledIn(model.Round) is null
+            && Election.PoolOn(model, before) > Overshoot * ValidationScore.Pool(before);
+    }
+}
