@@ -77,6 +77,12 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
     private string[] NameFile(IReadOnlyList<NodeOptions> nodes, NodeOptions first)
     {
         DataOptions data = first.Federation.Data;
+        if (data.Source == DataSource.None)
+        {
+            return site.File is null ? [] : throw new UsageException($"the sites of {federation.Root} have no tables, because a "
+                + $"run's code loads their data. Give only the name: {CommandText.Of("local", federation.Root, "add", site.Name)}");
+        }
+
         bool needsImages = data.Source == DataSource.Pictures;
         if (site.File is not { } file || site.HasImages != needsImages)
         {

@@ -35,6 +35,7 @@ internal static class InitCommand
             "fedactors init --to study north=north.csv south=south.csv --analysis glm --family binomial --formula 'outcome~age+sex'",
             "fedactors init --to photos north=photos-north south=photos-south --model cnn",
             "fedactors init --to study north=north.csv south=south.csv --label outcome --model train.py",
+            "fedactors init --to clinics north south east --no-run --set data.source=none",
             "fedactors init --to trial north south east",
             "fedactors init --to hospitals --host seed.example.org north south")
         {
@@ -73,6 +74,7 @@ internal static class InitCommand
             bool needsExample = parsed.GetValue(noRun) && chosen is [] && job.File is null
                 && named.Any(site => site.File is not null);
             chosen = needsExample ? ["analysis.kind=describe"] : chosen;
+            chosen = parsed.GetValue(noRun) && LeavesCodeOpen(job, named) ? ["model.kind=module"] : chosen;
             if (job.Epsilon is not null)
             {
                 (job, named) = InitPrivacy.Prepare(job, chosen, named,
@@ -93,6 +95,14 @@ internal static class InitCommand
             };
             return Print(summary.Describe(rows, schema));
         }));
+    }
+
+    /// <summary>Whether the sites have no tables, and only later runs will bring the code that loads their data.</summary>
+    private static bool LeavesCodeOpen(RunJob job, IReadOnlyList<InitSite> sites)
+    {
+        ConfigSection stated = ConfigurationLoader.Parse("", "--set", job.CollectOverrides().Settings);
+        return job is { File: null, Model: null } && job.FindOwnNetwork() is null && sites.All(site => site.File is null)
+            && !stated.HasValue("model.kind") && stated.String("data.source", "") == "none";
     }
 
     private static int Print(IEnumerable<string> lines)

@@ -81,7 +81,10 @@ internal sealed class InitPlan
     /// <summary>
     /// Whether the nodes need the run file, which is the case if it describes their data or names their script or network.
     /// </summary>
-    public bool NodesIncludeRun => !UsesSiteData || (Run.Model.IsKnownToSites && Network is null);
+    public bool NodesIncludeRun => !AwaitsCode && (!UsesSiteData || (Run.Model.IsKnownToSites && Network is null));
+
+    /// <summary>Whether the sites have only files that the code of later runs loads.</summary>
+    public bool AwaitsCode => Run is { Data.Source: DataSource.None, Model: { Kind: ModelKind.Module, CodeFile: null } };
 
     /// <summary>Whether a value of <c>--set</c> belongs in the sites' node.conf.</summary>
     public static bool IsOfNode(string setting, bool hasImages) => NodePrefixes.Concat(hasImages ? ["data.pictures."] : [])
@@ -122,6 +125,8 @@ internal sealed class InitPlan
         (!UsesSiteData ? "" : $"\n# This site's {(HasImages ? "image folder" : "table")}. "
             + "`fedactors data show FILE` shows how it is read.\n"
             + DataText(site, site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable, NodesIncludeRun))
+        + (!AwaitsCode ? "" : "\n# This site has no table. A run's code loads the files that trainer.sandbox.files lists.\n"
+            + "data.source = none\n")
         + "\n# By default this site takes part in every run, and discloses no statistic that is based on fewer than five "
         + "rows.\n# To approve each run by hand, remove the # from the next line. `fedactors settings node.policy` lists all "
         + "rules.\n# node.policy.approval = manual\n"

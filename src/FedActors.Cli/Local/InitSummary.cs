@@ -46,6 +46,11 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
             return $"{site.File}, {Figures.Count(count, plan.HasImages ? "image" : "row")}";
         }
 
+        if (plan.AwaitsCode)
+        {
+            return $"no table: a run's code reads what trainer.sandbox.files lists in {federation.NodeFileOf(site.Name)}";
+        }
+
         if (plan.UsesSiteData)
         {
             return $"no table yet: save it as {Path.Combine(federation.KitOf(site.Name), InitPlan.DefaultTable)}";
@@ -155,6 +160,10 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
         if (!IsBrief)
         {
             yield return LocalFederation.Limits;
+        }
+
+        if (!IsBrief && !plan.AwaitsCode)
+        {
             yield return $"To rehearse the run, also with outages and slow sites: {CommandText.Of("simulate", federation.Root)}";
         }
     }

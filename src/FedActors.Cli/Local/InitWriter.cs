@@ -73,7 +73,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
             {
                 Seeds = [address],
                 RunFile = plan.NodesIncludeRun ? federation.RunFile : null,
-                Partition = plan.UsesSiteData ? null : (number + 1, plan.Sites.Count),
+                Partition = plan.UsesSiteData || plan.AwaitsCode ? null : (number + 1, plan.Sites.Count),
             });
             ResultFiles.Append(federation.NodeFileOf(site.Name),
                 plan.NodeText(site, federation.KitOf(site.Name)) + InitSandbox.WriteSettings(plan, site));
@@ -124,7 +124,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     {
         // The setting goes into the run file, so that fedactors start accepts a copy of it, unless the nodes read that file too.
         string? settings = !plan.NodesIncludeRun ? federation.RunFile : plan.HasRun ? federation.SeedFile : null;
-        if (settings is null || plan.Run.Model is not { IsKnownToSites: true, From: null })
+        if (settings is null || plan.AwaitsCode || plan.Run.Model is not { IsKnownToSites: true, From: null })
         {
             return;
         }
