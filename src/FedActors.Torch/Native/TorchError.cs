@@ -22,13 +22,19 @@ internal static partial class TorchError
             return $"`{innermost.Groups[1].Value.Trim()}` failed: {OneLine(text[ScriptReason().Matches(text)[^1].Index..])}";
         }
 
-        StackFrame[] frames = new StackTrace(error, fNeedFileInfo: true).GetFrames();
+        StackFrame[] frames = new StackTrace(error).GetFrames();
         string? operation = frames.Select(frame => frame.GetMethod()).TakeWhile(IsOfTorchSharp)
             .FirstOrDefault(method => method is { IsPublic: true, Name: not nameof(torch.CheckForErrors) })?.Name;
-        StackFrame? own = frames.FirstOrDefault(frame => frame.GetFileName() is not null && !IsOfTorchSharp(frame.GetMethod())
+        return (operation is null ? "" : $"{operation} failed: ") + OneLine(text) + Locate(error);
+    }
+
+    /// <summary>Returns a space and the user's file and line in brackets; nothing if the assembly does not tell them.</summary>
+    public static string Locate(Exception error)
+    {
+        StackFrame? own = new StackTrace(error, fNeedFileInfo: true).GetFrames().FirstOrDefault(frame =>
+            frame.GetFileName() is not null && !IsOfTorchSharp(frame.GetMethod())
             && frame.GetMethod()?.DeclaringType?.Namespace?.StartsWith("FedActors.", StringComparison.Ordinal) != true);
-        return (operation is null ? "" : $"{operation} failed: ") + OneLine(text)
-            + (own is null ? "" : $" ({Path.GetFileName(own.GetFileName())}, line {own.GetFileLineNumber()})");
+        return own is null ? "" : $" ({Path.GetFileName(own.GetFileName())}, line {own.GetFileLineNumber()})";
     }
 
     private static bool IsOfTorchSharp(MethodBase? method) => method?.DeclaringType?.Assembly == typeof(torch).Assembly;

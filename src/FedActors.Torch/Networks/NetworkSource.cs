@@ -9,7 +9,8 @@ namespace FedActors.Torch.Networks;
 internal sealed record NetworkSource(Func<TrainerMessage.Start, NetworkContext, Device, Network> Create)
 {
     public const string NoData =
-        $"data.source = none needs a network that implements {nameof(ICustomData)}. Implement it, or set data.source";
+        $"data.source = none needs a network that implements {nameof(ICustomData)}, or a {nameof(TorchTrainer)} that overrides "
+        + "LoadData. Add one, or set data.source";
 
     /// <summary>The command-line syntax.</summary>
     public const string Usage = "FedActors.Torch cnn LAYER... | resnet18 | lstm | module ASSEMBLY [CLASS] | torchscript FILE";

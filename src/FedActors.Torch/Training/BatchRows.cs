@@ -15,6 +15,11 @@ internal readonly record struct BatchRows(long Likely, long IfTimeMajor)
     {
     }
 
+    public long Least => Math.Min(Likely, IfTimeMajor);
+
+    /// <summary>Returns null unless the batch lists the indices of examples, which the loop then reads itself.</summary>
+    public static int? CountIndices(object? batch) => (batch as ICollection<int>)?.Count ?? (batch as ICollection<long>)?.Count;
+
     /// <param name="read">The number of examples that the loader has read for this batch; 0 if it has read them before.</param>
     /// <param name="usual">The weight of a batch of an unknown type.</param>
     public static BatchRows Count(object? batch, int read, int usual)

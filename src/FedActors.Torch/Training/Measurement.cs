@@ -18,7 +18,7 @@ internal sealed class Measurement
         var sums = new Measurement();
         using IDisposable untracked = no_grad();
         network.Module.eval();
-        foreach (int[] rows in Enumerable.Range(0, examples.Count).Chunk(network.MixesRows ? int.MaxValue : network.ChunkRows))
+        foreach (int[] rows in network.DivideRows(examples.Count))
         {
             using DisposeScope scope = NewDisposeScope();
             (Tensor inputs, Tensor targets) = examples.Load(rows);
@@ -42,21 +42,38 @@ internal sealed class Measurement
         }, [.. sums._answers]);
     }
 
+    /// <summary>Whether a measurement would give more than a loss. It runs the network on the first batch.</summary>
+    public static bool GivesScores(Network network, IExamples examples, bool wantsAnswers)
+    {
+        using DisposeScope scope = NewDisposeScope();
+        (Tensor inputs, Tensor targets) = examples.Load(network.DivideRows(examples.Count).First());
+        Tensor output = network.Run(inputs);
+        return network.Module is ICustomMetrics || HasClasses(output, targets) || (wantsAnswers && HasValues(output, targets));
+    }
+
+    private static bool HasClasses(Tensor output, Tensor target) =>
+        !target.is_floating_point() && target.dim() == 1 && output.shape is [_, > 1];
+
+    private static bool HasValues(Tensor output, Tensor target) =>
+        target.is_floating_point() && output.dim() <= 2 && output.numel() == target.numel();
+
     private void Add(nn.Module module, Tensor output, Tensor target, bool wantsAnswers)
     {
-        // Sum in float64 on the CPU, because MPS has no such type.
-        Tensor found = output.cpu().to_type(float64), truth = target.cpu();
+        // Work in float64 on the CPU, because MPS has no such type. A larger output, such as a mask, only gives its loss.
+        bool isRow = output.dim() <= 2, hasClasses = HasClasses(output, target);
+        (Tensor found, Tensor truth) = isRow ? (output.cpu().to_type(float64), target.cpu()) : (output, target);
         long rows = truth.shape[0];
-        Add(new Metric("loss", module is ICustomLoss custom
-            ? Losses.MeanOf(custom, output, target).ToDouble() * rows : Losses.Of(found, truth).sum().ToDouble(), rows));
-        bool hasClasses = !truth.is_floating_point() && truth.dim() == 1 && found.shape is [_, > 1];
+        double loss = module is ICustomLoss custom
+            ? Losses.MeanOf(custom, output, target).ToDouble() * rows
+            : Losses.Of(found, truth).cpu().to_type(float64).sum().ToDouble();
+        Add(new Metric("loss", loss, rows));
         if (hasClasses)
         {
             (_classes, found) = ((int)found.shape[1], found.softmax(1));
             Add(new Metric("accuracy", (found.argmax(1).eq(truth) & found.isfinite().all(1)).sum().ToDouble(), rows));
         }
 
-        if (wantsAnswers && (hasClasses || (truth.is_floating_point() && found.dim() <= 2 && found.numel() == truth.numel())))
+        if (wantsAnswers && (hasClasses || HasValues(output, target)))
         {
             _answers.AddRange(HostMemory.Read(cat([truth.reshape(rows, -1).to_type(float64), found.reshape(rows, -1)], 1)));
         }

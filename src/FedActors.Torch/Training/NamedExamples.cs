@@ -26,10 +26,10 @@ internal sealed class NamedExamples(utils.data.Dataset<Dictionary<string, Tensor
     public Dictionary<string, Tensor> LoadNamed(ReadOnlySpan<int> rows)
     {
         Dictionary<string, Tensor>[] items = [.. rows.ToArray().Select(LoadOne)];
-        return items[0].Keys.ToDictionary(key => key, key => stack(items.Select(item => item[key])));
+        return items[0].Keys.ToDictionary(key => key, key => DatasetItems.Stack(key, items.Select(item => item[key])));
     }
 
-    public Dictionary<string, Tensor> LoadOne(int row) => set.GetTensor(row);
+    public Dictionary<string, Tensor> LoadOne(int row) => DatasetItems.Read(set, row, item => item.Values);
 }
 
 /// <summary>The examples of a site whose data FedActors does not read.</summary>
