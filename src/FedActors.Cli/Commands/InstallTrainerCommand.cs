@@ -1,4 +1,5 @@
 using FedActors.Learning.Processes;
+using FedActors.Learning.Sandbox;
 
 namespace FedActors.Cli.Commands;
 
@@ -7,7 +8,8 @@ internal static class InstallTrainerCommand
 {
     public static Command Build()
     {
-        Option<string?> device = Options.Text("--device", "DEVICE", "cpu, cuda or mps. Default: cpu, which takes 0.5 GB.");
+        Option<string?> device =
+            Options.Text("--device", "DEVICE", "cpu, cuda or mps. Default: the installed one, or else cpu, which takes 0.5 GB.");
         Option<string?> source =
             Options.Text("--packages", "DIR", "Take the packages from this folder instead of fetching them.");
         Option<string?> to = Options.Text("--to", "DIR", "The installation folder. Default: "
@@ -32,12 +34,15 @@ internal static class InstallTrainerCommand
                     : "--download installs nothing. Remove --packages and --to.");
             }
 
-            var chosen = Enum.Parse<TrainingDevice>(parsed.GetValue(device) ?? "cpu", ignoreCase: true);
+            string home = Path.GetFullPath(parsed.GetValue(to) ?? LibtorchFolders.Default);
+            TrainingDevice usual =
+                folder is null ? LibtorchInstaller.FindInstalledDevice(home, LibtorchFolders.Platform) : TrainingDevice.Cpu;
+            TrainingDevice chosen =
+                parsed.GetValue(device) is { } named ? Enum.Parse<TrainingDevice>(named, ignoreCase: true) : usual;
             var packages = new LibtorchPackages(parsed.GetValue(platform) ?? LibtorchFolders.Platform, chosen);
             if (folder is null)
             {
-                Install(
-                    packages, chosen, parsed.GetValue(source), Path.GetFullPath(parsed.GetValue(to) ?? LibtorchFolders.Default));
+                Install(packages, chosen, parsed.GetValue(source), home);
             }
             else
             {
@@ -51,9 +56,31 @@ internal static class InstallTrainerCommand
         LibtorchInstaller.Install(packages, source, home, Console.Error.WriteLine);
         TorchProgram.CopyTo(home);
         Console.WriteLine($"The trainer in {home} works: {TorchProgram.Try(home, device)}.");
+        TryInSandbox(home, device);
         if (TorchProgram.FindLibraries(installs: false) != home)
         {
             Console.WriteLine($"To use it, set the environment variable {LibtorchFolders.Variable} to that folder.");
+        }
+    }
+
+    /// <summary>A failure is only a warning, because a site may have a wrapper, or run only code that it has installed.</summary>
+    private static void TryInSandbox(string home, TrainingDevice device)
+    {
+        var sandbox = new SandboxOptions();
+        if (sandbox.MissingFeature() is { } missing)
+        {
+            Console.WriteLine($"It was not tried in the built-in sandbox, because {missing}.");
+            return;
+        }
+
+        try
+        {
+            Console.WriteLine($"It also works in the built-in sandbox: {TorchProgram.Try(home, device, sandbox)}.");
+        }
+        catch (MalformedInputException error)
+        {
+            Terminal.Errors.Warn("the trainer fails in the built-in sandbox, so the networks that runs bring will fail too. Set "
+                + $"trainer.sandbox.files or trainer.sandbox.wrapper (docs/reference/site-code.md#the-sandbox). {error.Message}");
         }
     }
 

@@ -30,10 +30,15 @@ internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Forward, D
     {
         int CountParameters() => module.parameters().DistinctBy(HostMemory.IdentityOf).Count();
         int before = CountParameters();
+        if (device.type != DeviceType.CPU)
+        {
+            SharedTensors.Convert(module, tensor => tensor.to(device));
+        }
+
         module.to(device);
         return CountParameters() == before ? new Network(module, FindForward(module), device) : throw new ArgumentException(
-            $"TorchSharp separates tied parameters when it moves a module to {device}. Keep the parameter in one layer and "
-            + "use it through torch.nn.functional, or set training.device = cpu");
+            $"two Parameter objects share their values, and TorchSharp separates them when it moves a module to {device}. "
+            + "Assign the same object to both layers, as in head.weight = embedding.weight, or set training.device = cpu");
     }
 
     private static Func<Tensor, Tensor> FindForward(nn.Module module)

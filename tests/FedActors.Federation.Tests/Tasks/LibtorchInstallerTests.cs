@@ -115,6 +115,32 @@ public sealed class LibtorchInstallerTests : IDisposable
     }
 
     [Fact]
+    public void The_installed_device_is_known_also_from_the_packages_of_an_earlier_release()
+    {
+        TrainingDevice FindDevice() => LibtorchInstaller.FindInstalledDevice($"{_folder}/home", "win-x64");
+        Assert.Equal(TrainingDevice.Cpu, FindDevice());
+
+        Install(Cuda);
+        string record = $"{_folder}/home/{Native}/libtorch-packages.txt";
+        File.WriteAllText(record, File.ReadAllText(record).Replace(Cuda.Library.Id, "libtorch-cuda-12.1-win-x64"));
+        Assert.Equal(TrainingDevice.Cuda, FindDevice());
+
+        Install(Cpu);
+        Assert.Equal(TrainingDevice.Cpu, FindDevice());
+    }
+
+    [Fact]
+    public void On_Linux_the_compiler_of_kernels_gets_its_library_under_the_versioned_name()
+    {
+        var linux = new LibtorchPackages("linux-x64", TrainingDevice.Cuda);
+        Write(linux.Library, [], ("runtimes/linux-x64/native/libnvrtc-builtins.so", "builtins"));
+
+        Install(linux);
+
+        Assert.Equal("builtins", File.ReadAllText($"{_folder}/home/runtimes/linux-x64/native/libnvrtc-builtins.so.12.8"));
+    }
+
+    [Fact]
     public void A_platform_without_packages_is_told_the_alternative() =>
         Assert.Contains("not on linux-arm64. Use model.kind = python",
         Assert.Throws<LibtorchUnavailableException>(() => new LibtorchPackages("linux-arm64", TrainingDevice.Cpu)).Message);

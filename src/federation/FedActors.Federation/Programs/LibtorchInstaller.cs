@@ -36,6 +36,11 @@ internal static class LibtorchInstaller
         }
     }
 
+    /// <summary>Returns the device whose libraries are installed, also those of an earlier release; the CPU if none are.</summary>
+    public static TrainingDevice FindInstalledDevice(string home, string platform) =>
+        RecordIn(LibtorchFolders.LibrariesIn(home, platform)) is [var installed, ..]
+            && installed.StartsWith("libtorch-cuda-", StringComparison.Ordinal) ? TrainingDevice.Cuda : TrainingDevice.Cpu;
+
     private static bool IsRecorded(LibtorchPackages packages, string home) =>
         LibtorchFolders.LibrariesIn(home, packages.Platform) is var libraries
         && RecordIn(libraries) is [var installed, .. var files] && installed == $"{packages}"
@@ -127,6 +132,13 @@ internal static class LibtorchInstaller
         foreach (string first in Directory.GetFiles(folder, "*.fragment1"))
         {
             Join(Path.ChangeExtension(first, null));
+        }
+
+        // NVRTC opens this library by its versioned name, which the Linux package lacks (pytorch/pytorch, issue 58101).
+        string builtins = Path.Combine(folder, "libnvrtc-builtins.so"), versioned = $"{builtins}.{LibtorchPackages.Cuda}";
+        if (File.Exists(builtins) && !File.Exists(versioned))
+        {
+            File.Copy(builtins, versioned);
         }
     }
 

@@ -9,8 +9,8 @@ namespace FedActors.Federation.Programs;
 /// <summary>The official NuGet packages that hold libtorch and TorchSharp's native wrapper for one platform and device.</summary>
 internal sealed class LibtorchPackages
 {
-    // The pinned version of TorchSharp is built for this version of CUDA.
-    private const string Cuda = "12.8";
+    /// <summary>The pinned version of TorchSharp is built for this version of CUDA.</summary>
+    public const string Cuda = "12.8";
 
     private static readonly string[] CpuPlatforms = ["linux-x64", "win-x64", "win-arm64", "osx-arm64"];
 

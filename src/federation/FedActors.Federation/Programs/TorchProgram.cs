@@ -72,11 +72,23 @@ internal static class TorchProgram
     }
 
     /// <summary>Runs a small network with the libraries in a folder, and returns the trainer's description of itself.</summary>
-    public static string Try(string home, TrainingDevice device)
+    /// <param name="sandbox">Confines the trainer like code that a run brings; null for none.</param>
+    /// <exception cref="MalformedInputException">The trainer fails.</exception>
+    public static string Try(string home, TrainingDevice device, SandboxOptions? sandbox = null)
     {
         var start = new TrainerMessage.Start { Seed = 0, Centres = 1, Features = 64, Classes = 2 };
-        using var processes = new TrainerProcesses(
-            CommandOf(OwnPrograms.Find(Name)!, home, device, threads: 1, ["cnn", "conv 2 3x3"]), start, 1, TimeProvider.System);
+        string program = OwnPrograms.Find(Name)!;
+        TrainerCommand command = CommandOf(program, home, device, threads: 1, ["cnn", "conv 2 3x3"]);
+        if (sandbox is not null)
+        {
+            var needs = new Confinement(sandbox, Path.Combine(Path.GetDirectoryName(program)!, "torchsharp"))
+            {
+                MayUseGpu = device != TrainingDevice.Cpu, Readable = SandboxEnvironment.Libraries,
+            };
+            command = TrainerRuntimes.OfTorch(command, needs);
+        }
+
+        using var processes = new TrainerProcesses(command, start, 1, TimeProvider.System);
         processes.Answer(ExampleSet.Classification(new float[start.Features], start.Features, [0], 2), processes.TakeFirst());
         return processes.Ready.Software;
     }

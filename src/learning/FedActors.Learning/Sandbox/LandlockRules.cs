@@ -22,8 +22,8 @@ internal sealed unsafe class LandlockRules : IDisposable
 
     private static readonly string[] GpuFiles =
     [
-        "/usr/local/cuda", "/proc/driver/nvidia", "/proc/devices", "/proc/modules", "/sys/module/nvidia",
-        "/sys/module/nvidia_uvm", "/sys/bus/pci",
+        "/usr/local/cuda", "/proc/driver/nvidia", "/proc/driver/nvidia-uvm", "/proc/devices", "/proc/modules",
+        "/sys/module/nvidia", "/sys/module/nvidia_uvm", "/sys/bus/pci",
     ];
 
     private readonly Access _handled;
@@ -71,7 +71,7 @@ internal sealed unsafe class LandlockRules : IDisposable
     public void Allow(Confinement needs, string scratch, int process)
     {
         string[] secrets = needs.Options.Hidden(), all = [.. secrets, .. needs.Options.DataSets.Select(SandboxOptions.Resolve)];
-        string[] gpus = needs.MayUseGpu ? Directory.GetFiles("/dev", "nvidia*") : [];
+        string[] gpus = needs.MayUseGpu ? new GpuDevices().Prepare() : [];
         AddReadable([.. SystemFiles, .. gpus.Length > 0 ? GpuFiles : [], .. needs.Readable, needs.Code, $"/proc/{process}"], all);
         IEnumerable<string> unlisted =
             needs.Options.NamedDataSets.Select(SandboxOptions.Resolve).Except(needs.Options.Files.Select(SandboxOptions.Resolve));
