@@ -4,6 +4,7 @@ using FedActors.Core.Protocol;
 using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;
+using FedActors.Learning.Models;
 
 namespace FedActors.Federation.Tests.Tasks;
 
@@ -103,7 +104,8 @@ public sealed class FineTuningTests : IDisposable
     private ModelVector Whole(FederatedTask task, ModelVector trained)
     {
         task.Rest!.Join(TensorFile.Of(trained), new Dictionary<string, string>()).Save(File("whole"));
-        return SafetensorsReader.ReadModel(System.IO.File.ReadAllBytes(File("whole")), "whole");
+        var file = new WeightsFile(File("whole"));
+        return file.Read(file.Travelling(["*"]));
     }
 
     private string File(string name) => Path.Combine(_directory, name);

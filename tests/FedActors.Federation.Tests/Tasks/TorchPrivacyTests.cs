@@ -41,10 +41,9 @@ public sealed class TorchPrivacyTests
 
         Assert.InRange(TensorPrimitives.Distance<float>(expected, clipped) / TensorPrimitives.Norm<float>(expected), 0, 1e-5f);
 
-        // The frozen values are the two tensors of the layer whose name sorts last.
-        int frozen = network == "Frozen" ? 2 * Features : 0;
-        Assert.All(noisy[^frozen..], value => Assert.Equal(0, value));
-        double deviation = TensorPrimitives.Distance<float>(clipped, noisy) / Math.Sqrt(expected.Length - frozen);
+        // The frozen layer is not in the update, and so gets no noise.
+        Assert.True(network != "Frozen" || task.Shape.Tensors.All(tensor => tensor.Name is "last.bias" or "last.weight"));
+        double deviation = TensorPrimitives.Distance<float>(clipped, noisy) / Math.Sqrt(expected.Length);
         Assert.InRange(deviation / (2 * clip / Rows), 0.8, 1.2);
 
         LocalTraining Private(double noise) => Gradient with { ExamplePrivacy = new ExamplePrivacy { ClipNorm = clip, NoiseMultiplier = noise } };
