@@ -24,7 +24,9 @@ class TensorFile:
             try:
                 self.entries: dict[str, Any] = dict(json.loads(file.read(length if length < 10**8 else 0)))
             except (TypeError, ValueError):
-                raise ValueError(f"{self.path} is not a safetensors file") from None
+                is_pickle = length.to_bytes(8, "little").startswith((b"PK\x03\x04", b"\x80\x02"))
+                fix = ", but a pickle. Read it with torch.load, and pass the result to load_state_dict" if is_pickle else ""
+                raise ValueError(f"{self.path} is not a safetensors file{fix}") from None
         self.notes: dict[str, str] = self.entries.pop("__metadata__", None) or {}
         self._start = 8 + length
         if any(self._start + entry["data_offsets"][1] > os.path.getsize(self.path) for entry in self.entries.values()):

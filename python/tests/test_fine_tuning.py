@@ -9,7 +9,7 @@ import runpy
 import sys
 from pathlib import Path
 
-from built_program import ROOT, InFolder, command, needs, needs_program
+from built_program import ROOT, InFolder, attempt, command, needs, needs_program
 
 import fedactors
 
@@ -88,6 +88,25 @@ class FineTuningTests(InFolder):
         model = made["Net"]()
         model.load_state_dict(last)
         self.assertAlmostEqual(torch.nn.functional.cross_entropy(model(made["x"]), made["y"]).item(), summary["loss"], 5)
+
+    def test_a_base_with_a_head_of_another_size_starts_a_run_and_a_pickle_is_named(self):
+        import torch
+        from safetensors.torch import load_file, save_file
+
+        self.network()
+        layers = "nn.Sequential(nn.Linear(4, 6).requires_grad_(False), nn.Linear(6, 3, bias=False))"
+        Path("train.py").write_text(TRAIN.replace("Net()", layers.replace("nn.", "torch.nn.")))
+        start = {"0.weight": torch.ones(6, 4) / 4, "0.bias": torch.ones(6), "1.weight": torch.ones(9, 6)}
+        save_file(start, "base.safetensors")
+        torch.save(start, "base.pt")
+        configure("model.from = base.safetensors")
+
+        ran = attempt("run", "run.conf", "--out", "out")
+        pickled = attempt("run", "run.conf", "--set", "model.from=base.pt")
+
+        self.assertIn("1.weight[3, 6] (the file has [9, 6])", ran.stdout + ran.stderr)
+        self.assertTrue(torch.equal(load_file("out/model.safetensors")["0.weight"], start["0.weight"]))
+        self.assertIn("safetensors.torch.save_file", pickled.stderr)
 
     def test_a_checkpoint_starts_a_run_that_names_a_tied_tensor_by_its_other_name_and_an_idle_one_stays(self):
         import torch

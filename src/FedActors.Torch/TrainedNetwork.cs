@@ -44,8 +44,7 @@ public sealed class TrainedNetwork : IDisposable
             _network = new NetworkProbe(tensors, SentExamples.Sample(start)).Fit(_network, start, Console.Error.WriteLine);
         }
 
-        tensors.Load(
-            file.Read(ModelShape.Of([.. tensors.Shapes.Select(tensor => (tensor.Name, tensor.Shape.ToArray()))])).Values);
+        new ModuleState(Module).LoadModel(file);
         Module.eval();
     }
 

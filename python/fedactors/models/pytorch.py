@@ -73,7 +73,8 @@ class TorchModel(TensorSet):
         return KEPT if _values.has_infinity(value) else BUFFER
 
     def describe(self) -> dict[str, Any]:
-        return {**super().describe(), "adapter": self.adapter}
+        last = next(reversed(dict(self.model.named_parameters())), None)
+        return {**super().describe(), "adapter": self.adapter, "last_parameter": last}
 
     def may_change(self, entry: Entry) -> bool:
         # Quantised weights are integer parameters.

@@ -98,7 +98,9 @@ internal sealed class InitCode(LocalFederation federation)
     {
         using var code = new PreparedCode(packed);
         MessageSink messages = new Terminal(reservesOutput: false).Messages;
-        StartingModel first = OwnCode.Initialise(code, run, AgreedShape, messages).Model.From!;
+        RunCode? sent = run.Model.Code is { } named ? named with { IsRequired = true } : null;
+        StartingModel first =
+            OwnCode.Initialise(code, run with { Model = run.Model with { Code = sent } }, AgreedShape, messages).Model.From!;
         OwnCode.List(run.Model, code.Archive!, messages);
 
         // If this is interrupted, the next start packs again.

@@ -78,7 +78,17 @@ internal static class SafetensorsReader
         return summaries;
     });
 
-    internal static SafetensorsHeader ReadHeader(Stream file, string sourceName) => In(sourceName, () => ReadHeader(file));
+    internal static SafetensorsHeader ReadHeader(Stream file, string sourceName)
+    {
+        try
+        {
+            return ReadHeader(file);
+        }
+        catch (SafetensorsException flaw)
+        {
+            throw OtherFormats.Explain(file) is { } found ? new MalformedInputException(sourceName, found) : flaw.In(sourceName);
+        }
+    }
 
     internal static T In<T>(string sourceName, Func<T> read)
     {

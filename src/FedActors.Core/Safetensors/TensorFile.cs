@@ -13,6 +13,12 @@ internal sealed record StoredTensor(SafetensorsTensor Form, Action<LargeVectors.
 
     public int[] Dimensions => [.. Form.Shape.Select(size => (int)Math.Min(size, int.MaxValue))];
 
+    /// <summary>The tensor as its file has it; null unless it is converted to float32.</summary>
+    public StoredTensor? Unconverted { get; init; }
+
+    /// <summary>The tensor with its own element type.</summary>
+    public StoredTensor Exact => Unconverted?.Named(Name) ?? this;
+
     public StoredTensor Named(string name) => this with { Form = Form with { Name = name } };
 
     public void CopyTo(Memory<float> values) => Write(bytes =>
@@ -83,8 +89,14 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
 
     private static StoredTensor Stored(SafetensorsEntry entry, long dataOffset, UpdateLayout.FileReader read)
     {
-        long length = (long)(entry.End - entry.Begin), size = entry.Dtype.Bits() / 8;
+        StoredTensor exact = Stored(entry, dataOffset, read, converts: false);
         bool converts = SafetensorsModelShape.IsParameter(entry.Dtype) && entry.Dtype != SafetensorsDtype.F32;
+        return converts ? Stored(entry, dataOffset, read, converts: true) with { Unconverted = exact } : exact;
+    }
+
+    private static StoredTensor Stored(SafetensorsEntry entry, long dataOffset, UpdateLayout.FileReader read, bool converts)
+    {
+        long length = (long)(entry.End - entry.Begin), size = entry.Dtype.Bits() / 8;
         var form = new SafetensorsTensor(entry.Name, entry.Dtype, entry.Shape, (ulong)length);
         form = converts ? form with { Dtype = SafetensorsDtype.F32, ByteLength = (ulong)(length / size * sizeof(float)) } : form;
         return new StoredTensor(form, sink =>

@@ -128,6 +128,11 @@ internal sealed class NodeHost : IAsyncDisposable
             FederationOptions own = node.Options.Federation;
             NodeOptions fitted =
                 node.Options with { Federation = own with { Model = own.Model with { Layout = fit.Wanted.Result } } };
+            if (fit is ScriptFit { FetchesFrom: { } name })
+            {
+                return RunOnce(node, UntrainedTensors.Fetch(node, fitted, name), gate, run);
+            }
+
             return RunOnce(node, fit is DrawnFit ? task! with { Shape = fit.Wanted.Result } : node.TaskFor(fitted), gate, run);
         }
 
@@ -198,7 +203,11 @@ internal sealed class NodeHost : IAsyncDisposable
     private static IFollowingFit? FitOf(NodeContext node, NodeTask? task) => task switch
     {
         { Processes.Tensors: { HoldsRest: true } tensors } =>
-            new ScriptFit(tensors, task.Rest, node.Options.Federation.Model, node.Log),
+            new ScriptFit(tensors, task.Rest, node.Options.Federation.Model, node.Log)
+            {
+                // A script loads its own base, and code that a run brings has already been given the initial model.
+                MayFetch = !task.HasFetchedRest && node.StartCode is null && !node.Options.Federation.Model.IsOfScript,
+            },
         { Trainer: SyntheticTrainer } when !node.Lane.IsQueue => new DrawnFit(),
         _ => null,
     };

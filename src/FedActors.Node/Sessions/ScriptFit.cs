@@ -16,6 +16,23 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
 
     public Task<ModelShape> Wanted => _wanted.Task;
 
+    /// <summary>Whether the node can still take the untrained tensors from the run's initial model.</summary>
+    public bool MayFetch { get; init; }
+
+    /// <summary>The run whose initial model the node needs, once <see cref="Wanted"/> has completed; otherwise null.</summary>
+    public string? FetchesFrom { get; private set; }
+
+    public bool Fetches(WelcomeTerms terms, ModelShape run)
+    {
+        if (!MayFetch || !(HasOtherFrozen(terms) || HasOtherKept(terms)))
+        {
+            return false;
+        }
+
+        FetchesFrom = terms.RunId;
+        return _wanted.TrySetResult(run);
+    }
+
     public bool Follows(ModelShape run) => ProcessModel.CanFollow(tensors, run, options.Trained) && _wanted.TrySetResult(run);
 
     public string? Advice(ModelShape run) =>
@@ -26,8 +43,8 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
 
     public string? Validate(WelcomeTerms terms, ModelShape run)
     {
-        bool isFrozen = terms.Rest is { } digest && rest?.FrozenDigests.Contains(digest) != true;
-        if (isFrozen || (terms.Kept is { } kept && rest?.KeptDigest is { } own && own != kept))
+        bool isFrozen = HasOtherFrozen(terms);
+        if (isFrozen || HasOtherKept(terms))
         {
             (Sha256Digest? here, Sha256Digest? there) = isFrozen
                 ? (rest?.FrozenDigest, terms.Rest) : (rest!.KeptDigest, terms.Kept);
@@ -45,6 +62,10 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
 
         return null;
     }
+
+    private bool HasOtherFrozen(WelcomeTerms terms) => terms.Rest is { } digest && rest?.FrozenDigests.Contains(digest) != true;
+
+    private bool HasOtherKept(WelcomeTerms terms) => terms.Kept is { } kept && rest?.KeptDigest is { } own && own != kept;
 
     private void WarnOfMissingRoles(WelcomeTerms terms, ModelShape run)
     {

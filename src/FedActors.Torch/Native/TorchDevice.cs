@@ -7,10 +7,21 @@ internal static class TorchDevice
 {
     /// <summary>Returns the device for a value of <c>training.device</c>.</summary>
     /// <exception cref="ArgumentException">The device was named, but cannot compute.</exception>
-    public static Device Choose(string name)
+    public static Device Choose(string name, Action<string> warn)
     {
-        if (name == "cpu" || (name == "auto" && !cuda.is_available()))
+        if (name == "cpu")
         {
+            return CPU;
+        }
+
+        if (name == "auto" && !cuda.is_available())
+        {
+            if (new GpuDevices().HasDriver)
+            {
+                warn("this machine has an NVIDIA driver, but libtorch finds no GPU, so training.device = auto uses the CPU. Run "
+                    + "`fedactors install-trainer --device cuda`, or set training.device = cpu");
+            }
+
             return CPU;
         }
 

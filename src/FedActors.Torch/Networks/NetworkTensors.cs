@@ -5,8 +5,8 @@ using static TorchSharp.torch;
 namespace FedActors.Torch.Networks;
 
 /// <summary>
-/// A module's float32 tensors as one vector, sorted by name. Buffers, such as the running means of batch normalisation, and
-/// frozen parameters are included but not trained. A tied tensor appears under each name that the module lists.
+/// A module's float32 tensors as one vector. Buffers, such as the running means of batch normalisation, and
+/// frozen parameters can be included but are not trained. A tied tensor appears under each name that the module lists.
 /// </summary>
 internal sealed class NetworkTensors
 {
@@ -16,8 +16,10 @@ internal sealed class NetworkTensors
     private readonly Place[] _all;
     private readonly (Tensor Buffer, Tensor Initial)[] _otherBuffers;
     private readonly nn.Module[] _still;
+    private readonly Place[] _inVector;
+    private readonly FrozenValues _frozen, _stillStatistics;
 
-    /// <param name="names">The tensors of the vector; null for all. The others keep their present values.</param>
+    /// <param name="names">The tensors of the vector, in order; null for all. The others keep their present values.</param>
     /// <exception cref="ArgumentException">A trainable parameter is not float32, or none is selected.</exception>
     public NetworkTensors(nn.Module module, IReadOnlyList<string>? names = null)
     {
@@ -32,8 +34,10 @@ internal sealed class NetworkTensors
                 + "parameters. Convert the network first, in PyTorch with model.float()");
         }
 
-        (_module, _all) = (module, [.. found.Where(place => names?.Contains(place.Name) ?? CanBeAveraged(place))]);
-        foreach (Place place in Sorted)
+        (_module, _all) = (module, [.. found.Where(place => names?.Contains(place.Name) ?? place.CanBeAveraged)]);
+        _inVector = names is null ? [.. _all.OrderBy(place => place.Name, StringComparer.Ordinal)]
+            : [.. names.Join(_all, name => name, place => place.Name, (_, place) => place)];
+        foreach (Place place in _inVector)
         {
             place.Start = Length;
             Length = checked(Length + (int)place.Tensor.numel());
@@ -43,8 +47,9 @@ internal sealed class NetworkTensors
             .Select(place => ((Parameter)place.Tensor, place.Start))];
         if (Trained.Count == 0)
         {
-            throw new ArgumentException(names is null ? "the network has no trainable parameters. Save it without "
-                    + "torch.jit.freeze, and with requires_grad set on some parameters"
+            throw new ArgumentException(names is null || !found.Any(place => place.IsTrained)
+                ? "the network has no trainable parameters. Save it without torch.jit.freeze, and with requires_grad set on "
+                    + "some parameters"
                 : $"training.parameters selects only tensors that cannot be trained: {string.Join(", ", names)}");
         }
 
@@ -53,6 +58,9 @@ internal sealed class NetworkTensors
         _otherBuffers = [.. rest.Where(place => place.IsBuffer).Select(place => (place.Tensor, place.Tensor.clone()))];
         _still = [.. module.named_modules().Where(layer => rest.Any(place => place.Name == $"{layer.name}.running_mean"))
             .Select(layer => layer.module)];
+        _frozen = new(rest.Where(place => !place.IsBuffer).Select(place => (place.Name, place.Tensor)));
+        _stillStatistics =
+            new(rest.Where(place => ModelShape.IsRunningStatistic(place.Name)).Select(place => (place.Name, place.Tensor)));
     }
 
     /// <summary>The length of the model vector.</summary>
@@ -63,15 +71,13 @@ internal sealed class NetworkTensors
 
     public IReadOnlyList<TrainerMessage.Tensor> Shapes =>
     [
-        .. Sorted.Select(place => new TrainerMessage.Tensor(place.Name, [.. place.Tensor.shape.Select(size => (int)size)])
+        .. _inVector.Select(place => new TrainerMessage.Tensor(place.Name, [.. place.Tensor.shape.Select(size => (int)size)])
         {
             Role = place.IsBuffer ? TrainerMessage.Tensor.Buffer : place.IsTrained ? null : TrainerMessage.Tensor.Frozen,
         }),
     ];
 
     public IEnumerable<Tensor> Buffers => _all.Where(place => place.IsBuffer).Select(place => place.Tensor);
-
-    private IEnumerable<Place> Sorted => _all.OrderBy(place => place.Name, StringComparer.Ordinal);
 
     /// <summary>Returns a parameter's offset in the vector, or null if it is not trained.</summary>
     public int? StartOf(Tensor? parameter) => parameter is null ? null : Trained
@@ -85,7 +91,20 @@ internal sealed class NetworkTensors
     public void BeginTraining()
     {
         _module.train();
-        Array.ForEach(_still, layer => layer.eval());
+        HoldStatistics();
+    }
+
+    /// <summary>Returns the layers with frozen statistics to evaluation mode, which a user's call of train() ends.</summary>
+    public void HoldStatistics() => Array.ForEach(_still, layer => layer.eval());
+
+    /// <summary>Returns the name of a frozen statistic that has changed since the last <see cref="Load"/>, or null.</summary>
+    public string? FindMovedStatistic() => _stillStatistics.FindChanged();
+
+    /// <summary>Gives the buffers outside the vector their initial values.</summary>
+    public void ResetOtherBuffers()
+    {
+        using IDisposable untracked = no_grad();
+        Array.ForEach(_otherBuffers, other => other.Buffer.copy_(other.Initial));
     }
 
     /// <summary>
@@ -99,8 +118,8 @@ internal sealed class NetworkTensors
             throw new ShareableException($"received a model with {model.Length} values, but the network expects {Length}");
         }
 
+        ResetOtherBuffers();
         using IDisposable untracked = no_grad();
-        Array.ForEach(_otherBuffers, other => other.Buffer.copy_(other.Initial));
         foreach (Place place in _all)
         {
             using DisposeScope scope = NewDisposeScope();
@@ -109,7 +128,17 @@ internal sealed class NetworkTensors
     }
 
     /// <summary>Copies the module's tensors into a model vector.</summary>
-    public void Save(Span<float> model) => Save(model, place => place.Tensor);
+    /// <exception cref="ShareableException">A parameter outside the vector has changed.</exception>
+    public void Save(Span<float> model)
+    {
+        if (_frozen.FindChanged() is { } name)
+        {
+            throw new ShareableException($"{name} is frozen and is not sent, but training has changed it. List every tensor "
+                + "that may change in training.parameters, such as [\"*\"] for all");
+        }
+
+        Save(model, place => place.Tensor);
+    }
 
     /// <summary>Writes the gradients of the parameters and the values of the buffers.</summary>
     public void SaveGradients(Span<float> result)
@@ -132,10 +161,10 @@ internal sealed class NetworkTensors
     }
 
     /// <summary>An attention mask with infinite values is a constant, and is not exchanged.</summary>
-    private static bool CanBeAveraged(Place place)
+    public static bool CanBeAveraged(Tensor tensor, bool isBuffer)
     {
         using DisposeScope scope = NewDisposeScope();
-        return place.Tensor.dtype == float32 && !(place.IsBuffer && place.Tensor.isinf().any().ToBoolean());
+        return tensor.dtype == float32 && !(isBuffer && tensor.isinf().any().ToBoolean());
     }
 
     private void Freeze(Place[] rest)
@@ -164,5 +193,7 @@ internal sealed class NetworkTensors
         public int Start { get; set; }
 
         public bool IsTrained => !IsBuffer && Tensor.requires_grad;
+
+        public bool CanBeAveraged => NetworkTensors.CanBeAveraged(Tensor, IsBuffer);
     }
 }

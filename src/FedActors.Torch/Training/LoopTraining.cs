@@ -89,6 +89,12 @@ internal sealed class LoopTraining(
             Warn($"{trainer.GetType().Name}.Train has changed no weight. Check that it calls its optimiser's step()");
         }
 
+        if (tensors.FindMovedStatistic() is { } statistic)
+        {
+            Warn($"{statistic} is frozen, so its changes are discarded. Call train() before the loop over the batches, and not "
+                + "inside it, or list the statistics in training.parameters");
+        }
+
         Gradients?.Reweight(received, result);
         return new TrainerMessage.Trained(Examples.Count, turn.Steps, FindMean(Loss))
         {
@@ -126,6 +132,7 @@ internal sealed class LoopTraining(
         int earlier = task.ContinuesLoops ? _loops++ : 0;
         foreach (TBatch batch in Provide(draw(earlier).Take(task.BatchesMax ?? int.MaxValue), FinishStep))
         {
+            tensors.HoldStatistics();
             yield return batch;
         }
     }

@@ -5,7 +5,7 @@ namespace FedActors.Torch.Training;
 
 /// <summary>Trains a TorchSharp network on the examples that FedActors sends, or on those that the network loads.</summary>
 /// <param name="device">The value of <c>training.device</c>.</param>
-internal sealed class NetworkTrainer(NetworkSource source, string device) : ITrainerProgram, IFetchingProgram, IDisposable
+internal sealed partial class NetworkTrainer(NetworkSource source, string device) : ITrainerProgram, IFetchingProgram, IDisposable
 {
     private readonly Dictionary<int, IExamples> _sets = [];
     private readonly Dictionary<int, OwnExamples> _sites = [];
@@ -41,12 +41,12 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
         var context = new NetworkContext(start);
         try
         {
-            Device chosen = TorchDevice.Choose(device);
+            Device chosen = TorchDevice.Choose(device, Warn);
             random.manual_seed(start.Seed);
             Network = source.Create(start, context, chosen);
             _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start, context);
             (_picture, _hasNoLabel) = (start.Picture, start.HasNoLabel == true);
-            Tensors = new NetworkTensors(Network.Module);
+            Tensors = SelectTensors();
             var first = new float[Tensors.Length];
             Tensors.Save(first);
             if (Network.Loop is not { Evaluates: true })
@@ -58,7 +58,9 @@ internal sealed class NetworkTrainer(NetworkSource source, string device) : ITra
                 _scored = Probe.TryFit(Network, start);
             }
 
-            return (Describe(start), first);
+            // Probing may have changed buffers, and the run can still ask for their initial values.
+            Tensors.Load(first);
+            return (AddTensors(Describe(start)), first);
         }
         catch (Exception error)
         {

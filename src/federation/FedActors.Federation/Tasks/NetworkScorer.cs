@@ -16,7 +16,8 @@ internal sealed class NetworkScorer(TrainerProcesses processes, ModelVector mode
         {
             processes.Output.Heard = heard;
             StartingModel weights = new StartingModel(Path.GetFullPath(file)).Identified(out _);
-            return new NetworkScorer(processes, ProcessModel.Of(processes, run.Model with { From = weights }).First, schema);
+            ModelVector model = ProcessModel.Of(processes, run.Model with { From = weights }, trains: false).First;
+            return new NetworkScorer(processes, model, schema);
         }
         catch
         {

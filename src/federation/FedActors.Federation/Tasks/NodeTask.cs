@@ -25,6 +25,9 @@ internal sealed record NodeTask(
     /// <summary>The model's additional tensors, which are not among the trained parameters; null if there are none.</summary>
     public ModelRest? Rest { get; init; }
 
+    /// <summary>Whether the node has taken the untrained tensors from the seed nodes, because its own differed.</summary>
+    public bool HasFetchedRest { get; init; }
+
     /// <summary>A few lines that summarise the table that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 

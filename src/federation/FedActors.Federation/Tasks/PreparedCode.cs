@@ -15,6 +15,9 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
     /// <summary>The file that <see cref="Run"/> writes.</summary>
     public string InitialModel => Path.Combine(_scratch.FullName, "first.safetensors");
 
+    /// <inheritdoc cref="ProcessModel.Omissions"/>
+    public IReadOnlyList<string> Omissions { get; private set; } = [];
+
     /// <summary>Identifies the settings from which the archive, the initial model and the server's record follow.</summary>
     public static string DigestOfInputs(FederationOptions run)
     {
@@ -62,7 +65,7 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
     public int Run(FederationOptions run, InputShape? shape, Action<string> heard)
     {
         string copy = Path.Combine(_scratch.FullName, "code"), record = Path.Combine(_scratch.FullName, ServerRecord.FileName);
-        ModelOptions model = run.Model with { From = null };
+        ModelOptions model = run.Model with { From = run.Model.From is { IsStored: false } from ? from : null };
         TrainerOptions trainer = ServerRecord.Writing(run.Trainer, record);
 
         // Running the packed copy as a site will shows now whether a file is missing, or whether the sandbox refuses something.
@@ -109,10 +112,15 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
         try
         {
             processes.Output.Heard = heard;
-            (ModelVector first, _, ModelRest? rest) = ProcessModel.Of(processes, run.Model);
-            (rest ?? new ModelRest(() => [])).Join(TensorFile.Of(first), new ModelCard().ToNotes(), everyName: false)
-                .Save(InitialModel);
-            return first.Dimension;
+            var model = ProcessModel.Of(processes, run.Model, trains: run.Run.RoundsMax > 0);
+            Omissions = model.Omissions;
+
+            // A given file may record the columns that its weights are for.
+            IReadOnlyDictionary<string, string> notes =
+                run.Model.From?.Open().Notes.Where(note => !TensorRoles.IsNote(note.Key)).ToDictionary()
+                ?? new ModelCard().ToNotes();
+            (model.Rest ?? new ModelRest(() => [])).Join(TensorFile.Of(model.First), notes, everyName: false).Save(InitialModel);
+            return model.First.Dimension;
         }
         finally
         {

@@ -18,41 +18,40 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     /// </summary>
     private const long FiledValuesMax = 100_000_000;
 
+    /// <summary>What <c>model.from</c> has not supplied, and what it has in vain, as sentences.</summary>
+    public IReadOnlyList<string> Omissions { get; private init; } = [];
+
+    /// <param name="trains">Whether the model will be trained. Otherwise the model file must have all of its tensors.</param>
     /// <exception cref="MalformedInputException">The settings or the model file do not match the trainer's model.</exception>
-    public static ProcessModel Of(TrainerProcesses processes, ModelOptions model)
+    public static ProcessModel Of(TrainerProcesses processes, ModelOptions model, bool trains = true)
     {
         TrainerTensors tensors = processes.Tensors;
-        float[] drawn = processes.TakeFirst();
-        if (!tensors.HoldsRest)
-        {
-            ModelVector whole = FederatedTaskFactory.GivenModel(model, tensors.Shape) ?? new ModelVector(tensors.Shape, drawn);
-            ModelPart? part = FederatedTaskFactory.PartOf(model, whole);
-            var roles = new TensorRoles { Buffers = [.. whole.Shape.Buffers.Select(buffer => buffer.Name)] };
-            if (part is not null)
-            {
-                processes.Arrange(part.Shape, new Part([.. part.Shape.Tensors.Select(tensor => tensor.Name)]), whole);
-            }
-
-            return new ProcessModel(part?.First() ?? whole, part, part?.Rest(roles)
-                ?? (roles.IsPlain ? null : new ModelRest(() => [], roles)));
-        }
-
-        ModelShape shape = VectorOf(tensors, model.Trained);
-        shape = model.Layout is { } layout && CanFollow(tensors, layout, model.Trained)
-            ? ShapeOf(tensors, layout.Tensors.Select(tensor => tensor.Name)) : shape;
-        Tensor[] rest = [.. tensors.All.Except(shape.Tensors.Select(tensor => tensors.Find(tensor.Name)!))];
+        var own = new ModelVector(tensors.Shape, processes.TakeFirst());
 
         // A node does not compute the file's digest, and needs the file only for the tensors that are not exchanged.
         bool isStart = model.From?.Digest is not null;
+        if (!tensors.HoldsRest)
+        {
+            (ModelVector whole, string[] omitted) = isStart && trains
+                ? new PretrainedBase(model.From!.OpenUnchanged(), own).Load()
+                : (FederatedTaskFactory.GivenModel(model, tensors.Shape) ?? own, []);
+            return SplitWhole(processes, model, whole) with { Omissions = omitted };
+        }
+
         WeightsFile? file = model.From is { } from
-            && (isStart || model.Trained.Count > 0 || (rest.Length > 0 && File.Exists(from.Path)))
+            && (isStart || model.Trained.Count > 0 || (tensors.Rest.Any() && File.Exists(from.Path)))
             ? from.OpenUnchanged() : null;
+        HashSet<Tensor> settled = FindSettledStatistics(tensors, own, file);
+        ModelShape shape = VectorOf(tensors, model.Trained, settled);
+        shape = model.Layout is { } layout && CanFollow(tensors, layout, model.Trained)
+            ? ShapeOf(tensors, layout.Tensors.Select(tensor => tensor.Name)) : shape;
+        Tensor[] rest = [.. tensors.All.Except(shape.Tensors.Select(tensor => tensors.Find(tensor.Name)!))];
         Dictionary<Tensor, StoredTensor> given = file is null ? [] : Given(file, rest);
         if (rest.Length > 0 || !shape.Equals(tensors.Shape) || model.Trained.Count > 0)
         {
             var part = new Part(
                 [.. shape.Tensors.Select(tensor => tensor.Name)]) { File = file?.Path, Unfreezes = model.Trained.Count > 0 };
-            drawn = processes.Arrange(shape, part);
+            own = new ModelVector(shape, processes.Arrange(shape, part));
         }
 
         if (isStart && file!.Roles is { OmitsBase: true, FrozenDigest: var wanted } && wanted != tensors.Arranged?.FrozenDigest)
@@ -63,8 +62,29 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
                     + "type, and train the same tensors.");
         }
 
-        ModelVector first = isStart ? file!.Read(shape, name => tensors.Find(name)!.Names) : new ModelVector(shape, drawn);
-        return new ProcessModel(first, null, RestOf(processes, file, given));
+        ModelRest? others = RestOf(processes, file, given, settled);
+        if (!isStart || !trains)
+        {
+            ModelVector exact = isStart ? file!.Read(shape, name => tensors.Find(name)!.Names) : own;
+            return new ProcessModel(exact, null, others);
+        }
+
+        (ModelVector first, string[] omissions) = new PretrainedBase(file!, own)
+        {
+            NamesOf = name => tensors.Find(name)!.Names,
+            OtherNames = rest.SelectMany(tensor => tensor.Names),
+            HasFrozenBase = given.Count > 0,
+            LastParameter = processes.Ready.LastParameter,
+        }.Load();
+
+        // A script usually loads its base itself, and its file is an adapter.
+        bool lacksBase = given.Count == 0 && file!.Roles is not { OmitsBase: true } && (!model.IsOfScript || omissions is not []);
+        IEnumerable<string> frozen = rest.Where(tensor => lacksBase && tensor.Role != Tensor.Kept).Select(tensor => tensor.Name);
+        return new ProcessModel(first, null, others)
+        {
+            Omissions =
+                [.. omissions, .. PretrainedBase.Describe("has no values for the frozen tensors, which keep their own", frozen)],
+        };
     }
 
     /// <summary>
@@ -76,17 +96,55 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     {
         HashSet<Tensor?> sent = [.. run.Tensors.Select(tensor =>
             tensors.Find(tensor.Name) is { } found && found.Shape.SequenceEqual(tensor.Dimensions) ? found : null)];
-        IEnumerable<Tensor?> trained = VectorOf(tensors, patterns).Tensors.Select(tensor => tensors.Find(tensor.Name));
+        IEnumerable<Tensor?> trained = VectorOf(tensors, patterns, [.. tensors.All.Where(tensor => tensor.IsOfFrozenLayer)])
+            .Tensors.Select(tensor => tensors.Find(tensor.Name));
         return !sent.Contains(null) && (patterns.Count > 0 ? sent.SetEquals(trained) : sent.IsSupersetOf(trained));
     }
 
+    /// <summary>Splits the model of a trainer that does not keep the other tensors itself.</summary>
+    private static ProcessModel SplitWhole(TrainerProcesses processes, ModelOptions model, ModelVector whole)
+    {
+        ModelPart? part = FederatedTaskFactory.PartOf(model, whole);
+        var roles = new TensorRoles { Buffers = [.. whole.Shape.Buffers.Select(buffer => buffer.Name)] };
+        if (part is null)
+        {
+            return new ProcessModel(whole, null, roles.IsPlain ? null : new ModelRest(() => [], roles));
+        }
+
+        processes.Arrange(part.Shape, new Part([.. part.Shape.Tensors.Select(tensor => tensor.Name)]), whole);
+        return new ProcessModel(part.First(), part, part.Rest(roles));
+    }
+
+    /// <summary>
+    /// Returns the running statistics that belong to a pretrained frozen layer, and are frozen with it. Those that are still all
+    /// 0 or 1 have never been estimated, so the sites must do that.
+    /// </summary>
+    private static HashSet<Tensor> FindSettledStatistics(TrainerTensors tensors, ModelVector own, WeightsFile? file)
+    {
+        bool IsEstimated(Tensor tensor)
+        {
+            float[] values = own[own.Shape.Find(tensor.Name)!].ToArray();
+            if (file?.Find(tensor.Names, tensor.Shape) is { IsFloat: true } stored)
+            {
+                stored.CopyTo(values);
+            }
+
+            return values.Any(value => value is not (0 or 1));
+        }
+
+        return [.. tensors.All.Where(tensor => tensor.IsOfFrozenLayer && own.Shape.Find(tensor.Name) is not null)
+            .GroupBy(tensor => tensor.Name[..(tensor.Name.LastIndexOf('.') + 1)])
+            .Where(layer => layer.Any(IsEstimated)).SelectMany(layer => layer)];
+    }
+
     /// <summary>Returns the shape of the exchanged vector according to the site's own settings.</summary>
-    private static ModelShape VectorOf(TrainerTensors tensors, IReadOnlyList<string> patterns)
+    /// <param name="settled">The buffers that are frozen, unless the patterns select them.</param>
+    private static ModelShape VectorOf(TrainerTensors tensors, IReadOnlyList<string> patterns, HashSet<Tensor> settled)
     {
         Tensor[] floats =
             [.. tensors.All.Where(tensor => tensor.Role != Tensor.Kept).OrderBy(tensor => tensor.Name, StringComparer.Ordinal)];
         Tensor[] chosen = [.. floats.Where(tensor => patterns.Count == 0
-            ? tensor.Role != Tensor.Frozen : TensorPatterns.FitAny(patterns, tensor.Names))];
+            ? tensor.Role != Tensor.Frozen && !settled.Contains(tensor) : TensorPatterns.FitAny(patterns, tensor.Names))];
         string? flaw = TensorPatterns.FlawOf(patterns, [.. floats.SelectMany(tensor => tensor.Names)])
             ?? (chosen.Any(tensor => tensor.Role != Tensor.Buffer) ? null
                 : patterns.Count == 0 ? "the model has no parameters to train. Set requires_grad on some parameters, or list "
@@ -117,7 +175,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
                 pair.There!.Named(pair.Own.Name));
     }
 
-    private static ModelRest? RestOf(TrainerProcesses processes, WeightsFile? file, Dictionary<Tensor, StoredTensor> given)
+    private static ModelRest? RestOf(
+        TrainerProcesses processes, WeightsFile? file, Dictionary<Tensor, StoredTensor> given, HashSet<Tensor> settled)
     {
         TrainerTensors tensors = processes.Tensors;
         Tensor[] rest = [.. tensors.Rest], held = [.. rest.Except(given.Keys)];
@@ -130,7 +189,8 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         {
             Buffers = Named(Tensor.Buffer),
             Frozen = omitsBase
-                ? [.. saved.Except(Named(Tensor.Kept)), .. given.Keys.Select(tensor => tensor.Name)] : Named(Tensor.Frozen),
+                ? [.. saved.Except(Named(Tensor.Kept)), .. given.Keys.Select(tensor => tensor.Name)]
+                : [.. Named(Tensor.Frozen), .. tensors.All.Where(settled.Contains).Select(tensor => tensor.Name)],
             Kept = Named(Tensor.Kept),
             Tied = [.. tensors.All.Where(tensor => tensor.Aliases is [_, ..]).Select(tensor =>
                 (string[])[tensor.Name, .. tensor.Aliases!])],
@@ -179,8 +239,10 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
             processes.Save(new Part(names) { SaveTo = path });
             using FileStream head = File.OpenRead(path);
             var handle = File.OpenHandle(path, share: FileShare.Read | FileShare.Delete);
-            return TensorFile.Of(SafetensorsReader.ReadHeader(head, path), (position, bytes) =>
-                Invariant.Require(RandomAccess.Read(handle, bytes, position) == bytes.Length)).Tensors;
+            TensorFile saved = TensorFile.Of(SafetensorsReader.ReadHeader(head, path), (position, bytes) =>
+                Invariant.Require(RandomAccess.Read(handle, bytes, position) == bytes.Length));
+            return [.. saved.Tensors.Select(
+                tensor => processes.Tensors.Find(tensor.Name)?.Role == Tensor.Kept ? tensor.Exact : tensor)];
         }
         finally
         {

@@ -20,8 +20,10 @@ internal sealed class WeightsFile
     public WeightsFile(TensorFile file, string path)
     {
         (Path, Notes, Roles) = (path, file.Notes!, TensorRoles.Read(file.Notes, path));
-        Stored = file with { Notes = TensorRoles.NoteOf(file.Notes) };
-        _named = file.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
+        HashSet<string> kept = [.. Roles?.Kept.SelectMany(NamesOf) ?? []];
+        Stored = new TensorFile(
+            [.. file.Tensors.Select(tensor => kept.Contains(tensor.Name) ? tensor.Exact : tensor)], TensorRoles.NoteOf(file.Notes));
+        _named = Stored.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
     }
 
     public string Path { get; }
@@ -44,11 +46,20 @@ internal sealed class WeightsFile
 
     /// <summary>Returns the tensor with one of the given names, or null.</summary>
     /// <exception cref="MalformedInputException">The tensor in the file does not have the requested dimensions.</exception>
-    public StoredTensor? Find(IEnumerable<string> names, IReadOnlyList<int> dimensions) =>
-        names.SelectMany(NamesOf).Select(_named.GetValueOrDefault).FirstOrDefault(tensor => tensor is not null) is not { } found
-            ? null
-        : found.Dimensions.SequenceEqual(dimensions) ? found
-        : throw Misfit(names.First(), dimensions, $"{found.Name}[{string.Join(", ", found.Form.Shape)}]");
+    public StoredTensor? Find(IEnumerable<string> names, IReadOnlyList<int> dimensions)
+    {
+        StoredTensor? found = Find(names);
+        return found is null || found.Dimensions.SequenceEqual(dimensions) ? found
+            : throw Misfit(names.First(), dimensions, $"{found.Name}[{string.Join(", ", found.Form.Shape)}]");
+    }
+
+    /// <summary>Returns the tensor with one of the given names, whatever its dimensions, or null.</summary>
+    public StoredTensor? Find(IEnumerable<string> names) =>
+        names.SelectMany(NamesOf).Select(_named.GetValueOrDefault).FirstOrDefault(tensor => tensor is not null);
+
+    /// <summary>Returns the names of the floating-point tensors that have none of the given names.</summary>
+    public string[] ListOthers(IEnumerable<string> names) =>
+        [.. Stored.Tensors.Where(tensor => tensor.IsFloat).Select(tensor => tensor.Name).Except(names.SelectMany(NamesOf))];
 
     /// <summary>Reads the tensors of a model, in the order that the model's shape defines.</summary>
     /// <param name="namesOf">Returns all names of a tensor; null if each tensor has only one.</param>

@@ -35,7 +35,13 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
     /// <inheritdoc cref="Open"/>
     public static TrainedModel Read(Stream file, string path, ModelCard? other = null)
     {
-        ModelCard card = ModelCard.Read(SafetensorsReader.ReadNotes(file, path), path);
+        IReadOnlyDictionary<string, string> notes = SafetensorsReader.ReadNotes(file, path);
+        if (TensorRoles.Read(notes, path) is { Kept: not [] })
+        {
+            throw RefuseOwnCode(path);
+        }
+
+        ModelCard card = ModelCard.Read(notes, path);
         return Of(SafetensorsReader.ReadModel(file, path), card with
         {
             Architecture = other?.Architecture ?? card.Architecture,
@@ -55,11 +61,13 @@ internal sealed record TrainedModel(ModelSpec Spec, ModelVector Parameters, Mode
         }
         catch (MalformedInputException) when (card is { Architecture: null, Settings: not null })
         {
-            throw new MalformedInputException(source, "it holds the weights of your own script or module, which FedActors cannot "
-                + "run or convert without that code. Load them into your network, and export that "
-                + "(docs/reference/predictions.md).");
+            throw RefuseOwnCode(source);
         }
     }
+
+    private static MalformedInputException RefuseOwnCode(string source) => new(source, "it holds the weights of your own script "
+        + "or module, which FedActors cannot run or convert without that code. Load them into your network, and export that "
+        + "(docs/reference/predictions.md).");
 
     private static TrainedModel Arrange(ModelVector tensors, ModelCard card, string source)
     {

@@ -27,48 +27,63 @@ internal static class OwnCode
         }
     }
 
-    /// <summary>Runs the code until it has built its model. Returns the run with that model, unless it names its own.</summary>
+    /// <summary>Runs the code until it has built its model. Returns the run with the model that it starts from.</summary>
     /// <param name="agreed">Returns the shape of the sites' examples. It is called only if nothing else gives that.</param>
     public static FederationOptions Initialise(
         PreparedCode code, FederationOptions run, Func<InputShape> agreed, MessageSink messages)
     {
-        if (run.Model.From is not null)
+        if (run.Model.From is { } given)
         {
-            Try(code, run, messages);
-            return run;
+            return Complete(code, run, given, agreed, messages);
         }
 
         InputShape? shape = code.NeedsShape(run) ? FindShape(run) ?? agreed() : null;
         string size = Figures.Count(Run(code, run, shape, messages), "parameter");
         messages.Inform($"Made the initial model{(shape is null ? "" : $" for {shape}")}: {size}.");
+        return StartFromMade(code, run, shape);
+    }
+
+    private static FederationOptions StartFromMade(PreparedCode code, FederationOptions run, InputShape? shape)
+    {
         StartingModel first = new StartingModel(code.InitialModel).Identified(out _);
         return run with { Model = run.Model with { From = first, MadeFor = shape?.ToString() } };
     }
 
-    /// <summary>Checks code whose initial model is given, as far as that needs neither data nor the sites.</summary>
-    private static void Try(PreparedCode code, FederationOptions run, MessageSink messages)
+    /// <summary>
+    /// Checks code whose initial weights are given. Seed nodes know a model only from its file, so the code adds what the file
+    /// lacks: a new head, and for a network, its other tensors and their roles.
+    /// </summary>
+    private static FederationOptions Complete(
+        PreparedCode code, FederationOptions run, StartingModel given, Func<InputShape> agreed, MessageSink messages)
     {
         if (run.Model.IsAdapted)
         {
             // Each site compares the recorded protections with the run, under its own waivers.
             TrainerOptions waiving = run.Trainer with { WaivedProtections = TrainerSettings.Protections };
-            code.Run(run with { Trainer = waiving }, shape: null, _ => { });
-            return;
+            code.Run(run with { Trainer = waiving, Model = run.Model with { From = null } }, shape: null, _ => { });
+            return run;
         }
 
-        bool isSent = run.Model.Code is not { IsRequired: false };
-        if (isSent && PreparedCode.GetsRows(run))
+        // A file that this code has made needs neither the sites nor their data.
+        bool isSent = run.Model.Code is not { IsRequired: false }, getsRows = PreparedCode.GetsRows(run);
+        bool isForeign = !given.IsStored && !IsMadeBy(given, run.Model.Code);
+        InputShape? shape = isSent && getsRows ? FindShape(run) : null;
+        InputShape? asked = shape is null && isSent && isForeign && code.NeedsShape(run) ? agreed() : null;
+        bool canRun = getsRows ? (shape ?? asked) is not null || !code.NeedsShape(run) : isForeign && !run.Model.IsOfScript;
+        if (!isSent || !canRun)
         {
-            InputShape? shape = FindShape(run);
-            if (shape is not null || !code.NeedsShape(run))
-            {
-                Run(code, run, shape, messages);
-                return;
-            }
+            code.RequireSyntax(run);
+            return run;
         }
 
-        code.RequireSyntax(run);
+        Run(code, run, shape ?? asked, messages);
+        messages.WarnAll(code.Omissions);
+        bool isComplete = given.IsStored || (run.Model.IsOfScript && code.Omissions is []);
+        return isComplete ? run : StartFromMade(code, run, asked);
     }
+
+    private static bool IsMadeBy(StartingModel model, RunCode? code) =>
+        ModelCard.Read(model.Open().Notes, model.Path).Code is { } maker && (maker == code?.Digest || maker == code?.Archive);
 
     private static int Run(PreparedCode code, FederationOptions run, InputShape? shape, MessageSink messages)
     {

@@ -13,6 +13,12 @@ internal interface IModelFit
     bool Follows(ModelShape run);
 
     /// <summary>
+    /// Called if the shapes match. Returns true if the node will fetch the run's initial model and reinitialise its trainer,
+    /// because the tensors that no round sends differ.
+    /// </summary>
+    bool Fetches(WelcomeTerms terms, ModelShape run) => false;
+
+    /// <summary>
     /// Returns an explanation and a fix if the node would train a different model than the run even though the shapes match;
     /// otherwise null.
     /// </summary>

@@ -270,7 +270,10 @@ internal sealed class NodeLink : IClientPort, IStreamingPort, IAsyncDisposable
         }
 
         string? ofTensors = WelcomeShape.Validate(session.Terms, _options.Shape, _options.Rest, out ModelShape? shape, _options.Fit);
-        if (ofTensors is not null && !ReferenceEquals(shape, _options.Shape) && _options.Fit?.Follows(SharedLayout.ModelOf(shape!)) == true)
+        bool setsUpAgain = ofTensors is null
+            ? shape is not null && _options.Fit?.Fetches(session.Terms, SharedLayout.ModelOf(shape)) == true
+            : !ReferenceEquals(shape, _options.Shape) && _options.Fit?.Follows(SharedLayout.ModelOf(shape!)) == true;
+        if (setsUpAgain)
         {
             await session.RejectAsync("the node is setting up its model to match the run's "
                 + "tensors", FarewellMax, WebSocketCloseStatus.NormalClosure);
