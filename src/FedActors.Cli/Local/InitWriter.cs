@@ -124,13 +124,17 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     {
         // The setting goes into the run file, so that fedactors start accepts a copy of it, unless the nodes read that file too.
         string? settings = !plan.NodesIncludeRun ? federation.RunFile : plan.HasRun ? federation.SeedFile : null;
-        if (settings is null || plan.AwaitsCode || plan.Run.Model is not { IsKnownToSites: true, From: null })
+
+        // A network completes a pretrained base. An earlier run's model stays as it is, because it records its columns.
+        bool needsFile = plan.Run is { Model.From: null } or { Model.IsOfScript: false, Data.Schema: null, Run.RoundsMax: > 0 };
+        if (settings is null || plan.AwaitsCode || !plan.Run.Model.IsKnownToSites || !needsFile)
         {
             return;
         }
 
         string file = Path.Combine(federation.KitOf(LocalFederation.SeedName), InitCode.FirstModel);
         FederationOptions site = FirstSite() with { Protection = ProtectionOffer.Of(plan.Run.Run) };
+        site = site with { Model = site.Model with { From = plan.Run.Model.From } };
         try
         {
             _code.WriteInstalled(schema is null ? site : ForRun(site, schema), file);
