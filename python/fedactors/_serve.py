@@ -63,7 +63,8 @@ def tasks(
         if test is not None or evaluate is not None:
             print("fedactors: evaluation:", evaluator.describe(of_site(test, 0)))
         return
-    sees = isinstance(trained, TorchModel) and trained.sees()
+    copies = trained.count_copies() if isinstance(trained, TorchModel) else 1
+    sees = isinstance(trained, TorchModel) and trained.sees(copies)
     ready = {
         "protocol": PROTOCOL,
         "software": trained.software,
@@ -92,7 +93,7 @@ def tasks(
             evaluator.batch_size = text.get("batch_size") or evaluator.batch_size
         try:
             if kind == EXAMPLES:
-                sets[text["set"]] = _examples(trained, text, numbers, sees)
+                sets[text["set"]] = _examples(trained, text, numbers, sees, copies)
                 pipe.write(TAKEN, {"set": text["set"]})
             elif kind == PART:
                 pipe.write(TAKEN, *trained.arrange(text))
@@ -169,12 +170,13 @@ def _wrap(model: Any, data: Any, labels: Any, predict: Any) -> Any:
     return trained
 
 
-def _examples(trained: Any, text: dict[str, Any], numbers: Incoming, are_pictures: bool) -> tuple[Any, Any]:
+def _examples(trained: Any, text: dict[str, Any], numbers: Incoming, are_pictures: bool, copies: int) -> tuple[Any, Any]:
     """Converts the examples that a node sends to the model's input format."""
 
     def convert(features: bytearray) -> Any:
         rows = trained.rows(features, text["features"], False)
-        return rows.view(-1, *session.picture) if are_pictures and session.picture else rows
+        rows = rows.repeat(1, copies) if copies > 1 else rows
+        return rows.view(-1, copies * session.picture[0], *session.picture[1:]) if are_pictures and session.picture else rows
 
     x = FetchedRows(text, convert) if text.get("is_fetched") else convert(numbers.read(4 * text["rows"] * text["features"]))
     y = trained.rows(numbers.read(), text["targets"] or 1, text["classes"] > 0)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import sys
 from typing import Any
 
@@ -149,10 +150,27 @@ class TorchModel(TensorSet):
         step = tensor.numel() // _SAMPLED_VALUES | 1
         return tensor.detach().reshape(-1)[::step].clone()
 
-    def sees(self) -> bool:
+    def count_copies(self) -> int:
+        """Returns 3 if the images are grey and the model was written for colour, so that each is repeated; otherwise 1."""
+        if not session.picture or session.picture[0] != 1 or self._accepts(1):
+            return 1
+        # Only the script may be able to run the model. Its first convolution then tells.
+        first = next((tensor for tensor in self.model.parameters() if tensor.dim() == 4), None)
+        return 3 if self._accepts(3) or (first is not None and first.shape[1] == 3) else 1
+
+    def _accepts(self, channels: int) -> bool:
+        assert session.picture is not None
+        for shape in ([channels, *session.picture[1:]], [channels * session.features]):
+            with contextlib.suppress(Exception):
+                self.predict(self.torch.zeros(2, *shape))
+                return True
+        return False
+
+    def sees(self, copies: int = 1) -> bool:
         """Whether the model takes images in their original shape instead of as flat rows. Warns if it fails on one example."""
         flaws = []
-        for shape in ([session.picture] if session.picture else []) + ([[session.features]] if session.features else []):
+        picture = [copies * session.picture[0], *session.picture[1:]] if session.picture else None
+        for shape in ([picture] if picture else []) + ([[copies * session.features]] if session.features else []):
             try:
                 made = self.predict(self.torch.zeros(1, *shape))
                 if not isinstance(made, self.torch.Tensor) or made.dim() not in (1, 2):
@@ -166,7 +184,7 @@ class TorchModel(TensorSet):
                 )
                 continue
             self.doubt(made)
-            return shape is session.picture
+            return shape is picture
         for flaw in flaws[:1]:
             other = next((tensor.dtype for _, tensor in self.tensors if tensor.dtype != self.torch.float32), None)
             warn_once(flaw + (f". The model has tensors of {other}: call model.float()" if other else ""))
