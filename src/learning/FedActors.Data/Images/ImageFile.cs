@@ -77,7 +77,11 @@ internal static class ImageFile
     public static void Read(ReadOnlySpan<byte> file, PictureShape shape, Span<float> pixels)
     {
         (int height, int width) = SizeOf(file);
-        var colours = new byte[Colours * height * width];
+
+        // A large folder is decoded in every epoch, and new buffers for each image would pile up as garbage.
+        using IMemoryOwner<byte> decoded = MemoryPool<byte>.Shared.Rent(Colours * height * width);
+        using IMemoryOwner<float> converted = MemoryPool<float>.Shared.Rent(height * width);
+        Span<byte> colours = decoded.Memory.Span[..(Colours * height * width)];
         if (PngImageDecoder.CanDecode(file))
         {
             Decode<PngImageDecoder>(file, colours);
@@ -88,12 +92,12 @@ internal static class ImageFile
         }
 
         (ImageResizer Rows, ImageResizer Columns)? scale = (height, width) == (shape.Height, shape.Width) ? null : (new ImageResizer(width, shape.Width), new ImageResizer(height, shape.Height));
-        var plane = new float[height * width];
+        Span<float> plane = converted.Memory.Span[..(height * width)];
         for (int channel = 0; channel < shape.Channels; channel++)
         {
             for (int i = 0; i < plane.Length; i++)
             {
-                ReadOnlySpan<byte> pixel = colours.AsSpan(Colours * i, Colours);
+                ReadOnlySpan<byte> pixel = colours.Slice(Colours * i, Colours);
                 float value = shape.Channels == 1 ? (0.299f * pixel[0]) + (0.587f * pixel[1]) + (0.114f * pixel[2]) : pixel[channel];
                 plane[i] = (255 - ((255 - value) * pixel[3] / 255)) / 255;
             }
@@ -108,7 +112,7 @@ internal static class ImageFile
             var narrow = new float[height * shape.Width];
             for (int row = 0; row < height; row++)
             {
-                scale.Value.Rows.Apply(plane.AsSpan(row * width), 1, narrow.AsSpan(row * shape.Width), 1);
+                scale.Value.Rows.Apply(plane[(row * width)..], 1, narrow.AsSpan(row * shape.Width), 1);
             }
 
             for (int column = 0; column < shape.Width; column++)
