@@ -29,6 +29,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         Runner runner = IsSimulated ? new SimulationRunner(_messages) : new InProcessRunner(output: null, _messages);
         var handle = (LocalRunHandle)runner.Start(complete, cancellation);
         handle.ComparesSites = false;
+        handle.KeepsPersonalModels = true;
         return new Run(name, handle, Failure, cues);
     });
 

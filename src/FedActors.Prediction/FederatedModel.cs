@@ -131,6 +131,29 @@ public sealed class FederatedModel
             : throw new ArgumentException($"The row cannot be encoded: {encoded.Problem}.", nameof(row));
     }
 
+    /// <summary>
+    /// Returns this built-in network with the statistics of batch normalisation of a site's rows, which need no labels. Rows that
+    /// cannot be encoded are an error.
+    /// </summary>
+    /// <exception cref="InvalidModelException">The model has no batch normalisation, or there are too few rows.</exception>
+    /// <inheritdoc cref="Encode{TRow}"/>
+    public FederatedModel AdaptTo<TRow>(IEnumerable<TRow> rows) => ModelErrors.Translate(() =>
+    {
+        RequireStatistics();
+        if (Saved.Card.Architecture is null || Schema is null)
+        {
+            throw new InvalidModelException("This model needs your network. Call AdaptTo<YourModule> with batches of its inputs.");
+        }
+
+        var adaptation = new ModelAdaptation(Schema);
+        foreach (TRow row in rows)
+        {
+            adaptation.Add(Encode(row));
+        }
+
+        return FromBytes(adaptation.ApplyDense(Saved.ReadWeights(), Saved.ReadDense()).ToBytes(), $"the adapted {Saved.Path}");
+    });
+
     /// <param name="name">The model's name in messages.</param>
     internal static FederatedModel FromBytes(byte[] content, string name) => ModelErrors.Translate(() =>
     {
@@ -158,6 +181,17 @@ public sealed class FederatedModel
     }
 
     internal ForecastTrace Trace<TRow>(IEnumerable<TRow> history) => _engine.Trace(history);
+
+    /// <exception cref="InvalidModelException">The model has no batch normalisation.</exception>
+    internal void RequireStatistics() => ModelErrors.Translate(() =>
+    {
+        ModelAdaptation.RequireStatistics(Saved.ReadWeights());
+        return this;
+    });
+
+    /// <param name="measured">A vector with other statistics of batch normalisation.</param>
+    internal FederatedModel WithStatistics(ModelVector measured) =>
+        FromBytes(ModelAdaptation.Assemble(Saved.ReadWeights(), measured).ToBytes(), $"the adapted {Saved.Path}");
 
     internal FederatedModel WithEngine(ModelEngine engine) => new(_content, Saved, engine);
 

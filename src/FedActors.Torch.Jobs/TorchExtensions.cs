@@ -56,6 +56,16 @@ public static class TorchExtensions
     public static TModule ToModule<TModule>(this FederatedModel model)
         where TModule : nn.Module => (TModule)TorchScorer.Load(model.Saved, NetworkSource.Of(() => typeof(TModule))).Module;
 
+    /// <summary>Returns the model with the statistics of batch normalisation of a site's inputs, which need no labels.</summary>
+    /// <param name="model">The trained weights.</param>
+    /// <param name="batches">A few hundred typical inputs in random order, prepared and batched as in training.</param>
+    /// <param name="forward">Passes a batch through the module; null if that is a <c>Module&lt;Tensor, Tensor&gt;</c>.</param>
+    /// <exception cref="InvalidModelException">The model does not fit the class, or has no batch normalisation.</exception>
+    /// <exception cref="ArgumentException">There are too few inputs, or they are not finite.</exception>
+    public static FederatedModel AdaptTo<TModule>(
+        this FederatedModel model, IEnumerable<Tensor> batches, Action<TModule, Tensor>? forward = null)
+        where TModule : nn.Module => TorchAdaptation.Adapt(model, batches, forward);
+
     /// <summary>Returns a model that scores rows and images with your network. Calls of the network take turns.</summary>
     /// <param name="model">The trained weights.</param>
     /// <param name="score">

@@ -110,7 +110,7 @@ internal sealed class DeepTrial
     }
 
     /// <summary>Returns the model that the site should use.</summary>
-    private static FederatedModel Recommend(RunResult result, string site) => result.Model;
+    private static FederatedModel Recommend(RunResult result, string site) => result.GetSiteModel(site).Recommended;
 
     private string Export(string folder)
     {

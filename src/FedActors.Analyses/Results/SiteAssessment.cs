@@ -25,6 +25,9 @@ internal enum SiteModelKind
 
     [JsonStringEnumMemberName("combined")]
     Combined,
+
+    [JsonStringEnumMemberName("personalised")]
+    Personalised,
 }
 
 /// <summary>The recommended model beside the one that the site has from an earlier run.</summary>

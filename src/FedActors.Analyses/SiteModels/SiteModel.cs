@@ -14,6 +14,9 @@ internal sealed record SiteModel(byte[] Global, AnalysisResult Result)
     /// <summary>The file of the model from the site's rows alone; null without <see cref="Combined"/>.</summary>
     public byte[]? Own { get; init; }
 
+    /// <summary>The file of the model with the site's own statistics, or of the one that the strategy has personalised.</summary>
+    public byte[]? Personalised { get; init; }
+
     /// <summary>JSON that a later run needs to measure drift; null if the rows could not be read.</summary>
     public byte[]? ColumnRecord { get; init; }
 
@@ -24,6 +27,7 @@ internal sealed record SiteModel(byte[] Global, AnalysisResult Result)
     {
         SiteModelKind.Combined => Combined!,
         SiteModelKind.Own => Own!,
+        SiteModelKind.Personalised => Personalised!,
         _ => Global,
     };
 }

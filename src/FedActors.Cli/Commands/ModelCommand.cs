@@ -16,8 +16,11 @@ internal static class ModelCommand
             + "another program." };
         DocumentedCommand show = new DocumentedCommand("show", "Show a model file's tensors, its columns, and the coefficients of a regression.",
             "fedactors model show runs/demo/model.safetensors") { file }.Does(parsed => Show(parsed.GetValue(file)!));
-        return new DocumentedCommand("model", "Inspect model files, or export them from a "
-            + "cluster.", "fedactors model show runs/demo/model.safetensors") { show, ModelFirstCommand.Build(), ModelExportCommand.Build() };
+        return new DocumentedCommand("model", "Inspect or adapt model files, or export them from a "
+            + "cluster.", "fedactors model show runs/demo/model.safetensors")
+        {
+            show, ModelFirstCommand.Build(), ModelExportCommand.Build(), ModelAdaptCommand.Build(),
+        };
     }
 
     private static void Show(string path)

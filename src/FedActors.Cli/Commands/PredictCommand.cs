@@ -13,8 +13,7 @@ internal static class PredictCommand
         Option<string[]> keep = Options.Several("--keep", "COLUMN", "A column to copy into the output, such as a patient ID.");
         Option<bool> commas = Options.Flag("--decimal-comma", "Write decimal commas and separate fields with semicolons, as "
             + "spreadsheets expect in many locales.");
-        Option<string?> run = Options.Text("--config", "FILE.conf", "For a model defined by your own network or script: the "
-            + "configuration used to train the model.");
+        Option<string?> run = CreateConfigOption();
         Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: also output the "
             + "survival probability at this time.");
         Option<bool> explain = Options.Flag("--explain", "For table models: also output each column's SHAP value, and the "
@@ -35,28 +34,40 @@ internal static class PredictCommand
         {
             SavedModel model = ModelSource.Open(parsed);
             ModelExporter.WarnIfPartial(model.Card.RunId, model.Card.Partial, Terminal.Errors);
+            if (model.Card.NeedsSiteStatistics)
+            {
+                Terminal.Errors.Warn("this model's statistics of batch normalisation fitted the run's sites badly. Use your site's "
+                    + $"own model, or make one with `{CommandText.Of("model", "adapt")}`.");
+            }
 
-            // With --config, the trainer's settings change how the network is started on this machine.
-            string? config = parsed.GetValue(run);
-            string[] ofTrainer = config is null ? [] : Array.FindAll(parsed.Settings, IsOfTrainer);
+            (TableOptions table, ConfigSection? training) = ReadSettings(parsed, parsed.GetValue(run));
             var request = new PredictionRequest(parsed.GetValue(data)!)
             {
                 SurvivalTimes = [.. parsed.GetValue(at)!.Select(text => ParseTime(text, model)).Distinct()],
-                Table = DataShowCommand.Read([.. parsed.Settings.Except(ofTrainer)]),
+                Table = table,
                 KeptColumns = parsed.GetValue(keep)!,
                 Coverages = ForecastOptions.ParseCoverages(parsed.GetValue(interval)!),
                 Draws = parsed.GetValue(chart) is not null,
                 Explains = parsed.GetValue(explain),
                 CutOff = parsed.GetValue(cutOff),
             };
-            ConfigSection? training =
-                config is null ? null : ConfigurationLoader.Load(ConfigurationFile.Require(config), ofTrainer);
             string? file = parsed.GetValue(to) is "-" ? null : parsed.GetValue(to);
             var answers = new Answers(request.Data, file, parsed.GetValue(commas), parsed.WantsJson, parsed.GetValue(chart));
             answers.RequirePlace();
             using Scoring scoring = ModelScoring.Open(model, request, training, Terminal.Errors);
             return answers.Write(scoring);
         });
+    }
+
+    public static Option<string?> CreateConfigOption() => Options.Text(
+        "--config", "FILE.conf", "For a model defined by your own network or script: the configuration used to train the model.");
+
+    /// <summary>With a configuration, the trainer's settings change how the network is started on this machine.</summary>
+    public static (TableOptions Table, ConfigSection? Training) ReadSettings(ParseResult parsed, string? config)
+    {
+        string[] ofTrainer = config is null ? [] : Array.FindAll(parsed.Settings, IsOfTrainer);
+        return (DataShowCommand.Read([.. parsed.Settings.Except(ofTrainer)]),
+            config is null ? null : ConfigurationLoader.Load(ConfigurationFile.Require(config), ofTrainer));
     }
 
     private static bool IsOfTrainer(string setting) => setting.StartsWith("trainer.", StringComparison.Ordinal);

@@ -10,7 +10,7 @@ internal sealed class SiteModelSession(ParseResult parsed) : Session(parsed)
     public int Execute(LocalRunHandle run, string directory) => Interruptible(stop =>
     {
         LocalSiteModels models = run.SiteModels ?? throw new UsageException(
-            "--site-models needs a run with one built-in model of a table. The result above is complete.");
+            "--site-models needs a run that trains one model. The result above is complete.");
         Directory.CreateDirectory(directory);
         Say("");
         foreach ((int site, string name) in models.Names.Index())
@@ -19,7 +19,7 @@ internal sealed class SiteModelSession(ParseResult parsed) : Session(parsed)
 
             // A site's name is a cell of the table, and may contain a slash.
             string stem = Path.Combine(directory, Uri.EscapeDataString(name));
-            ResultFiles.Write($"{stem}.safetensors", built.Combined ?? built.Global);
+            ResultFiles.Write($"{stem}.safetensors", built.Combined ?? built.Recommended);
             Say($"wrote {stem}.safetensors: {built.Result.Method}");
             if (built.Result.Assessment!.Recommended == SiteModelKind.Own)
             {
@@ -28,7 +28,7 @@ internal sealed class SiteModelSession(ParseResult parsed) : Session(parsed)
             }
         }
 
-        Say("No privacy guarantee covers a combined or own model.");
+        Say("No privacy guarantee covers a combined, personalised or own model.");
         return ExitCode.Done;
     });
 }

@@ -73,6 +73,13 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
         }
     }
 
+    public byte[] ToBytes()
+    {
+        using var content = new MemoryStream();
+        Write(content.Write);
+        return content.ToArray();
+    }
+
     /// <summary>Writes the file atomically.</summary>
     public void Save(string path) => ResultFiles.Write(path, stream => Write(stream.Write));
 

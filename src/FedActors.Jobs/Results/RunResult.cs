@@ -79,15 +79,16 @@ public sealed class RunResult
     }
 
     /// <summary>
-    /// Returns a site's model, which combines the run's model with what the site's own rows add. The first call for a site trains
-    /// on the calling thread, with the rows that the run has read.
+    /// Returns the model that a site should use. A network gets the site's own statistics of batch normalisation if it needs them,
+    /// and a strategy such as <c>fedbn</c> gives its personalised model. A built-in model of a table is combined with what the
+    /// site's own rows add; the first call for a site then trains on the calling thread.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The run was on a cluster, or has no built-in model of a table.</exception>
+    /// <exception cref="InvalidOperationException">The run was on a cluster, or has not trained exactly one model.</exception>
     /// <exception cref="ArgumentException">The run has no such site.</exception>
     public SiteModelResult GetSiteModel(string site, CancellationToken cancellationToken = default)
     {
         LocalSiteModels models = SiteModels ?? throw new InvalidOperationException($"Run {Name} has no site models. They need "
-            + "a local or simulated run of one built-in model of a table. On a cluster, each node keeps its own.");
+            + "a local or simulated run of one model. On a cluster, each node keeps its own, which `fedactors site results` names.");
         int number = Array.FindIndex(models.Names, name => name.Equals(site, StringComparison.OrdinalIgnoreCase));
         if (number < 0)
         {
@@ -96,9 +97,14 @@ public sealed class RunResult
 
         SiteModel built = models.Build(number, cancellationToken);
         FederatedModel? Load(byte[]? file) => file is null ? null : FederatedModel.FromBytes(file, $"the model of {site}");
-        return new SiteModelResult(Load(built.Combined) ?? Model, built.Result)
+        FederatedModel? personalised = Load(built.Personalised);
+        bool isPersonalised = built.Result.Assessment!.Recommended == SiteModelKind.Personalised;
+        IReadOnlyDictionary<string, double>? scores = isPersonalised ? built.Result.Statistics : null;
+        return new SiteModelResult(isPersonalised ? personalised! : Load(built.Combined) ?? Model, built.Result)
         {
-            Own = Load(built.Own), Recommended = Load(built.Recommended)!, Reason = built.Result.Assessment!.Reason,
+            Personalised = personalised,
+            Scores = scores?.ToDictionary(each => each.Key, each => new Score(each.Value)) ?? [],
+            Own = Load(built.Own), Recommended = Load(built.Recommended)!, Reason = built.Result.Assessment.Reason,
         };
     }
 

@@ -196,9 +196,17 @@ internal sealed class ModelDelivery(SiteContext site, SiteExit exit, ILogger log
                 return null;
             }
 
+            var choice = PersonalChoice.Make(site, record, download);
+            folder = folder with { Record = choice.Apply(record) };
+            if (choice.File is { } personal)
+            {
+                _folders.Space.RequireRoom(new FileInfo(personal).Length);
+                ResultFiles.Copy(personal, folder.ModelFile);
+            }
+
             DurableFile.Move(download, folder.GlobalFile);
-            ModelStage stage = record.IsCombinable ? ModelStage.Received : ModelStage.Complete;
-            ModelFolder received = folder.Save(record with { Stage = stage, Digest = digest, Problem = null });
+            ModelStage stage = folder.Record.IsCombinable ? ModelStage.Received : ModelStage.Complete;
+            ModelFolder received = folder.Save(folder.Record with { Stage = stage, Digest = digest });
             _lines.ReportReceived(received);
             return received;
         }

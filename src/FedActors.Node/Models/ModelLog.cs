@@ -8,6 +8,16 @@ internal sealed class ModelLog(SiteContext site, ILogger log)
     public void ReportReceived(ModelFolder folder)
     {
         Write(folder, LogLevel.Information, $"the final model is {folder.GlobalFile}", folder.GlobalFile);
+        if (folder.Record.IsPersonalised)
+        {
+            Write(folder, LogLevel.Information, $"the model for this site is {folder.ModelFile}", folder.ModelFile);
+        }
+
+        if (folder.Record.Problem is { } problem)
+        {
+            Write(folder, LogLevel.Warning, problem, file: null);
+        }
+
         if (!folder.Record.IsCombinable)
         {
             WarnOfShortage(folder);

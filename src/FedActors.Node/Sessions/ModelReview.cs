@@ -85,7 +85,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
             {
                 var digest = Sha256Digest.Parse(place.Digest);
                 await EvaluateAsync(last, new RoundNumber(place.Round), digest, await link.ModelAsync(digest, _stopping.Token),
-                    isExported: true);
+                    place);
             }
         }
         catch (Exception error)
@@ -102,9 +102,11 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
     }
 
+    /// <param name="exported">Null unless the model is the run's exported one.</param>
     private async Task EvaluateAsync(Trained last, RoundNumber round, Sha256Digest digest, ModelVector model,
-        bool isExported = false)
+        ModelPlace? exported = null)
     {
+        bool isExported = exported is not null;
         long began = time.GetTimestamp();
         ClientMessage.TrainTask asked = last.Asked;
         string run = asked.Terms!.RunId;
@@ -115,7 +117,8 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
                 Exported?.Invoke(run, model, last.Task);
             }
 
-            CentreReport found = models.Judge(run, round, digest, model, last.Task, _stopping.Token);
+            CentreReport found =
+                models.Judge(run, round, digest, model, last.Task, last.NeedsStatistics(exported), _stopping.Token);
             Scores = isExported ? ScoreRelease.Offer(found, link.Metrics) : null;
             LogResult(run, found);
             await link.ReportAsync(asked, found, _stopping.Token);
@@ -164,5 +167,12 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
     {
         /// <summary>The round that produced the task's starting model; 0 for the initial model.</summary>
         public RoundNumber MadeBy => new(Task.Round.Value - 1);
+
+        /// <summary>A region passes the decision on only in its tasks. Null lets the site decide alone.</summary>
+        public bool? NeedsStatistics(ModelPlace? exported)
+        {
+            bool isPreferred = Task.Local.Automatic is { PrefersOwnStatistics: true };
+            return exported?.NeedsSiteStatistics ?? (isPreferred || exported is null ? isPreferred : null);
+        }
     }
 }

@@ -47,9 +47,9 @@ internal sealed class RunTraining : IDisposable
             Memory = _memory,
             Strategies = options.Federation.Strategy.Catalogue,
         };
-        Models = new SiteModels(site with { Trainer = task.Trainer }, task.Evaluator, Path.Combine(options.State, "own-models"))
+        Models = new SiteModels(site with { Trainer = task.Trainer }, task.Evaluator, options.State)
         {
-            Card = task.Card, Rest = task.Rest,
+            Card = task.Card, Rest = task.Rest, Statistics = task.Shape.Statistics.Count > 0 ? task.Statistics : null,
         };
 
         // Tasks run one at a time. The second thread lets the next task start while a cancelled one is still stopping.

@@ -147,7 +147,11 @@ internal sealed class ModelFileEndpoint(SeedView view)
             return Refuse(404, Reasons.UnknownBlob, $"The model of round {place.Round} is no longer in the store.");
         }
 
-        var card = new ModelCard { RunId = place.RunId, Round = place.Round, Partial = place.Partial };
+        var card = new ModelCard
+        {
+            RunId = place.RunId, Round = place.Round, Partial = place.Partial,
+            NeedsSiteStatistics = place.NeedsSiteStatistics == true,
+        };
         using JsonDocument? columns = view.Schema(place.RunId);
         card = columns is null ? card : ClusterModel.CompleteCard(card, columns.RootElement);
         ModelRest? rest = whole is null ? null : ModelRest.Of(new WeightsFile(whole));

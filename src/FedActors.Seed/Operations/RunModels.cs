@@ -15,6 +15,7 @@ internal sealed class RunModels(RunCatalog runs)
         {
             LastCounted = site is { } client ? ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value : null,
             Partial = runs.RecordOf(run) is { } record ? RunLife.NamePartialCause(record, place.LastRound ?? place.Round) : null,
+            NeedsSiteStatistics = round is null ? StatisticsPlanner.NeedsOwn(runs.Journal().Last(run)) : null,
         };
     }
 

@@ -98,6 +98,8 @@ internal sealed class StoredResult
     private ModelEvidence AddFinalEvidence(ModelEvidence evidence, DisclosedScores scores, CentresSummary sites)
     {
         SiteChecks checks = StoredChecks.Load(Store, _run);
+        Strategy strategy = _options!.Strategy.Create(_options.Run.Local);
+        evidence = evidence with { PartlyLocalStrategy = strategy.HasGlobalModel ? null : strategy.Name };
         return evidence with
         {
             ReadRounds = (first, count) => _runs.Journal().Read(_run, first, count).Select(round => round.Metrics),

@@ -34,6 +34,8 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
 
     public NetworkTensors Tensors { get => field ?? throw NotStarted(); private set; }
 
+    private NormalisationLayers Normalisation => new(Network.Module, Tensors);
+
     private NetworkProbe Probe => new(Tensors, _sample!);
 
     public (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start)
@@ -106,7 +108,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         {
             CustomTraining.Require(loop, task);
             using DisposeScope outer = NewDisposeScope();
-            BeginTask(task, model);
+            BeginTask(task, model, turn);
             GradientTerms? terms = CreateTerms(task, anchor, correction);
             task = task with { Site = NameSite(task.Centre, task.Site) };
             GradientRecord? record = task.Reweights ? new(Tensors) : null;
@@ -121,7 +123,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             using DisposeScope scope = NewDisposeScope();
             int rowsMin = task.ExamplePrivacy is null ? RowsMinOf(examples.Count, batch, model) : 1;
             TeacherTargets? teacher = AskTeacher(task, examples, anchor, rowsMin);
-            BeginTask(task, model);
+            BeginTask(task, model, turn);
             if (task.ExamplePrivacy is not null)
             {
                 using var hidden = new PrivateTraining(Network, Tensors, examples, task);
@@ -161,13 +163,14 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
                 return (new() { Examples = examples.Count, Classes = outputs }, SiteOf(asked.Centre).ReadClasses());
             }
 
-            if (Network.Loop is { Evaluates: true } loop)
+            if (!asked.WantsStatistics)
             {
-                return new LoopEvaluation(Network, examples, NameSite(asked.Centre, asked.Site))
-                    .Run(loop, _scored, asked.WantsAnswers);
+                return Score(asked, examples);
             }
 
-            return Measurement.Of(Network, examples, asked.WantsAnswers);
+            TrainerMessage.Evaluate pass = asked with { WantsAnswers = false, WantsOnlyLoss = true };
+            float[] statistics = StatisticsPass.Run(Normalisation, examples, asked.BatchSize, batch => Score(pass, batch));
+            return (new() { Examples = examples.Count }, statistics);
         }
         catch (Exception error) when (error is not ShareableException)
         {
@@ -176,6 +179,16 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     }
 
     public void Dispose() => Network.Module.Dispose();
+
+    private (TrainerMessage.Evaluated Result, float[] Answers) Score(TrainerMessage.Evaluate asked, IExamples examples)
+    {
+        if (Network.Loop is { Evaluates: true } loop)
+        {
+            return new LoopEvaluation(Network, examples, NameSite(asked.Centre, asked.Site)).Run(loop, _scored, asked.WantsAnswers);
+        }
+
+        return Measurement.Of(Network, examples, asked.WantsAnswers);
+    }
 
     private string NameSite(int site, string? given) =>
         SiteNames.ElementAtOrDefault(site) ?? given ?? (site < 0 ? "all sites" : $"site {site}");
@@ -195,10 +208,11 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         return asked.IsTraining ? SiteOf(asked.Centre).Train : SiteOf(asked.Centre).Test!;
     }
 
-    private void BeginTask(TrainerMessage.Train task, float[] model)
+    private void BeginTask(TrainerMessage.Train task, float[] model, TrainerTurn turn)
     {
         Tensors.Load(model);
         Tensors.BeginTraining();
+        turn.Stepped = task.FreezesStatistics ? Normalisation.AlternateWithStored() : null;
 
         // Seed the network's own randomness, such as dropout, with the task's random seed.
         random.manual_seed(task.Seed);
@@ -291,6 +305,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         HasTests = _sites.Values.Any(site => site.Test is { Count: > 0 }),
         TestsPerSite = _sites.Count > 1,
         SelectsRows = true,
+        MeasuresStatistics = true,
     };
 
     private int RowsMinOf(int rows, int batch, float[] model)

@@ -112,7 +112,7 @@ public sealed class AutomaticPartsTests
         var trainer = new AutomaticTrainer(
             ModelSpec.LinearRegression(1).Shape, ExampleSet.Regression(values, 1, values, 1), null, false,
             rows => new Skipping(rows.Count, skipped),
-            rows => TrainedSites.EvaluatorOn(ModelSpec.LinearRegression(1), null, rows, threadsMax: 1)!);
+            rows => TrainedSites.EvaluatorOn(ModelSpec.LinearRegression(1), null, rows, threadsMax: 1)!, (_, _) => null);
         var task = new TrainingTask(1, new(1), new(0), new() { BatchSize = 10, Automatic = new(true, false) });
 
         var trained = (TrainingOutcome.Trained)trainer.Train(task, new float[2], new float[2], CancellationToken.None);

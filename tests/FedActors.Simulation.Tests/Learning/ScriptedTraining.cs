@@ -25,6 +25,9 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
 
     public Func<int, int[]?> ClassesAt { get; set; } = _ => null;
 
+    /// <summary>Returns a site's loss with its own statistics, given the site and the round; null if the model has none.</summary>
+    public Func<int, int, double>? OwnLossAt { get; set; }
+
     public int[]? Excluded { get; set; }
 
     public int[] Consenting { get; init; } = [];
@@ -90,10 +93,15 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
         TrainingController controller = CreateController();
         Plan = controller.Plan(asked, Last?.Control is { } control ? control with { Excluded = Excluded } : null);
         int[] reporting = [.. sites.Except(Excluded ?? [])];
-        ValidationSum Add(params int[] some) => new(some, some.Sum(site => 100 * lossAt(site, round)), 100 * some.Length, 0);
-        ValidationSum[] parts = isMasked ? [Add(reporting)] : [.. reporting.Select(site => Add(site))];
-        var result = new CloseResult(record.NextModel, default, 0, null);
-        record = controller.Decide(record, Plan, Last?.Best, new ValidationParts(parts, Own: []), result);
+        ValidationSum[] Report(Func<int, int, double> loss)
+        {
+            ValidationSum Add(params int[] some) => new(some, some.Sum(site => 100 * loss(site, round)), 100 * some.Length, 0);
+            return isMasked ? [Add(reporting)] : [.. reporting.Select(site => Add(site))];
+        }
+
+        var parts = new ValidationParts(Report(lossAt), Plan.Local.Automatic!.ComparesStatistics ? Report(OwnLossAt!) : []);
+        var result = new CloseResult(record.NextModel, default, 0, null) { HasStatistics = OwnLossAt is not null };
+        record = controller.Decide(record, Plan, Last?.Best, parts, result);
         Last = RoundRecordJson.Read(record.ToJson(), "test");
     }
 }

@@ -24,7 +24,7 @@ internal static class CentreSurvey
             return summary;
         }
 
-        bool isKept = Enumerable.Range(0, task.Centres).All(centre => task.EvaluatorOf(new ClientId(centre)) is not null);
+        bool isKept = HasTestsEverywhere(task);
         Evaluation?[] measured = new Evaluation?[task.Centres], adapted = new Evaluation?[task.Centres];
         var scored = new ModelMetrics?[task.Centres];
         var all = new ReportPool();
@@ -34,8 +34,7 @@ internal static class CentreSurvey
             {
                 var client = new ClientId(centre);
                 IEvaluator? evaluator = isKept ? task.EvaluatorOf(client) : task.FitOf(client);
-                float[]? own =
-                    task.Strategy.HasPersonalModels && evaluator is not null ? personal?.Of(task, client, model) : null;
+                PersonalModel? own = evaluator is null ? null : personal?.FindScored(task, client, model);
                 var scores = ModelScores.Of(task.Strategy, evaluator, model, own);
                 (measured[centre], adapted[centre]) = (scores.Global, scores.Personal);
                 if (scores.Counts is { } counts)
@@ -51,11 +50,12 @@ internal static class CentreSurvey
 
         CentreRow[] rows = [.. measured.Select((evaluation, centre) => Row(task, known, contributions, centre, evaluation) with
         {
+            NamedMetrics = (evaluation ?? adapted[centre])?.FurtherMetrics.ByLabel(),
             Metrics = scored[centre],
             PersonalAccuracy = adapted[centre]?.Accuracy,
             PersonalLoss = adapted[centre]?.MeasuredLoss,
         })];
-        double loss = measured.Where((_, centre) => scored[centre] is not null)
+        double loss = measured.Zip(adapted, (global, own) => global ?? own).Where((_, centre) => scored[centre] is not null)
             .Select(site => (site!.Examples, site.Loss)).Order().Sum(site => site.Examples * site.Loss);
         return summary.With(rows, isKept ? "test" : "train") with
         {
@@ -78,12 +78,32 @@ internal static class CentreSurvey
             var client = new ClientId(centre);
             if (task.EvaluatorOf(client) is { } evaluator)
             {
-                float[]? own = task.Strategy.HasPersonalModels ? personal?.Of(task, client, model) : null;
+                PersonalModel? own = personal?.FindScored(task, client, model);
                 reports[centre] = ModelScores.Of(task.Strategy, evaluator, model, own).ToReport(round, run.Local.WantsMetrics);
             }
         });
         return reports;
     }
+
+    /// <summary>Pools the test scores of the sites' own models; null unless every site has test examples.</summary>
+    public static ModelScores? PoolPersonal(FederatedTask task, ModelVector model, int threads, PersonalModels personal)
+    {
+        if (task.Centres > CentresSummary.RowsMax || !HasTestsEverywhere(task))
+        {
+            return null;
+        }
+
+        var sites = new ModelScores[task.Centres];
+        new PoolRangeRunner(threads).Run(sites.Length, centre =>
+        {
+            var client = new ClientId(centre);
+            sites[centre] = ModelScores.Of(task.Strategy, task.EvaluatorOf(client), model, personal.FindScored(task, client, model));
+        });
+        return ModelScores.Pool(sites);
+    }
+
+    private static bool HasTestsEverywhere(FederatedTask task) =>
+        Enumerable.Range(0, task.Centres).All(centre => task.EvaluatorOf(new ClientId(centre)) is not null);
 
     private static CentreRow Row(FederatedTask task, ParticipationBook known, ContributionMeter? contributions, int centre, Evaluation? evaluation)
     {
@@ -94,7 +114,6 @@ internal static class CentreSurvey
         {
             Accuracy = evaluation?.Accuracy,
             Loss = evaluation?.MeasuredLoss,
-            NamedMetrics = evaluation?.FurtherMetrics.ByLabel(),
             LossGain = worth?.LossGain,
             AccuracyGain = worth?.AccuracyGain,
         };

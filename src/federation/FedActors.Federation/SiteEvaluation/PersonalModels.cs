@@ -1,30 +1,27 @@
-using System.Numerics.Tensors;
-
 namespace FedActors.Federation.SiteEvaluation;
 
-/// <summary>Computes the sites' personal models, for strategies that have them.</summary>
-internal sealed class PersonalModels(RunOptions run, int rounds, Func<ClientId, ICentreMemory> memoryOf)
+/// <summary>Computes the sites' personal models in a process that has all sites.</summary>
+internal sealed record PersonalModels(RunOptions Run, int Rounds, Func<ClientId, ICentreMemory> MemoryOf)
 {
-    /// <returns>The personal model, with the same length as <paramref name="model"/>.</returns>
-    public float[] Of(FederatedTask task, ClientId client, ModelVector model) => Of(
-        new LocalCentre(task.TrainerOf(client)) { Memory = memoryOf(client) }, task.Strategy,
-        new TrainingTask(run.Seed, new RoundNumber(rounds + 1), client, run.Local), model, CancellationToken.None);
+    /// <inheritdoc cref="StatisticsPlanner.NeedsOwn"/>
+    public bool? NeedsStatistics { get; init; }
 
-    /// <summary>Computes the personal model of a single site.</summary>
-    /// <param name="adapting">
-    /// The training settings. The task's round number is one more than that of the round that produced the model.
-    /// </param>
-    public static float[] Of(LocalCentre centre, Strategy strategy, TrainingTask adapting, ModelVector model, CancellationToken cancellation)
+    /// <summary>Returns null if the site should use the global model.</summary>
+    public PersonalModel? Of(FederatedTask task, ClientId client, ModelVector model)
     {
-        // A personal model needs no privacy noise, because it never leaves the site.
-        adapting = adapting with { Local = adapting.Local with { ExamplePrivacy = null } };
-        var own = new float[model.Dimension];
-        if (LocalRound.Personalise(centre, strategy, adapting, model, own, cancellation) is TrainingOutcome.Failed failed)
+        if (!task.Strategy.HasPersonalModels && !PersonalModel.MayNeedStatistics(Run.Local, model.Shape))
         {
-            throw new InvariantBrokenException($"The personal model of {adapting.Client} could not be computed: {failed.Reason}");
+            return null;
         }
 
-        TensorPrimitives.Add(own, model.Values, own);
-        return own;
+        ITrainer trainer = task.TrainerOf(client);
+        LocalCentre centre = task.Strategy.HasPersonalModels ? new(trainer) { Memory = MemoryOf(client) } : new(trainer);
+        var adapting = new TrainingTask(Run.Seed, new RoundNumber(Rounds + 1), client, Run.Local);
+        return PersonalModel.Build(
+            centre, trainer as ISiteStatistics, task.Strategy, adapting, model, NeedsStatistics, CancellationToken.None);
     }
+
+    /// <summary>Like <see cref="Of"/>, but omits the models whose scores no site reports.</summary>
+    public PersonalModel? FindScored(FederatedTask task, ClientId client, ModelVector model) =>
+        task.Strategy.HasPersonalModels || NeedsStatistics == true ? Of(task, client, model) : null;
 }

@@ -1,16 +1,13 @@
 namespace FedActors.Federation.SiteEvaluation;
 
 /// <summary>
-/// Evaluates a run's models at one site. If the strategy has personal models, the site's personal model is derived from the
-/// global model and saved to a file. Both models are evaluated on the site's held-out examples.
+/// Evaluates a run's models at one site, on its held-out examples. If the site has a personal model, that is derived from the
+/// global model and saved to a file.
 /// </summary>
 /// <param name="evaluator">Evaluates models on the site's held-out examples; null if the site has no held-out examples.</param>
-/// <param name="directory">The directory for personal models, one file per run. It is created on first use.</param>
-internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, string directory)
+/// <param name="state">The node's state directory.</param>
+internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, string state)
 {
-    // File systems limit names to 255 bytes.
-    private const int NameLengthMax = 200;
-
     public ModelCard Card { get; init; } = new();
 
     /// <summary>
@@ -18,44 +15,39 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
     /// </summary>
     public ModelRest? Rest { get; init; }
 
-    public bool HasWork(LocalTraining local) => evaluator is not null || StrategyOf(local).HasPersonalModels;
+    /// <summary>Null unless the model has batch normalisation, whose statistics the site can measure.</summary>
+    public ISiteStatistics? Statistics { get; init; }
+
+    public bool HasWork(LocalTraining local) =>
+        evaluator is not null || StrategyOf(local).HasPersonalModels || (Statistics is not null && local.Automatic is not null);
 
     /// <summary>Returns the path of the site's personal model for the given run. The file may not exist yet.</summary>
-    public string PathOf(string runId)
-    {
-        string name = Uri.EscapeDataString(runId), path = Path.Combine(directory, $"{name}.safetensors");
-        return name.Length > NameLengthMax || (OperatingSystem.IsWindows() && FileNames.IsReservedByWindows(name)) || FileNames.IsTakenInOtherCase(path)
-            ? Path.Combine(directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(runId))}.safetensors")
-            : path;
-    }
+    public string PathOf(string runId) => PersonalFiles.Locate(state, runId);
 
     /// <param name="task">The training settings. The task's round is ignored.</param>
+    /// <param name="needsStatistics">See <see cref="ISiteStatistics.Adapt"/>.</param>
     /// <returns>The evaluation report; empty if the site has no held-out examples.</returns>
-    public CentreReport Judge(string runId, RoundNumber round, Sha256Digest digest, ModelVector model, TrainingTask task, CancellationToken cancellation)
+    public CentreReport Judge(
+        string runId, RoundNumber round, Sha256Digest digest, ModelVector model, TrainingTask task, bool? needsStatistics,
+        CancellationToken cancellation)
     {
         Strategy strategy = StrategyOf(task.Local);
-        float[]? own = strategy.HasPersonalModels
-            ? PersonalModels.Of(centre, strategy, task with { Round = round.Next }, model, cancellation) : null;
+        PersonalModel? own = PersonalModel.Build(
+            centre, Statistics, strategy, task with { Round = round.Next }, model, needsStatistics, cancellation);
         var scores = ModelScores.Of(strategy, evaluator, model, own);
-        if (own is not null)
+        string path = PathOf(runId);
+        if (own?.Assemble(Card with { RunId = runId, Round = round.Value }, Rest, model.Shape, digest, strategy) is { } file)
         {
-            Keep(runId, round, digest, strategy, SharedLayout.ModelOf(model.Shape), own);
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            DurableFile.Replace(path, stream => file.Write(stream.Write));
+        }
+        else if (File.Exists(path))
+        {
+            // An earlier model of this run needed the site's own statistics.
+            File.Delete(path);
         }
 
         return scores.ToReport(round.Value, task.Local.WantsMetrics);
-    }
-
-    private void Keep(string runId, RoundNumber round, Sha256Digest digest, Strategy strategy, ModelShape shape, float[] own)
-    {
-        // A site adapts its own model without noise.
-        var notes = new Dictionary<string, string>((Card with { RunId = runId, Round = round.Value, Privacy = null }).ToNotes())
-        {
-            ["global_model"] = digest.ToString(),
-            ["strategy"] = strategy.Name,
-        };
-        Directory.CreateDirectory(directory);
-        TensorFile trained = TensorFile.Of(new ModelVector(shape, own.Length == shape.Dimension ? own : own[..shape.Dimension]));
-        DurableFile.Replace(PathOf(runId), file => (Rest?.Join(trained, notes) ?? trained with { Notes = notes }).Write(file.Write));
     }
 
     public Strategy StrategyOf(LocalTraining local) => local.Strategy is { } terms ? centre.Strategies.Create(terms)

@@ -19,7 +19,11 @@ internal sealed record UnscoredRun(
 
     public ContributionMeter? Contributions { get; init; }
 
-    public PersonalModels? Personal { get; init; }
+    public PersonalModels? Personal
+    {
+        get;
+        init => field = value is null ? null : value with { NeedsStatistics = Log.NeedsSiteStatistics };
+    }
 
     /// <summary>Whether to omit the scores of each site, which secure aggregation does not protect.</summary>
     public bool WithholdsSiteScores { get; init; }
@@ -40,15 +44,22 @@ internal sealed record UnscoredRun(
             Log.Noted?.Invoke($"training is complete; evaluating the model on the test examples and at {Task.Centres} sites");
         }
 
-        ModelScores? test = Model is null ? null : ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
+        ModelScores? personal = ScorePersonalModels();
+        ModelScores? test = Model is null ? null : personal ?? ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
         DisclosedResult? disclosed = DiscloseScores();
         CentresSummary sites = disclosed?.Sites
             ?? CentreSurvey.Take(
                 Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
         ModelMetrics? pooled = disclosed is null ? test?.Metrics(Task.ClassNames) : sites.Metrics;
         RunSummary summary = Summary.Measured(pooled, "test").With(DescribeSites(sites));
+        summary = personal?.Main is { } own ? ReplaceTestScores(summary, own) : summary;
 
-        ModelEvidence evidence = Log.GatherEvidence(Run) with { Classes = Task.ClassNames, NameSite = NameSite };
+        ModelEvidence evidence = Log.GatherEvidence(Run) with
+        {
+            Classes = Task.ClassNames, NameSite = NameSite,
+            PartlyLocalStrategy = Task.Strategy.HasGlobalModel ? null : Task.Strategy.Name,
+            HasOnlyPooledTests = personal is null && disclosed is null && Task.Evaluator is not null,
+        };
         int exported = evidence.ExportedRound;
         evidence = evidence with { ListFitted = () => Log.Counted.ListUpTo(exported).Select(update => update.Client.Value) };
         if (test is not null)
@@ -70,6 +81,24 @@ internal sealed record UnscoredRun(
         {
             Quality = result.RenderSummary(), Leak = result.Leak, Approximate = result.Approximate, Basis = view.Basis,
         };
+    }
+
+    /// <summary>The rounds have tested the global model.</summary>
+    private static RunSummary ReplaceTestScores(RunSummary summary, Evaluation own)
+    {
+        summary = summary with { Named = own.FurtherMetrics.Concat(summary.Named.Trained()).OrNull() };
+        return summary is { Metrics: null, IsOfCentres: false }
+            ? summary with { Accuracy = own.Accuracy, Loss = own.MeasuredLoss, MeasuredOn = "test" }
+            : summary with { MeasuredOn = "test" };
+    }
+
+    /// <summary>Returns null if the global model is meant to be used, and unless every site has test examples.</summary>
+    private ModelScores? ScorePersonalModels()
+    {
+        bool areRecommended = Personal?.NeedsStatistics == true || !Task.Strategy.HasGlobalModel;
+        return areRecommended && Model is not null && Personal is not null
+            ? CentreSurvey.PoolPersonal(Task, Model, Summary.Threads, Personal)
+            : null;
     }
 
     /// <summary>Prefers the pooled test rows. If they are very few, the sites' own metrics are more reliable.</summary>
@@ -145,7 +174,7 @@ internal sealed record UnscoredRun(
         if (WithholdsSiteScores && (hasRealSites || hasTwoClasses))
         {
             // Under masks, each site checks its own scores. They appear in no output.
-            sites = CentreSurvey.Take(Task, Participation, Model, contributions: null, Summary.Threads);
+            sites = CentreSurvey.Take(Task, Participation, Model, contributions: null, Summary.Threads, Personal);
         }
 
         if (Run.Encryption is not null && sites.Accuracy is { } accuracy)
@@ -171,7 +200,7 @@ internal sealed record UnscoredRun(
         _ => sites.Summary,
     };
 
-    private string NameSite(int site) => FindName(NameOf, site) ?? $"site {site}";
+    public string NameSite(int site) => FindName(NameOf, site) ?? $"site {site}";
 
     private string? FindName(Func<int, string?>? nameOf, int site) => nameOf?.Invoke(site) ?? Task.Table?.Examples.Names?[site];
 }

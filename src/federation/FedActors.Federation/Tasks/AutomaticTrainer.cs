@@ -8,7 +8,7 @@ namespace FedActors.Federation.Tasks;
 /// <param name="groups">Each example's person; null if each example is a person.</param>
 internal sealed class AutomaticTrainer(
     ModelShape shape, ExampleSet examples, int[]? groups, bool isInTimeOrder, Func<ExampleSet, ITrainer> trainerOn,
-    Func<ExampleSet, IEvaluator> evaluatorOn) : ITrainer
+    Func<ExampleSet, IEvaluator> evaluatorOn, StatisticsMeter measure) : ITrainer, ISiteStatistics
 {
     private const int RetriesMax = 6;
 
@@ -22,6 +22,9 @@ internal sealed class AutomaticTrainer(
     private readonly SiteProtection _protection = new(examples, shape);
     private Divided? _divided;
     private bool? _hasRareClass;
+
+    /// <summary>The examples on which the site measures its own statistics of batch normalisation.</summary>
+    private ExampleSet Sample => field ??= examples.Subset(RunningStatistics.DrawRows(examples.Count));
 
     public long Examples => _whole.Examples;
 
@@ -43,10 +46,18 @@ internal sealed class AutomaticTrainer(
 
         // Validation must not pass more examples at once than training does.
         bool validatesLast = _whole is ProcessTrainer { IsBatchUnknown: true };
+        (TrainingTask received, float[] global) = (task, model.ToArray());
         (task, float[] start, double? loss) =
-            _protection.Apply(task, model.ToArray(), scored => validatesLast ? null : divided?.LossOf(scored));
+            _protection.Apply(task, global, scored => validatesLast ? null : divided?.LossOf(scored));
         (ITrainer trainer, string? notice) = (divided?.Trainer ?? _whole, divided?.Notice);
         TrainingOutcome outcome = trainer.Train(task, start, update, cancellation);
+        if (asked.FreezesStatistics && HasFailedOrDiverged(outcome, update))
+        {
+            // Statistics that fit badly can make a deep network's activations overflow.
+            task = task with { Local = task.Local with { Automatic = task.Local.Automatic! with { FreezesStatistics = false } } };
+            outcome = trainer.Train(task, start, update, cancellation);
+        }
+
         for (int retry = 0; retry < RetriesMax && asked.MayLowerRate && HasDiverged(outcome, update); retry++)
         {
             task = task with { Local = task.Local with { LearningRate = task.Local.LearningRate / 10 } };
@@ -59,21 +70,58 @@ internal sealed class AutomaticTrainer(
             return outcome;
         }
 
-        loss = validatesLast ? divided?.LossOf(model.ToArray()) : loss;
+        loss = validatesLast ? divided?.LossOf(global) : loss;
+        double? ownLoss = asked.ComparesStatistics && loss is not null && measure(Sample, global) is { } adapted
+            ? _protection.Apply(received, adapted, divided!.LossOf).Loss
+            : null;
 
         // The site keeps its weight, whatever share it holds out. A trainer may have skipped an incomplete last batch.
         long skipped = trainer.Examples - trained.Examples;
         bool countsRows = skipped == 0 || (skipped > 0 && skipped < Math.Min(task.Local.BatchSize, trained.Examples));
         long weight = countsRows ? Examples - skipped : trained.Examples;
-        IEnumerable<NamedMetric> metrics = trained.Metrics ?? [];
-        if (loss / (examples.TargetDeviation * examples.TargetDeviation) is { } scaled)
+        if (asked.FreezesStatistics)
         {
-            double total = (scaled < LossMax ? scaled : LossMax) * examples.Count;
-            metrics = metrics.Append(new(AutomaticTask.LossName, MetricKind.Mean, Math.Min(total, 1e18), examples.Count));
+            RunningStatistics.Clear(shape, update);
         }
 
+        NamedMetric[] metrics =
+            [.. trained.Metrics ?? [], .. Report(AutomaticTask.LossName, loss), .. Report(AutomaticTask.OwnLossName, ownLoss)];
         return trained with { Examples = weight, Metrics = metrics.OrNull(), Notice = notice };
     }
+
+    public OwnStatistics? Adapt(TrainingTask task, float[] model, bool? isNeeded)
+    {
+        bool hasBeenHeard = isNeeded is not null && task.Local.Automatic is { Validates: true } && DividedFor(task).Validates;
+        if (shape.Statistics.Count == 0 || (isNeeded == false && hasBeenHeard) || measure(Sample, model) is not { } adapted)
+        {
+            return null;
+        }
+
+        if (isNeeded == true)
+        {
+            return new OwnStatistics(adapted, IsChosenAlone: false);
+        }
+
+        // The statistics are few and use no labels, so training rows can compare them.
+        IEvaluator rows = evaluatorOn(Sample);
+        bool isBetter = (rows.Evaluate(model).MeasuredLoss, rows.Evaluate(adapted).MeasuredLoss) is ({ } averaged, { } own)
+            && StatisticsPlanner.IsOwnClearlyBetter(new StatisticsLosses(averaged, own), areClassesUnlike: HasRareClass());
+        return isBetter ? new OwnStatistics(adapted, IsChosenAlone: true) : null;
+    }
+
+    private NamedMetric[] Report(string name, double? loss)
+    {
+        if (loss / (examples.TargetDeviation * examples.TargetDeviation) is not { } scaled)
+        {
+            return [];
+        }
+
+        double total = (scaled < LossMax ? scaled : LossMax) * examples.Count;
+        return [new(name, MetricKind.Mean, Math.Min(total, 1e18), examples.Count)];
+    }
+
+    private static bool HasFailedOrDiverged(TrainingOutcome outcome, ReadOnlySpan<float> update) =>
+        outcome is TrainingOutcome.Failed || HasDiverged(outcome, update);
 
     private static bool HasDiverged(TrainingOutcome outcome, ReadOnlySpan<float> update) =>
         outcome is TrainingOutcome.Failed failed
@@ -112,7 +160,9 @@ internal sealed class AutomaticTrainer(
 
     private sealed record Divided(ITrainer Trainer, Part[] Validation, string? Notice)
     {
-        public double? LossOf(float[] model) => Validation.Length == 0 ? null
+        public bool Validates => Validation.Length > 0;
+
+        public double? LossOf(float[] model) => !Validates ? null
             : Validation.Aggregate((double?)0, (sum, part) => sum + (part.Weight * part.Rows.Evaluate(model).MeasuredLoss));
     }
 }

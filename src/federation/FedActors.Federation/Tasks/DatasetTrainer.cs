@@ -4,7 +4,7 @@ namespace FedActors.Federation.Tasks;
 /// Automatic training on examples that only the user's code can read. The <see cref="AutomaticTrainer"/> divides an index of
 /// them, in which each row has its position as the only feature, and its class.
 /// </summary>
-internal sealed class DatasetTrainer : ITrainer
+internal sealed class DatasetTrainer : ITrainer, ISiteStatistics
 {
     // A float32 holds every whole number up to this one.
     private const int RowsMax = 1 << 24;
@@ -45,9 +45,15 @@ internal sealed class DatasetTrainer : ITrainer
             return outcome is TrainingOutcome.Trained trained ? trained with { Notice = NoValidation } : outcome;
         }
 
-        _automatic ??= new(_processes.Shape, index, groups: null, isInTimeOrder: false, CreateTrainer, CreateEvaluator);
-        return _automatic.Train(task, model, update, cancellation);
+        return Divide(index).Train(task, model, update, cancellation);
     }
+
+    public OwnStatistics? Adapt(TrainingTask task, float[] model, bool? isNeeded) =>
+        _processes.Shape.Statistics.Count > 0 && _index.Value is { } index ? Divide(index).Adapt(task, model, isNeeded) : null;
+
+    private AutomaticTrainer Divide(ExampleSet index) => _automatic ??= new(
+        _processes.Shape, index, groups: null, isInTimeOrder: false, CreateTrainer, CreateEvaluator,
+        (part, model) => CreateEvaluator(part).MeasureStatistics(model));
 
     private static int[] ListRows(ExampleSet part) => Array.ConvertAll(part.Features.ToArray(), row => (int)row);
 

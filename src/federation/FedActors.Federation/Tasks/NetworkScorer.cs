@@ -42,5 +42,9 @@ internal sealed class NetworkScorer(TrainerProcesses processes, ModelVector mode
             ? LabelledImages.SchemaOf(picture, loaded?.ClassNames ?? [.. classes.Select(label => $"{label}")]) : null;
     }
 
+    /// <summary>Returns the model's file with the statistics of batch normalisation of the examples.</summary>
+    public TensorFile Adapt(WeightsFile file, ModelAdaptation examples) =>
+        examples.Apply(file, model, (sample, values) => new ProcessEvaluator(processes, 0, sample).MeasureStatistics(values));
+
     public void Dispose() => processes.Dispose();
 }

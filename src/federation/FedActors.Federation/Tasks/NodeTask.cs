@@ -11,6 +11,9 @@ internal sealed record NodeTask(
     /// <summary>The site's own trainer, if the user's code loads the examples; otherwise null.</summary>
     public DatasetTrainer? Dataset { get; } = Trainer as DatasetTrainer;
 
+    /// <summary>Null if the site's own program trains.</summary>
+    public ISiteStatistics? Statistics { get; } = Trainer as ISiteStatistics;
+
     public ModelCard Card { get; init; } = new();
 
     /// <summary>

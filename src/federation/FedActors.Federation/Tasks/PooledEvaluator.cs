@@ -3,9 +3,12 @@ namespace FedActors.Federation.Tasks;
 /// <summary>Evaluates a model at several sites, and weights their results by their examples.</summary>
 internal sealed class PooledEvaluator(IEvaluator[] sites) : IEvaluator
 {
-    public Evaluation Evaluate(ReadOnlyMemory<float> model)
+    public Evaluation Evaluate(ReadOnlyMemory<float> model) => Pool([.. sites.Select(site => site.Evaluate(model))]);
+
+    public ScoreCounts? Score(ReadOnlyMemory<float> model) => Pool(sites.Select(site => site.Score(model)));
+
+    public static Evaluation Pool(Evaluation[] found)
     {
-        Evaluation[] found = [.. sites.Select(site => site.Evaluate(model))];
         long rows = found.Sum(site => site.Examples);
         double? right = found.Any(site => site.Accuracy is null) ? null : found.Sum(site => site.Accuracy * site.Examples);
         return new Evaluation(rows, found.Sum(site => site.Loss * site.Examples) / rows, right / rows)
@@ -15,12 +18,13 @@ internal sealed class PooledEvaluator(IEvaluator[] sites) : IEvaluator
         };
     }
 
-    public ScoreCounts? Score(ReadOnlyMemory<float> model)
+    /// <summary>Returns null unless every site has counts.</summary>
+    public static ScoreCounts? Pool(IEnumerable<ScoreCounts?> found)
     {
         var pool = new ReportPool();
-        foreach (IEvaluator site in sites)
+        foreach (ScoreCounts? counts in found)
         {
-            if (site.Score(model) is not { } counts)
+            if (counts is null)
             {
                 return null;
             }

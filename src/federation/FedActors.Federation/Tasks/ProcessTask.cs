@@ -310,7 +310,8 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
         ? new DatasetTrainer(processes, site, secrets)
         : new AutomaticTrainer(
             processes.Shape, examples.Train[site], examples.Groups?[site], IsInTimeOrder,
-            set => new ProcessTrainer(processes, site, set, secrets), set => new ProcessEvaluator(processes, site, set)));
+            set => new ProcessTrainer(processes, site, set, secrets), set => new ProcessEvaluator(processes, site, set),
+            (set, model) => new ProcessEvaluator(processes, site, set).MeasureStatistics(model)));
 
     public IEvaluator? EvaluatorOf(ClientId client) => Part(client, examples?.LocalTest[client.Value], isTraining: false);
 

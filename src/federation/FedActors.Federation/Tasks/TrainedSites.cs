@@ -63,8 +63,10 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
         }
 
         // Two threads may each create a trainer. Both then use whichever trainer was stored first.
+        ModelShape shape = part?.Shape ?? spec.Shape;
         var created = new AutomaticTrainer(
-            part?.Shape ?? spec.Shape, examples[client.Value], Groups?[client.Value], IsInTimeOrder, TrainerOn, set => On(set)!);
+            shape, examples[client.Value], Groups?[client.Value], IsInTimeOrder, TrainerOn, set => On(set)!,
+            (set, model) => RunningStatistics.MeasureDense(TrainerOn(set), shape, model));
         Interlocked.CompareExchange(ref trainer, created, null);
         return trainer!;
     }

@@ -85,6 +85,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// </summary>
     public BestModel? Best => _last?.Best;
 
+    /// <inheritdoc cref="StatisticsPlanner.NeedsOwn"/>
+    public bool? NeedsSiteStatistics => StatisticsPlanner.NeedsOwn(_last);
+
     /// <summary>The table row of the round that produced the final model.</summary>
     private ReportedRound? Reported => _rows.FindLast(row => Best is null || row.Round == Best.Round.Value);
 

@@ -64,7 +64,11 @@ internal sealed class InProcessTraining : TrainingBackend
         Sha256Digest final = log.Best?.Model ?? end.Model;
         int round = log.Best?.Round.Value ?? end.CommittedRounds;
         RunSummary summary = log.Summarise(Options.Name, Options.Run, end, events: 0, Options.ThreadCount);
-        Directory?.PublishModel(_stored!, final, Task.Card with { Round = round, Partial = summary.Partial }, Task.Rest);
+        ModelCard card = Task.Card with
+        {
+            Round = round, Partial = summary.Partial, NeedsSiteStatistics = log.NeedsSiteStatistics == true,
+        };
+        Directory?.PublishModel(_stored!, final, card, Task.Rest);
 
         // An interrupted command must end at once, and has stored its model. A program gets the model that it has so far.
         bool scores = Directory is null ? end.CommittedRounds > 0 : !stop.IsCancellationRequested;

@@ -104,7 +104,7 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
         bool hasModel = StudyModels.Find(estimates) is not null || FittedModelFile.Models(plan, estimates, run: null) is [_];
         if (hasModel && file.ListRows(estimates.Study) is [_, ..] rows)
         {
-            SiteModels = new LocalSiteModels(options, WriteModel(stored, options), rows);
+            SiteModels = LocalSiteModels.Combine(options, WriteModel(stored, options), rows);
         }
 
         // The output of a private run has no figures outside its guarantee, and an analysis has no test rows.

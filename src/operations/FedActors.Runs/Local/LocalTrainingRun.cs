@@ -84,12 +84,7 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         return new ModelPlace(summary.Scenario, round, digest, "") { Partial = summary.Partial };
     }
 
-    public override byte[] ReadModel(CancellationToken cancellation = default)
-    {
-        using var content = new MemoryStream();
-        AssembleModel(RequireModel()).Write(content.Write);
-        return content.ToArray();
-    }
+    public override byte[] ReadModel(CancellationToken cancellation = default) => AssembleModel(RequireModel()).ToBytes();
 
     /// <param name="command">The command that repeats the run, or null.</param>
     public ReportContents CollectReport(RunSummary summary, string? command)
@@ -131,7 +126,10 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         TrainingBackend backend = _load();
         backend.Task.DataLines.ToList().ForEach(_messages.Inform);
         backend.FleetLines.ToList().ForEach(_messages.ReportProgress);
-        return new TrainingSteps(backend, Log, _messages) { ComparesSites = ComparesSites };
+        return new TrainingSteps(backend, Log, _messages)
+        {
+            ComparesSites = ComparesSites, KeepsPersonalModels = KeepsPersonalModels,
+        };
     }
 }
 

@@ -37,16 +37,17 @@ internal sealed class TrainingSteps : IDisposable
     /// <inheritdoc cref="LocalRunHandle.ComparesSites"/>
     public required bool ComparesSites { get; init; }
 
+    /// <inheritdoc cref="LocalRunHandle.KeepsPersonalModels"/>
+    public required bool KeepsPersonalModels { get; init; }
+
     /// <inheritdoc cref="LocalRunHandle.SiteModels"/>
     public LocalSiteModels? SiteModels { get; private set; }
 
     /// <summary>Returns the final model's file; null until the run has trained, and if it was interrupted.</summary>
     public TensorFile? AssembleModel(RunSummary summary)
     {
-        FederatedTask task = Backend.Task;
-        ModelCard card = task.Card with { Round = summary.Best?.Round ?? summary.CommittedRounds, Partial = summary.Partial };
-        ModelRest untrained = task.Rest ?? new ModelRest(() => []);
-        return _trained?.Model is { } model ? untrained.Join(TensorFile.Of(model), card.ToNotes()) : null;
+        ModelRest untrained = Backend.Task.Rest ?? new ModelRest(() => []);
+        return _trained?.Model is { } model ? untrained.Join(TensorFile.Of(model), DescribeModel(summary).ToNotes()) : null;
     }
 
     /// <summary>Performs the steps before training, unless they are done.</summary>
@@ -101,8 +102,9 @@ internal sealed class TrainingSteps : IDisposable
                 break;
             case RunStep.Score:
                 RunSummary scored = _trained!.Score();
-                SiteModels = PrepareSiteModels(scored);
-                _scored = ComparesSites ? LocalComparisons.AddTo(scored, _trained, SiteModels, Backend.Options, stop) : scored;
+                LocalSiteModels? combined = PrepareCombinedModels(scored);
+                SiteModels = KeepsPersonalModels ? AddPersonalModels(scored, combined) : combined;
+                _scored = ComparesSites ? LocalComparisons.AddTo(scored, _trained, combined, Backend.Options, stop) : scored;
                 _scored = _scored with { Comparisons = _scored.Comparisons?.Where(each => !IsDead(each.Site, scored)).ToArray() };
                 break;
         }
@@ -113,7 +115,13 @@ internal sealed class TrainingSteps : IDisposable
     private bool IsDead(string site, RunSummary run) =>
         DeadSites.Contains(Backend.Fleet, site, TimeSpan.FromSeconds(run.VirtualSeconds));
 
-    private LocalSiteModels? PrepareSiteModels(RunSummary summary)
+    private ModelCard DescribeModel(RunSummary summary) => Backend.Task.Card with
+    {
+        Round = summary.Best?.Round ?? summary.CommittedRounds, Partial = summary.Partial,
+        NeedsSiteStatistics = _log.NeedsSiteStatistics == true,
+    };
+
+    private LocalSiteModels? PrepareCombinedModels(RunSummary summary)
     {
         if (Backend.Task is not { Table.Examples.OwnRows: [_, ..] rows, Processes: null, Strategy.HasGlobalModel: true }
             || summary.CommittedRounds == 0 || AssembleModel(summary) is not { } model)
@@ -121,10 +129,20 @@ internal sealed class TrainingSteps : IDisposable
             return null;
         }
 
-        using var content = new MemoryStream();
-        model.Write(content.Write);
-        return new LocalSiteModels(
-            Backend.Options, content.ToArray(),
+        return LocalSiteModels.Combine(
+            Backend.Options, model.ToBytes(),
             [.. rows.Select((own, site) => own with { Site = _trained!.NameOf?.Invoke(site) ?? own.Site })]);
+    }
+
+    private LocalSiteModels? AddPersonalModels(RunSummary summary, LocalSiteModels? combined)
+    {
+        if (summary.CommittedRounds == 0 || _trained?.Model is not { } model)
+        {
+            return null;
+        }
+
+        var digest = Sha256Digest.Parse(summary.Best?.ModelDigest ?? summary.ModelDigest);
+        return new NetworkSiteModels(_trained, model, DescribeModel(summary), digest)
+            .Collect(new Lazy<byte[]>(() => AssembleModel(summary)!.ToBytes()), combined);
     }
 }

@@ -23,6 +23,29 @@ internal static class ModelScoring
         return OpenInTrainer(model, trainer, request, messages);
     }
 
+    /// <summary>Returns the model with the statistics of batch normalisation of the request's examples, and their number.</summary>
+    /// <inheritdoc cref="Open"/>
+    public static (TensorFile Adapted, int Rows) Adapt(
+        SavedModel model, PredictionRequest request, ConfigSection? training, MessageSink messages)
+    {
+        WeightsFile weights = model.ReadWeights();
+        ModelAdaptation.RequireStatistics(weights);
+        InputFile.RequireFileOrDirectory("--data", request.Data);
+        Schema schema = model.Card.Schema ?? throw new UsageException(
+            $"{model.Path} was trained on examples that its own code loads, so FedActors cannot read more of them. In C#, call "
+            + "AdaptTo. In PyTorch, call torch.optim.swa_utils.update_bn(loader, model).");
+        FederationOptions? trainer = FindTrainer(model, training, messages);
+        var examples = new ModelAdaptation(schema);
+        examples.AddAll(request.Data, request.Table);
+        if (trainer is null)
+        {
+            return (examples.ApplyDense(weights, model.ReadDense()), examples.Rows);
+        }
+
+        using var network = NetworkScorer.Open(model.Path, schema, trainer, messages.ReportStatus);
+        return (network.Adapt(weights, examples), examples.Rows);
+    }
+
     /// <summary>Returns the options that specify the model's trainer, or null if FedActors runs the model itself.</summary>
     private static FederationOptions? FindTrainer(SavedModel model, ConfigSection? training, MessageSink messages)
     {

@@ -54,8 +54,11 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
         return (network, code);
     }
 
-    private static ModelCard BeginCard(ModelPlace network) =>
-        new() { RunId = network.RunId, Round = network.Round, Partial = network.Partial };
+    private static ModelCard BeginCard(ModelPlace network) => new()
+    {
+        RunId = network.RunId, Round = network.Round, Partial = network.Partial,
+        NeedsSiteStatistics = network.NeedsSiteStatistics == true,
+    };
 
     /// <summary>A file in another format, such as ONNX, counts too.</summary>
     private static bool HoldsUsableModel(string file)

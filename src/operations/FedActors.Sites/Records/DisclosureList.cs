@@ -59,6 +59,12 @@ internal static class DisclosureList
         {
             Remark = "It is the mean over about a seventh of the training rows. Without masks, the store has each site's own",
         },
+        new(Automatic.Where("Automatic training of a network", run => run.Method.Model.MayHaveStatistics)
+                .IfAllowed(SiteMetrics.TestLoss),
+            Hidden, "in some rounds, if the model has batch normalisation, that loss with this site's own statistics")
+        {
+            Remark = "The statistics themselves [stay at the site](deep-networks.md#batch-normalisation)",
+        },
         new(Automatic.Where("Automatic training without a table", run => !run.AgreesOnColumns).IfAllowed(SiteMetrics.Columns),
             None, "which of the model's classes this site holds"),
         new(MaskedTests.Where("Masked automatic training", run => run.Method.Automatic is not null)

@@ -15,7 +15,12 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
     /// <summary>The model that the site should use.</summary>
     public string ModelFile => Path.Combine(Root, SavedModel.FileName);
 
-    public string GlobalFile => Record.IsCombinable ? Locate(SiteModelKind.Global) : ModelFile;
+    public string GlobalFile => Record.IsCombinable || Record.IsPersonalised ? Locate(SiteModelKind.Global) : ModelFile;
+
+    /// <summary>Which of the site's models <see cref="ModelFile"/> is.</summary>
+    public SiteModelKind Kind => Record.IsPersonalised
+        ? SiteModelKind.Personalised
+        : FindResult()?.Result.Assessment?.Recommended ?? SiteModelKind.Global;
 
     /// <summary>Whether a running node is still working on this folder.</summary>
     public bool IsPending => Record is { Stage: ModelStage.Awaited or ModelStage.Received, Problem: null };
@@ -49,7 +54,7 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
 
     /// <summary>Returns the files among which <see cref="ModelFile"/> was chosen.</summary>
     public IEnumerable<(SiteModelKind Kind, string File)> ListChoices() => Enum.GetValues<SiteModelKind>()
-        .Select(kind => (Kind: kind, File: kind == SiteModelKind.Global ? GlobalFile : Locate(kind)))
+        .Select(kind => (Kind: kind, File: LocateChoice(kind)))
         .Where(choice => File.Exists(choice.File));
 
     /// <inheritdoc cref="SiteResults.Find"/>
@@ -97,6 +102,13 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
 
         DurableFile.Replace(path, file => file.Write(content));
     }
+
+    private string LocateChoice(SiteModelKind kind) => kind switch
+    {
+        SiteModelKind.Global => GlobalFile,
+        SiteModelKind.Personalised when Record.IsPersonalised => ModelFile,
+        _ => Locate(kind),
+    };
 
     private string Locate(SiteModelKind kind) => Path.Combine(Root, $"{SettingType.Kebab(kind)}.safetensors");
 }

@@ -7,13 +7,12 @@ internal static class ModelFolderText
     {
         if (folder.FindModel() is { } model)
         {
-            string kind = SettingType.Kebab(folder.FindResult()?.Result.Assessment?.Recommended ?? SiteModelKind.Global);
-            yield return $"{model} (the {kind} model)";
+            yield return $"{model} (the {SettingType.Kebab(folder.Kind)} model)";
         }
 
-        if (folder.ListChoices().Select(choice => Path.GetFileName(choice.File)).ToArray() is [_, _, ..] choices)
+        if (folder.ListChoices().Select(choice => choice.File).ToArray() is [_, _, ..] choices)
         {
-            yield return $"Beside it: {string.Join(", ", choices)}";
+            yield return $"Beside it: {string.Join(", ", choices.Except([folder.ModelFile]).Select(Path.GetFileName))}";
         }
 
         if (DescribeLack(folder) is { } lack)

@@ -33,6 +33,10 @@ internal sealed record ModelRecord(string Run, ModelStage Stage, DateTimeOffset 
     /// <summary>Whether it is a built-in model of the site's own table.</summary>
     public bool IsCombinable { get; init; }
 
+    /// <summary>Whether the site's model is the one that its node has personalised.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPersonalised { get; init; }
+
     /// <summary>Whether the tasks of a run in rounds were seen to have class weights.</summary>
     public bool WeighsClasses { get; init; }
 

@@ -12,6 +12,10 @@ internal sealed record ModelTerms(ModelKind Kind, IReadOnlyList<int> Hidden, Act
     /// <summary>The layers of a CNN; null for other model kinds, or if the seed node is of an earlier release.</summary>
     public IReadOnlyList<string>? Layers { get; init; }
 
+    /// <summary>Whether the model may have the running statistics of batch normalisation.</summary>
+    [JsonIgnore]
+    public bool MayHaveStatistics => Normalisation == Normalisation.Batch || new ModelOptions { Kind = Kind }.IsKnownToSites;
+
     public static ModelTerms Of(ModelOptions model) => new(model.Kind, model.Hidden, model.Activation, model.Normalisation, model.Groups)
     {
         Trained = model.Trained.Count == 0 ? null : model.Trained, Layers = model.Kind == ModelKind.Cnn ? model.Layers : null,

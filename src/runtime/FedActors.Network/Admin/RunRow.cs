@@ -197,6 +197,12 @@ internal sealed record ModelPlace(
     /// <inheritdoc cref="RunLife.Partial"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Partial { get; init; }
+
+    /// <summary>
+    /// Whether the exported model needs each site's own statistics of batch normalisation; null if the run has not compared them.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? NeedsSiteStatistics { get; init; }
 }
 
 /// <summary>Confirms that the weights with this digest are in the store, so that a run can start from them.</summary>

@@ -205,7 +205,12 @@ internal sealed class AdminEndpoint(ISeedView view)
     /// sites' data.
     /// </summary>
     private static ModelPlace? PlaceFor(PeerRole reader, ModelPlace? place) =>
-        reader == PeerRole.Node && place is { IsMedian: true } ? new ModelPlace(place.RunId, place.Round, place.Digest, place.Path, LastRound: place.LastRound) { Whole = place.Whole, LastCounted = place.LastCounted } : place;
+        reader == PeerRole.Node && place is { IsMedian: true }
+            ? new ModelPlace(place.RunId, place.Round, place.Digest, place.Path, LastRound: place.LastRound)
+            {
+                Whole = place.Whole, LastCounted = place.LastCounted, NeedsSiteStatistics = place.NeedsSiteStatistics,
+            }
+            : place;
 
     /// <summary>Stores a site's report. The site is identified by its certificate, so it can report only for itself.</summary>
     internal async Task<Problem?> Report(HttpContext context)
