@@ -98,7 +98,9 @@ internal sealed class InitCode(LocalFederation federation)
     {
         using var code = new PreparedCode(packed);
         MessageSink messages = new Terminal(reservesOutput: false).Messages;
-        RunCode? sent = run.Model.Code is { } named ? named with { IsRequired = true } : null;
+
+        // Only code that is required runs with a given model, and that needs the shape of the sites' examples.
+        RunCode? sent = run.Model.Code is { } named ? named with { IsRequired = File.Exists(InKit(Shape)) } : null;
         StartingModel first =
             OwnCode.Initialise(code, run with { Model = run.Model with { Code = sent } }, AgreedShape, messages).Model.From!;
         OwnCode.List(run.Model, code.Archive!, messages);

@@ -72,6 +72,14 @@ internal sealed class InitPlan
     /// </summary>
     public bool SendsCode => Network is { Kind: ModelKind.Python } && UsesSiteData;
 
+    /// <summary>
+    /// Whether the code makes the initial model, or completes the pretrained base in <c>model.from</c>. An earlier run's model
+    /// stays as it is, because it records its columns.
+    /// </summary>
+    public bool MakesFirstModel => Run.Model.From is null
+        || (Run is { Data.Schema: null, Run.RoundsMax: > 0 } && (SendsCode || !Run.Model.IsOfScript)
+            && (!UsesSiteData || Sites.All(site => site.File is not null)));
+
     /// <summary>Whether the seed node starts the run. If not, the run file is only an example.</summary>
     public bool HasRun { get; init; } = true;
 

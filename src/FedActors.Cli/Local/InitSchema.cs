@@ -10,7 +10,7 @@ internal static class InitSchema
     public static Schema? Of(InitPlan plan, InitTable[] tables)
     {
         FederationOptions run = plan.Run;
-        bool needsShape = plan.UsesSiteData && run.Model is { IsKnownToSites: true, From: null }
+        bool needsShape = plan.UsesSiteData && run.Model.IsKnownToSites && plan.MakesFirstModel
             && (plan.SendsCode || !run.Model.IsOfScript);
         if (!plan.HasImages && !needsShape)
         {

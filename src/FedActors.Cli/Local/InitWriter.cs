@@ -124,10 +124,7 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     {
         // The setting goes into the run file, so that fedactors start accepts a copy of it, unless the nodes read that file too.
         string? settings = !plan.NodesIncludeRun ? federation.RunFile : plan.HasRun ? federation.SeedFile : null;
-
-        // A network completes a pretrained base. An earlier run's model stays as it is, because it records its columns.
-        bool needsFile = plan.Run is { Model.From: null } or { Model.IsOfScript: false, Data.Schema: null, Run.RoundsMax: > 0 };
-        if (settings is null || plan.AwaitsCode || !plan.Run.Model.IsKnownToSites || !needsFile)
+        if (settings is null || plan.AwaitsCode || !plan.Run.Model.IsKnownToSites || !plan.MakesFirstModel)
         {
             return;
         }
