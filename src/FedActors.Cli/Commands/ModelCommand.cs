@@ -82,7 +82,7 @@ internal static class ModelCommand
         {
             IEnumerable<string> others = tensors.Where(tensor => !tensor.IsParameter).Select(tensor => $"{tensor.Name} ({tensor.Type})");
             Console.Out.WriteLine(Screen.Printable("These tensors cannot be parameters, because their type is not F32, F16, "
-                + $"BF16 or F64: {string.Join(", ", others)}. To use the model in a run, save it without these tensors."));
+                + $"BF16 or F64: {string.Join(", ", others)}. No round sends them."));
         }
 
         ModelCard card = ModelCard.Read(notes, path);
