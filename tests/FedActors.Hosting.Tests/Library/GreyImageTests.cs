@@ -53,6 +53,33 @@ public sealed class GreyImageTests : LibraryTest
         Assert.Equal(("dark", "light"), (PredictClass("dark"), PredictClass("light")));
     }
 
+    [Fact]
+    public async Task A_loop_learns_from_a_folder_that_is_too_large_to_be_held_and_a_damaged_image_is_named()
+    {
+        // At this size, 60 images take more than the 128 MB that a site holds as one array.
+        Site site = DrawSite("north").With("data.pictures.size", (int[])[768, 768]);
+        File.WriteAllBytes(PathOf("north/dark/broken.png"), [1, 2, 3]);
+        Job job = Classify.WithNetwork<ShrinkingLoop>() with { Rounds = 3, LearningRate = 0.5 };
+
+        RunResult result = await RunAsync(job, site);
+
+        FederatedModel model = result.Model.WithModule<Shrinking>();
+        string PredictClass(string name) => model.PredictImage(File.ReadAllBytes(PathOf($"north/{name}/0.png"))).Class!;
+        Assert.Equal(("dark", "light"), (PredictClass("dark"), PredictClass("light")));
+        Assert.Contains(Log.Lines, line => line.Contains("broken.png cannot be read") && line.Contains("Replace or remove it"));
+    }
+
+    private static void TakeSteps(nn.Module<Tensor, Tensor> module, SiteTask task)
+    {
+        using var sgd = optim.SGD(module.parameters(), task.LearningRate);
+        foreach (Dictionary<string, Tensor> batch in task.Batches())
+        {
+            sgd.zero_grad();
+            task.Backward(nn.functional.cross_entropy(module.call(batch["data"]), batch["label"]));
+            sgd.step();
+        }
+    }
+
     private static nn.Module<Tensor, Tensor> CreateLayers(int channels) =>
         nn.Sequential(nn.Conv2d(channels, 4, 3), nn.Flatten(), nn.Linear(4 * (Side - 2) * (Side - 2), 2));
 
@@ -100,15 +127,21 @@ public sealed class GreyImageTests : LibraryTest
 
     public sealed class ColourLoop : TorchTrainer<ThreeChannels>
     {
-        public override void Train(ThreeChannels module, SiteTask task)
-        {
-            using var sgd = optim.SGD(module.parameters(), task.LearningRate);
-            foreach (Dictionary<string, Tensor> batch in task.Batches())
-            {
-                sgd.zero_grad();
-                task.Backward(nn.functional.cross_entropy(module.call(batch["data"]), batch["label"]));
-                sgd.step();
-            }
-        }
+        public override void Train(ThreeChannels module, SiteTask task) => TakeSteps(module, task);
+    }
+
+    public sealed class Shrinking : nn.Module<Tensor, Tensor>
+    {
+        private readonly nn.Module<Tensor, Tensor> _layer = nn.Linear(1, 2);
+
+        public Shrinking()
+            : base(nameof(Shrinking)) => RegisterComponents();
+
+        public override Tensor forward(Tensor input) => _layer.call((4 * input.mean([2, 3])) - 2);
+    }
+
+    public sealed class ShrinkingLoop : TorchTrainer<Shrinking>
+    {
+        public override void Train(Shrinking module, SiteTask task) => TakeSteps(module, task);
     }
 }
