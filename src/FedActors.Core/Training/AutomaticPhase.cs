@@ -68,7 +68,8 @@ internal static class AutomaticPhases
                 WaitsSince = round,
             };
 
-        public TrainingControl CatchUp(int round) => control.RestoreRate(round) with { JoinedAt = round };
+        /// <summary>The optimum has moved, so the steps may be as long as in a new run.</summary>
+        public TrainingControl CatchUp(int round) => control.RestoreRate(round) with { JoinedAt = round, GainLimit = null };
 
         public TrainingControl Anneal(int round) => control.RestoreRate(round) with { AnnealsAfter = round };
 

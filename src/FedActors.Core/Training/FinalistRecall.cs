@@ -11,6 +11,9 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
 {
     private const float MaskedStepShare = 1f / 16;
 
+    // An overshoot is seen one step late, and its two long steps take about as many rounds to undo.
+    private const int OvershootRounds = 4;
+
     /// <summary>Marks the best model as this round's next one, if it leads although a present site has not seen it.</summary>
     public TrainingControl Plan(TrainingControl control, RoundPlan plan)
     {
@@ -55,6 +58,16 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
         }
     }
 
+    /// <summary>The momentum of the discarded rounds would make the next step of a user's network overshoot.</summary>
+    /// <param name="own">The server's vectors.</param>
+    public static void ForgetCourse(RunOptions options, Span<float> own)
+    {
+        if (OwnTasks.AreAdapted(options))
+        {
+            own.Clear();
+        }
+    }
+
     /// <summary>
     /// Whether the model leads only because some of its sites have missed a few rounds, while the others prefer the latest one.
     /// Returning to it would discard their progress.
@@ -73,6 +86,11 @@ internal sealed class FinalistRecall(RunOptions options, Func<int, bool> permits
             && control is { TakesConvexSteps: false, AnnealsAfter: null, Handovers: null };
         bool isDue = control.HasRecentJoin(round) && best.Round < control.JoinedAt && best.RecalledIn != round - 1;
         bool canMakeUpRounds = options.RoundsMax - round > round - best.Round;
-        return ownsCourse && isDue && canMakeUpRounds;
+        return ownsCourse && isDue && canMakeUpRounds && !MayLeadByOvershoot(control, best, round);
     }
+
+    /// <summary>A user's network soon overtakes a model from just before the join, unless it really overfits.</summary>
+    private bool MayLeadByOvershoot(TrainingControl control, Finalist best, int round) =>
+        OwnTasks.AreAdapted(options) && control.JoinedAt - best.Round <= OvershootRounds
+        && round - control.JoinedAt <= OvershootRounds;
 }

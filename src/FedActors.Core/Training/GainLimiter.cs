@@ -15,17 +15,18 @@ internal static class GainLimiter
     private const double Recovery = 1.1;
 
     /// <summary>Returns the limit for the next round, or null if no step has overshot.</summary>
-    /// <param name="planned">The round's decisions. They hold the gain of the step that led to the model.</param>
     /// <param name="model">The model that the round has scored.</param>
-    public static double? Follow(TrainingControl planned, Finalist model, bool isBest)
+    /// <param name="gain">The gain of the step that led to that model.</param>
+    public static double? Follow(TrainingControl control, Finalist model, double gain, bool isBest)
     {
-        if (HasOvershot(planned.Evidence ?? ValidationEvidence.None, model))
+        bool precedesJoin = model.Round <= control.JoinedAt;
+        if (!precedesJoin && HasOvershot(control.Evidence ?? ValidationEvidence.None, model))
         {
-            return Math.Max(LimitMin, Math.Min(planned.Gain / 2, planned.GainLimit ?? double.MaxValue));
+            return Math.Max(LimitMin, Math.Min(gain / 2, control.GainLimit ?? double.MaxValue));
         }
 
-        bool isHeldBack = planned.Gain >= planned.GainLimit;
-        return isBest && isHeldBack ? Recovery * planned.GainLimit : planned.GainLimit;
+        bool isHeldBack = gain >= control.GainLimit;
+        return isBest && isHeldBack ? Recovery * control.GainLimit : control.GainLimit;
     }
 
     /// <summary>Compares the model with the one before it, on the sites that have scored both. A recall is no step.</summary>

@@ -76,10 +76,12 @@ internal sealed class TrainingAggregation : IAggregation
         _isModelOverwritten = _ports.ClosesInPlace && download.IsPlain && recalled is null;
         ModelVector next = _isModelOverwritten ? model
             : _spare ?? new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
-        ServerStep taken = Step(_options, _ports.Strategy, plan, sum, model, next.Values, _memory.Begin());
+        Span<float> own = _memory.Begin();
+        ServerStep taken = Step(_options, _ports.Strategy, plan, sum, model, next.Values, own);
         double rounded = taken.Norm;
         if (recalled is not null)
         {
+            FinalistRecall.ForgetCourse(_options, own);
             FinalistRecall.Restore(recalled, model, next.Values, isMasked: plan.Masked is not null);
             rounded = Math.Sqrt(Reductions.ChangeSquared(model.Values, next.Values));
         }

@@ -156,7 +156,9 @@ internal sealed class TrainingController
             control.HasRecentJoin(round) && !evidence.Finalists.SelectMany(each => each.Cohort).Intersect(model.Cohort).Any();
         evidence = new Election(_may, control, round).Enter(isNewShift ? ValidationEvidence.None : evidence, model);
         Finalist best = evidence.Winner!;
-        double? limit = OwnTasks.AreAdapted(_options) ? GainLimiter.Follow(plan.Control!, model, best.Round == model.Round) : null;
+        double? limit = OwnTasks.AreAdapted(_options)
+            ? GainLimiter.Follow(control, model, plan.Control!.Gain, isBest: best.Round == model.Round)
+            : null;
         return state with
         {
             Control = control with { Evidence = evidence, GainLimit = limit },

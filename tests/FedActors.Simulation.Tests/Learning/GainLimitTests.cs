@@ -42,6 +42,24 @@ public sealed class GainLimitTests
         Assert.Null(Step(Begin(ModelFamily.Own, isMasked), gain: 3, [.. All, 4], site => site == 4 ? 3 : 0.49).GainLimit);
 
     [Fact]
+    public void A_newcomer_lifts_the_limit()
+    {
+        ScriptedTraining run = Begin(ModelFamily.Own);
+        Step(run, gain: 3, All, _ => 0.6);
+
+        Assert.Null(Step(run, gain: 1.5, [.. All, 4], _ => 0.7).GainLimit);
+    }
+
+    [Fact]
+    public void After_a_join_the_run_returns_only_to_a_model_that_outlasts_an_overshoot()
+    {
+        ScriptedTraining run = Begin(ModelFamily.Own).Play(1, All, (_, _) => 0.6);
+
+        Assert.Null(run.Play(5, [.. All, 4], (_, _) => 0.6).Recalled);
+        Assert.Equal(3, run.Play(1, [.. All, 4], (_, _) => 0.6).Recalled);
+    }
+
+    [Fact]
     public void A_built_in_network_gets_no_limit() =>
         Assert.Null(Step(Begin(ModelFamily.Network), gain: 3, All, _ => 0.6).GainLimit);
 
