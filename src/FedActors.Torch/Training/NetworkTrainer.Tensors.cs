@@ -14,7 +14,8 @@ internal sealed partial class NetworkTrainer : IHoldsTensors
         Tensors.ResetOtherBuffers();
         if (part.SaveTo is { } path)
         {
-            using FileStream file = File.Create(path);
+            // A node holds the file of a confined trainer open.
+            using var file = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
             state.ToFile(part.Trained).Write(file.Write);
             return (new TrainerMessage.Taken(0), []);
         }

@@ -63,6 +63,12 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         }
 
         ModelRest? others = RestOf(processes, file, given, settled);
+        if (!model.IsOfScript)
+        {
+            // A site may write its own model when its trainer is busy or has ended.
+            others?.Fetch();
+        }
+
         if (!isStart || !trains)
         {
             ModelVector exact = isStart ? file!.Read(shape, name => tensors.Find(name)!.Names) : own;
