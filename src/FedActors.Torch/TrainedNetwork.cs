@@ -28,9 +28,10 @@ public sealed class TrainedNetwork : IDisposable
         TrainerMessage.Start start = (_schema is null ? StartOf(file, card) : NetworkScores.StartOf(_schema)) with
         {
             Settings = NetworkSettings.Merge(card.Settings, settings),
+            BatchSize = card.BatchSize,
         };
         var context = new NetworkContext(start);
-        _network = source?.Create(start, context, CPU) ?? throw new ArgumentException(
+        _network = source?.Create(start, context, CPU).Following(card.BatchSize) ?? throw new ArgumentException(
             $"{path} does not hold a cnn, resnet18 or lstm. For your own network, use Load<TModule> or LoadScript.");
         if (context.HasReadSettings && card.Settings is null && settings is null)
         {
@@ -41,7 +42,8 @@ public sealed class TrainedNetwork : IDisposable
         var tensors = new NetworkTensors(Module);
         if (_schema is { Label.Name: not DataRequest.NoLabel } && Module is nn.Module<Tensor, Tensor>)
         {
-            _network = new NetworkProbe(tensors, SentExamples.Sample(start)).Fit(_network, start, Console.Error.WriteLine);
+            _network = new NetworkProbe(tensors, SentExamples.Sample(start)) { BatchSize = card.BatchSize }
+                .Fit(_network, start, Console.Error.WriteLine);
         }
 
         new ModuleState(Module).LoadModel(file);
@@ -90,6 +92,9 @@ public sealed class TrainedNetwork : IDisposable
 
     /// <summary>Frees the module's tensors.</summary>
     public void Dispose() => Module.Dispose();
+
+    /// <inheritdoc cref="NetworkBatches.DivideRows"/>
+    internal IEnumerable<int[]> DivideRows(int count) => _network.DivideRows(count);
 
     /// <summary>Returns each encoded row's class probabilities, or its value in the label's units.</summary>
     internal double[] Score(float[] features, int rows)

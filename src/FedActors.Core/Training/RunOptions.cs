@@ -328,10 +328,16 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// late updates can count, the site relies on the aggregator's replies instead.
     /// </summary>
     public override bool TellsLastCounted => Versions is null && Late == LateUpdatePolicy.Refuse
-        && (Local.Strategy is not null || Local.Compression.ErrorFeedback || SitesKeepState);
+        && (Local.Strategy is not null || Local.Compression.ErrorFeedback || CodeNeedsMemory);
 
     /// <summary>Whether the sites' trainers may keep state from round to round, as scripts do.</summary>
     internal bool SitesKeepState { get; init; }
+
+    /// <summary>Whether the sites train a user's assembly. It keeps state only in <c>task.State</c>, and is paced as usual.</summary>
+    internal bool TrainsAssembly { get; init; }
+
+    /// <summary>Whether the user's code can ask a site to store something between rounds.</summary>
+    internal bool CodeNeedsMemory => SitesKeepState || TrainsAssembly;
 
     /// <summary>Returns the context of a round for the strategy's server step.</summary>
     /// <param name="count">The number of updates in the round's sum.</param>

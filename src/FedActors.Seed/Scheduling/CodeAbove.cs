@@ -35,6 +35,7 @@ internal sealed class CodeAbove(SeedClient parent, FederationStore store, string
                 Run = run.Run with
                 {
                     SitesKeepState = method.Model.Over(new()).IsOfScript,
+                    TrainsAssembly = method.Model.Kind == ModelKind.Module,
                     Local = run.Run.Local with { WantsMetrics = method.WantsMetrics },
                 },
             };

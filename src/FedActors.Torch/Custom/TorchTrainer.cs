@@ -35,7 +35,7 @@ public abstract class TorchTrainer
 
 /// <summary>
 /// Your own training loop. FedActors creates the module, loads the round's weights and buffers into it, and sends their change.
-/// One instance serves all sites of a local run, so keep no site's state in it.
+/// One instance serves all sites of a local run, so keep a site's state in <see cref="SiteTask.State"/>.
 /// </summary>
 /// <typeparam name="TModule">
 /// The network. Its constructor takes a <see cref="NetworkContext"/>, <c>(int features, int outputs)</c>,

@@ -11,7 +11,7 @@ internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Forward, D
     /// <summary>
     /// The number of rows that pass through the network at once, if splitting a batch cannot change the result.
     /// </summary>
-    public int ChunkRows { get; init; } = 256;
+    public int ChunkRows { get; init; } = ScoringBatch.RowsMax;
 
     /// <summary>The user's own training loop; null for the built-in one.</summary>
     public TorchTrainer? Loop { get; init; }

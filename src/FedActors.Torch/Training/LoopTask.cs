@@ -20,7 +20,12 @@ internal abstract class LoopTask(Network network, IExamples examples) : SiteTask
 
     protected IExamples Examples => examples;
 
+    protected Network Network => network;
+
     protected nn.Module Module => network.Module;
+
+    /// <summary>The number of examples in the largest batch so far. In doubt, it is the smaller possible number.</summary>
+    protected int LargestBatch { get; private set; }
 
     protected NamedMetric[] ValidMetrics => [.. Metrics.Values.Where(metric => metric.IsValid)];
 
@@ -47,16 +52,20 @@ internal abstract class LoopTask(Network network, IExamples examples) : SiteTask
 
     protected double? FindMean(string name) => Metrics.GetValueOrDefault(name)?.Value;
 
+    /// <param name="load">Makes a batch in the batch's only dispose scope, so that a tensor can be moved out of that.</param>
     /// <param name="goesOn">Is called after each batch, and returns whether to provide another.</param>
-    protected IEnumerable<TBatch> Provide<TBatch>(IEnumerable<TBatch> batches, Func<bool> goesOn)
+    protected IEnumerable<TBatch> Provide<TSource, TBatch>(
+        IEnumerable<TSource> sources, Func<TSource, TBatch> load, Func<bool> goesOn)
     {
         (_read, _provided) = (0, default);
-        foreach (TBatch batch in batches)
+        foreach (TSource source in sources)
         {
             using (NewDisposeScope())
             {
+                TBatch batch = load(source);
                 _rows = BatchRows.Count(batch, _read, BatchSize);
                 _provided = new(_provided.Likely + _rows.Likely, _provided.IfTimeMajor + _rows.IfTimeMajor);
+                LargestBatch = Math.Max(LargestBatch, BatchRows.CountIndices(batch) ?? (int)_rows.Least);
                 yield return batch;
             }
 
@@ -68,15 +77,13 @@ internal abstract class LoopTask(Network network, IExamples examples) : SiteTask
         }
     }
 
-    protected IEnumerable<Dictionary<string, Tensor>> LoadBatches(IEnumerable<ReadOnlyMemory<int>> batches)
+    protected Dictionary<string, Tensor> LoadBatch(ReadOnlyMemory<int> rows)
     {
-        foreach (ReadOnlyMemory<int> rows in batches)
-        {
-            using var scope = NewDisposeScope();
-            _read = rows.Length;
-            yield return examples.LoadNamed(rows.Span).ToDictionary(each => each.Key, each => each.Value.to(Device));
-        }
+        _read = rows.Length;
+        return Move(examples.LoadNamed(rows.Span));
     }
+
+    protected TBatch Move<TBatch>(TBatch batch) => BatchMove.ToDevice(batch, Device);
 
     private sealed class ExamplesAsDataset(LoopTask task) : utils.data.Dataset
     {

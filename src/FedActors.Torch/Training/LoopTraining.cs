@@ -10,8 +10,9 @@ internal sealed class LoopTraining(
 {
     private const string Loss = "loss";
 
-    private bool _hasReadRate, _hasCalledBackward, _isOver;
+    private bool _hasReadRate, _hasCalledBackward, _hasOwnLoader, _isOver;
     private int _loops, _lateBatches;
+    private SiteState? _state;
 
     /// <summary>Null if the strategy adds nothing to the gradients.</summary>
     public GradientTerms? Terms { get; init; }
@@ -25,6 +26,13 @@ internal sealed class LoopTraining(
     public override string Site => task.Site!;
 
     public override int Round => task.Round;
+
+    public override int RoundsMax => task.Rounds
+        ?? throw new ShareableException("the seed node does not report task.RoundsMax. Upgrade it, or use model.settings");
+
+    public override int Steps => CountSteps((Examples.Count - RowsMin + BatchSize) / BatchSize);
+
+    public override SiteState State => _state ??= new SiteState(turn.StateBefore, Device);
 
     public override int BatchSize => LocalSteps.BatchOf(task, Examples.Count);
 
@@ -40,14 +48,23 @@ internal sealed class LoopTraining(
     }
 
     /// <summary>A last batch of one row is skipped if there are others, because batch normalisation cannot train on it.</summary>
-    public override IEnumerable<Dictionary<string, Tensor>> Batches()
+    private int RowsMin => tensors.Buffers.Any() ? Math.Min(2, BatchSize) : 1;
+
+    public override IEnumerable<Dictionary<string, Tensor>> Batches() =>
+        Loop(number => LocalSteps.DrawBatches(task, Examples.Count, RowsMin, number), LoadBatch);
+
+    /// <summary>A simulated time limit does not count, because a real site cannot foresee its own.</summary>
+    public override int CountSteps(long batchesInEpoch)
     {
-        int rowsMin = tensors.Buffers.Any() ? Math.Min(2, BatchSize) : 1;
-        return Loop(number => LoadBatches(LocalSteps.DrawBatches(task, Examples.Count, rowsMin, number)));
+        int stepsMax = task is { StepsMax: > 0, IsCutShort: false } ? task.StepsMax : int.MaxValue;
+        return (int)Math.Min(task.Epochs * batchesInEpoch, Math.Min(stepsMax, task.BatchesMax ?? int.MaxValue));
     }
 
-    public override IEnumerable<TBatch> Batches<TBatch>(IEnumerable<TBatch> loader) =>
-        Loop(_ => Enumerable.Range(0, task.Epochs).SelectMany(_ => loader));
+    public override IEnumerable<TBatch> Batches<TBatch>(IEnumerable<TBatch> loader)
+    {
+        _hasOwnLoader = true;
+        return Loop(_ => Enumerable.Range(0, task.Epochs).SelectMany(_ => loader), Move);
+    }
 
     public override void Backward(Tensor loss)
     {
@@ -96,11 +113,13 @@ internal sealed class LoopTraining(
         }
 
         Gradients?.Reweight(received, result);
+        turn.StateAfter = _state?.Pack();
         return new TrainerMessage.Trained(Examples.Count, turn.Steps, FindMean(Loss))
         {
             Metrics = ValidMetrics.Where(metric => metric.Name != Loss).OrNull(),
             Problem = MetricProblem,
             LateBatches = _lateBatches,
+            LargestBatch = _hasOwnLoader ? LargestBatch : 0,
         };
     }
 
@@ -122,7 +141,7 @@ internal sealed class LoopTraining(
 
     /// <summary>A straggler's later loops get one batch each, because the user's code may divide by their number.</summary>
     /// <param name="draw">Returns the batches, given the number of earlier loops in this task.</param>
-    private IEnumerable<TBatch> Loop<TBatch>(Func<int, IEnumerable<TBatch>> draw)
+    private IEnumerable<TBatch> Loop<TSource, TBatch>(Func<int, IEnumerable<TSource>> draw, Func<TSource, TBatch> load)
     {
         if (task is { ContinuesLoops: true, StepsMax: > 0, IsCutShort: false } && turn.Steps >= task.StepsMax)
         {
@@ -130,7 +149,7 @@ internal sealed class LoopTraining(
         }
 
         int earlier = task.ContinuesLoops ? _loops++ : 0;
-        foreach (TBatch batch in Provide(draw(earlier).Take(task.BatchesMax ?? int.MaxValue), FinishStep))
+        foreach (TBatch batch in Provide(draw(earlier).Take(task.BatchesMax ?? int.MaxValue), load, FinishStep))
         {
             tensors.HoldStatistics();
             yield return batch;

@@ -12,6 +12,9 @@ internal sealed class NetworkProbe(NetworkTensors tensors, IExamples sample)
     // Each example is loaded once, because a user's data set may augment it at random.
     private readonly Tensor?[] _inputs = new Tensor?[4];
 
+    /// <summary>The training batch, which no probe exceeds; 0 for all examples, or if it is unknown.</summary>
+    public int BatchSize { get; init; }
+
     /// <summary>
     /// Adapts a network to the examples, so that a mismatch is reported at startup instead of in every task. Images keep their
     /// shape, unless the network accepts only flat rows.
@@ -32,7 +35,7 @@ internal sealed class NetworkProbe(NetworkTensors tensors, IExamples sample)
             : FlawOf(network, start) is null ? network : throw new ArgumentException(flaw);
         CheckMode(network, warn);
 
-        float[] first = OutputOf(network, 0, 0, 0), other = OutputOf(network, 0, 1, 2);
+        float[] first = OutputOfLimited(network, 0, 0, 0), other = OutputOfLimited(network, 0, 1, 2);
         if (start.Classes > 1 && network.Module is not ICustomLoss && first.Min() >= 0 && Math.Abs(first.Sum() - 1) < 1e-4)
         {
             warn("the network's outputs sum to 1, as if a softmax had been applied. The loss applies softmax itself, so return "
@@ -66,11 +69,19 @@ internal sealed class NetworkProbe(NetworkTensors tensors, IExamples sample)
     /// <summary>Whether the network can train on two examples but not on one, as with batch normalisation.</summary>
     public bool NeedsTwoRows(Network network)
     {
-        tensors.BeginTraining();
-        return !network.IsBuiltIn && Trains(0, 1) && !Trains(1);
+        if (network.IsBuiltIn)
+        {
+            return false;
+        }
+
+        var model = new float[tensors.Length];
+        tensors.Save(model);
+        return !Trains(1) && Trains(0, 1);
 
         bool Trains(params int[] rows)
         {
+            tensors.Load(model);
+            tensors.BeginTraining();
             try
             {
                 // Unlike PyTorch, TorchSharp accepts one row, and stores NaN as its variance.
@@ -84,12 +95,19 @@ internal sealed class NetworkProbe(NetworkTensors tensors, IExamples sample)
         }
     }
 
+    /// <summary>Returns the output for the first of two examples, or for one if the network trains on no more.</summary>
+    public float[] OutputOfPair(Network network) => OutputOfLimited(network, 0, 1);
+
+    /// <summary>A user's loop may take smaller batches than the run's, so it gets only the two rows that reveal mixing.</summary>
+    private float[] OutputOfLimited(Network network, params int[] rows) =>
+        OutputOf(network, [.. rows.Take(ScoringBatch.Limit(BatchSize)).Take(network.Loop is null ? rows.Length : 2)]);
+
     /// <summary>Returns the output for the first example of a batch, with a fixed random seed.</summary>
     public float[] OutputOf(Network network, params int[] rows)
     {
         using IDisposable untracked = no_grad();
         using DisposeScope scope = NewDisposeScope();
-        Tensor inputs = stack(rows.Select(InputOf));
+        Tensor inputs = DatasetItems.Stack(NamedExamples.Inputs, rows.Select(InputOf));
         random.manual_seed(0);
         return [.. HostMemory.Read(network.Run(inputs)[0])];
 
@@ -101,8 +119,8 @@ internal sealed class NetworkProbe(NetworkTensors tensors, IExamples sample)
         try
         {
             // Two batch sizes reveal a size that tracing has fixed.
-            OutputOf(network, 0, 1);
-            OutputOf(network, 0, 1, 2);
+            OutputOfPair(network);
+            OutputOfLimited(network, 0, 1, 2);
             return null;
         }
         catch (ShareableException error)
@@ -122,7 +140,7 @@ internal sealed class NetworkProbe(NetworkTensors tensors, IExamples sample)
         const string Fix = "Save it with torch.jit.script(model) instead of torch.jit.trace";
         using DisposeScope scope = NewDisposeScope();
         float[] buffers = BufferValues();
-        OutputOf(network, 1, 2, 3);
+        OutputOfLimited(network, 1, 2, 3);
         Tensor next = rand(4, device: network.Device);
         random.manual_seed(0);
         bool isRandom = !next.Equals(rand(4, device: network.Device));

@@ -143,6 +143,7 @@ internal static class TrainingReader
                 : local with { Strategy = local.Strategy ?? options.Strategy.Terms },
             Population = options.Data.Centres,
             SitesKeepState = options.Model.IsOfScript,
+            TrainsAssembly = options.Model.Kind == ModelKind.Module,
             ServerSchedule = options.Strategy.Schedule.Over(options.Run.RoundsMax),
             HeartbeatInterval = options.Clients.HeartbeatInterval,
             Privacy = options.Run.Privacy is { } promise ? PrivacySettings.Complete(rules, promise, options) : null,

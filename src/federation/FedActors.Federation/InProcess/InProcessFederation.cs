@@ -21,7 +21,7 @@ internal static class InProcessFederation
         LocalCentre CentreOf(ClientId client)
         {
             var centre = new LocalCentre(task.TrainerOf(client)) { Strategies = options.Strategy.Catalogue };
-            return task.Strategy.NeedsMemory(options.Run.Local) || options.Run.SitesKeepState
+            return task.Strategy.NeedsMemory(options.Run.Local) || options.Run.CodeNeedsMemory
                 ? centre with { Memory = journal.MemoryOf(client) } : centre;
         }
 

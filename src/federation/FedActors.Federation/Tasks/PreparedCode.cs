@@ -108,6 +108,7 @@ internal sealed partial class PreparedCode(CodeArchive? packed) : IDisposable
         {
             Seed = ProcessTask.FirstSeedOf(run), Centres = 1, IsAlone = true, Features = shape?.Features ?? 0,
             Picture = shape?.Picture?.ToArray(), Classes = shape?.Classes ?? 0, Targets = shape?.Targets ?? 0,
+            BatchSize = run.Run.Local.BatchSize, NeedsOnlyModel = true,
         });
         try
         {

@@ -71,7 +71,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     /// </summary>
     public SiteSession? Session => _dialler?.Session;
 
-    public bool KeepsState => Run.Task.Strategy.NeedsMemory(Run.Options.Local) || Run.Options.SitesKeepState
+    public bool KeepsState => Run.Task.Strategy.NeedsMemory(Run.Options.Local) || Run.Options.CodeNeedsMemory
         || (Run.Options.Automatic is not null && !_cluster.Options.OnDemand);
 
     /// <summary>Uses the given initial session, or starts looking for the leader if the session is null.</summary>

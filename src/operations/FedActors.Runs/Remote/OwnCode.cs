@@ -113,7 +113,7 @@ internal static class OwnCode
                 + "--set trainer.sandbox.files=[PATH] or trainer.sandbox.kind=none.";
         }
 
-        return run.Data.Source == DataSource.None && !run.Model.IsAdapted
+        return run is { Data.Source: DataSource.None, Model.Kind: ModelKind.Python }
             ? " If the code needs a site's data to start, give it a sample here, or set model.from." : "";
     }
 
