@@ -97,7 +97,7 @@ internal static class LoopBench
     private static void ScoreBare(AutoEncoder net, Readings rows)
     {
         using IDisposable untracked = no_grad();
-        using var loader = utils.data.DataLoader(rows, 256, disposeDataset: false);
+        using var loader = utils.data.DataLoader(rows, BatchRows, disposeDataset: false);
         foreach (Dictionary<string, Tensor> batch in loader)
         {
             using var scope = NewDisposeScope();
