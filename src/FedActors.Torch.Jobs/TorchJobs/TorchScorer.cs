@@ -45,10 +45,22 @@ internal sealed class TorchScorer(TrainedNetwork network, Schema? schema, Func<T
             return network.Score(features.ToArray(), rows);
         }
 
+        int width = features.Length / rows;
+        List<double> scores = [];
+        foreach (int[] batch in network.DivideRows(rows))
+        {
+            scores.AddRange(ScoreBatch(features.Slice(batch[0] * width, batch.Length * width), batch.Length));
+        }
+
+        return [.. scores];
+    }
+
+    private double[] ScoreBatch(ReadOnlySpan<float> features, int rows)
+    {
         using IDisposable untracked = no_grad();
         using var scope = NewDisposeScope();
         long[] shape = schema!.Picture is { } picture ? [rows, picture.Channels, picture.Height, picture.Width] : [rows, -1];
-        Tensor scores = score(tensor(features.ToArray()).view(shape));
+        Tensor scores = score!(tensor(features.ToArray()).view(shape));
         if (scores.shape is not [var count, ..] || count != rows)
         {
             throw new InvalidModelException(

@@ -104,7 +104,7 @@ internal sealed class CustomExamples(utils.data.Dataset<IList<Tensor>> set) : IE
     /// <summary>A user's loop also accepts items that have only an input.</summary>
     public Dictionary<string, Tensor> LoadNamed(ReadOnlySpan<int> rows)
     {
-        IList<Tensor>[] items = [.. rows.ToArray().Select(row => set.GetTensor(row))];
+        IList<Tensor>[] items = [.. rows.ToArray().Select(row => DatasetItems.Read(set, row, item => item))];
         string[] keys = [NamedExamples.Inputs, NamedExamples.Targets];
         if (items.Any(item => item.Count is 0 or > 2))
         {
@@ -113,18 +113,19 @@ internal sealed class CustomExamples(utils.data.Dataset<IList<Tensor>> set) : IE
         }
 
         return keys.Take(items[0].Count).Index()
-            .ToDictionary(key => key.Item, key => stack(items.Select(item => item[key.Index])));
+            .ToDictionary(key => key.Item, key => DatasetItems.Stack(key.Item, items.Select(item => item[key.Index])));
     }
 
     public (Tensor Inputs, Tensor Targets) Load(ReadOnlySpan<int> rows)
     {
-        IList<Tensor>[] items = [.. rows.ToArray().Select(row => set.GetTensor(row))];
+        IList<Tensor>[] items = [.. rows.ToArray().Select(row => DatasetItems.Read(set, row, item => item))];
         if (items.Any(item => item.Count != 2))
         {
             throw new ShareableException("each item of the data set must have two tensors: an input and its target");
         }
 
-        Tensor targets = stack(items.Select(item => item[1]));
-        return (stack(items.Select(item => item[0])), targets.is_floating_point() ? targets : targets.to_type(int64));
+        Tensor inputs = DatasetItems.Stack(NamedExamples.Inputs, items.Select(item => item[0]));
+        Tensor targets = DatasetItems.Stack(NamedExamples.Targets, items.Select(item => item[1]));
+        return (inputs, targets.is_floating_point() ? targets : targets.to_type(int64));
     }
 }

@@ -12,6 +12,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     private readonly HashSet<string> _warnings = [];
     private IReadOnlyList<int>? _picture;
     private bool _hasNoLabel;
+    private int _batchSize;
     private IExamples? _sample;
     private bool? _needsTwoRows;
 
@@ -36,7 +37,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
 
     private NormalisationLayers Normalisation => new(Network.Module, Tensors);
 
-    private NetworkProbe Probe => new(Tensors, _sample!);
+    private NetworkProbe Probe => new(Tensors, _sample!) { BatchSize = _batchSize };
 
     public (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start)
     {
@@ -47,10 +48,15 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             random.manual_seed(start.Seed);
             Network = source.Create(start, context, chosen);
             _sample = start.Features > 0 ? SentExamples.Sample(start) : LoadSites(start, context);
-            (_picture, _hasNoLabel) = (start.Picture, start.HasNoLabel == true);
+            (_picture, _hasNoLabel, _batchSize) = (start.Picture, start.HasNoLabel == true, start.BatchSize);
             Tensors = SelectTensors();
             var first = new float[Tensors.Length];
             Tensors.Save(first);
+            if (_sample is null)
+            {
+                return (AddTensors(Describe(start)), first);
+            }
+
             if (Network.Loop is not { Evaluates: true })
             {
                 Network = _scored = Probe.Fit(Network, start, Warn);
@@ -63,6 +69,10 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             // Probing may have changed buffers, and the run can still ask for their initial values.
             Tensors.Load(first);
             return (AddTensors(Describe(start)), first);
+        }
+        catch (ObjectDisposedException error) when (_sample is not null && UserFault.Explain(error, Network) is { } explained)
+        {
+            throw explained;
         }
         catch (Exception error)
         {
@@ -112,8 +122,15 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             GradientTerms? terms = CreateTerms(task, anchor, correction);
             task = task with { Site = NameSite(task.Centre, task.Site) };
             GradientRecord? record = task.Reweights ? new(Tensors) : null;
-            return new LoopTraining(Network, Tensors, examples, task, turn) { Terms = terms, Gradients = record, Warn = Warn }
-                .Run(loop, model, result);
+            try
+            {
+                return new LoopTraining(Network, Tensors, examples, task, turn) { Terms = terms, Gradients = record, Warn = Warn }
+                    .Run(loop, model, result);
+            }
+            catch (Exception error) when (error is not (ShareableException or OperationCanceledException))
+            {
+                throw Describe(error);
+            }
         }
 
         CustomTraining.Require(Network.Module, task);
@@ -145,8 +162,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         catch (Exception error) when (error is not (ShareableException or OperationCanceledException))
         {
             // libtorch has no exception type for a failed allocation, so every failure names the setting.
-            throw new InvalidOperationException(
-                $"{TorchError.Describe(error)}, on a batch of up to {batch} examples (training.batch-size)", error);
+            throw Describe(error, $", on a batch of up to {batch} examples (training.batch-size)");
         }
     }
 
@@ -159,7 +175,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             IExamples examples = FindExamples(asked);
             if (asked.WantsLabels)
             {
-                int outputs = _scored is null ? 0 : Probe.OutputOf(_scored, 0, 1).Length;
+                int outputs = _scored is null ? 0 : Probe.OutputOfPair(_scored).Length;
                 return (new() { Examples = examples.Count, Classes = outputs }, SiteOf(asked.Centre).ReadClasses());
             }
 
@@ -174,7 +190,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         }
         catch (Exception error) when (error is not ShareableException)
         {
-            throw new InvalidOperationException(TorchError.Describe(error), error);
+            throw Describe(error);
         }
     }
 
@@ -182,13 +198,18 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
 
     private (TrainerMessage.Evaluated Result, float[] Answers) Score(TrainerMessage.Evaluate asked, IExamples examples)
     {
+        Network limited = Network.Following(asked.BatchSize);
         if (Network.Loop is { Evaluates: true } loop)
         {
-            return new LoopEvaluation(Network, examples, NameSite(asked.Centre, asked.Site)).Run(loop, _scored, asked.WantsAnswers);
+            return new LoopEvaluation(limited, examples, NameSite(asked.Centre, asked.Site)) { WantsOnlyLoss = asked.WantsOnlyLoss }
+                .Run(loop, _scored?.Following(asked.BatchSize), asked.WantsAnswers);
         }
 
-        return Measurement.Of(Network, examples, asked.WantsAnswers);
+        return Measurement.Of(limited, examples, asked.WantsAnswers);
     }
+
+    private Exception Describe(Exception error, string circumstances = "") => (Exception?)UserFault.Explain(error, Network)
+        ?? new InvalidOperationException(TorchError.Describe(error) + circumstances, error);
 
     private string NameSite(int site, string? given) =>
         SiteNames.ElementAtOrDefault(site) ?? given ?? (site < 0 ? "all sites" : $"site {site}");
@@ -234,7 +255,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         Tensors.Load(teacher);
         IEnumerable<int> rows = LocalSteps.DrawBatches(task, examples.Count, rowsMin)
             .Take(task.StepsMax > 0 ? task.StepsMax : int.MaxValue).SelectMany(batch => batch.ToArray());
-        return new TeacherTargets(Network, examples, rows, classes);
+        return new TeacherTargets(Network.Following(task.BatchSize), examples, rows, classes);
     }
 
     private void Warn(string text)
@@ -252,8 +273,15 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     /// <summary>A node loads only its own site's data.</summary>
     private OwnExamples SiteOf(int centre) => _sites.GetValueOrDefault(centre) ?? _sites.Values.Single();
 
-    private IExamples LoadSites(TrainerMessage.Start start, NetworkContext context)
+    /// <summary>Returns null if only the initial model is needed, because this machine may have no data.</summary>
+    private IExamples? LoadSites(TrainerMessage.Start start, NetworkContext context)
     {
+        if (start.NeedsOnlyModel)
+        {
+            bool loadsData = Network.Loop is { LoadsData: true } || Network.Module is ICustomData;
+            return loadsData ? null : throw new ArgumentException(NetworkSource.NoData);
+        }
+
         foreach (int site in start.IsAlone ? [start.Centre] : Enumerable.Range(0, start.Centres))
         {
             _sites[site] = LoadSite(site, start, context) is { Train.Count: > 0 } loaded ? loaded
@@ -301,6 +329,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         Parameters = Tensors.Shapes,
         ExamplePrivacyFlaw = PrivacyFlaw(),
         MixesRows = Network.MixesRows,
+        MayHaveLoader = Network.Loop is not null,
         Examples = _sites.Count == 0 ? [] : [.. Enumerable.Range(0, start.Centres).Select(site => SiteOf(site).Train.Count)],
         HasTests = _sites.Values.Any(site => site.Test is { Count: > 0 }),
         TestsPerSite = _sites.Count > 1,
@@ -326,8 +355,8 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
 
     private string? PrivacyFlaw() =>
         Network.Device.type != DeviceType.CPU ? "they are computed on the CPU, so they need training.device = cpu"
-        : Network.Module is ICustomLoss or ICustomOptimizer || Network.Loop is not null || _sites.Count > 0
+        : Network.Module is ICustomLoss or ICustomOptimizer || Network.Loop is not null || _sample is not SentExamples
             ? "it has its own loss, optimizer or data"
-        : ClippedGradients.FlawOf(Network, Tensors, () => Probe.OutputOf(Network, 0, 1))
+        : ClippedGradients.FlawOf(Network, Tensors, () => Probe.OutputOfPair(Network))
             ?? (Network.MixesRows ? "it mixes the examples of a batch" : null);
 }

@@ -11,7 +11,8 @@ internal sealed class NetworkScorer(TrainerProcesses processes, ModelVector mode
     /// <exception cref="MalformedInputException">The weights belong to a different neural network.</exception>
     public static NetworkScorer Open(string file, Schema schema, FederationOptions run, Action<string> heard)
     {
-        TrainerProcesses processes = ProcessTask.Start(run, NetworkScores.StartOf(schema));
+        int batchSize = ModelCard.Read(new WeightsFile(file).Notes, file).BatchSize;
+        TrainerProcesses processes = ProcessTask.Start(run, NetworkScores.StartOf(schema) with { BatchSize = batchSize });
         try
         {
             processes.Output.Heard = heard;

@@ -36,12 +36,14 @@ internal static class ProcessTask
             Classes = like?.ClassCount ?? 0,
             Targets = like?.TargetCount ?? 0,
             HasNoLabel = examples?.Schema?.Label.Name == DataRequest.NoLabel ? true : null,
+            BatchSize = options.Run.Local.BatchSize,
             Settings = SettingsOf(options),
             Arguments = [.. options.Model.Arguments, .. options.Trainer.Arguments],
             Centre = options.Site?.Centre ?? 0,
             Site = options.Site?.Name,
             LoadingSites = examples is null && options.Model.Kind == ModelKind.Module ? ListLoadingSites(options) : null,
             IsAlone = options.Site is not null,
+            NeedsOnlyModel = options.Trainer.NeedsOnlyModel,
             IsTrial = options.Site?.IsTrial == true,
         };
         if (options.Model.IsBuiltInNetwork)
@@ -310,7 +312,8 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
         ? new DatasetTrainer(processes, site, secrets)
         : new AutomaticTrainer(
             processes.Shape, examples.Train[site], examples.Groups?[site], IsInTimeOrder,
-            set => new ProcessTrainer(processes, site, set, secrets), set => new ProcessEvaluator(processes, site, set),
+            set => new ProcessTrainer(processes, site, set, secrets),
+            set => new ProcessEvaluator(processes, site, set) { WantsOnlyLoss = true },
             (set, model) => new ProcessEvaluator(processes, site, set).MeasureStatistics(model)));
 
     public IEvaluator? EvaluatorOf(ClientId client) => Part(client, examples?.LocalTest[client.Value], isTraining: false);
