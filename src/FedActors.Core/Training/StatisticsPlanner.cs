@@ -4,6 +4,10 @@ namespace FedActors.Core.Training;
 /// Decides from validation losses whether the sites need their own statistics of batch normalisation, and whether freezing the
 /// averaged ones improves the global model. Decision record 97 gives the reasons for the constants.
 /// </summary>
+/// <remarks>
+/// Averaged statistics also fit badly if they lag behind weights that move fast. A round that keeps the weights and refreshes the
+/// statistics removes that lag, so only the comparison after it can show that the sites differ.
+/// </remarks>
 internal sealed class StatisticsPlanner(RunOptions options)
 {
     // The ratio of the two losses above which own statistics are clearly better. A site's own statistics also describe its mix of
@@ -54,7 +58,8 @@ internal sealed class StatisticsPlanner(RunOptions options)
             {
                 ComparesStatistics = round >= check.Due || control.HasRecentJoin(round),
                 PrefersOwnStatistics = check.OwnSince is not null,
-                FreezesStatistics = check.Freezing is { State: not FreezingState.Abandoned },
+                RefreshesStatistics = round == check.RefreshesIn,
+                FreezesStatistics = check.IsFrozen,
             },
         };
     }
@@ -70,14 +75,17 @@ internal sealed class StatisticsPlanner(RunOptions options)
             return (control with { Statistics = check }, parts.Averaged);
         }
 
-        check = check with { Due = round + Math.Min(round, IntervalMax) };
+        check = check with { Due = ChooseNextComparison(round) };
         if (parts.Compare() is { } losses)
         {
-            double negligible = NegligibleShare * (control.History?.First ?? losses.Averaged);
-            check = FollowFreezing(AddComparison(check, losses, negligible, round, areClassesUnlike), round);
+            double misfit = MeasureMisfit(losses, NegligibleShare * (control.History?.First ?? losses.Averaged));
+            var comparison = new Comparison(round, losses, misfit, FindMisfitMin(areClassesUnlike));
+            check = IsConclusive(control, check, comparison)
+                ? FollowFreezing(Conclude(check, comparison), round)
+                : PlanRefresh(control, check, round);
         }
 
-        bool needsNext = check.OwnSince is not null || check.Freezing is { State: FreezingState.Trying };
+        bool needsNext = check is { OwnSince: not null } or { Freezing.State: FreezingState.Trying } || round <= check.RefreshesIn + 1;
         check = needsNext ? check with { Due = round + 1 } : check;
         return (control with { Statistics = check }, check.OwnSince is null ? parts.Averaged : parts.PreferOwn());
     }
@@ -91,18 +99,37 @@ internal sealed class StatisticsPlanner(RunOptions options)
         return double.IsNaN(ratio) ? 0 : Math.Log(Math.Clamp(ratio, 1 / RatioMax, RatioMax));
     }
 
-    private static StatisticsCheck AddComparison(
-        StatisticsCheck check, StatisticsLosses losses, double negligible, int round, bool areClassesUnlike)
+    private static bool IsConclusive(TrainingControl control, StatisticsCheck check, Comparison comparison)
     {
-        double measured = MeasureMisfit(losses, negligible), least = FindMisfitMin(areClassesUnlike);
-        double misfit = check.Latest is null ? measured : check.Misfit + (Recency * (measured - check.Misfit));
+        // A round that returns to a finalist discards what it has refreshed.
+        int previous = comparison.Round - 1;
+        bool isFresh = check.RefreshesIn == previous && control.Evidence?.FindRecalledIn(previous) is null;
+        return isFresh || check.IsFrozen || check.OwnSince is not null || comparison.Misfit <= comparison.MisfitMin;
+    }
+
+    private static StatisticsCheck Conclude(StatisticsCheck check, Comparison comparison)
+    {
+        bool continues = check.OwnSince is not null || check.IsFrozen;
+        double misfit = continues ? check.Misfit + (Recency * (comparison.Misfit - check.Misfit)) : comparison.Misfit;
         return check with
         {
-            Latest = losses,
+            Latest = comparison.Losses,
             Misfit = misfit,
-            OwnSince = misfit > least ? check.OwnSince ?? round : null,
-            Due = measured > least ? round + 1 : check.Due,
+            OwnSince = misfit > comparison.MisfitMin ? check.OwnSince ?? comparison.Round : null,
         };
+    }
+
+    /// <summary>The last chance leaves one round to refresh the statistics, and one to validate the result.</summary>
+    private int ChooseNextComparison(int round) =>
+        Math.Max(round + 1, Math.Min(round + Math.Min(round, IntervalMax), options.RoundsMax - 2));
+
+    private StatisticsCheck PlanRefresh(TrainingControl control, StatisticsCheck check, int round)
+    {
+        int next = round + 1, lastChance = options.RoundsMax - 1;
+        bool isDue = check.RefreshesIn is not { } last || next - last >= IntervalMax || control.JoinedAt > last
+            || next == lastChance;
+        bool refreshes = isDue && next <= lastChance && check.RefreshesIn != round;
+        return check with { Due = next, RefreshesIn = refreshes ? next : check.RefreshesIn };
     }
 
     private StatisticsCheck FollowFreezing(StatisticsCheck check, int round)
@@ -121,4 +148,8 @@ internal sealed class StatisticsPlanner(RunOptions options)
         bool hasHelped = check.Misfit < RemainingMisfitMax * trial.Misfit && check.Latest!.Averaged < trial.Before.Averaged;
         return check with { Freezing = trial with { State = hasHelped ? FreezingState.Kept : FreezingState.Abandoned } };
     }
+
+    /// <param name="Misfit">The logarithm of the ratio of the losses.</param>
+    /// <param name="MisfitMin">The misfit above which own statistics are clearly better.</param>
+    private sealed record Comparison(int Round, StatisticsLosses Losses, double Misfit, double MisfitMin);
 }

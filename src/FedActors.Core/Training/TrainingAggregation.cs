@@ -127,7 +127,8 @@ internal sealed class TrainingAggregation : IAggregation
         if (plan.Control is { } control)
         {
             var chosen = new AutomaticRound(options, control, plan.Round.Value);
-            round = round with { RateFactor = round.RateFactor * chosen.ServerRate };
+            bool keepsWeights = plan.Local.Automatic is { RefreshesStatistics: true };
+            round = round with { RateFactor = keepsWeights ? 0 : round.RateFactor * chosen.ServerRate };
             if (strategy is AveragedAdam adam)
             {
                 (meanNorm, double cosine) = AveragedAdam.MeasureMean(sum, own, model.Shape);

@@ -47,12 +47,18 @@ public sealed class SiteStatisticsTests : LibraryTest
         SiteModelResult first = result.GetSiteModel(DeepTask.NameSite(0), Cancellation);
         Assert.DoesNotContain(result.Findings, finding => finding.Message.Contains("normalis", StringComparison.Ordinal));
         Assert.Equal((result.Model.Digest, null), (first.Recommended.Digest, first.Personalised));
+
+        // The weights move so fast that only refreshed statistics give a good model.
+        DeepExample[][] fresh = Draw(Situation.Alike, seed: 9);
+        Assert.InRange(UNet.Score(fresh, site => UNet.Predict(result.Model, fresh[site])), 80, 100);
     }
 
     [Fact]
     public async Task Under_noise_each_site_decides_alone_and_the_run_learns_nothing()
     {
-        Job job = Segment.With("privacy.mechanism", "central").With("privacy.noise-multiplier", 0.001).With("privacy.clip-norm", 10);
+        // Four sites need a negligible noise to learn anything.
+        Job job = Segment.With("privacy.mechanism", "central").With("privacy.noise-multiplier", 0.003)
+            .With("privacy.clip-norm", 10).With("privacy.epsilon", 1e6);
 
         RunResult result = await SimulateAsync(job, Scan(Situation.Instruments));
 

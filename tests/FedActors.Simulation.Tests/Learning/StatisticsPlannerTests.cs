@@ -1,3 +1,4 @@
+using System.Text;
 using FedActors.Core.Payloads;
 using FedActors.Core.Training;
 
@@ -38,6 +39,22 @@ public sealed class StatisticsPlannerTests
         }
     }
 
+    [Fact]
+    public void Statistics_that_only_lag_are_refreshed_and_a_refreshed_model_is_exported()
+    {
+        var run = new ScriptedTraining(rounds: 16) { OwnLossAt = (_, round) => Fall(round) };
+        List<int> refreshed = [];
+
+        for (int round = 1; round <= 16; round++)
+        {
+            run.Play(1, Sites, (_, now) => (refreshed.Contains(now - 1) ? 1 : 3) * Fall(now));
+            refreshed.AddRange(run.Plan!.Local.Automatic!.RefreshesStatistics ? [round] : []);
+        }
+
+        Assert.Equal([3, 11, 15], refreshed);
+        Assert.Equal((false, 15), (StatisticsPlanner.NeedsOwn(run.Last), run.BestRound));
+    }
+
     [Theory]
     [InlineData(1.5, false)]
     [InlineData(4, true)]
@@ -61,18 +78,18 @@ public sealed class StatisticsPlannerTests
         int frozen = Enumerable.Range(0, 30).Count(_ =>
             run.Play(1, Sites, (_, round) => helps && IsFrozen() ? Fall(round) : 1.2) is not null && IsFrozen());
 
-        Assert.Equal(helps ? (23, FreezingState.Kept) : (6, FreezingState.Abandoned), (frozen, FindTrial(run).State));
+        Assert.Equal(helps ? (21, FreezingState.Kept) : (6, FreezingState.Abandoned), (frozen, FindTrial(run).State));
         Assert.Equal(!helps, StatisticsPlanner.NeedsOwn(run.Last));
     }
 
     [Fact]
-    public void A_joiner_with_another_instrument_is_noticed_at_once()
+    public void A_joiner_with_another_instrument_is_noticed_after_one_refresh()
     {
         var run = new ScriptedTraining { OwnLossAt = (_, round) => Fall(round) };
         run.Play(18, Sites, (_, round) => Fall(round));
         Assert.False(StatisticsPlanner.NeedsOwn(run.Last));
 
-        run.Play(2, [.. Sites, 3], (site, round) => site == 3 ? 3 : Fall(round));
+        run.Play(3, [.. Sites, 3], (site, round) => site == 3 ? 3 : Fall(round));
 
         Assert.True(StatisticsPlanner.NeedsOwn(run.Last));
     }
@@ -83,7 +100,7 @@ public sealed class StatisticsPlannerTests
         var run = new ScriptedTraining().Play(5, Sites, (_, round) => Fall(round));
 
         Assert.Null(StatisticsPlanner.NeedsOwn(run.Last));
-        Assert.DoesNotContain("statistics", run.Last!.ToJson(), StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain("statistics", Encoding.UTF8.GetString(run.Last!.ToJson()), StringComparison.OrdinalIgnoreCase);
     }
 
     private static FreezingTrial FindTrial(ScriptedTraining run) => run.Last!.Control!.Statistics!.Freezing!;

@@ -71,9 +71,9 @@ internal sealed class AutomaticTrainer(
         }
 
         loss = validatesLast ? divided?.LossOf(global) : loss;
-        double? ownLoss = asked.ComparesStatistics && loss is not null && measure(Sample, global) is { } adapted
-            ? _protection.Apply(received, adapted, divided!.LossOf).Loss
-            : null;
+        bool compares = asked.ComparesStatistics && loss is not null;
+        float[]? adapted = compares || asked.RefreshesStatistics ? measure(Sample, global) : null;
+        double? ownLoss = compares && adapted is not null ? _protection.Apply(received, adapted, divided!.LossOf).Loss : null;
 
         // The site keeps its weight, whatever share it holds out. A trainer may have skipped an incomplete last batch.
         long skipped = trainer.Examples - trained.Examples;
@@ -82,6 +82,11 @@ internal sealed class AutomaticTrainer(
         if (asked.FreezesStatistics)
         {
             RunningStatistics.Clear(shape, update);
+        }
+
+        if (asked.RefreshesStatistics && adapted is not null)
+        {
+            RunningStatistics.WriteChange(shape, global, adapted, update);
         }
 
         NamedMetric[] metrics =

@@ -34,6 +34,16 @@ internal static class RunningStatistics
         }
     }
 
+    /// <summary>Makes an update lead from the statistics of one model to those of another.</summary>
+    public static void WriteChange(ModelShape shape, ReadOnlySpan<float> from, ReadOnlySpan<float> to, Span<float> update)
+    {
+        foreach (TensorShape tensor in shape.Statistics)
+        {
+            Range place = tensor.Offset..(tensor.Offset + tensor.Length);
+            TensorPrimitives.Subtract(to[place], from[place], update[place]);
+        }
+    }
+
     /// <summary>Returns a copy of a model with other statistics, or null if those are not valid.</summary>
     /// <param name="measured">The values of all statistics, in the order of the vector.</param>
     public static float[]? Replace(ModelShape shape, ReadOnlySpan<float> model, ReadOnlySpan<float> measured)

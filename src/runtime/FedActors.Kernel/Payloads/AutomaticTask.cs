@@ -60,6 +60,11 @@ public sealed record AutomaticTask(bool Validates, bool MayLowerRate)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PrefersOwnStatistics { get; init; }
 
+    /// <summary>Whether the update has the statistics of the received weights instead of those of the trained ones.</summary>
+    [DefaultValue(false)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RefreshesStatistics { get; init; }
+
     /// <summary>Whether the received statistics stay as they are, and normalise every second batch.</summary>
     [DefaultValue(false)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

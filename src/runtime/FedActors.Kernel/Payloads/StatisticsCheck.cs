@@ -4,7 +4,7 @@ namespace FedActors.Core.Payloads;
 /// <param name="Due">The next round in which the sites compare those statistics with their own.</param>
 internal sealed record StatisticsCheck(int Due)
 {
-    /// <summary>The last comparison; null until the sites have reported one.</summary>
+    /// <summary>The last conclusive comparison; null until there is one.</summary>
     public StatisticsLosses? Latest { get; init; }
 
     /// <summary>The moving average of the logarithm of the two losses' ratio.</summary>
@@ -13,8 +13,14 @@ internal sealed record StatisticsCheck(int Due)
     /// <summary>The round since which the sites' own statistics are clearly better; null if they are not.</summary>
     public int? OwnSince { get; init; }
 
+    /// <summary>The last or next round that keeps the weights and only refreshes the statistics; null if there is none.</summary>
+    public int? RefreshesIn { get; init; }
+
     /// <summary>Null unless the run has tried to freeze the statistics.</summary>
     public FreezingTrial? Freezing { get; init; }
+
+    [JsonIgnore]
+    public bool IsFrozen => Freezing is { State: not FreezingState.Abandoned };
 
     /// <summary>The last comparison, if the sites' own statistics are clearly better.</summary>
     [JsonIgnore]
