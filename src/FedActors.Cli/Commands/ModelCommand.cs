@@ -190,6 +190,7 @@ internal static class ModelFirstCommand
             TensorFile whole = (task.Rest ?? new ModelRest(() => []))
                 .Join(TensorFile.Of(task.InitialModel), card.ToNotes(), everyName: false);
             whole.Save(file);
+            Terminal.Errors.WarnAll(task.Omissions);
             Console.Out.WriteLine($"{file}: {shape.Dimension} parameters, {Screen.Printable(ShownText.Shorten($"{shape}", 2000, " ..."))}");
             if (whole.Tensors.Count > shape.Tensors.Count)
             {

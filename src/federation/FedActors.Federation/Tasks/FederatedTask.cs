@@ -39,6 +39,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>A few lines that summarise the data that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
+    /// <inheritdoc cref="ProcessModel.Omissions"/>
+    public IReadOnlyList<string> Omissions { get; init; } = [];
+
     /// <summary>The findings on the sites' tables, for the run's summary.</summary>
     public IReadOnlyList<Finding> DataFindings { get; init; } = [];
 

@@ -23,7 +23,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
 
     /// <param name="trains">Whether the model will be trained. Otherwise the model file must have all of its tensors.</param>
     /// <exception cref="MalformedInputException">The settings or the model file do not match the trainer's model.</exception>
-    public static ProcessModel Of(TrainerProcesses processes, ModelOptions model, bool trains = true)
+    public static ProcessModel Of(TrainerProcesses processes, ModelOptions model, bool trains)
     {
         TrainerTensors tensors = processes.Tensors;
         var own = new ModelVector(tensors.Shape, processes.TakeFirst());

@@ -65,7 +65,8 @@ internal static class ProcessTask
         };
         try
         {
-            (ModelVector first, ModelPart? part, ModelRest? rest) = ProcessModel.Of(processes, WithBase(options, processes));
+            var model = ProcessModel.Of(processes, WithBase(options, processes), trains: options.Run.RoundsMax > 0);
+            (ModelVector first, ModelPart? part, ModelRest? rest) = model;
             if (options.Run.Local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } flaw)
             {
                 throw new MalformedInputException("training.example-privacy", "per-example gradients are not available for "
@@ -90,6 +91,7 @@ internal static class ProcessTask
                 [
                     .. RunSplit.DescribeAssumption(options, examples is { HasGroups: true }),
                     .. examples?.Lines ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains",
+                    .. model.Omissions.Select(line => $"warning: {line}"),
                     .. TorchrunCommand.Describe(options), .. ValidationSplit.NotesOn(options, examples),
                 ],
                 Processes = processes,
@@ -100,6 +102,7 @@ internal static class ProcessTask
                 Comparisons = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
                 Part = part,
                 Rest = rest,
+                Omissions = model.Omissions,
             };
         }
         catch (Exception error)
@@ -115,10 +118,15 @@ internal static class ProcessTask
     }
 
     /// <summary>Gives brought code the tensors that the run or the code itself freezes, because no round sends them.</summary>
-    private static ModelOptions WithBase(FederationOptions options, TrainerProcesses processes) =>
-        options.Trainer.FetchFirstModel is { } fetch && (options.Model.Trained.Count > 0
-            || (processes.Tensors.HoldsRest && processes.Tensors.All.Any(tensor => tensor.Role == TrainerMessage.Tensor.Frozen)))
+    private static ModelOptions WithBase(FederationOptions options, TrainerProcesses processes)
+    {
+        bool IsNeeded(TrainerMessage.Tensor tensor) =>
+            options.Model.IsOfScript ? tensor.Role == TrainerMessage.Tensor.Frozen : !tensor.IsCounter;
+
+        return options.Trainer.FetchFirstModel is { } fetch
+            && (options.Model.Trained.Count > 0 || processes.Tensors.Rest.Any(IsNeeded))
             ? options.Model with { From = fetch() } : options.Model;
+    }
 
     /// <summary>Creates a task with synthetic updates, which needs no trainer process.</summary>
     private static FederatedTask Drawn(FederationOptions options, SiteExamples examples)

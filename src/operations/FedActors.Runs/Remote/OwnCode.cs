@@ -66,7 +66,7 @@ internal static class OwnCode
 
         // A file that this code has made needs neither the sites nor their data.
         bool isSent = run.Model.Code is not { IsRequired: false }, getsRows = PreparedCode.GetsRows(run);
-        bool isForeign = !given.IsStored && !IsMadeBy(given, run.Model.Code);
+        bool isForeign = !given.IsStored && run.Run.RoundsMax > 0 && !IsMadeBy(given, run.Model.Code);
         InputShape? shape = isSent && getsRows ? FindShape(run) : null;
         InputShape? asked = shape is null && isSent && isForeign && code.NeedsShape(run) ? agreed() : null;
         bool canRun = getsRows ? (shape ?? asked) is not null || !code.NeedsShape(run) : isForeign && !run.Model.IsOfScript;
