@@ -24,13 +24,12 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
     ];
 
     private static readonly string[] LostData = ["sites-departed", "model-predates-join"];
-    private static readonly string[] NeedlessOnAlikeData = ["normalis", "statistics", "clip"];
 
     private readonly Func<int, FashionImages>? _images =
         BenchData.FindFashionMnist() is { } folder ? FashionImages.Load(folder) : null;
 
     private readonly List<(bool IsCostly, bool IsNamed)> _faultDraws = [];
-    private readonly List<string> _alikeFindings = [];
+    private readonly List<RunFinding> _alikeFindings = [];
 
     public static void Run(BenchReport report)
     {
@@ -39,10 +38,6 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         var selection = new DeepSelection([.. Networks.Select(entry => entry.Name)], report.IsQuick);
         new DeepNetworksBench(report, selection).MeasureSet("five networks", Networks);
     }
-
-    /// <summary>Returns how much worse a score is than another: in points, or for a loss in percent.</summary>
-    private static double ComputeGap(DeepTask task, double score, double reference) =>
-        task.Measure == DeepMeasure.Loss ? 100 * ((score / reference) - 1) : reference - score;
 
     private static string NameUnit(DeepTask task) => task.Measure switch
     {
@@ -77,8 +72,8 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
 
         if (selection.Has(Situation.Alike))
         {
-            int needless = _alikeFindings.Count(kind => NeedlessOnAlikeData.Any(kind.Contains));
-            string all = _alikeFindings is [] ? "none" : string.Join(", ", _alikeFindings.Distinct());
+            int needless = _alikeFindings.Count(DeepTrial.ConcernsScale);
+            string all = _alikeFindings is [] ? "none" : string.Join(", ", _alikeFindings.Select(each => each.Kind).Distinct());
             report.Ours($"{name}, alike: findings on normalisation or clipping", needless, "", atMost: 0, note: $"kinds: {all}");
         }
     }
@@ -110,7 +105,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         report.Ours(what, ours, NameUnit(task), note: List(scores));
         if (situation == Situation.Alike)
         {
-            _alikeFindings.AddRange(trials.SelectMany(trial => trial.Calm.Findings).Select(finding => finding.Kind));
+            _alikeFindings.AddRange(trials.SelectMany(trial => trial.Calm.Findings));
             MeasureUpload(task, trials[0].Calm);
         }
 
@@ -120,12 +115,12 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         }
 
         double pooled = trials.Average(trial => trial.TrainPooled());
-        double? plain = DeepTrial.TrainPlainFedAvg(trials)?.Average();
+        double? plain = PlainFedAvg.Train(trials)?.Average();
         report.Peer($"{what}: pooled", pooled, NameUnit(task));
         report.Peer($"{what}: plain FedAvg in PyTorch", plain, NameUnit(task), plain is null ? "PyTorch is missing" : null);
         if (situation is Situation.Alike or Situation.Instruments)
         {
-            ReportGap(task, $"{what}: worse than pooled", ComputeGap(task, ours, pooled), situation == Situation.Alike ? 2 : 3);
+            ReportGap(task, $"{what}: worse than pooled", task.ComputeGap(ours, pooled), situation == Situation.Alike ? 2 : 3);
             return;
         }
 
@@ -133,7 +128,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         report.Peer($"{what}: release 0.9.0", released, NameUnit(task), released is null ? "not recorded" : null);
         if (new[] { plain, released }.Max() is { } better)
         {
-            ReportGap(task, $"{what}: worse than the better of both", ComputeGap(task, ours, better), pointsMax: 1);
+            ReportGap(task, $"{what}: worse than the better of both", task.ComputeGap(ours, better), pointsMax: 1);
         }
     }
 
@@ -151,7 +146,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         {
             RunResult faulty = trial.RunWithFaults();
             scores.Add(trial.Score(faulty));
-            costs.Add(ComputeGap(task, scores[^1], trial.Score(trial.Calm)));
+            costs.Add(task.ComputeGap(scores[^1], trial.Score(trial.Calm)));
             bool isNamed = faulty.Findings.Any(finding => LostData.Contains(finding.Kind));
             _faultDraws.Add((costs[^1] > (isLoss ? LossExcessMax : PointsLostMax), isNamed));
         }

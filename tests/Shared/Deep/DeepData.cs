@@ -58,6 +58,16 @@ internal sealed class DeepData(Random random, Situation situation, int site)
         return new(Record(mask.Select(inside => (0.45 * inside) + Draw(0, 1))), mask);
     }
 
+    /// <summary>Faint stripes in noise, whose direction and width are the class. They need no data set.</summary>
+    public DeepExample DrawImage()
+    {
+        const int Side = SmallResNet.Side;
+        int kind = DrawClass(SmallResNet.Classes);
+        (double across, double down) = (0.3 * (kind % 5), 0.5 + (0.6 * (kind / 5)));
+        double Read(int pixel) => (0.15 * Math.Sin((across * (pixel % Side)) + (down * (pixel / Side)))) + Draw(0, 1);
+        return new(Record(Enumerable.Range(0, Side * Side).Select(Read)), [kind]);
+    }
+
     /// <summary>A burst in noise, whose frequency is the class.</summary>
     public DeepExample DrawSignal()
     {

@@ -42,6 +42,10 @@ internal abstract record DeepTask(string Name, DeepMeasure Measure, Func<DeepDat
 
     public static string NameSite(int site) => $"site-{site}";
 
+    /// <summary>Returns how much worse a score is than another: in points, or for a loss in percent.</summary>
+    public double ComputeGap(double score, double reference) =>
+        Measure == DeepMeasure.Loss ? 100 * ((score / reference) - 1) : reference - score;
+
     public abstract DeepNetwork CreateNetwork();
 
     public abstract Tensor Predict(FederatedModel model, DeepExample[] examples);
