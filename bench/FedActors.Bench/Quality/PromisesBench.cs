@@ -15,7 +15,7 @@ internal static class PromisesBench
     private const string Full = "several-faults/linear/13-300 all/linear,glm,cox/1-12 "
         + "awkward,score,several-faults/dense,trees,auto,forecast,private/9-32 all/dense,trees,auto,forecast,private/2-4 "
         + "straggler,dropout,newcomer,turns,failover/dense,trees/5-6 "
-        + "awkward,score,several-faults/cnn,loop,script/2-8";
+        + "awkward,score,several-faults/cnn,loop,script/2-8 deep,deep-faults/loop/6-15";
 
     public static void Run(BenchReport report)
     {

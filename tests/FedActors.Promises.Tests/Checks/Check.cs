@@ -62,6 +62,12 @@ internal sealed record Check(string Name, string Title, Variants Variants, param
             new("account", "Names each of these faults with its site and cause", AccountChecks.NamesFaults,
                 Exemption.FixedSites),
         ]),
+        ("Deep networks",
+        [
+            new("deep", "Five deep networks are close to pooled training", DeepChecks.MatchesPooled, Exemption.NoLoop),
+            new("deep-faults", "At unlike sites, they survive three faults together", DeepChecks.SurvivesFaults,
+                Exemption.NoLoop),
+        ]),
         ("Rehearsal",
         [
             new("events", "The simulator shows these events", RehearsalChecks.ShowsEvents),
