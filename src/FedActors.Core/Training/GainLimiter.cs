@@ -5,8 +5,8 @@ namespace FedActors.Core.Training;
 /// </summary>
 internal static class GainLimiter
 {
-    // The step of plain FedAvg.
-    private const double LimitMin = 1;
+    // The first is the step of plain FedAvg. Unlike sites' updates partly cancel, and their loss swings at any gain.
+    private const double LimitMin = 1, UnlikeLimitMin = 1.5;
 
     // The ratio of two successive validation losses that shows an overshoot.
     private const double Overshoot = 1.05;
@@ -22,7 +22,8 @@ internal static class GainLimiter
         bool precedesJoin = model.Round <= control.JoinedAt;
         if (!precedesJoin && HasOvershot(control.Evidence ?? ValidationEvidence.None, model))
         {
-            return Math.Max(LimitMin, Math.Min(gain / 2, control.GainLimit ?? double.MaxValue));
+            double least = control.AreSitesUnlike ? UnlikeLimitMin : LimitMin;
+            return Math.Max(least, Math.Min(gain / 2, control.GainLimit ?? double.MaxValue));
         }
 
         bool isHeldBack = gain >= control.GainLimit;

@@ -22,6 +22,15 @@ public sealed class GainLimitTests
     }
 
     [Fact]
+    public void Sites_with_different_classes_keep_a_longer_step()
+    {
+        ScriptedTraining run = Begin(ModelFamily.Own);
+        run.ClassesAt = site => [site];
+
+        Assert.Equal(1.5, Step(run, gain: 1.2, All, _ => 0.6).GainLimit);
+    }
+
+    [Fact]
     public void The_limit_rises_only_with_a_new_best_model()
     {
         ScriptedTraining run = Begin(ModelFamily.Own);
