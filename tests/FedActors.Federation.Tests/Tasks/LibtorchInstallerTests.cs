@@ -137,7 +137,8 @@ public sealed class LibtorchInstallerTests : IDisposable
 
         Install(linux);
 
-        Assert.Equal("builtins", File.ReadAllText($"{_folder}/home/runtimes/linux-x64/native/libnvrtc-builtins.so.12.8"));
+        Assert.Equal("builtins", File.ReadAllText(
+            Path.Combine(LibtorchFolders.LibrariesIn($"{_folder}/home", "linux-x64"), "libnvrtc-builtins.so.12.8")));
     }
 
     [Fact]
