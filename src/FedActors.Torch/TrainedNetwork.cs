@@ -40,6 +40,7 @@ public sealed class TrainedNetwork : IDisposable
         }
 
         var tensors = new NetworkTensors(Module);
+        _network = ColourProbe.Fit(_network, start.Picture);
         if (_schema is { Label.Name: not DataRequest.NoLabel } && Module is nn.Module<Tensor, Tensor>)
         {
             _network = new NetworkProbe(tensors, SentExamples.Sample(start)) { BatchSize = card.BatchSize }
@@ -75,7 +76,10 @@ public sealed class TrainedNetwork : IDisposable
     {
         using IDisposable untracked = no_grad();
         using DisposeScope scope = NewDisposeScope();
-        return _network.Run(input).MoveToOuterDisposeScope();
+
+        // A caller that knows the module passes three channels itself.
+        bool isPrepared = _network.ExpandsGrey && input.shape is [_, 3, _, _];
+        return (isPrepared ? ((nn.Module<Tensor, Tensor>)Module).call(input) : _network.Run(input)).MoveToOuterDisposeScope();
     }
 
     /// <summary>Predicts for an image, a folder of images or a table, as <c>fedactors predict</c> does.</summary>
@@ -105,6 +109,9 @@ public sealed class TrainedNetwork : IDisposable
     }
 
     /// <summary>Without a schema, the size of an lstm's alphabet follows from its tensors.</summary>
+    /// <summary>Returns a batch of inputs as the module itself takes them.</summary>
+    internal Tensor Prepare(Tensor inputs) => _network.ExpandsGrey ? ColourProbe.Expand(inputs) : inputs;
+
     private static TrainerMessage.Start StartOf(WeightsFile file, ModelCard card) => new()
     {
         Seed = 0,

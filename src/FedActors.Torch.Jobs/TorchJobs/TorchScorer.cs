@@ -60,7 +60,7 @@ internal sealed class TorchScorer(TrainedNetwork network, Schema? schema, Func<T
         using IDisposable untracked = no_grad();
         using var scope = NewDisposeScope();
         long[] shape = schema!.Picture is { } picture ? [rows, picture.Channels, picture.Height, picture.Width] : [rows, -1];
-        Tensor scores = score!(tensor(features.ToArray()).view(shape));
+        Tensor scores = score!(network.Prepare(tensor(features.ToArray()).view(shape)));
         if (scores.shape is not [var count, ..] || count != rows)
         {
             throw new InvalidModelException(

@@ -22,6 +22,9 @@ internal sealed record Network(nn.Module Module, Func<Tensor, Tensor> Forward, D
     /// <summary>Whether an example's output depends on the rest of its batch even in evaluation mode.</summary>
     public bool MixesRows { get; init; }
 
+    /// <summary>Whether the module gets grey images with three equal channels.</summary>
+    public bool ExpandsGrey { get; init; }
+
     /// <summary>The operations whose mode tracing has fixed, such as dropout.</summary>
     public IReadOnlyList<string> TracedOperations { get; init; } = [];
 

@@ -46,6 +46,9 @@ internal sealed class SentExamples(TrainerMessage.Examples about, FetchRows fetc
     /// <summary>The shape in which a user's loop gets each example; null for a flat row.</summary>
     public IReadOnlyList<int>? Picture { get; init; }
 
+    /// <summary>Whether a user's loop gets grey images with three equal channels.</summary>
+    public bool ExpandsGrey { get; init; }
+
     /// <summary>Whether a user's loop gets only the features.</summary>
     public bool HasNoLabel { get; init; }
 
@@ -69,6 +72,7 @@ internal sealed class SentExamples(TrainerMessage.Examples about, FetchRows fetc
         if (Picture is [var channels, var height, var width])
         {
             inputs = inputs.view(-1, channels, height, width);
+            inputs = ExpandsGrey ? ColourProbe.Expand(inputs) : inputs;
         }
 
         if (HasNoLabel)
@@ -90,6 +94,8 @@ internal sealed class SentExamples(TrainerMessage.Examples about, FetchRows fetc
 
     private static Tensor Gather(FetchRows copy, int width, ReadOnlySpan<int> rows)
     {
+        // Scoring a large folder would otherwise leave a hole in the heap for each batch.
+        NativeHeap.TrimIfGrown();
         Tensor batch = empty([rows.Length, width], float32, CPU);
         copy(rows, HostMemory.ValuesOf(batch));
         return batch;

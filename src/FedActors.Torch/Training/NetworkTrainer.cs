@@ -57,6 +57,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
                 return (AddTensors(Describe(start)), first);
             }
 
+            Network = ColourProbe.Fit(Network, start.Picture);
             if (Network.Loop is not { Evaluates: true })
             {
                 Network = _scored = Probe.Fit(Network, start, Warn);
@@ -102,7 +103,10 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         }
 
-        _sets[about.Set] = new SentExamples(about, fetch, answers) { Picture = _picture, HasNoLabel = _hasNoLabel };
+        _sets[about.Set] = new SentExamples(about, fetch, answers)
+        {
+            Picture = _picture, HasNoLabel = _hasNoLabel, ExpandsGrey = Network.ExpandsGrey,
+        };
     }
 
     public TrainerMessage.Trained Train(
