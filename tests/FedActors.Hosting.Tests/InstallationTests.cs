@@ -95,6 +95,14 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
     }
 
     [Fact]
+    public async Task Each_hospital_of_a_cluster_ends_with_a_U_Net_for_its_scanner()
+    {
+        Installation.RequireLibtorch();
+
+        await RunScriptAsync("segmentation", $"{FreePorts.Take()}");
+    }
+
+    [Fact]
     public async Task The_library_s_samples_do_what_their_page_shows()
     {
         Installation.RequireLibtorch();

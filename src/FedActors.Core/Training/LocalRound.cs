@@ -27,9 +27,10 @@ internal static class LocalRound
 
         // Evaluate the received model first, because training may not finish before the round closes.
         IEvaluator? tests = strategy.HasGlobalModel ? centre.Tests : null;
-        Evaluation? tested = task.Local.WantsMetrics ? tests?.Evaluate(model.Memory) : null;
+        ReadOnlyMemory<float> used = tests is null ? model.Memory : ChooseTested(centre, task, model);
+        Evaluation? tested = task.Local.WantsMetrics ? tests?.Evaluate(used) : null;
         SiteScore? score = task.Local.Measure is { } measure && tests is not null
-            && measure.Of(tests, model.Memory, tested) is { } value
+            && measure.Of(tests, used, tested) is { } value
             ? new SiteScore(measure, value) : null;
         float[] update = LargeVectors.Allocate<float>(model.Dimension);
         TrainingOutcome outcome = new CentreWork(
@@ -106,6 +107,14 @@ internal static class LocalRound
         strategy.Personalise(new CentreWork(
             strategy, centre.Trainer, task with { IsPersonalising = true }, model, change, centre.Memory, cancellation));
 
+    /// <summary>Returns the received model as the site would use it.</summary>
+    private static ReadOnlyMemory<float> ChooseTested(LocalCentre centre, TrainingTask task, ModelVector model)
+    {
+        bool isTested = task.Local is { WantsMetrics: true } or { Measure: not null };
+        bool needsOwn = isTested && task.Local.Automatic is { PrefersOwnStatistics: true };
+        return (needsOwn ? centre.WithOwnStatistics?.Invoke(task, model) : null) ?? model.Memory;
+    }
+
     /// <summary>
     /// Scales up the update of a shortened task, so that fewer steps do not mean less weight. FedNova divides by the steps, but
     /// early steps move a model furthest, so this uses a lower power of their ratio. Clipping comes afterwards.
@@ -157,6 +166,9 @@ internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
 
     /// <summary>Evaluates models on the site's held-out examples; null if it has none.</summary>
     public IEvaluator? Tests { get; init; }
+
+    /// <summary>Returns a model with the site's own statistics of batch normalisation, or null if it cannot measure them.</summary>
+    public Func<TrainingTask, ModelVector, float[]?>? WithOwnStatistics { get; init; }
 
     /// <inheritdoc cref="TrainingTask.ValidationMin"/>
     public int? ValidationMin { get; init; }

@@ -41,6 +41,8 @@ internal sealed class RunTraining : IDisposable
                 : "this site has no test examples to evaluate the model on: set data.test-share, or pass test=... to "
                     + "fedactors.tasks",
             Tests = GuardedTests(task, options.Rules.RowsMin),
+            WithOwnStatistics = (asked, model) =>
+                task.Statistics?.Adapt(asked, model.Values[..task.Shape.Dimension].ToArray(), isNeeded: true)?.Model,
             // A noisy loss would mislead the run, and its noise would average out over the rounds.
             ValidationMin = options.Rules.Metrics is { Noise: 0 } policy && policy.Allows(SiteMetrics.TestLoss)
                 ? Math.Max(options.Rules.CellMin, DataSetRules.CellMinDefault) : int.MaxValue,

@@ -22,6 +22,7 @@ internal sealed class AutomaticTrainer(
     private readonly SiteProtection _protection = new(examples, shape);
     private Divided? _divided;
     private bool? _hasRareClass;
+    private Measured? _measured;
 
     /// <summary>The examples on which the site measures its own statistics of batch normalisation.</summary>
     private ExampleSet Sample => field ??= examples.Subset(RunningStatistics.DrawRows(examples.Count));
@@ -72,7 +73,7 @@ internal sealed class AutomaticTrainer(
 
         loss = validatesLast ? divided?.LossOf(global) : loss;
         bool compares = asked.ComparesStatistics && loss is not null;
-        float[]? adapted = compares || asked.RefreshesStatistics ? measure(Sample, global) : null;
+        float[]? adapted = compares || asked.RefreshesStatistics ? MeasureStatistics(global) : null;
         double? ownLoss = compares && adapted is not null ? _protection.Apply(received, adapted, divided!.LossOf).Loss : null;
 
         // The site keeps its weight, whatever share it holds out. A trainer may have skipped an incomplete last batch.
@@ -96,8 +97,8 @@ internal sealed class AutomaticTrainer(
 
     public OwnStatistics? Adapt(TrainingTask task, float[] model, bool? isNeeded)
     {
-        bool hasBeenHeard = isNeeded is not null && task.Local.Automatic is { Validates: true } && DividedFor(task).Validates;
-        if (shape.Statistics.Count == 0 || (isNeeded == false && hasBeenHeard) || measure(Sample, model) is not { } adapted)
+        bool keepsAveraged = isNeeded == false && task.Local.Automatic is { Validates: true } && DividedFor(task).Validates;
+        if (shape.Statistics.Count == 0 || keepsAveraged || MeasureStatistics(model) is not { } adapted)
         {
             return null;
         }
@@ -112,6 +113,20 @@ internal sealed class AutomaticTrainer(
         bool isBetter = (rows.Evaluate(model).MeasuredLoss, rows.Evaluate(adapted).MeasuredLoss) is ({ } averaged, { } own)
             && StatisticsPlanner.IsOwnClearlyBetter(new StatisticsLosses(averaged, own), areClassesUnlike: HasRareClass());
         return isBetter ? new OwnStatistics(adapted, IsChosenAlone: true) : null;
+    }
+
+    /// <summary>A round tests and validates the same model, so the last result is kept. It is as small as the statistics.</summary>
+    private float[]? MeasureStatistics(float[] model)
+    {
+        var digest = Sha256Digest.Of(model);
+        if (_measured is { } last && last.Model == digest)
+        {
+            return RunningStatistics.Replace(shape, model, last.Statistics);
+        }
+
+        float[]? adapted = measure(Sample, model);
+        _measured = adapted is null ? null : new Measured(digest, RunningStatistics.Read(shape, adapted));
+        return adapted;
     }
 
     private NamedMetric[] Report(string name, double? loss)
@@ -160,6 +175,8 @@ internal sealed class AutomaticTrainer(
             : [.. rows.GroupBy(WeightOf)
                 .Select(same => new Part(same.Key * same.Count() / rows.Length, evaluatorOn(examples.Subset([.. same]))))];
     }
+
+    private sealed record Measured(Sha256Digest Model, float[] Statistics);
 
     private sealed record Part(double Weight, IEvaluator Rows);
 

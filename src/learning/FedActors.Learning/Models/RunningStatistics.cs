@@ -26,6 +26,10 @@ internal static class RunningStatistics
         return rows[..Math.Min(Rows, examples)];
     }
 
+    /// <summary>Returns the values of all statistics, in the order of the vector.</summary>
+    public static float[] Read(ModelShape shape, float[] vector) =>
+        [.. shape.Statistics.SelectMany(tensor => vector.Skip(tensor.Offset).Take(tensor.Length))];
+
     public static void Clear(ModelShape shape, Span<float> vector)
     {
         foreach (TensorShape tensor in shape.Statistics)
@@ -76,7 +80,6 @@ internal static class RunningStatistics
             return null;
         }
 
-        IEnumerable<float> moved = shape.Statistics.SelectMany(tensor => change.Skip(tensor.Offset).Take(tensor.Length));
-        return Replace(shape, model, [.. moved.Select(value => value / NormalisationPass.Momentum)]);
+        return Replace(shape, model, Array.ConvertAll(Read(shape, change), moved => moved / NormalisationPass.Momentum));
     }
 }
