@@ -181,7 +181,7 @@ public sealed class InstallationTests(Installation installed) : IClassFixture<In
             File.WriteAllBytes(file, PngWriter.EncodeRgb8(stripes, 8, 8, new PngWriteOptions()));
         }
 
-        string page = File.ReadAllText($"{Checkout.Root}/docs/reference/dotnet.md");
+        string page = File.ReadAllText($"{Checkout.Root}/docs/reference/deep-networks.md");
         string output = await installed.FollowAsync(Tutorial.Commands(page)
             .Replace("--to federation", "--to federation --set run.rounds=6"));
         string predict = output.Split("Use it: ")[1].Split('\n')[0], model = predict.Split("--model ")[1].Split(' ')[0];
