@@ -19,7 +19,7 @@ internal static class LoopBench
         const int Rows = 2048;
         int rounds = report.IsQuick ? 4 : 10;
         Readings[] data = Draw(Rows);
-        List<(double Bare, double Federated)> pairs = [];
+        List<(Cost Bare, Cost Federated)> pairs = [];
         for (int repeat = 0; repeat <= (report.IsQuick ? 3 : 7); repeat++)
         {
             pairs.Add((Measure(() => TrainBare(data, rounds)), Measure(() => TrainFederated(data, rounds))));
@@ -27,11 +27,13 @@ internal static class LoopBench
 
         // The first pair compiles the code.
         pairs.RemoveAt(0);
-        double Median(Func<(double Bare, double Federated), double> figure) =>
+        double Median(Func<(Cost Bare, Cost Federated), double> figure) =>
             pairs.Select(figure).Order().ElementAt(pairs.Count / 2);
-        report.Peer($"bare TorchSharp: {rounds * Sites} tasks on {Rows} rows", Median(pair => pair.Bare), "s");
-        report.Ours("own loop in a local federation", Median(pair => pair.Federated), "s");
-        report.Ours("own loop, over bare TorchSharp", Median(pair => pair.Federated / pair.Bare), "times", atMost: 1.1);
+        report.Peer($"bare TorchSharp: {rounds * Sites} tasks on {Rows} rows", Median(pair => pair.Bare.Seconds), "s");
+        report.Ours("own loop in a local federation", Median(pair => pair.Federated.Seconds), "s");
+        double elapsed = Median(pair => pair.Federated.Seconds / pair.Bare.Seconds);
+        report.Ours("own loop, over bare TorchSharp", elapsed, "times", atMost: 1.1);
+        report.Ours("the same in processor time", Median(pair => pair.Federated.Processor / pair.Bare.Processor), "times");
     }
 
     public static void Memory(BenchReport report)
@@ -56,11 +58,12 @@ internal static class LoopBench
         return [.. Enumerable.Range(0, Sites).Select(_ => new Readings(randn(rows, Features)))];
     }
 
-    private static double Measure(Action train)
+    private static Cost Measure(Action train)
     {
+        TimeSpan used = Environment.CpuUsage.TotalTime;
         long began = Stopwatch.GetTimestamp();
         train();
-        return Stopwatch.GetElapsedTime(began).TotalSeconds;
+        return new(Stopwatch.GetElapsedTime(began).TotalSeconds, Environment.CpuUsage.TotalTime - used);
     }
 
     private static Job Describe(int rounds) => Job.Train<Reconstruct>().With("training.epochs", 1) with { Rounds = rounds };
@@ -104,6 +107,8 @@ internal static class LoopBench
             nn.functional.mse_loss(net.call(batch["data"]), batch["data"]).item<float>();
         }
     }
+
+    private sealed record Cost(double Seconds, TimeSpan Processor);
 
     private sealed class Reconstruct : TorchTrainer<AutoEncoder>
     {
