@@ -80,7 +80,7 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         if (data.Source == DataSource.None)
         {
             return site.File is null ? [] : throw new UsageException($"the sites of {federation.Root} have no tables, because a "
-                + $"run's code loads their data. Give only the name: {CommandText.Of("local", federation.Root, "add", site.Name)}");
+                + $"run's code loads their data. Give only a name: {CommandText.Of("local", federation.Root, "add", site.Name)}");
         }
 
         bool needsImages = data.Source == DataSource.Pictures;

@@ -333,7 +333,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>Whether the sites' trainers may keep state from round to round, as scripts do.</summary>
     internal bool SitesKeepState { get; init; }
 
-    /// <summary>Whether the sites train a user's assembly. It keeps state only in <c>task.State</c>, and is paced as usual.</summary>
+    /// <summary>Whether the sites train a user's assembly. It may use <c>task.State</c>, but is paced as usual.</summary>
     internal bool TrainsAssembly { get; init; }
 
     /// <summary>Whether the user's code can ask a site to store something between rounds.</summary>

@@ -118,8 +118,8 @@ public sealed class SiteState
     private static OptimizerHelper RequireManaged(optim.Optimizer optimizer) => optimizer as OptimizerHelper
         ?? throw new ShareableException($"TorchSharp cannot save the state of {optimizer.GetType().Name}. Use another optimizer");
 
-    private static string Describe(OptimizerHelper optimizer) =>
-        $"{optimizer.GetType().Name} {string.Join(' ', optimizer.parameters().Select(each => InvariantText.Join("x", each.shape)))}";
+    private static string Describe(OptimizerHelper optimizer) => string.Join(
+        ' ', optimizer.parameters().Select(each => InvariantText.Join("x", each.shape)).Prepend(optimizer.GetType().Name));
 
     private static byte[] Serialize(Action<BinaryWriter> write)
     {

@@ -24,7 +24,8 @@ internal static class BatchMove
         object copy = part switch
         {
             Tensor tensor => tensor.to(device),
-            IEnumerable<KeyValuePair<string, Tensor>> named => named.ToDictionary(each => each.Key, each => each.Value.to(device)),
+            IEnumerable<KeyValuePair<string, Tensor>> named =>
+                named.ToDictionary(each => each.Key, each => each.Value.to(device)),
             IEnumerable<Tensor> listed when part is not Array && declared.IsAssignableFrom(typeof(List<Tensor>)) =>
                 listed.Select(tensor => tensor.to(device)).ToList(),
             IDictionary dictionary => MoveValues(dictionary, device),
@@ -66,10 +67,11 @@ internal static class BatchMove
 
     private static IDictionary MoveValues(IDictionary dictionary, Device device)
     {
+        Type value = dictionary.GetType().GenericTypeArguments.LastOrDefault() ?? typeof(object);
         var copy = (IDictionary)CreateEmpty(dictionary, device);
         foreach (DictionaryEntry each in dictionary)
         {
-            copy[each.Key] = Move(each.Value, dictionary.GetType().GenericTypeArguments.LastOrDefault() ?? typeof(object), device);
+            copy[each.Key] = Move(each.Value, value, device);
         }
 
         return copy;

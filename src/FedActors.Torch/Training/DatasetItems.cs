@@ -38,5 +38,5 @@ internal static class DatasetItems
     }
 
     private static ShareableException Cached(object set) => new($"{set.GetType().Name}.GetTensor uses a tensor that was disposed "
-        + "with an earlier batch. Call DetachFromDisposeScope() on each tensor that it caches, or create them in its constructor");
+        + "with an earlier batch. Call DetachFromDisposeScope() on each tensor that it caches, or load them in the constructor");
 }

@@ -26,9 +26,10 @@ internal static class UserFault
         object?[] owners = [network.Loop, network.Module, .. network.Module.modules()];
         if (owners.OfType<object>().SelectMany(ListDisposedFields).FirstOrDefault() is { } member)
         {
-            return $"{member.DeclaringType!.Name}.{member.Name.Split('>')[0].TrimStart('<')} holds a tensor that was disposed with "
-                + $"its batch or task{place}. Keep a site's tensor with task.State.Save, and call DetachFromDisposeScope() on a "
-                + "constant";
+            // The field of an automatic property has the property's name in angle brackets.
+            string name = member.Name.Split('>')[0].TrimStart('<');
+            return $"{member.DeclaringType!.Name}.{name} holds a tensor that was disposed with its batch or task{place}. Keep a "
+                + "site's tensor with task.State.Save, and call DetachFromDisposeScope() on a constant";
         }
 
         return $"a tensor is used after its batch or task has disposed it{place}. Keep a running total as a number, as in "

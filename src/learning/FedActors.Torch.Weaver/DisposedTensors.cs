@@ -11,8 +11,10 @@ internal static class DisposedTensors
 {
     public static void ThrowTyped(ModuleDefinition module)
     {
-        MethodBody body = module.GetType("TorchSharp.torch/Tensor").Properties.Single(each => each.Name == "Handle").GetMethod.Body;
-        if (body.Instructions.Where(each => each.OpCode == OpCodes.Newobj).ToArray() is not [{ Previous.Operand: string text } create])
+        TypeDefinition tensor = module.GetType("TorchSharp.torch/Tensor");
+        MethodBody body = tensor.Properties.Single(each => each.Name == "Handle").GetMethod.Body;
+        Instruction[] creations = [.. body.Instructions.Where(each => each.OpCode == OpCodes.Newobj)];
+        if (creations is not [{ Previous.Operand: string text } create])
         {
             throw new InvalidOperationException("Tensor.Handle has changed. Check how it reports a disposed tensor.");
         }

@@ -89,7 +89,7 @@ public sealed class LoadDataClusterTests : LibraryTest
 
     private int ReadRound(string run) =>
         System.Text.Json.JsonElement.Parse(RunCommand("status", "--run", run, "--json", "--kit", Operator))
-            .GetProperty("run").GetProperty("committedRounds").GetInt32();
+            .GetProperty("run").GetProperty("committed").GetInt32();
 
     private WatchedProcess StartSites(string sandbox)
     {
@@ -98,7 +98,8 @@ public sealed class LoadDataClusterTests : LibraryTest
             "init", .. Names, "--no-run", "--to", "clinics", "--port", $"{FreePorts.Take()}", "--set", "data.source=none",
             "--set", $"trainer.settings.folder=\"{Numbers}\"", "--set", sandbox,
         ]);
-        var up = new WatchedProcess(new ProcessStartInfo("dotnet", [BuiltProgram.PathOf("FedActors.Cli"), "up", PathOf("clinics")]));
+        var start = new ProcessStartInfo("dotnet", [BuiltProgram.PathOf("FedActors.Cli"), "up", PathOf("clinics")]);
+        var up = new WatchedProcess(start);
         up.AwaitLine("fedactors start");
         return up;
     }

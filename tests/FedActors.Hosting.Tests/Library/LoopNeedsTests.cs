@@ -212,7 +212,8 @@ public sealed class LoopNeedsTests : LibraryTest
             using var loader = utils.data.DataLoader(task.Data, 9);
             bool hasLoader = task.Round == 2;
             task.Report("last", task.RoundsMax);
-            Loop(module, task, hasLoader ? task.Batches(loader) : task.Batches(), hasLoader ? task.CountSteps(loader.Count) : task.Steps);
+            int expected = hasLoader ? task.CountSteps(loader.Count) : task.Steps;
+            Loop(module, task, hasLoader ? task.Batches(loader) : task.Batches(), expected);
         }
 
         public override void Evaluate(Line module, SiteTask task) => Loop(module, task, task.Batches(), task.Steps);

@@ -111,7 +111,10 @@ public static partial class TrainerLoop
             }
 
             turn = frame.Kind != FrameKind.Train ? null
-                : new(pipe, JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Train)!.StepsMax, time) { StateBefore = state };
+                : new(pipe, JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Train)!.StepsMax, time)
+                {
+                    StateBefore = state,
+                };
             state = null;
             questions.Add(new Question(frame, numbers, answers, turn));
         }
