@@ -205,7 +205,8 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         Network limited = Network.Following(asked.BatchSize);
         if (Network.Loop is { Evaluates: true } loop)
         {
-            return new LoopEvaluation(limited, examples, NameSite(asked.Centre, asked.Site)) { WantsOnlyLoss = asked.WantsOnlyLoss }
+            string site = NameSite(asked.Centre, asked.Site);
+            return new LoopEvaluation(limited, examples, site) { WantsOnlyLoss = asked.WantsOnlyLoss }
                 .Run(loop, _scored?.Following(asked.BatchSize), asked.WantsAnswers);
         }
 
