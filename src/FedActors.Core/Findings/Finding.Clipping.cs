@@ -18,7 +18,7 @@ internal partial record Finding
         {
             string place = Columns is [] ? $"at {Name(Sites)}" : $"of {Name([.. Columns.Select(column => $"\"{column}\"")])}";
             return $"many values {place} are clipped at five standard deviations, so the network cannot tell high peaks apart. "
-                + "If their height matters, give your own network a signal as one float[] member, or state each column's mean "
+                + "If their height matters, give your own network a signal as one float[], or state each column's mean "
                 + "and deviation in data.schema. Neither is clipped.";
         }
 
