@@ -86,6 +86,10 @@ internal sealed record ModelEvidence(RunOptions? Run = null)
     public IEnumerable<CentreRow> FinalScores => Sites.Rows.Where(site => site.Round == Sites.ExportedRound);
 
     /// <summary>Returns the sites that have missed more than a few rounds at the end.</summary>
-    public IEnumerable<MissingSite> ListDeparted() =>
-        Last?.Control?.Missing?.Where(site => Last.Round.Value - site.Since >= ValidationPool.Chances) ?? [];
+    /// <remarks>A user's network trains whole epochs and distils no absent class, so it forgets a site sooner.</remarks>
+    public IEnumerable<MissingSite> ListDeparted()
+    {
+        int rounds = Run?.Automatic?.Family == ModelFamily.Own ? ValidationPool.Chances / 2 : ValidationPool.Chances;
+        return Last?.Control?.Missing?.Where(site => Last.Round.Value - site.Since >= rounds) ?? [];
+    }
 }

@@ -33,7 +33,10 @@ internal static class DeepChecks
     public static Variants SurvivesFaults { get; } = Variants.Create(_ => AtUnlikeSites, (_, seed, draw) =>
     {
         DeepTrial trial = draw.Run(seed);
-        RequireClose($"{draw}, beside the run without faults", trial, trial.RunWithFaults(), trial.Score(trial.Calm));
+        RunResult faulty = trial.RunWithFaults();
+        RequireClose($"{draw}, beside the run without faults", trial, faulty, trial.Score(trial.Calm));
+        bool isNamed = faulty.Findings.Any(finding => finding.Kind == "sites-departed");
+        Promise.Require(isNamed, Reason.NotNamed, $"{draw}: no finding names the site that has left.");
     });
 
     /// <summary>The other sites can stand in for an alike one, so its faults would show little.</summary>
