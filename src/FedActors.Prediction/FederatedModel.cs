@@ -142,7 +142,7 @@ public sealed class FederatedModel
         RequireStatistics();
         if (Saved.Card.Architecture is null || Schema is null)
         {
-            throw new InvalidModelException("This model needs your network. Call AdaptTo<YourModule> with batches of its inputs.");
+            throw new InvalidModelException("This model needs your network. Call AdaptTo<YourModule> with batches of inputs.");
         }
 
         var adaptation = new ModelAdaptation(Schema);

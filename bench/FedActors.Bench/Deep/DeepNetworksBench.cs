@@ -125,7 +125,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         }
 
         double? released = selection.UsesDefaults ? null : ReleasedScores.Find(task.Name, situation, selection.Seeds);
-        report.Peer($"{what}: release 0.9.0", released, NameUnit(task), released is null ? "not recorded" : null);
+        report.Peer($"{what}: commit 38d6def67", released, NameUnit(task), released is null ? "not recorded" : null);
         if (new[] { plain, released }.Max() is { } better)
         {
             ReportGap(task, $"{what}: worse than the better of both", task.ComputeGap(ours, better), pointsMax: 1);

@@ -36,8 +36,8 @@ internal static class PredictCommand
             ModelExporter.WarnIfPartial(model.Card.RunId, model.Card.Partial, Terminal.Errors);
             if (model.Card.NeedsSiteStatistics)
             {
-                Terminal.Errors.Warn("this model's statistics of batch normalisation fitted the run's sites badly. Use your site's "
-                    + $"own model, or make one with `{CommandText.Of("model", "adapt")}`.");
+                Terminal.Errors.Warn("this model's statistics of batch normalisation fitted the run's sites badly. Use your "
+                    + $"site's own model, or make one with `{CommandText.Of("model", "adapt")}`.");
             }
 
             (TableOptions table, ConfigSection? training) = ReadSettings(parsed, parsed.GetValue(run));

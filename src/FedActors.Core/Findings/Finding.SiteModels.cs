@@ -16,7 +16,8 @@ internal partial record Finding
             return [new NoGlobalModel(strategy)];
         }
 
-        FreezingTrial? kept = evidence.Control?.Statistics?.Freezing is { State: FreezingState.Kept } trial ? trial : null;
+        FreezingTrial? trial = evidence.Control?.Statistics?.Freezing;
+        FreezingTrial? kept = trial?.State == FreezingState.Kept && evidence.ExportedRound > trial.After ? trial : null;
         if (StatisticsPlanner.FindMisfit(evidence.Last) is { } losses)
         {
             return [new NormalisationMisfit(losses.Averaged, losses.Own, kept?.After, evidence.HasOnlyPooledTests)];
@@ -48,9 +49,9 @@ internal partial record Finding
     public sealed record NormalisationFrozen(double AveragedLoss, double OwnLoss, int After) : Finding
     {
         public override string Describe() =>
-            $"the averaged statistics of batch normalisation fitted the sites badly: the validation loss was "
-            + $"{Figures.Loss(AveragedLoss)} with them, and {Figures.Loss(OwnLoss)} with each site's own. The run froze them after "
-            + $"round {After}, and they now fit. Use the global model, and test it before you use it with other instruments.";
+            "the averaged statistics of batch normalisation fitted the sites badly: the validation loss was "
+            + $"{Figures.Loss(AveragedLoss)} with them, and {Figures.Loss(OwnLoss)} with each site's own. The run froze them "
+            + $"after round {After}, and they now fit. Use the global model, and test it on any new instrument.";
     }
 
     /// <summary>The strategy keeps some layers at the sites.</summary>

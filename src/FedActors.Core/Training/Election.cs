@@ -93,7 +93,8 @@ internal sealed class Election(AutomaticTraining may, TrainingControl control, i
 
         double loss = PoolOn(earlier, shared);
         double doubt = Math.Max(EstimateChance(earlier) * loss, EstimateHarm(later, earlier, loss));
-        return loss - ValidationScore.Pool(shared) >= doubt;
+        double credit = StatisticsPlanner.CreditFreezing(control, earlier, later) * loss;
+        return loss + credit - ValidationScore.Pool(shared) >= doubt;
     }
 
     /// <summary>Returns the share by which one of many overfitted models can beat a better one on the validation rows.</summary>

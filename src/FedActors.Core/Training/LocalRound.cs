@@ -167,7 +167,7 @@ internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
     /// <summary>Evaluates models on the site's held-out examples; null if it has none.</summary>
     public IEvaluator? Tests { get; init; }
 
-    /// <summary>Returns a model with the site's own statistics of batch normalisation, or null if it cannot measure them.</summary>
+    /// <summary>Returns a model with the site's own statistics of batch normalisation; null if it has none.</summary>
     public Func<TrainingTask, ModelVector, float[]?>? WithOwnStatistics { get; init; }
 
     /// <inheritdoc cref="TrainingTask.ValidationMin"/>

@@ -32,7 +32,7 @@ internal sealed class StatisticsPlanner(RunOptions options)
         MeasureMisfit(losses, negligible: 0) > FindMisfitMin(areClassesUnlike);
 
     /// <summary>Returns the comparison that gives each site its own statistics for the exported model, or null.</summary>
-    /// <remarks>The latest comparison counts too, because it includes the sites that joined after that model was scored.</remarks>
+    /// <remarks>The latest comparison counts too, because it has the sites that joined after that model.</remarks>
     public static StatisticsLosses? FindMisfit(RoundRecord? last)
     {
         Finalist? winner = last?.Control?.Evidence?.Winner;
@@ -43,6 +43,13 @@ internal sealed class StatisticsPlanner(RunOptions options)
     /// <summary>Whether the exported model needs each site's own statistics; null if the run has not compared them.</summary>
     public static bool? NeedsOwn(RoundRecord? last) =>
         last?.Control?.Statistics?.Latest is null ? null : FindMisfit(last) is not null;
+
+    /// <summary>Returns the share of an earlier model's loss that a mended global model is worth; otherwise 0.</summary>
+    public static double CreditFreezing(TrainingControl control, Finalist earlier, Finalist later) =>
+        control.Statistics?.Freezing is { State: FreezingState.Kept } trial && earlier.Round <= trial.After
+        && later.Round > trial.After
+            ? RatioMin - 1
+            : 0;
 
     /// <summary>Adds the decisions to a round's task.</summary>
     public static LocalTraining Plan(TrainingControl control, int round, LocalTraining local)
@@ -85,7 +92,8 @@ internal sealed class StatisticsPlanner(RunOptions options)
                 : PlanRefresh(control, check, round);
         }
 
-        bool needsNext = check is { OwnSince: not null } or { Freezing.State: FreezingState.Trying } || round <= check.RefreshesIn + 1;
+        bool needsNext = check is { OwnSince: not null } or { Freezing.State: FreezingState.Trying }
+            || round <= check.RefreshesIn + 1;
         check = needsNext ? check with { Due = round + 1 } : check;
         return (control with { Statistics = check }, check.OwnSince is null ? parts.Averaged : parts.PreferOwn());
     }

@@ -79,16 +79,16 @@ public sealed class RunResult
     }
 
     /// <summary>
-    /// Returns the model that a site should use. A network gets the site's own statistics of batch normalisation if it needs them,
-    /// and a strategy such as <c>fedbn</c> gives its personalised model. A built-in model of a table is combined with what the
-    /// site's own rows add; the first call for a site then trains on the calling thread.
+    /// Returns the model that a site should use. A network gets the site's own statistics of batch normalisation if it needs
+    /// them, and a strategy such as <c>fedbn</c> gives its personalised model. A built-in model of a table is combined with what
+    /// the site's own rows add; the first call for a site then trains on the calling thread.
     /// </summary>
     /// <exception cref="InvalidOperationException">The run was on a cluster, or has not trained exactly one model.</exception>
     /// <exception cref="ArgumentException">The run has no such site.</exception>
     public SiteModelResult GetSiteModel(string site, CancellationToken cancellationToken = default)
     {
         LocalSiteModels models = SiteModels ?? throw new InvalidOperationException($"Run {Name} has no site models. They need "
-            + "a local or simulated run of one model. On a cluster, each node keeps its own, which `fedactors site results` names.");
+            + "a local or simulated run of one model. On a cluster, each node keeps its own; see `fedactors site results`.");
         int number = Array.FindIndex(models.Names, name => name.Equals(site, StringComparison.OrdinalIgnoreCase));
         if (number < 0)
         {

@@ -6,7 +6,8 @@ namespace FedActors.TorchJobs;
 /// <summary>Measures the statistics of a user's network on batches of its inputs.</summary>
 internal static class TorchAdaptation
 {
-    public static FederatedModel Adapt<TModule>(FederatedModel model, IEnumerable<Tensor> batches, Action<TModule, Tensor>? forward)
+    public static FederatedModel Adapt<TModule>(
+        FederatedModel model, IEnumerable<Tensor> batches, Action<TModule, Tensor>? forward)
         where TModule : nn.Module
     {
         model.RequireStatistics();
@@ -20,11 +21,12 @@ internal static class TorchAdaptation
         var vector = new float[tensors.Length];
         tensors.Save(vector);
         layers.UseBatches();
-        float[] measured = layers.Measure(ListUsable(batches).Select(each => (each.shape[0], (Action)(() => forward(module, each)))));
+        float[] measured =
+            layers.Measure(ListUsable(batches).Select(each => (each.shape[0], (Action)(() => forward(module, each)))));
 
         ModelShape shape = ModelShape.Of([.. tensors.Shapes.Select(tensor => (tensor.Name, tensor.Shape.ToArray()))]);
         float[] adapted = RunningStatistics.Replace(shape, vector, measured)
-            ?? throw new ArgumentException("The statistics are not finite. Check the inputs for missing values.", nameof(batches));
+            ?? throw new ArgumentException("The statistics are not finite. Check for missing values.", nameof(batches));
         return model.WithStatistics(new ModelVector(shape, adapted));
     }
 

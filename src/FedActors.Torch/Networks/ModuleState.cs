@@ -82,7 +82,7 @@ internal sealed class ModuleState
         }
     }
 
-    /// <summary>Loads a trained model. Files of release 0.9.0 and earlier have no kept tensors.</summary>
+    /// <summary>Loads a trained model. Files of release 0.8.0 and earlier have no kept tensors.</summary>
     /// <exception cref="MalformedInputException">The file belongs to another network, or to another omitted base.</exception>
     public void LoadModel(WeightsFile file)
     {

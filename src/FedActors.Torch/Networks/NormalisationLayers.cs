@@ -27,7 +27,7 @@ internal sealed class NormalisationLayers
     /// <summary>Makes the layers normalise by the statistics of each batch.</summary>
     public void UseBatches() => Array.ForEach(_layers, layer => layer.train());
 
-    /// <summary>Returns the mean of the batches' statistics, in the order of the vector. The module's own become undefined.</summary>
+    /// <summary>Returns the batches' mean statistics, in the order of the vector. The module's become undefined.</summary>
     /// <param name="batches">Each batch's size, and an action that passes it forward after <see cref="UseBatches"/>.</param>
     /// <remarks>
     /// A pass moves each statistic towards the batch's by the layer's momentum, which TorchScript does not reveal. Passing the
@@ -54,7 +54,7 @@ internal sealed class NormalisationLayers
         return [.. received.Select((value, i) => momentum?[i] >= MomentumMin ? (float)(sums[i] / seen / momentum[i]) : value)];
     }
 
-    /// <summary>Returns an action for the end of each step, which lets the present statistics normalise every second batch.</summary>
+    /// <summary>Returns an action for each step's end, which lets the present statistics normalise every second batch.</summary>
     public Action AlternateWithStored()
     {
         float[] stored = Read();

@@ -33,7 +33,7 @@ internal static class DatasetItems
         {
             throw new ShareableException($"the \"{key}\" tensors of the data set's items differ in shape, so they cannot form a "
                 + "batch. Pad them in GetTensor, or loop over task.Batches(loader) with a collate function in both Train and "
-                + "Evaluate (docs/reference/dotnet.md#batch-unequal-sequences)");
+                + "Evaluate (docs/reference/deep-networks.md#batch-unequal-sequences)");
         }
     }
 

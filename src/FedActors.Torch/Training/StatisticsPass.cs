@@ -6,7 +6,7 @@ namespace FedActors.Torch.Training;
 internal static class StatisticsPass
 {
     /// <param name="batchSize">0 for all examples at once.</param>
-    /// <param name="evaluate">Passes examples through the network as an evaluation does, which only a user's loop may know.</param>
+    /// <param name="evaluate">Passes examples through the network, which perhaps only a user's loop can do.</param>
     public static float[] Run(NormalisationLayers layers, IExamples examples, int batchSize, Action<IExamples> evaluate)
     {
         int rows = batchSize == 0 ? examples.Count : Math.Min(batchSize, examples.Count);

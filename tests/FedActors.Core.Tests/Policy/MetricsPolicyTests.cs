@@ -1,6 +1,7 @@
 using System.Reflection;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
+using FedActors.Core.Payloads;
 using FedActors.Core.Policy;
 using FedActors.Core.Protocol;
 using FedActors.Core.Randomness;
@@ -82,6 +83,19 @@ public sealed class MetricsPolicyTests
                 field.GetValue(release(new MetricsPolicy { Allowed = allowed, Bound = 1000 })) is var told
                     && (told is IEnumerable<NamedMetric> list ? list.SequenceEqual((NamedMetric[])measured) : measured.Equals(told))));
         }
+    }
+
+    [Theory]
+    [InlineData(AutomaticTask.LossName)]
+    [InlineData(AutomaticTask.OwnLossName)]
+    public void A_validation_loss_needs_the_permission_for_test_losses_and_obeys_the_bound_and_the_threshold(string name)
+    {
+        var policy = new MetricsPolicy { Allowed = SiteMetrics.All, Bound = 2, CellMin = 10 };
+        NamedMetric[] loss = [new(name, MetricKind.Mean, Total: 100, Count: 20)];
+
+        Assert.Equal(2, Assert.Single(policy.Release(loss, secrets: null)!).Value);
+        Assert.Null(policy.Within(~SiteMetrics.TestLoss).Release(loss, secrets: null));
+        Assert.Null((policy with { CellMin = 21 }).Release(loss, secrets: null));
     }
 
     [Fact]

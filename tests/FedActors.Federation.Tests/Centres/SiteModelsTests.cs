@@ -60,7 +60,8 @@ public sealed class SiteModelsTests : IDisposable
 
         Assert.True(site.HasWork(options.Run.Local));
         CentreReport found = site.Judge(
-            "a/b", new RoundNumber(Rounds), end.Model, last, new TrainingTask(options.Seed, new RoundNumber(1), client, options.Run.Local),
+            "a/b", new RoundNumber(Rounds), end.Model, last,
+            new TrainingTask(options.Seed, new RoundNumber(1), client, options.Run.Local),
             needsStatistics: null, TestContext.Current.CancellationToken);
 
         CentreRow row = all.Rows[client.Value];

@@ -18,7 +18,8 @@ public sealed class DenseStatisticsTests : LibraryTest
         result.Model.Save(PathOf("global.safetensors"));
         File.WriteAllLines(PathOf("new.csv"), ["A,B,C", .. unlabelled.Select(row => row.ToLine())]);
 
-        string said = RunCommand("model", "adapt", "--model", "global.safetensors", "--data", "new.csv", "--to", "new.safetensors");
+        string said =
+            RunCommand("model", "adapt", "--model", "global.safetensors", "--data", "new.csv", "--to", "new.safetensors");
 
         double own = Enumerable.Range(0, Plants).Average(plant =>
             Score(result.GetSiteModel($"plant-{plant}", Cancellation).Recommended, Draw(10 + plant, 2 * plant)));
@@ -38,7 +39,8 @@ public sealed class DenseStatisticsTests : LibraryTest
         RunResult manual = await RunAsync(Dense.With("training.automatic", false) with { Rounds = 3 }, DrawSites(offset: 2));
 
         Assert.DoesNotContain(
-            alike.Findings.Concat(manual.Findings), finding => finding.Kind.StartsWith("normalisation", StringComparison.Ordinal));
+            alike.Findings.Concat(manual.Findings),
+            finding => finding.Kind.StartsWith("normalisation", StringComparison.Ordinal));
         Assert.Null(manual.GetSiteModel("plant-0", Cancellation).Personalised);
     }
 
@@ -60,7 +62,8 @@ public sealed class DenseStatisticsTests : LibraryTest
     {
         RunResult result = await RunAsync(Mortality);
 
-        Assert.Contains("no batch normalisation", Assert.Throws<InvalidModelException>(() => result.Model.AdaptTo(Patient.Draw(9))).Message);
+        var error = Assert.Throws<InvalidModelException>(() => result.Model.AdaptTo(Patient.Draw(9)));
+        Assert.Contains("no batch normalisation", error.Message);
     }
 
     private static Site[] DrawSites(double offset) =>

@@ -53,6 +53,27 @@ public sealed class SiteStatisticsTests : LibraryTest
         Assert.InRange(UNet.Score(fresh, site => UNet.Predict(result.Model, fresh[site])), 80, 100);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Freezing_mends_the_global_model_if_one_model_can_fit_all_sites(bool isBuiltIn)
+    {
+        Job job = Job.Classify(nameof(Probe.Fault)) with { Rounds = 40 };
+        job = isBuiltIn
+            ? job.With("model.kind", "mlp").With("model.normalisation", "batch")
+            : job.WithNetwork<NormalisedLayers>() with { LearningRate = 0.1 };
+
+        RunResult result = await RunAsync(job, [.. Enumerable.Range(0, 3).Select(at => Site.From($"s{at}", Probe.Draw(at, at)))]);
+
+        Probe[] fresh = [.. Enumerable.Range(0, 3).SelectMany(site => Probe.Draw(site, seed: 10 + site))];
+        FederatedModel global = isBuiltIn ? result.Model : result.Model.WithModule<NormalisedLayers>();
+        double right = global.PredictAll(fresh).Zip(fresh).Average(each => each.First.Class == each.Second.Fault ? 1 : 0);
+
+        // Without freezing, the global model is right for two thirds of the rows.
+        Assert.InRange(right, 0.9, 1);
+        Assert.Matches("freezing them|froze them", string.Join(' ', result.Findings.Select(finding => finding.Message)));
+    }
+
     [Fact]
     public async Task Under_noise_each_site_decides_alone_and_the_run_learns_nothing()
     {
@@ -137,5 +158,27 @@ public sealed class SiteStatisticsTests : LibraryTest
     {
         using SmallUNet network = model.ToModule<SmallUNet>();
         return [.. network.parameters().SelectMany(parameter => parameter.data<float>())];
+    }
+
+    /// <summary>A fault is a high reading for the site's climate, which the room's temperature reveals.</summary>
+    private sealed record Probe(double Reading, double Room, string Fault)
+    {
+        public static Probe[] Draw(int site, int seed)
+        {
+            var random = new Random(seed);
+            return [.. Enumerable.Range(0, 400).Select(_ => (Excess: random.NextDouble() - 0.5, Room: random.NextDouble()))
+                .Select(drawn => new Probe(drawn.Excess + site, drawn.Room + (2 * site), drawn.Excess > 0 ? "yes" : "no"))];
+        }
+    }
+
+    private sealed class NormalisedLayers : nn.Module<Tensor, Tensor>
+    {
+        private readonly nn.Module<Tensor, Tensor> _layers =
+            nn.Sequential(nn.Linear(2, 32), nn.BatchNorm1d(32), nn.ReLU(), nn.Linear(32, 2));
+
+        public NormalisedLayers()
+            : base(nameof(NormalisedLayers)) => RegisterComponents();
+
+        public override Tensor forward(Tensor input) => _layers.call(input);
     }
 }

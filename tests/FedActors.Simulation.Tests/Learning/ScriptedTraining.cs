@@ -25,7 +25,7 @@ internal sealed class ScriptedTraining(ModelFamily family = ModelFamily.Network,
 
     public Func<int, int[]?> ClassesAt { get; set; } = _ => null;
 
-    /// <summary>Returns a site's loss with its own statistics, given the site and the round; null if the model has none.</summary>
+    /// <summary>Returns a site's loss with its own statistics, given the site and round; null if the model has none.</summary>
     public Func<int, int, double>? OwnLossAt { get; set; }
 
     public int[]? Excluded { get; set; }

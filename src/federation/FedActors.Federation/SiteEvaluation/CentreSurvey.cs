@@ -97,7 +97,8 @@ internal static class CentreSurvey
         new PoolRangeRunner(threads).Run(sites.Length, centre =>
         {
             var client = new ClientId(centre);
-            sites[centre] = ModelScores.Of(task.Strategy, task.EvaluatorOf(client), model, personal.FindScored(task, client, model));
+            PersonalModel? own = personal.FindScored(task, client, model);
+            sites[centre] = ModelScores.Of(task.Strategy, task.EvaluatorOf(client), model, own);
         });
         return ModelScores.Pool(sites);
     }

@@ -23,7 +23,7 @@ internal sealed class LocalSiteModels(string[] names, Func<int, CancellationToke
             Study = (options as StudyOptions)?.Plan, IsPretrained = options.Model.From is not null,
             WeighsClasses = options.Run.Local.ClassWeights is not null,
         };
-        return new([.. sites.Select(site => site.Site)], (site, cancellation) => builder.Build(global, sites[site], cancellation));
+        return new([.. sites.Select(site => site.Site)], (site, stop) => builder.Build(global, sites[site], stop));
     }
 
     /// <param name="site">An index in <see cref="Names"/>.</param>

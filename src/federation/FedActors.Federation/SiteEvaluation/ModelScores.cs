@@ -2,8 +2,8 @@ namespace FedActors.Federation.SiteEvaluation;
 
 /// <summary>How a run's models perform on one set of examples. Nodes, <c>run</c> and <c>simulate</c> all score with it.</summary>
 /// <param name="Global">
-/// The evaluation of the global weights, with the site's own statistics if the run recommends those; null if there are no examples
-/// or no global model.
+/// The evaluation of the global weights, with the site's own statistics if the run recommends those; null if there are no
+/// examples or no global model.
 /// </param>
 /// <param name="Counts">The predictions of <see cref="Main"/>.</param>
 internal sealed record ModelScores(Evaluation? Global, ScoreCounts? Counts, Evaluation? Personal)

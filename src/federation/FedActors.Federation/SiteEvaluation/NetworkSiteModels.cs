@@ -62,7 +62,8 @@ internal sealed class NetworkSiteModels(UnscoredRun run, ModelVector model, Mode
     {
         FederatedTask task = run.Task;
         return run.Personal?.Of(task, site, model) is not { } own ? null : new Own(
-            own.Kind, own.Assemble(card, task.Rest, model.Shape, digest, task.Strategy), task.EvaluatorOf(site)?.Evaluate(own.Values));
+            own.Kind, own.Assemble(card, task.Rest, model.Shape, digest, task.Strategy),
+            task.EvaluatorOf(site)?.Evaluate(own.Values));
     }
 
     /// <param name="Tested">Null if the site has no test examples.</param>

@@ -45,7 +45,8 @@ internal sealed record UnscoredRun(
         }
 
         ModelScores? personal = ScorePersonalModels();
-        ModelScores? test = Model is null ? null : personal ?? ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
+        ModelScores? test =
+            Model is null ? null : personal ?? ModelScores.Of(Task.Strategy, Task.Evaluator, Model, personal: null);
         DisclosedResult? disclosed = DiscloseScores();
         CentresSummary sites = disclosed?.Sites
             ?? CentreSurvey.Take(

@@ -115,7 +115,7 @@ internal sealed class AutomaticTrainer(
         return isBetter ? new OwnStatistics(adapted, IsChosenAlone: true) : null;
     }
 
-    /// <summary>A round tests and validates the same model, so the last result is kept. It is as small as the statistics.</summary>
+    /// <summary>A round tests and validates the same model, so the last statistics are kept.</summary>
     private float[]? MeasureStatistics(float[] model)
     {
         var digest = Sha256Digest.Of(model);

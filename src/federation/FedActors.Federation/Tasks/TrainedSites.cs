@@ -66,7 +66,7 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
         ModelShape shape = part?.Shape ?? spec.Shape;
         var created = new AutomaticTrainer(
             shape, examples[client.Value], Groups?[client.Value], IsInTimeOrder, TrainerOn, set => On(set)!,
-            (set, model) => RunningStatistics.MeasureDense(TrainerOn(set), shape, model));
+            (set, model) => DenseStatistics.Measure(TrainerOn(set), shape, model));
         Interlocked.CompareExchange(ref trainer, created, null);
         return trainer!;
     }

@@ -9,7 +9,7 @@ internal delegate float[]? StatisticsMeter(ExampleSet examples, float[] model);
 /// <summary>Reads and writes the running statistics of batch normalisation in a model's vector.</summary>
 internal static class RunningStatistics
 {
-    /// <summary>The number of examples on which statistics are measured. A mean then errs by a sixteenth of a deviation.</summary>
+    /// <summary>The number of examples on which statistics are measured. A mean then errs by 1/16 of a deviation.</summary>
     public const int Rows = 256;
 
     /// <summary>The fewest examples that have a variance.</summary>
@@ -67,19 +67,5 @@ internal static class RunningStatistics
         }
 
         return adapted;
-    }
-
-    /// <summary>Measures a dense model's statistics by one step on all examples, which moves them from zero by a known share.</summary>
-    public static float[]? MeasureDense(ITrainer trainer, ModelShape shape, float[] model)
-    {
-        float[] start = [.. model], change = new float[model.Length];
-        Clear(shape, start);
-        var step = new TrainingTask(RunSeed: 0, new RoundNumber(1), default, new LocalTraining { Epochs = 1, BatchSize = 0 });
-        if (trainer.Examples < RowsMin || trainer.Train(step, start, change, CancellationToken.None) is not TrainingOutcome.Trained)
-        {
-            return null;
-        }
-
-        return Replace(shape, model, Array.ConvertAll(Read(shape, change), moved => moved / NormalisationPass.Momentum));
     }
 }

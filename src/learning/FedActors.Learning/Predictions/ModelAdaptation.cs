@@ -64,7 +64,7 @@ internal sealed class ModelAdaptation(Schema schema)
         ModelShape shape = dense.Parameters.Shape;
         return Apply(
             model, dense.Parameters,
-            (examples, values) => RunningStatistics.MeasureDense(new ManagedTrainer(dense.Spec, examples), shape, values));
+            (examples, values) => DenseStatistics.Measure(new ManagedTrainer(dense.Spec, examples), shape, values));
     }
 
     /// <exception cref="MalformedInputException">There are too few examples, or the statistics cannot be measured.</exception>
@@ -81,7 +81,7 @@ internal sealed class ModelAdaptation(Schema schema)
             ? ExampleSet.Classification(features, width, new int[rows], schema.OutputCount)
             : ExampleSet.Regression(features, width, new float[rows], 1);
         float[] adapted = measure(examples, weights.Values.ToArray()) ?? throw new MalformedInputException(
-            model.Path, "its statistics of batch normalisation could not be measured. Check that the model can score the examples.");
+            model.Path, "its statistics could not be measured. Check that the model can score the examples.");
         return Assemble(model, new ModelVector(weights.Shape, adapted));
     }
 }

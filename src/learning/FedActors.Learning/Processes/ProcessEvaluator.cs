@@ -31,13 +31,14 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
             using TrainerLease lease = processes.Take(examples, CancellationToken.None, centre);
             TrainerMessage.Evaluate question = lease.CreateQuestion(centre) with
             {
-                IsTraining = isTraining, Site = processes.NameOf(centre), Rows = Rows, WantsAnswers = true, WantsStatistics = true,
+                IsTraining = isTraining, Site = processes.NameOf(centre), Rows = Rows,
+                WantsAnswers = true, WantsStatistics = true,
             };
             return RunningStatistics.Replace(processes.Shape, model, lease.Process.Evaluate(question, model).Answers);
         }
         catch (TrainerException error)
         {
-            processes.WarnOfValidation(processes.Tell("The site's own statistics of batch normalisation are not measured", error));
+            processes.WarnOfValidation(processes.Tell("The site's statistics of batch normalisation are not measured", error));
             return null;
         }
     }

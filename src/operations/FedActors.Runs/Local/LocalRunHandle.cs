@@ -14,10 +14,10 @@ internal abstract class LocalRunHandle : RunHandle
     /// <summary>Whether the result waits until each site has fitted a model on its own rows, for comparison.</summary>
     public bool ComparesSites { get; set; } = true;
 
-    /// <summary>Whether a run in rounds computes the sites' personalised models before its trainers end, and keeps them.</summary>
+    /// <summary>Whether a run in rounds computes the sites' personalised models before its trainers end.</summary>
     public bool KeepsPersonalModels { get; set; }
 
-    /// <summary>Null until the run has ended, and unless it keeps personalised models or has one built-in model of a table.</summary>
+    /// <summary>Null until the run has ended, and unless it keeps personalised models or has a built-in model of a table.</summary>
     public LocalSiteModels? SiteModels { get; protected set; }
 
     /// <summary>The order in which a round lists its sites; null for that of their numbers.</summary>

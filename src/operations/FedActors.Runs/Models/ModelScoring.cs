@@ -23,7 +23,7 @@ internal static class ModelScoring
         return OpenInTrainer(model, trainer, request, messages);
     }
 
-    /// <summary>Returns the model with the statistics of batch normalisation of the request's examples, and their number.</summary>
+    /// <summary>Returns the model with the running statistics of the request's examples, and their number.</summary>
     /// <inheritdoc cref="Open"/>
     public static (TensorFile Adapted, int Rows) Adapt(
         SavedModel model, PredictionRequest request, ConfigSection? training, MessageSink messages)
