@@ -19,10 +19,12 @@ public sealed class FineTuningCommandTests
         File.Copy(OwnAssembly.Path, directory["My.Networks.dll"]);
         File.WriteAllLines(directory["a.csv"],
             ["x,z,y", .. Enumerable.Range(0, 60).Select(row => $"{row % 7}.5,{row % 11}.25,{(row % 7 > 3 ? "yes" : "no")}")]);
-        var pretrained = new ModelVector(Base, [.. Enumerable.Range(0, Base.Dimension).Select(index => 0.1f + (index % 7 / 10f))]);
+        var pretrained =
+            new ModelVector(Base, [.. Enumerable.Range(0, Base.Dimension).Select(index => 0.1f + (index % 7 / 10f))]);
         TensorFile.Of(pretrained).Save(directory["base.safetensors"]);
 
-        string created = Run(directory, "init", "--to", "study", "a=a.csv", "--label", "y", "--model", "My.Networks.dll", "--class",
+        string created = Run(
+            directory, "init", "--to", "study", "a=a.csv", "--label", "y", "--model", "My.Networks.dll", "--class",
             "Tuned", "--port", $"{FreePorts.Take()}", "--set", "run.rounds=2", "--set",
             $"model.from=\"{directory["base.safetensors"].Replace('\\', '/')}\"");
         Run(directory, "up", "study", "--exit-when-run-ends");
@@ -30,7 +32,8 @@ public sealed class FineTuningCommandTests
         Assert.Contains("keep their initial ones: head.bias, head.weight", created);
         Assert.Equal("head.bias[2], head.weight[2x8]",
             $"{new WeightsFile(directory["study/kits/seed-1/first.safetensors"]).Travelling([])}");
-        string kept = Assert.Single(Directory.GetFiles(directory["study/kits/a"], "model.safetensors", SearchOption.AllDirectories));
+        string kept =
+            Assert.Single(Directory.GetFiles(directory["study/kits/a"], "model.safetensors", SearchOption.AllDirectories));
         Assert.All([new WeightsFile(kept), new WeightsFile(directory["study/results/study/model.safetensors"])], file =>
         {
             Assert.Equal(pretrained.Values.ToArray(), file.Read(Base).Values.ToArray());

@@ -90,6 +90,7 @@ public sealed class FrozenBaseClusterTests
         Assert.Equal(DigestOfBase(given), DigestOfBase(model));
         Assert.Equal([2, 8], model.Tensors.Single(tensor => tensor.Name == "head.weight").Dimensions);
         Assert.Equal(
-            ["body.1.num_batches_tracked", "order"], model.Tensors.Where(tensor => !tensor.IsFloat).Select(tensor => tensor.Name));
+            ["body.1.num_batches_tracked", "order"],
+            model.Tensors.Where(tensor => !tensor.IsFloat).Select(tensor => tensor.Name));
     }
 }

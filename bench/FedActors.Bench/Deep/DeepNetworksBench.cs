@@ -23,6 +23,12 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         new("frozen", images => DeepTask.CreateFrozenBase(images!.Draw), NeedsImages: true),
     ];
 
+    private static readonly Entry[] SetAside =
+    [
+        new("mobilenet", images => AsideNetworks.CreateMobileNet(images!.Draw), NeedsImages: true),
+        new("transformer", _ => AsideNetworks.Transformer),
+    ];
+
     private static readonly string[] LostData = ["sites-departed", "model-predates-join"];
 
     private readonly Func<int, FashionImages>? _images =
@@ -31,12 +37,16 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
     private readonly List<(bool IsCostly, bool IsNamed)> _faultDraws = [];
     private readonly List<RunFinding> _alikeFindings = [];
 
-    public static void Run(BenchReport report)
+    public static void Run(BenchReport report) => Run(report, "five networks", Networks);
+
+    public static void RunSetAside(BenchReport report) => Run(report, "two networks", SetAside);
+
+    private static void Run(BenchReport report, string name, Entry[] networks)
     {
         TorchLibrary.LoadIfInstalled(LibtorchFolders.LibrariesIn(TorchProgram.FindLibraries()!));
         set_num_threads(1);
-        var selection = new DeepSelection([.. Networks.Select(entry => entry.Name)], report.IsQuick);
-        new DeepNetworksBench(report, selection).MeasureSet("five networks", Networks);
+        var selection = new DeepSelection([.. networks.Select(entry => entry.Name)], report.IsQuick);
+        new DeepNetworksBench(report, selection).MeasureSet(name, networks);
     }
 
     private static string NameUnit(DeepTask task) => task.Measure switch

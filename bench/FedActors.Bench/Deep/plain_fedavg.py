@@ -1,4 +1,4 @@
-"""Trains the networks of DeepNetworks.cs with plain FedAvg, and prints the score of each folder's last model."""
+"""Trains the benchmark's networks with plain FedAvg, and prints the score of each folder's last model."""
 
 import copy
 import json
@@ -59,7 +59,31 @@ def create_frozen_base() -> nn.Module:
     return nn.Sequential(nn.Linear(196, 256).requires_grad_(False), nn.ReLU(), nn.Linear(256, 10))
 
 
-NETWORKS = {"resnet": ResNet, "unet": UNet, "lstm": Lstm, "signals": create_signal_cnn, "frozen": create_frozen_base}
+def create_mobile_net() -> nn.Module:
+    return nn.Sequential(
+        nn.Unflatten(1, (1, 14, 14)), convolve(1, 8, stride=2), nn.ReLU(),
+        nn.Conv2d(8, 8, 3, padding=1, groups=8, bias=False), nn.BatchNorm2d(8), nn.ReLU(),
+        nn.Conv2d(8, 16, 1, bias=False), nn.BatchNorm2d(16), nn.ReLU(), nn.AvgPool2d(3, 2), nn.Flatten(),
+        nn.Linear(144, 32), nn.BatchNorm1d(32), nn.ReLU(), nn.Linear(32, 10),
+    )  # fmt: skip
+
+
+class Transformer(nn.Module):
+    def __init__(self) -> None:
+        super().__init__()
+        self.characters, self.places, self.project = nn.Embedding(20, 24), nn.Embedding(12, 24), nn.Linear(24, 72)
+        self.head = nn.Sequential(nn.LayerNorm(24), nn.Linear(24, 48), nn.ReLU(), nn.Linear(48, 20))
+
+    def forward(self, rows: Tensor) -> Any:
+        tokens = self.characters(rows.long()) + self.places(torch.arange(12))
+        queries, keys, values = self.project(tokens).chunk(3, dim=2)
+        return self.head(tokens + functional.scaled_dot_product_attention(queries, keys, values, is_causal=True)).transpose(1, 2)
+
+
+NETWORKS = {
+    **{"resnet": ResNet, "unet": UNet, "lstm": Lstm, "signals": create_signal_cnn, "frozen": create_frozen_base},
+    **{"mobilenet": create_mobile_net, "transformer": Transformer},
+}
 
 
 def compute_loss(measure: str, outputs: Tensor, targets: Tensor) -> Tensor:

@@ -3,8 +3,8 @@ namespace FedActors.Core.Safetensors;
 /// <summary>Recognises the files of weights that users mistake for safetensors files, by their first bytes.</summary>
 internal static class OtherFormats
 {
-    private const string Pickled = "this is a pickled PyTorch file or another archive, and not a safetensors file. FedActors does "
-        + "not read pickles, because they can run code. Convert it in Python: "
+    private const string Pickled = "this is a pickled PyTorch file or another archive, and not a safetensors file. "
+        + "FedActors does not read pickles, because they can run code. Convert it in Python: "
         + "safetensors.torch.save_file(torch.load(\"FILE\", weights_only=True), \"base.safetensors\").";
 
     private const string OfTorchSharp = "this file has TorchSharp's own format, and is not a safetensors file. Convert it with "
@@ -27,7 +27,7 @@ internal static class OtherFormats
         };
     }
 
-    /// <summary>TorchSharp writes the number of tensors, and then each one's name, element type and number of dimensions.</summary>
+    /// <summary>TorchSharp writes the number of tensors, and then each one's name, type and number of dimensions.</summary>
     private static bool BeginsStateDictionary(ReadOnlySpan<byte> bytes)
     {
         const int TypeMax = 15, RankMax = 8;

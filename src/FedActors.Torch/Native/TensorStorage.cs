@@ -26,7 +26,8 @@ internal static class TensorStorage
     public static StoredTensor Describe(string name, Tensor tensor)
     {
         var form = new SafetensorsTensor(
-            name, Types[tensor.dtype], [.. tensor.shape.Select(size => (ulong)size)], (ulong)(tensor.numel() * tensor.ElementSize));
+            name, Types[tensor.dtype], [.. tensor.shape.Select(size => (ulong)size)],
+            (ulong)(tensor.numel() * tensor.ElementSize));
         return new StoredTensor(form, sink =>
         {
             using DisposeScope scope = NewDisposeScope();

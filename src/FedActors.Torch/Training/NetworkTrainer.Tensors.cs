@@ -48,8 +48,8 @@ internal sealed partial class NetworkTrainer : IHoldsTensors
         bool unfreezes = Unfreezing.IsExpected(Network);
         if (unfreezes)
         {
-            Warn("the training code sets requires_grad or overwrites weights, so the parameters that are frozen now are sent too, "
-                + "unless training.parameters lists the trained ones");
+            Warn("the training code sets requires_grad or overwrites weights, so the parameters that are frozen now are sent "
+                + "too, unless training.parameters lists the trained ones");
         }
 
         _state = new ModuleState(Network.Module, sendsFrozen: unfreezes);

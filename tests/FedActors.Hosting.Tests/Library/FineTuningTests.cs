@@ -207,7 +207,8 @@ public sealed class FineTuningTests : LibraryTest
     }
 
     /// <summary>Returns the tensors of a network whose normalisation has seen examples.</summary>
-    private static Dictionary<string, Tensor> Pretrain(int outputs, int inputs = BaseAndHead.Inputs, int width = BaseAndHead.Width)
+    private static Dictionary<string, Tensor> Pretrain(
+        int outputs, int inputs = BaseAndHead.Inputs, int width = BaseAndHead.Width)
     {
         using var network = new BaseAndHead(inputs, width, outputs);
         network.call(randn(50, inputs) + 1);

@@ -36,7 +36,7 @@ internal static class LibtorchInstaller
         }
     }
 
-    /// <summary>Returns the device whose libraries are installed, also those of an earlier release; the CPU if none are.</summary>
+    /// <summary>Returns the device whose libraries are installed, also by an earlier release; the CPU if none are.</summary>
     public static TrainingDevice FindInstalledDevice(string home, string platform) =>
         RecordIn(LibtorchFolders.LibrariesIn(home, platform)) is [var installed, ..]
             && installed.StartsWith("libtorch-cuda-", StringComparison.Ordinal) ? TrainingDevice.Cuda : TrainingDevice.Cpu;

@@ -86,7 +86,7 @@ internal sealed class PretrainedBase(WeightsFile file, ModelVector drawn)
         return isLast || !missing.Any(tensor => tensor.Dimensions is [_, var inputs, ..] && inputs == outputs);
     }
 
-    /// <summary>Returns both sizes if a tensor differs from the stored one in exactly one dimension, and otherwise null.</summary>
+    /// <summary>Returns both sizes if a tensor differs from the stored one in exactly one dimension; otherwise null.</summary>
     private (int Own, int Stored)? FindOnlyChange(TensorShape tensor)
     {
         int[] stored = FindStored(tensor)!.Dimensions;

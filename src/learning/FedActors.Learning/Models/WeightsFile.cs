@@ -22,7 +22,8 @@ internal sealed class WeightsFile
         (Path, Notes, Roles) = (path, file.Notes!, TensorRoles.Read(file.Notes, path));
         HashSet<string> kept = [.. Roles?.Kept.SelectMany(NamesOf) ?? []];
         Stored = new TensorFile(
-            [.. file.Tensors.Select(tensor => kept.Contains(tensor.Name) ? tensor.Exact : tensor)], TensorRoles.NoteOf(file.Notes));
+            [.. file.Tensors.Select(tensor => kept.Contains(tensor.Name) ? tensor.Exact : tensor)],
+            TensorRoles.NoteOf(file.Notes));
         _named = Stored.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
     }
 

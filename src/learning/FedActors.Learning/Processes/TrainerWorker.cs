@@ -113,5 +113,6 @@ internal abstract class TrainerWorker : IDisposable
     private bool IsFetched(ExampleSet examples) => examples.Stored is not null && Ready.Fetches;
 
     private long BytesOf(ExampleSet examples) =>
-        sizeof(float) * (long)examples.Count * ((IsFetched(examples) ? 0 : examples.FeatureCount) + Math.Max(1, examples.TargetCount));
+        sizeof(float) * (long)examples.Count
+        * ((IsFetched(examples) ? 0 : examples.FeatureCount) + Math.Max(1, examples.TargetCount));
 }
