@@ -41,6 +41,9 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
                 byte[] text = Known(note.Digest) ?? await FetchAsync(seed, note, cancellation.Token);
                 ClientMessage.Secure whole = message with { Ask = AttachmentText.Fill(message.Ask, text) };
                 Keep(note.Digest, text);
+
+                // A message that is repeated after this delivery must not be taken for one that is still being downloaded.
+                End(cancellation);
                 deliver(whole);
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
