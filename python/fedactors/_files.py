@@ -26,7 +26,7 @@ def load(model: Any, path: Any) -> Any:
     known = TorchModel(model)
     places = {name: file for file in files for name in file.entries}
     found = {entry: name for entry in known.entries for name in reversed(entry.all_names) if name in places}
-    missing = [entry for entry in known.entries if entry not in found]
+    missing = [entry for entry in known.entries if entry not in found and not entry.is_counter]
     roles = json.loads(files[0].notes.get(_ROLES_NOTE, "{}"))
     for entry, name in found.items():
         if (shape := places[name].entries[name]["shape"]) != entry.shape:

@@ -57,7 +57,7 @@ class CheckTests(InFolder):
         roles: dict = {}
         for tensor in report["tensors"]:
             roles[tensor["role"], tensor["travels"]] = roles.get((tensor["role"], tensor["travels"]), 0) + tensor["values"]
-        self.assertEqual({("parameter", True): 22, ("buffer", True): 10, ("frozen", False): 20}, roles)
+        self.assertEqual({("parameter", True): 22, ("buffer", True): 10, ("frozen", False): 20, ("kept", False): 1}, roles)
         self.assertEqual(
             (40, 128, 128, 3600), tuple(report[k] for k in ("examples", "uploadBytes", "downloadBytes", "deadlineSeconds"))
         )

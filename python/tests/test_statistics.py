@@ -11,6 +11,7 @@ from built_program import InFolder, command, needs, needs_program
 from test_task import HAS_TORCH
 
 from fedactors import _statistics
+from fedactors._safetensors import TensorFile
 from fedactors.models import TorchModel
 
 if HAS_TORCH:
@@ -84,8 +85,14 @@ class StatisticsRunTests(InFolder):
             model {{ kind = python, script = train.py }}, trainer.python = {json.dumps(sys.executable)}
         """)
 
-        summary = json.loads(command("run", "run.conf", "--site-models", "sites", "--json"))
+        summary = json.loads(command("run", "run.conf", "--out", "result", "--site-models", "sites", "--json"))
 
         self.assertIn("normalisation-misfit", json.dumps(summary))
         self.assertGreater(summary["accuracy"], 0.93)
         self.assertEqual(3, len(list(Path("sites").glob("*.safetensors"))))
+        for file in ("result/model.safetensors", *Path("sites").iterdir()):
+            self.assertEqual(set(self.create_model().state_dict()), set(TensorFile(str(file)).entries))
+
+    @staticmethod
+    def create_model():
+        return torch.nn.Sequential(torch.nn.Linear(3, 8), torch.nn.BatchNorm1d(8), torch.nn.ReLU(), torch.nn.Linear(8, 2))

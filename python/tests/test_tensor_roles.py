@@ -64,7 +64,7 @@ class TensorRolesTests(InFolder):
         self.assertEqual(described["parameters"][1]["aliases"], ["z.weight"])
         staying = {tensor["name"]: tensor["role"] for tensor in described["others"]}
         kept = dict.fromkeys(["large", "mask", "order"], "kept")
-        self.assertEqual(staying, {"base.bias": "frozen", "base.weight": "frozen", **kept})
+        self.assertEqual(staying, {"base.bias": "frozen", "base.weight": "frozen", "norm.num_batches_tracked": "kept", **kept})
 
     def test_the_digest_of_a_base_is_that_of_its_float32_file_in_any_type_and_layout(self):
         model = network().bfloat16()
@@ -172,6 +172,14 @@ class TensorRolesTests(InFolder):
         self.assertRaisesRegex(ValueError, r"the model has base.bias\[3\]", fedactors.load, network(), "partial")
         self.assertRaisesRegex(ValueError, "cut is truncated", fedactors.load, network(), "cut")
         self.assertWarnsRegex(UserWarning, "older has no order", fedactors.load, network(), "older")
+
+    def test_load_is_silent_about_the_counters_that_files_of_earlier_releases_lack(self):
+        state = network().state_dict()
+        save_file({name: tensor.clone() for name, tensor in state.items() if name != "norm.num_batches_tracked"}, "released")
+
+        with warnings.catch_warnings():
+            warnings.simplefilter("error")
+            fedactors.load(network(), "released")
 
     def test_load_warns_if_the_base_that_a_file_omits_is_another_one(self):
         roles = {"omits_base": True, "frozen": [], "frozen_digest": arranged(network(0)).answer["frozen_digest"]}

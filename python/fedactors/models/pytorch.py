@@ -53,9 +53,7 @@ class TorchModel(TensorSet):
         return next((tensor.device for tensor in self.model.parameters()), "cpu")
 
     def named(self) -> dict[str, Any]:
-        # Skip batch normalisation's step counter: it does not affect predictions, and each site has its own.
-        state = self.model.state_dict(keep_vars=True).items()
-        return {name: value for name, value in state if self.torch.is_tensor(value) and not name.endswith("num_batches_tracked")}
+        return {name: value for name, value in self.model.state_dict(keep_vars=True).items() if self.torch.is_tensor(value)}
 
     def role_of(self, name: str, value: Any) -> str:
         if value.is_meta or value.is_sparse or (value.is_complex() and (value.requires_grad or value.element_size() != 8)):

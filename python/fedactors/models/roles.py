@@ -42,6 +42,11 @@ class Entry:
         return self.values[0]
 
     @property
+    def is_counter(self) -> bool:
+        """Batch normalisation's step counter does not affect predictions, and each site has its own."""
+        return self.name.endswith("num_batches_tracked")
+
+    @property
     def distinct(self) -> list[Any]:
         """The distinct tensors: usually one, but more if the script has untied a tied tensor by replacing it."""
         return list({identity(value): value for value in self.values}.values())
@@ -124,10 +129,10 @@ class TensorSet:
         return {"set": 0, **self.digests()}, self.save()
 
     def may_change(self, entry: Entry) -> bool:
-        return math.prod(entry.shape) <= _COPIED_VALUES_MAX
+        return not entry.is_counter and math.prod(entry.shape) <= _COPIED_VALUES_MAX
 
     def digests(self) -> dict[str, str | None]:
-        rest = self.rest
+        rest = [entry for entry in self.rest if not entry.is_counter]
         return {
             "frozen_digest": _safetensors.digest({entry.name: entry.value for entry in rest if entry.role != KEPT}),
             "kept_digest": _safetensors.digest({entry.name: entry.value for entry in rest if entry.role == KEPT}),
