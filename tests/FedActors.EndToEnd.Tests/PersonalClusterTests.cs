@@ -48,6 +48,8 @@ public sealed class PersonalClusterTests
             string path = Path.Combine(cluster.KitOf(node.Name), "state", "own-models", "own.safetensors");
             using FileStream file = File.OpenRead(path);
             Assert.Equal(("4", global), SafetensorsReader.ReadNotes(file, path) is var notes ? (notes["round"], notes["global_model"]) : default);
+            string delivered = Path.Combine(cluster.KitOf(node.Name), "state", "models", "own", "model.safetensors");
+            Assert.Equal(File.ReadAllBytes(path), File.ReadAllBytes(delivered));
         }
     }
 }

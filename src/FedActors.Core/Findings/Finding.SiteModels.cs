@@ -7,7 +7,7 @@ namespace FedActors.Core.Findings;
 internal partial record Finding
 {
     private const string WhereSiteModelsAre =
-        "`fedactors site results` names it at a node, and GetSiteModel returns it in C#";
+        "get it with `site results` at a node, `run --site-models`, or GetSiteModel in C#";
 
     private static IEnumerable<Finding> CheckSiteModels(ModelEvidence evidence)
     {

@@ -38,6 +38,7 @@ internal sealed class ModelDelivery(SiteContext site, SiteExit exit, ILogger log
             Data = part.Description?.Data, SharesHoldOut = part.Description?.Data.SharesHoldOut == true,
             Study = part.Description?.Study, IsCombinable = part.IsCombinable, Columns = part.Description?.Data.Table,
             Predecessor = part.Description?.Predecessor, Stride = part.Data?.Study is { Stride: > 1 } own ? own.Stride : null,
+            Strategy = part.Description?.Method.Strategy,
         };
         List<ModelFolder> expected = [];
         using Lock.Scope turn = _gate.EnterScope();

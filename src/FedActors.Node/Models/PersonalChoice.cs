@@ -15,9 +15,7 @@ internal sealed record PersonalChoice(string? File, string? Problem)
     public static PersonalChoice Make(SiteContext site, ModelRecord record, string download)
     {
         ModelCard final = SavedModel.Open(download).Card;
-        string path = PersonalFiles.Locate((site.Options.WithDataSet(record.Data?.Set) ?? site.Options).State, record.Run);
-        SavedModel? own = System.IO.File.Exists(path) ? SavedModel.Open(path) : null;
-        if (own is null || (record.IsCombinable && !PersonalModel.ReplacesGlobal(own.Notes)))
+        if (FindOwn(site, record, final) is not { } own)
         {
             const string Missing = "The model needs this site's own statistics of batch normalisation, which the node could not "
                 + "measure at the run's end.";
@@ -26,17 +24,12 @@ internal sealed record PersonalChoice(string? File, string? Problem)
 
         if (own.Card.Round == final.Round)
         {
-            return new(path, Problem: null);
+            return new(own.Path, Problem: null);
         }
 
         string stale = $"The node has missed the run's end, so its personalised model is from round {own.Card.Round}, and the "
             + $"global one from round {final.Round}.";
-        if (final.NeedsSiteStatistics)
-        {
-            return new(path, $"{stale} {Remedy}");
-        }
-
-        return PersonalModel.HasOnlyOwnStatistics(own.Notes) ? new(File: null, Problem: null) : new(path, stale);
+        return new(own.Path, final.NeedsSiteStatistics ? $"{stale} {Remedy}" : stale);
     }
 
     /// <summary>A personalised model is not combined, and neither is one that lacks the site's statistics.</summary>
@@ -46,4 +39,25 @@ internal sealed record PersonalChoice(string? File, string? Problem)
         IsCombinable = record.IsCombinable && this is { File: null, Problem: null },
         Problem = Problem,
     };
+
+    /// <summary>Returns the node's personalised model if it is better than the final one.</summary>
+    private static SavedModel? FindOwn(SiteContext site, ModelRecord record, ModelCard final)
+    {
+        string path = PersonalFiles.Locate((site.Options.WithDataSet(record.Data?.Set) ?? site.Options).State, record.Run);
+        if (!Path.Exists(path))
+        {
+            return null;
+        }
+
+        // The file can be that of an earlier run with the same name.
+        SavedModel own = SavedModel.Open(path);
+        bool isBetter = PersonalModel.Identify(own.Notes) switch
+        {
+            null => false,
+            (Personalisation.Whole, var strategy) => strategy == record.Strategy && !record.IsCombinable,
+            (Personalisation.Layers, var strategy) => strategy == record.Strategy,
+            _ => final.NeedsSiteStatistics || own.Card.Round == final.Round,
+        };
+        return isBetter ? own : null;
+    }
 }

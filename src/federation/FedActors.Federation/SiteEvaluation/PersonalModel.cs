@@ -45,13 +45,12 @@ internal sealed record PersonalModel(float[] Values, Personalisation Kind)
     public static bool MayNeedStatistics(LocalTraining local, ModelShape shape) =>
         local.Automatic is not null && shape.Statistics.Count > 0;
 
-    /// <summary>Whether a file's notes are those of a model that is meant to be used instead of the global one.</summary>
-    public static bool ReplacesGlobal(IReadOnlyDictionary<string, string> notes) =>
-        notes.TryGetValue(KindNote, out string? kind) && kind != SettingType.Kebab(Personalisation.Whole);
-
-    /// <summary>Whether a file's notes are those of a model that differs from the global one only in its statistics.</summary>
-    public static bool HasOnlyOwnStatistics(IReadOnlyDictionary<string, string> notes) =>
-        ReplacesGlobal(notes) && notes[KindNote] != SettingType.Kebab(Personalisation.Layers);
+    /// <summary>Returns the kind of a model file and its run's strategy; null for other files, as of release 0.8.0.</summary>
+    public static (Personalisation Kind, string Strategy)? Identify(IReadOnlyDictionary<string, string> notes) =>
+        Enum.TryParse(notes.GetValueOrDefault(KindNote)?.Replace("-", ""), ignoreCase: true, out Personalisation kind)
+        && notes.TryGetValue(StrategyNote, out string? strategy)
+            ? (kind, strategy)
+            : null;
 
     /// <summary>Returns the model's file.</summary>
     /// <param name="card">The global model's card.</param>

@@ -9,7 +9,8 @@ internal sealed record PersonalModels(RunOptions Run, int Rounds, Func<ClientId,
     /// <summary>Returns null if the site should use the global model.</summary>
     public PersonalModel? Of(FederatedTask task, ClientId client, ModelVector model)
     {
-        if (!task.Strategy.HasPersonalModels && !PersonalModel.MayNeedStatistics(Run.Local, model.Shape))
+        bool mayDiffer = task.Strategy.HasPersonalModels || PersonalModel.MayNeedStatistics(Run.Local, model.Shape);
+        if (!mayDiffer || task.ExamplesOf(client) == 0)
         {
             return null;
         }

@@ -41,7 +41,7 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             DurableFile.Replace(path, stream => file.Write(stream.Write));
         }
-        else if (File.Exists(path))
+        else if (Statistics is not null && File.Exists(path))
         {
             // An earlier model of this run needed the site's own statistics.
             File.Delete(path);

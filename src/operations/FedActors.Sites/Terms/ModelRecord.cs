@@ -33,6 +33,9 @@ internal sealed record ModelRecord(string Run, ModelStage Stage, DateTimeOffset 
     /// <summary>Whether it is a built-in model of the site's own table.</summary>
     public bool IsCombinable { get; init; }
 
+    /// <summary>The name of the run's strategy; null in the records of release 0.8.0.</summary>
+    public string? Strategy { get; init; }
+
     /// <summary>Whether the site's model is the one that its node has personalised.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPersonalised { get; init; }
