@@ -16,10 +16,10 @@ public sealed class DenseStatisticsTests : LibraryTest
         RunResult result = await RunAsync(Dense, DrawSites(offset: 2));
         Gauges[] unlabelled = Draw(seed: 20, offset: 6), fresh = Draw(seed: 21, offset: 6);
         result.Model.Save(PathOf("global.safetensors"));
-        File.WriteAllLines(PathOf("new.csv"), ["A,B,C", .. unlabelled.Select(row => row.ToLine())]);
+        File.WriteAllLines(PathOf("new.csv"), ["A,B,C", "1,broken,1", .. unlabelled.Select(row => row.ToLine())]);
 
-        string said =
-            RunCommand("model", "adapt", "--model", "global.safetensors", "--data", "new.csv", "--to", "new.safetensors");
+        (string said, string warned) =
+            RunCommandWithErrors("model", "adapt", "--model", "global.safetensors", "--data", "new.csv", "--to", "new.safetensors");
 
         double own = Enumerable.Range(0, Plants).Average(plant =>
             Score(result.GetSiteModel($"plant-{plant}", Cancellation).Recommended, Draw(10 + plant, 2 * plant)));
@@ -30,6 +30,7 @@ public sealed class DenseStatisticsTests : LibraryTest
         Assert.InRange(Score(result.Model.AdaptTo(unlabelled), fresh), 0.9, 1);
         Assert.Equal(result.Model.AdaptTo(unlabelled).Digest, FederatedModel.Load(PathOf("new.safetensors")).Digest);
         Assert.Contains("adapted to 400 examples", said);
+        Assert.Contains("line 2 is skipped", warned);
     }
 
     [Fact]

@@ -33,13 +33,15 @@ public abstract class LibraryTest : IDisposable
     protected Task<RunResult> SimulateAsync(Job job, params Site[] sites) =>
         Create(isSimulated: true, sites is [] ? Patient.DrawSites() : sites).RunAsync(job, Cancellation);
 
-    protected string RunCommand(params string[] arguments)
+    protected string RunCommand(params string[] arguments) => RunCommandWithErrors(arguments).Output;
+
+    protected (string Output, string Errors) RunCommandWithErrors(params string[] arguments)
     {
         var start = new ProcessStartInfo("dotnet", [BuiltProgram.PathOf("FedActors.Cli"), .. arguments]);
         start.WorkingDirectory = _folder.FullName;
         using var command = new WatchedProcess(start);
         Assert.True(command.AwaitExit() == 0, command.Errors);
-        return command.Output;
+        return (command.Output, command.Errors);
     }
 
     protected sealed class MemoryLog : ILogger, ILoggerProvider

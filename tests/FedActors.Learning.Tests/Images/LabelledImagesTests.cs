@@ -2,6 +2,7 @@ using FedActors.Core;
 using FedActors.Data.Images;
 using FedActors.Data.Tables.Options;
 using FedActors.Learning.Datasets;
+using FedActors.Learning.Predictions;
 using FedActors.Learning.Tests.Datasets;
 using Sdcb.SimdCodecs.Jpeg;
 using Sdcb.SimdCodecs.Png;
@@ -103,6 +104,21 @@ public sealed class LabelledImagesTests : IDisposable
         Assert.Contains(data.Notes, note => note.StartsWith($"{Path.Combine("a", "2.png")} cannot be read and is skipped", StringComparison.Ordinal));
         Assert.Contains($"1 file is skipped because it is not PNG or JPEG: {Path.Combine("b", "notes.txt")}", data.Notes);
         Assert.Contains("2.png", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions { Broken = BrokenImages.Refuse })).Message);
+    }
+
+    [Fact]
+    public void A_model_is_not_adapted_to_a_damaged_image()
+    {
+        byte[] whole = PngWriter.Encode([.. Red, .. Blue], 2, 1);
+        Write("a/1.png", whole);
+        Write("a/2.png", whole[..^20]);
+        Write("b/1.png", whole);
+        var adaptation = new ModelAdaptation(Read(new ImageOptions()).Schema);
+
+        IReadOnlyList<string> warnings = adaptation.AddAll(_directory.Path, new TableOptions());
+
+        Assert.Equal(2, adaptation.Rows);
+        Assert.StartsWith($"{Path.Combine("a", "2.png")} is skipped: ", Assert.Single(warnings), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -3,6 +3,8 @@ namespace FedActors.Learning.Predictions;
 /// <summary>Gives a model the statistics of batch normalisation of unlabelled examples, of which it keeps a sample.</summary>
 internal sealed class ModelAdaptation(Schema schema)
 {
+    private const int SkippedNamed = 20;
+
     private readonly List<float[]> _sample = [];
     private readonly SeededRandom _random = new(0, 0, 0, RandomPurpose.BatchOrder);
 
@@ -41,20 +43,40 @@ internal sealed class ModelAdaptation(Schema schema)
         }
     }
 
-    /// <summary>Adds the usable rows of a table, or the images in a folder.</summary>
-    public void AddAll(string path, TableOptions options)
+    /// <summary>Adds the usable rows of a table, or the usable images in a folder.</summary>
+    /// <returns>Warnings that name the others.</returns>
+    public IReadOnlyList<string> AddAll(string path, TableOptions options)
     {
+        // A predictor scores a whole block, with blanks for unusable examples, before it says which those are.
+        Queue<float[]> pending = [];
         float[] Collect(ExampleSet block)
         {
             for (int row = 0; row < block.Count; row++)
             {
-                Add(block.Features.Slice(row * block.FeatureCount, block.FeatureCount));
+                pending.Enqueue(block.Features.Slice(row * block.FeatureCount, block.FeatureCount).ToArray());
             }
 
             return new float[block.Count * (schema.OutputCount + 1)];
         }
 
-        _ = new NetworkScores(schema, Collect, mixesRows: false).Open(path, options, kept: []).Run().Count();
+        IPredictor predictor = new NetworkScores(schema, Collect, mixesRows: false).Open(path, options, kept: []);
+        List<string> warnings = [];
+        foreach (Prediction example in predictor.Run())
+        {
+            float[] features = pending.Dequeue();
+            if (example.Problem is null)
+            {
+                Add(features);
+            }
+            else if (warnings.Count < SkippedNamed)
+            {
+                string name = schema.Picture is null ? $"line {example.Line}" : example.Kept[0];
+                warnings.Add($"{name} is skipped: {example.Problem}");
+            }
+        }
+
+        long unnamed = predictor.Unscored - warnings.Count;
+        return unnamed == 0 ? warnings : [.. warnings, $"{unnamed} more examples are skipped"];
     }
 
     /// <summary>Adapts a dense model, which needs no trainer process.</summary>

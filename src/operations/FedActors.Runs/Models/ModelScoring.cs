@@ -36,7 +36,7 @@ internal static class ModelScoring
             + "AdaptTo. In PyTorch, call torch.optim.swa_utils.update_bn(loader, model).");
         FederationOptions? trainer = FindTrainer(model, training, messages);
         var examples = new ModelAdaptation(schema);
-        examples.AddAll(request.Data, request.Table);
+        messages.WarnAll(examples.AddAll(request.Data, request.Table));
         if (trainer is null)
         {
             return (examples.ApplyDense(weights, model.ReadDense()), examples.Rows);
