@@ -79,7 +79,8 @@ internal static class DataShowCommand
         PictureShape shape = data.Train.Picture!;
         string[] lines =
         [
-            .. data.Notes, "", .. data.Classes.Select((name, number) => $"  {name}: "
+            .. data.Notes, .. data.Warnings.Select(warning => $"warning: {warning}"), "",
+            .. data.Classes.Select((name, number) => $"  {name}: "
                 + $"{data.Train.Labels.Count(number)}{(data.Test is { } test ? $" for training and {test.Labels.Count(number)} for testing" : "")}"), "",
             "For the run file:", "", "data {", "  source = pictures", $"  pictures {{ directory = \"{directory}\", size = [{shape.Height}, {shape.Width}]{(shape.Channels == 1 ? ", grey = true" : "")} }}", "}", "model.kind = cnn",
         ];

@@ -59,7 +59,7 @@ internal static class InitImages
         LabelledImages images = LabelledImages.Read(site.File!, OptionsOf(plan, site, schema), Environment.ProcessorCount);
 
         // The first note is a summary.
-        ErrorLine.Warn(images.Notes.Skip(1).Select(note => $"site {site.Name}: {note}."));
+        ErrorLine.Warn(images.Notes.Skip(1).Concat(images.Warnings).Select(note => $"site {site.Name}: {note}."));
         return images.Train.Count + (images.Test?.Count ?? 0);
     }
 

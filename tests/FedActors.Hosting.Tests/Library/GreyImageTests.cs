@@ -66,7 +66,7 @@ public sealed class GreyImageTests : LibraryTest
         FederatedModel model = result.Model.WithModule<Shrinking>();
         string PredictClass(string name) => model.PredictImage(File.ReadAllBytes(PathOf($"north/{name}/0.png"))).Class!;
         Assert.Equal(("dark", "light"), (PredictClass("dark"), PredictClass("light")));
-        Assert.Contains(Log.Lines, line => line.Contains("broken.png cannot be read") && line.Contains("Replace or remove it"));
+        Assert.Contains(Log.Warnings, line => line.Contains("broken.png cannot be read") && line.Contains("Replace or remove"));
     }
 
     private static void TakeSteps(nn.Module<Tensor, Tensor> module, SiteTask task)

@@ -101,7 +101,8 @@ public sealed class LabelledImagesTests : IDisposable
         LabelledImages data = Read(new ImageOptions());
 
         Assert.Equal(2, data.Train.Count);
-        Assert.Contains(data.Notes, note => note.StartsWith($"{Path.Combine("a", "2.png")} cannot be read and is skipped", StringComparison.Ordinal));
+        string warning = Assert.Single(data.Warnings);
+        Assert.StartsWith($"{Path.Combine("a", "2.png")} cannot be read and is skipped", warning, StringComparison.Ordinal);
         Assert.Contains($"1 file is skipped because it is not PNG or JPEG: {Path.Combine("b", "notes.txt")}", data.Notes);
         Assert.Contains("2.png", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions { Broken = BrokenImages.Refuse })).Message);
     }

@@ -132,6 +132,10 @@ internal static class ImageLoader
         ImageOptions said = OptionsOf(options.Data);
         LabelledImages data = LabelledImages.Read(DirectoryOf(options.Data, dataDirectory), said, options.ThreadCount);
         SiteExamples divided = ExampleLoader.Drawn(options, data.Train, data.Test is null ? options.Data.TestShare : 0);
-        return divided with { Test = data.Test ?? divided.Test, ClassNames = data.Classes, Schema = data.Schema, Notes = data.Notes };
+        return divided with
+        {
+            Test = data.Test ?? divided.Test, ClassNames = data.Classes, Schema = data.Schema, Notes = data.Notes,
+            FileWarnings = data.Warnings,
+        };
     }
 }

@@ -183,9 +183,15 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
 
     public RowWarnings Warnings { get; init; } = RowWarnings.None;
 
+    /// <summary>Names the files that are skipped because they are damaged.</summary>
+    public IReadOnlyList<string> FileWarnings { get; init; } = [];
+
     /// <summary>The notes and the warnings. The examples of several sites have each warning only once.</summary>
     public IReadOnlyList<string> Lines =>
-        [.. Notes, .. Warnings.ToNotes().Concat(SeriesColumn is { } time ? [$"warning: {TimeSeries.Warning(time)}"] : [])];
+    [
+        .. Notes, .. FileWarnings.Select(warning => $"warning: {warning}"),
+        .. Warnings.ToNotes().Concat(SeriesColumn is { } time ? [$"warning: {TimeSeries.Warning(time)}"] : []),
+    ];
 
     /// <summary>See <see cref="ClippingCheck"/>. They are known only where the table is.</summary>
     public IReadOnlyList<string> ClippedColumns { get; init; } = [];

@@ -16,6 +16,9 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
     // Images in memory are copied for the held-out rows and for the trainer, so they may take only a part of that.
     private const int Copies = 4;
 
+    /// <summary>Names the damaged files, without final full stops.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The schema that all sites use to read their images, for both training and prediction.</summary>
     public Schema Schema => SchemaOf(Train.Picture!, Classes);
 
@@ -80,11 +83,23 @@ internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadO
         [
             $"{directory}: {train.Count} images{tested} of {folder.Shape} in {folder.Classes.Count} classes "
             + $"({ImageFolder.Some(folder.Classes)})", .. folder.Notes,
-            .. flaws.Take(BrokenNamed).Select(file =>
-                $"{Path.GetRelativePath(directory, file.Key)} cannot be read and is skipped: {file.Value}. Replace or remove it"),
-            .. flaws.Length > BrokenNamed ? [$"{flaws.Length - BrokenNamed} more images cannot be read and are "
-                + "skipped"] : Array.Empty<string>(),
-        ]);
+        ])
+        {
+            Warnings = [.. DescribeFlaws(directory, flaws)],
+        };
+    }
+
+    private static IEnumerable<string> DescribeFlaws(string directory, KeyValuePair<string, string>[] flaws)
+    {
+        foreach ((string file, string flaw) in flaws.Take(BrokenNamed))
+        {
+            yield return $"{Path.GetRelativePath(directory, file)} cannot be read and is skipped: {flaw}. Replace or remove it";
+        }
+
+        if (flaws.Length > BrokenNamed)
+        {
+            yield return $"{flaws.Length - BrokenNamed} more images cannot be read and are skipped";
+        }
     }
 
     /// <summary>Decodes every file once, also for a store, so that the damaged ones are known before the run.</summary>

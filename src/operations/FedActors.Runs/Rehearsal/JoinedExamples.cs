@@ -30,6 +30,7 @@ internal static class JoinedExamples
             CopiedTables = [.. names.Where((_, site) => sites[site].CopiedTables.Count > 0)],
             SeriesColumn = sites.Select(site => site.SeriesColumn).FirstOrDefault(column => column is not null),
             Warnings = RowWarnings.Join(sites.Select(site => site.Warnings)),
+            FileWarnings = [.. sites.SelectMany((site, number) => site.FileWarnings.Select(text => $"{names[number]}: {text}"))],
             TestKeys = [.. test.SelectMany((rows, site) => Enumerable.Repeat(names[site], rows.Count))],
             Groups = hasGroups ? [.. sites.Select(site => site.Groups?[0] ?? Number(site.Train[0]))] : null,
             HeldOutGroups = hasGroups ? (pooledGroups, testGroups) : null,
