@@ -8,6 +8,9 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
     // These name a port, files, a speed or evidence that belong to the first site alone.
     private static readonly string[] Personal = ["node.probes", "node.data-sets", "node.emulate", SharedValues.Setting];
 
+    /// <summary>The lines of <c>--set</c>, which override the copied settings.</summary>
+    public IReadOnlyList<string> Settings { get; init; } = [];
+
     private string Kit => federation.KitOf(site.Name);
 
     /// <param name="speed">Examples per second; null for the machine's own speed.</param>
@@ -30,6 +33,7 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
             .. Personal.Where(copied.HasValue).Select(path => $"{path}=null"),
             .. copied.HasValue("node.centre") ? ChoosePart(nodes) : NameFile(nodes, NodeReader.Read(copied)),
             .. speed is null ? (string[])[] : [$"node.emulate.speed={speed:R}"],
+            .. Settings,
         ];
 
         // The kits lie side by side, so relative paths mean the same in both. A certificate is issued only for valid settings.
@@ -42,6 +46,7 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         federation.ShareColumns(site.Name, federation.ColumnsFile);
         authority.SignAhead().WriteTo(federation.KitOf(LocalFederation.SeedName));
         Console.Out.WriteLine(Screen.Printable($"Created {Kit} with the settings and the policy of {first}."));
+        WarnOfCopiedInputs(copied, first);
         if (InitProject.Trusting(federation).Any())
         {
             InitProject.Approve(federation, [site.Name], "fedactors local add was given this site's data");
@@ -52,6 +57,25 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         {
             Console.Out.WriteLine(ConsentNotice.OfInit);
         }
+    }
+
+    /// <summary>Only a run's code knows whether such a value names the first site's data, or something that all share.</summary>
+    private void WarnOfCopiedInputs(ConfigSection copied, string first)
+    {
+        const string CodeSettings = "trainer.settings";
+        string[] stated = [.. Settings.Select(setting => setting.Split('=', 2)[0].Trim())];
+        bool IsCopied(string path) => copied.Json(path) is not (null or "[]") && !stated.Contains(path);
+
+        IEnumerable<string> keys = IsCopied(CodeSettings) ? copied.Section(CodeSettings).Value.Fields.Keys : [];
+        string[] paths = [.. keys.Select(key => $"{CodeSettings}.{key}"), "trainer.arguments", "trainer.sandbox.files"];
+        if (paths.Where(IsCopied).ToArray() is not [_, ..] same)
+        {
+            return;
+        }
+
+        ErrorLine.Warn([$"{site.Name} has copied {string.Join(", ", same)} from {first}, so a run's code may read the data of "
+            + $"{first}. If {site.Name} needs other values, change them in {federation.NodeFileOf(site.Name)}, and then kill and "
+            + "restore its node. To state them from the start, give add the option --set."]);
     }
 
     /// <summary>Gives the site a further part of the run's own data.</summary>

@@ -14,6 +14,8 @@ internal static class LocalCommand
             Description = "The site's name. With add, also its table or image folder, unless the sites use generated data.",
         };
         Option<double?> speed = Options.Positive("--speed", "With add or slow: the node's speed in examples per second.");
+        Option<string[]> set = Options.SettingChanges(
+            "With add: a setting of the new site, such as the folder that a run's code reads. The others are the first site's.");
         return new DocumentedCommand(
             "local",
             "Add, slow, freeze, kill or restore a node while fedactors up runs. Restore undoes slow, freeze and kill.",
@@ -24,10 +26,11 @@ internal static class LocalCommand
             "fedactors local trial kill ben",
             "fedactors local trial restore ben")
         {
-            directory, action, site, speed,
+            directory, action, site, speed, set,
         }.Does(parsed => Run(
             new LocalFederation(parsed.GetValue(directory)!),
-            new NodeOrder(ParseAction(parsed.GetValue(action)!), parsed.GetValue(site)!, parsed.GetValue(speed))));
+            new NodeOrder(ParseAction(parsed.GetValue(action)!), parsed.GetValue(site)!, parsed.GetValue(speed)),
+            parsed.GetValue(set) ?? []));
     }
 
     private static NodeAction ParseAction(string word)
@@ -37,7 +40,7 @@ internal static class LocalCommand
             : throw new UsageException($"the action is '{word}'; expected one of {string.Join(", ", Actions)}.{nearest}");
     }
 
-    private static void Run(LocalFederation federation, NodeOrder order)
+    private static void Run(LocalFederation federation, NodeOrder order, string[] settings)
     {
         if (order is { Action: NodeAction.Slow, Speed: null })
         {
@@ -49,13 +52,18 @@ internal static class LocalCommand
             throw new UsageException("--speed applies only to add and slow.");
         }
 
+        if (order.Action != NodeAction.Add && settings.Length > 0)
+        {
+            throw new UsageException($"--set applies only to add. Edit {federation.NodeFileOf(order.Name)} instead.");
+        }
+
         var folder = new ControlFolder(federation);
         federation.RequireOwn();
         folder.RequireServed();
         if (order.Action == NodeAction.Add)
         {
             InitSite site = InitSite.ParseAll([order.Name])[0];
-            new AddedSite(federation, site).WriteKit(order.Speed);
+            new AddedSite(federation, site) { Settings = settings }.WriteKit(order.Speed);
             order = order with { Name = site.Name };
         }
 

@@ -53,7 +53,10 @@ public sealed class LoadDataClusterTests : LibraryTest
         Assert.Equal((5, 4), (result.Scores["batch"].Value, result.Round(1).Metrics["train_last"]));
         Assert.Equal([1, 2, 3, 4], result.Rounds.Select(round => round.Metrics["train_tasks"]));
 
-        RunCommand("local", "clinics", "add", "west");
+        string own = Directory.CreateDirectory(Path.Combine(Numbers, "own")).FullName;
+        File.Move(Path.Combine(Numbers, "west.txt"), Path.Combine(own, "west.txt"));
+        (_, string warned) = RunCommandWithErrors("local", "clinics", "add", "west", "--set", $"trainer.settings.folder=\"{own}\"");
+        Assert.Contains("west has copied trainer.sandbox.files from north", warned);
         RunCommand("start", "--model", typeof(FolderLoop).Assembly.Location, "--class", nameof(FolderLoop), "--kit", Operator,
             "--set", "data.source=none", "--set", "name=long", "--set", "run.rounds=100000", "--set", "training.automatic=false",
             "--set", "run.members-min=3", "--set", "run.uploads-min=3");
