@@ -83,9 +83,9 @@ public sealed class LoadDataClusterTests : LibraryTest
 
         string atSite = string.Concat(Names.Where(name => failed.Message.Contains($"{name} ", StringComparison.Ordinal)).Take(1)
             .Select(name => RunCommand("site", "failure", "denied", "--kit", PathOf($"clinics/kits/{name}"))));
-        Assert.Contains("trainer.sandbox.files", failed.Message);
+        Assert.Contains("trainer.sandbox.files, and then restart its node", failed.Message);
         Assert.DoesNotContain(Numbers, failed.Message + string.Concat(Log.Lines));
-        Assert.Contains("trainer.sandbox.files", atSite);
+        Assert.Contains("trainer.sandbox.files, and restart the node", atSite);
         Assert.Contains(Numbers, atSite);
         Assert.True(up.TryStop(WatchedProcess.Patience));
     }

@@ -31,7 +31,8 @@ internal static class TrainerFailures
         TrainerFailure.Protocol => "the code left its task loop or broke the trainer protocol",
         TrainerFailure.Model => "the code's model does not fit the run",
         TrainerFailure.Sandbox => "the site could not start its sandbox",
-        TrainerFailure.Denied => "the sandbox denied the code a path; the site can let it read that in trainer.sandbox.files",
+        TrainerFailure.Denied =>
+            "the sandbox denied the code a path; the site can add it to trainer.sandbox.files, and then restart its node",
         _ => "the code raised an error",
     };
 }

@@ -206,7 +206,7 @@ internal sealed class TrainerProcess : TrainerWorker
     /// <param name="reason">The code's own words, which name the path and so stay at the site.</param>
     private TrainerException DescribeDenial(string reason, bool isOver) => new(
         $"{reason.TrimEnd('.')}. In the sandbox, code can write only to its working folder. To let it read this path, add it to "
-            + "trainer.sandbox.files", isOver, TrainerFailure.Denied.Describe())
+            + "trainer.sandbox.files, and restart the node", isOver, TrainerFailure.Denied.Describe())
     {
         Kind = TrainerFailure.Denied, Output = _words.Tail(),
     };
