@@ -44,9 +44,26 @@ internal static class SiteResultsCommand
         IEnumerable<string> lines = models.SelectMany(IEnumerable<string> (folder) =>
             ["", $"Model of run {folder.Record.Run}:", .. ModelFolderText.ListLines(folder).Select(line => $"  {line}")]);
         IEnumerable<string> space = ModelFolderText.DescribeSpace(site.Models.Space, models);
-        return models.Any(folder => folder.FindModel() is not null)
-            ? [.. lines, "", .. space, $"Use a model: {CommandText.Of("predict", "--model", "FILE", "--data", "TABLE")}"]
-            : lines;
+        string[] files = [.. models.Select(folder => folder.FindModel()).OfType<string>()];
+        return files is [] ? lines : [.. lines, "", .. space, DescribeUse(files)];
+    }
+
+    private static string DescribeUse(string[] files) => files.All(LoadsOwnData)
+        ? "Use a model: load its file into your network, with load_safetensors in TorchSharp or load_state_dict in PyTorch."
+        : $"Use a model: {CommandText.Of("predict", "--model", "FILE", "--data", "TABLE")}";
+
+    private static bool LoadsOwnData(string file)
+    {
+        try
+        {
+            SavedModel model = SavedModel.Open(file);
+            return model.Card.Schema is null && model.NeedsOwnCode();
+        }
+        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
+        {
+            // The list is still useful, and predict explains what is wrong with the file.
+            return false;
+        }
     }
 
     /// <summary>

@@ -40,8 +40,8 @@ internal partial record Finding
             return $"the averaged statistics of batch normalisation fit the sites badly{frozen}: the validation loss is "
                 + $"{Figures.Loss(AveragedLoss)} with them, and {Figures.Loss(OwnLoss)} with each site's own. Each site should "
                 + $"use its own model, which has the global weights and the site's statistics: {WhereSiteModelsAre}. {scores} "
-                + "A site that has not trained adapts the global model to unlabelled examples with `fedactors model adapt` or "
-                + "AdaptTo.";
+                + "A site that has not trained adapts the global model to unlabelled examples with AdaptTo in C#, update_bn in "
+                + "PyTorch or, for tables and image folders, `fedactors model adapt`.";
         }
     }
 

@@ -8,9 +8,6 @@ namespace FedActors.Node.Models;
 /// <param name="Problem">What the site still has to do, in sentences; null if nothing.</param>
 internal sealed record PersonalChoice(string? File, string? Problem)
 {
-    private const string Remedy =
-        "Adapt the global model to this site's examples with `fedactors model adapt`, or with AdaptTo in C#.";
-
     /// <param name="download">The run's final model.</param>
     public static PersonalChoice Make(SiteContext site, ModelRecord record, string download)
     {
@@ -19,7 +16,7 @@ internal sealed record PersonalChoice(string? File, string? Problem)
         {
             const string Missing = "The model needs this site's own statistics of batch normalisation, which the node could not "
                 + "measure at the run's end.";
-            return new(File: null, final.NeedsSiteStatistics ? $"{Missing} {Remedy}" : null);
+            return new(File: null, final.NeedsSiteStatistics ? $"{Missing} {DescribeRemedy(final)}" : null);
         }
 
         if (own.Card.Round == final.Round)
@@ -29,7 +26,7 @@ internal sealed record PersonalChoice(string? File, string? Problem)
 
         string stale = $"The node has missed the run's end, so its personalised model is from round {own.Card.Round}, and the "
             + $"global one from round {final.Round}.";
-        return new(own.Path, final.NeedsSiteStatistics ? $"{stale} {Remedy}" : stale);
+        return new(own.Path, final.NeedsSiteStatistics ? $"{stale} {DescribeRemedy(final)}" : stale);
     }
 
     /// <summary>A personalised model is not combined, and neither is one that lacks the site's statistics.</summary>
@@ -39,6 +36,11 @@ internal sealed record PersonalChoice(string? File, string? Problem)
         IsCombinable = record.IsCombinable && this is { File: null, Problem: null },
         Problem = Problem,
     };
+
+    /// <summary>Without a schema, only the model's own code can read examples.</summary>
+    private static string DescribeRemedy(ModelCard final) => final.Schema is null
+        ? "Adapt the global model to this site's examples with AdaptTo in C#, or with torch.optim.swa_utils.update_bn in PyTorch."
+        : "Adapt the global model to this site's examples with `fedactors model adapt`, or with AdaptTo in C#.";
 
     /// <summary>Returns the node's personalised model if it is better than the final one.</summary>
     private static SavedModel? FindOwn(SiteContext site, ModelRecord record, ModelCard final)
