@@ -17,7 +17,7 @@ internal static class ModelSummaries
     public static ModelSummary OnlyPersonal { get; } = ModelSummary.None("each site has a model of its own");
 
     public static ModelSummary OnlyNamed { get; } =
-        ModelSummary.None("the script reports its own metrics, but an interval and a constant's score need its predictions");
+        ModelSummary.None("your code reports its own metrics, but an interval and a constant's score need its predictions");
 
     private static ModelSummary TooFew { get; } =
         ModelSummary.None("the test rows are too few for the sites' node.policy.cell-min. Raise data.test-share");

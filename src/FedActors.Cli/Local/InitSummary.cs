@@ -59,7 +59,7 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
         string owner = (plan.Run.Data.IsOfFiles, plan.Run.Model.IsOfSiteCode) switch
         {
             (true, _) => "run's",
-            (false, true) => "script's",
+            (false, true) => "code's",
             _ => "generated",
         };
         return $"part {number + 1} of the {owner} data";
