@@ -30,6 +30,9 @@ public sealed class TypeReferences
             .ToLookup(declared => declared.Name, declared => declared.Path);
     }
 
+    /// <summary>Whether a call that does not resolve counts as a use of every extension method with its name.</summary>
+    public bool GuessesExtensions { get; init; } = true;
+
     /// <summary>
     /// Returns the references for which <paramref name="wanted"/> accepts the using file and the declaring file.
     /// </summary>
@@ -61,7 +64,7 @@ public sealed class TypeReferences
         }
     }
 
-    private static IEnumerable<(string Type, string Path)> Resolve(SemanticModel model, SimpleNameSyntax name)
+    private IEnumerable<(string Type, string Path)> Resolve(SemanticModel model, SimpleNameSyntax name)
     {
         SymbolInfo info = model.GetSymbolInfo(name);
         IEnumerable<ISymbol> symbols = info.Symbol is { } resolved ? [resolved] : info.CandidateSymbols;
@@ -79,6 +82,7 @@ public sealed class TypeReferences
         return symbols.Select(symbol => symbol switch
             {
                 IPropertySymbol { ContainingType.ExtensionParameter.Type.TypeKind: not TypeKind.Error } when isGuess => null,
+                IMethodSymbol { IsExtensionMethod: true } when info.Symbol is null && !GuessesExtensions => null,
                 INamedTypeSymbol type => type,
                 IMethodSymbol { IsExtensionMethod: true } => symbol.ContainingType,
                 IMethodSymbol { MethodKind: MethodKind.Constructor } => symbol.ContainingType,

@@ -1,0 +1,55 @@
+namespace Tidy.Tests;
+
+/// <summary>
+/// Says which source files are the module of tables, studies and the sites' governance, and which are the general runtime.
+/// An entry names a project, a folder or a file without its extension. A final * stands for the rest of a name.
+/// </summary>
+public static class TabularModule
+{
+    public static IReadOnlyList<string> Members { get; } =
+    [
+        "Analyses", "Computations", "Sites", "Simulation/Scenarios/LateWords",
+        .. In("Core", "Projects", "Findings/TableFit"),
+        .. In("Data", "Expressions", "Requests", "Schemas", "Sources", "Sql", "Streams/Table*", "Tables", "Values"),
+        .. In("Learning/Onnx", "OnnxColumns", "OnnxFeatures", "WordPattern"),
+        .. In("Learning/Predictions", "Column*", "EncodedRow", "Explainer", "Explanation", "InputBlock", "LayerShap",
+            "LinearTerm", "ModelFeatures", "NetworkModel", "Row*", "Table*", "TrainedRange"),
+        .. In("Configuration", "DataSetSettings", "KitColumns", "PolicySettings", "TableTraining"),
+        .. In("Configuration/Options", "DataSetRules", "PermissionNames", "PrivateRuns", "RunSplit", "StudyOptions"),
+        .. In("Configuration/Sections", "AnalysisAssembly", "AutoSettings", "Column*", "CsvSettings", "OwnMethods",
+            "PersonPrivacySettings", "RequestSettings", "SqlSettings", "Study*", "TreeSettings", "ValidationSettings"),
+        .. In("Configuration/Validation", "ContestRun", "Private*", "ScoreRun", "Study*", "TreeRun"),
+        .. In("Federation/SiteEvaluation", "FoldValidation", "LocalSiteModels", "NetworkSiteModels", "SiteModels"),
+        .. In("Federation/Tasks", "GrowthRules", "Table*", "UnitCheck", "WordOffer"),
+        .. In("Reports", "Results", "Studies", "Charts/Forecast*", "Charts/ForestPlot", "Charts/Survival*", "Charts/Validation*"),
+        .. In("Runs", "Rehearsal", "Jobs/ColumnTableText", "Jobs/ConsentNotice", "Jobs/PermissionNotice", "Jobs/PrivateJob",
+            "Remote/ProjectFile", "Remote/RunSigner", "Runners/StudyFiles"),
+        .. In("Runs/Local", "InProcessStudy", "LocalStudyRun", "SimulatedStudy", "StudyFile", "TreeProgress"),
+        .. In("Seed", "Regions/StudyAbove", "Runs/AgreedColumns"),
+        .. In("Seed/Operations", "CatalogueEndpoint", "ChangeForecast", "CutShortStudies", "GrownTrees", "StatementEndpoint",
+            "Study*"),
+        .. In("Seed/Steps", "ComputeStep", "DescribeStep", "FixCohortStep", "GrowthRound", "KindRequest", "LateForTrees",
+            "ModelGrowth", "RegionStudyStep", "Study*", "SumColumnsStep", "ValidateStep"),
+        .. In("Seed/Tables", "EarlierCohort", "FixedCohort", "RefusedWords", "SeriesWarnings", "Stored*"),
+    ];
+
+    /// <summary>The entry points, commands, library, screens and checkers, which may use both.</summary>
+    public static IReadOnlyList<string> Users { get; } =
+    [
+        "Node/Program", "Seed/Program", "Cli", "Hosting", "Jobs", "Prediction", "Torch.Jobs", "Seed/Page", "Simulation/Chaos",
+    ];
+
+    public static bool Contains(string path) => Members.Any(entry => Covers(entry, path));
+
+    public static bool IsGeneralRuntime(string path) => !Contains(path) && !Users.Any(entry => Covers(entry, path));
+
+    public static bool Covers(string entry, string path) => entry.EndsWith('*')
+        ? Shorten(path).StartsWith(entry[..^1], StringComparison.Ordinal)
+        : $"{Shorten(path)}/".StartsWith($"{entry}/", StringComparison.Ordinal);
+
+    /// <summary>Returns a source file's path from its project, such as Node/Exit/SiteExit.</summary>
+    public static string Shorten(string path) =>
+        $"{SourceTree.ProjectOf(path)}/{Path.ChangeExtension(SourceTree.InProject(path), null)}";
+
+    private static IEnumerable<string> In(string folder, params string[] names) => names.Select(name => $"{folder}/{name}");
+}
