@@ -54,7 +54,7 @@ public static class ProjectArrows
         ["Cli"] =
         [
             "Simulation", "Federation", "Data", "Configuration", "Reports", "Computations", "Sites",
-            "Daemon", "Runs", "Hocon", "Network", "Storage", "Seed", "Node", "Analyses", "Torch",
+            "Daemon", "Runs", "Hocon", "Network", "Storage", "Cluster", "Seed", "Node", "Analyses", "Torch",
         ],
     };
 
