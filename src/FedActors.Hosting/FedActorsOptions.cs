@@ -113,6 +113,8 @@ public sealed class FedActorsOptions
     /// <summary>
     /// Adds your actors to the member's actor system, as <c>services.AddAkka</c> does. The actors start before the member joins
     /// the cluster. They are restarted whenever the member is evicted from the cluster, for example after a long disconnection.
+    /// Health checks and coordinated shutdown work as in Akka.Hosting. Settings of the transport and of the membership have no
+    /// effect, and are named in a warning.
     /// </summary>
     /// <param name="configure">Called each time the actor system starts.</param>
     public FedActorsOptions AddAkka(Action<AkkaConfigurationBuilder> configure) => AddAkka((akka, _) => configure(akka));

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Hosting;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
@@ -5,6 +6,7 @@ using FedActors.Network.Client;
 using FedActors.Sites.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace FedActors.Hosting;
@@ -86,7 +88,31 @@ public static class FedActorsServices
         services.TryAddSingleton(typeof(IRequiredActor<>), typeof(PresentActor<>));
         services.AddSingleton<MemberStanding>().AddSingleton<MemberPage>();
         services.AddHealthChecks().AddCheck<MemberStanding>("fedactors");
-        services.AddSingleton<IHostedService>(provider => ActivatorUtilities.CreateInstance<HostedMember>(provider, options, file, read));
-        return services;
+        HostedMember CreateMember(IServiceProvider provider) =>
+            ActivatorUtilities.CreateInstance<HostedMember>(provider, options, file, read);
+        if (options.Akka is null)
+        {
+            return services.AddSingleton<IHostedService>(CreateMember);
+        }
+
+        AddActorServices(services);
+        return services.AddSingleton<IHostedService>(provider =>
+            ActivatorUtilities.CreateInstance<MemberWithActors>(provider, CreateMember(provider)));
+    }
+
+    /// <summary>Adds the rest of what <c>services.AddAkka</c> adds. A program's own actor system keeps its services.</summary>
+    private static void AddActorServices(IServiceCollection services)
+    {
+        // The container would terminate a transient actor system at the end of each scope.
+        services.TryAddSingleton(provider => provider.GetRequiredService<OwnActors>().Inject<ActorSystem>());
+        services.TryAddTransient(provider => provider.GetRequiredService<OwnActors>().Inject<ActorRegistry>());
+        services.TryAddTransient(provider => provider.GetRequiredService<OwnActors>().Inject<IActorRegistry>());
+
+        // Only validation is sure to follow the step in which a program's own actor system adds its checks.
+        services.AddOptions<HealthCheckServiceOptions>().Validate<OwnActors>((health, actors) =>
+        {
+            ActorHealth.Register(health.Registrations, actors);
+            return true;
+        });
     }
 }

@@ -6,6 +6,7 @@ namespace FedActors.Hosting;
 /// <summary>The health check <c>fedactors</c>, which reports the member's state. Thread-safe.</summary>
 internal sealed class MemberStanding : IHealthCheck
 {
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Work _work = new("this host has not taken part in a round yet");
     private volatile string? _seedTrouble = "this seed node is neither leader nor standby yet", _end;
 
@@ -14,6 +15,9 @@ internal sealed class MemberStanding : IHealthCheck
 
     /// <summary>A node's connection state. Null for a seed node, whose state is derived from its log events.</summary>
     public SeedContact? Contact { get; set; }
+
+    /// <summary>Completes when the member has ended.</summary>
+    public Task Ended => _ended.Task;
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
@@ -43,7 +47,11 @@ internal sealed class MemberStanding : IHealthCheck
         }
     }
 
-    public void End(string reason) => _end = reason;
+    public void End(string reason)
+    {
+        _end = reason;
+        _ended.TrySetResult();
+    }
 
     private static object? ValueOf(IReadOnlyList<KeyValuePair<string, object?>> fields, string name) => fields.FirstOrDefault(field => field.Key == name).Value;
 

@@ -36,7 +36,8 @@ public sealed class NamedMessagesTests
     [Fact]
     public void An_operators_settings_go_before_the_usual_ones_and_behind_those_that_trust_rests_on()
     {
-        Config settings = MemberSettings.Of(new MemberName(PeerRole.Node, "a"), new MemberOptions { Akka = """{"loglevel":"INFO","actor":{"ask-timeout":"5 s","provider":"local"}}""" });
+        Config section = "akka { loglevel = INFO, actor { ask-timeout = 5 s, provider = local } }";
+        Config settings = MemberSettings.Of(new MemberName(PeerRole.Node, "a"), section);
         Assert.Equal(("INFO", TimeSpan.FromSeconds(5), "cluster"), (settings.GetString("akka.loglevel"), settings.GetTimeSpan("akka.actor.ask-timeout"), settings.GetString("akka.actor.provider")));
     }
 

@@ -24,7 +24,7 @@ internal sealed class TestMember : IAsyncDisposable
         Uplink = name.IsSeed ? null : new Uplink(Port);
         Setup[] judge = Relay is null ? [] : [new SeedSetup(Relay, name, () => Leader, SeedSetup.AwayUsual)];
         System = ActorSystem.Create(MemberName.System, ActorSystemSetup.Create(
-            [BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString("akka { loglevel = WARNING, stdout-loglevel = OFF, coordinated-shutdown.run-by-actor-system-terminate = off }\n" + settings).WithFallback(MemberSettings.Of(name))), new AssociationSetup(Port), .. judge]));
+            [BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString("akka { loglevel = WARNING, stdout-loglevel = OFF, coordinated-shutdown.run-by-actor-system-terminate = off }\n" + settings).WithFallback(MemberSettings.Of(name, Config.Empty))), new AssociationSetup(Port), .. judge]));
         if (Relay is null)
         {
             System.ActorOf(Props.Create(() => new Farewell()));

@@ -58,6 +58,7 @@ internal static class CheckCommand
                     ? throw new UsageException($"{idle.Name} has no effect with --sandbox.") : SandboxCheck.Run(path, parsed);
             }
 
+            AkkaCheck.Report(path, parsed.Settings);
             (string? runFile, string? set) = (parsed.GetValue(run), parsed.GetValue(dataSet));
             if (StudyCheck.Read(path, parsed.Settings, runFile, set) is { } study)
             {

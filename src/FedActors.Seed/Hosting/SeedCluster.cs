@@ -48,6 +48,9 @@ internal sealed class SeedCluster
         _membership.Follow(leader.Name, new Uri(address));
     }
 
+    /// <summary>Runs the host program's shutdown tasks that precede leaving the cluster.</summary>
+    public void PrepareToLeave() => _membership.Member.PrepareToLeaveAsync().GetAwaiter().GetResult();
+
     /// <summary>Leaves the cluster gracefully. Must be called while the nodes are still connected.</summary>
     public void Leave() => _membership.DisposeAsync().AsTask().GetAwaiter().GetResult();
 

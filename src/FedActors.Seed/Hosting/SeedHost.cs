@@ -51,7 +51,14 @@ internal sealed class SeedHost : ILeadershipHost
         var self = new SeedIncarnation(kit.Identity.Name, Guid.NewGuid());
         _transport = new PeerTransport(new SiteCredentials(kit));
         var history = new RunHistory(view.Catalog, state, () => _term?.Epoch.Value);
-        var member = new MemberOptions { Akka = options.Akka, Actors = actors, HasClient = above is not null, History = history };
+        var member = new MemberOptions
+        {
+            Akka = options.Akka,
+            Warn = text => log.Event(LogLevel.Warning, "cluster", text),
+            Actors = actors,
+            HasClient = above is not null,
+            History = history,
+        };
         _cluster = options.IsRehearsal ? null
             : new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member,
                 () => state.Current.RunState(kit.Identity.Name));
@@ -125,6 +132,12 @@ internal sealed class SeedHost : ILeadershipHost
         Task warmUp = options.IsRehearsal ? Task.CompletedTask
             : WarmUp.Begin(options, store.Store, log, stop.Token);
         (string reason, HostExit exit) = stop.Wait();
+        if (actors is not null)
+        {
+            // The program's shutdown tasks may need the sites, which disconnect once this seed node stops leading.
+            host._cluster?.PrepareToLeave();
+        }
+
         host.StopAll(reason);
 
         // Give the warm-up time to delete its temporary files.

@@ -8,11 +8,14 @@ internal static class AkkaSettings
 {
     private const string Name = "akka";
 
-    private static readonly (string[] Settings, string Reason)[] Refused =
-    [
+    // A program may register serializers in AddAkka, but a file may not.
+    private static readonly (string[] Settings, string Reason) OfSerializers =
         (["actor.serializers", "actor.serialization-bindings", "actor.serialization-identifiers"],
             "a serializer determines which objects another cluster member can create in this process. Register your own "
-            + "messages in the program instead, with akka.WithMessages (docs/reference/dotnet.md#hosting)."),
+            + "messages in the program instead, with akka.WithMessages (docs/reference/dotnet.md#hosting).");
+
+    private static readonly (string[] Settings, string Reason)[] OfCluster =
+    [
         (["actor.provider", "remote.enabled-transports", "remote.fed", "remote.dot-netty"],
             "cluster members communicate only over the connection between a node and its seed node. Remove this setting."),
         (["cluster.roles"], "a cluster member's role comes from its certificate. Remove this setting."),
@@ -42,7 +45,7 @@ internal static class AkkaSettings
                 "found a value; expected a section in braces, for example akka { actor.ask-timeout = 5 s }.");
         }
 
-        foreach ((string[] settings, string reason) in Refused)
+        foreach ((string[] settings, string reason) in OfCluster.Prepend(OfSerializers))
         {
             if (settings.FirstOrDefault(setting => Has(section.RootElement, setting)) is { } found)
             {
@@ -52,6 +55,11 @@ internal static class AkkaSettings
 
         return json;
     }
+
+    /// <summary>Returns why a setting of the transport or the membership cannot be changed, or null for any other.</summary>
+    /// <param name="isWithin">Whether the setting has the given path, or lies in that section.</param>
+    public static string? FindClusterReason(Func<string, bool> isWithin) =>
+        OfCluster.FirstOrDefault(refused => refused.Settings.Any(setting => isWithin($"{Name}.{setting}"))).Reason;
 
     private static bool Has(JsonElement section, string path)
     {

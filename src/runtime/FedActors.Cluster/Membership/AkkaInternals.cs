@@ -23,6 +23,7 @@ internal static class AkkaInternals
         new($"{Actions}+ExitingConfirmed, Akka.Cluster", ConstructorInfo.ConstructorName, typeof(UniqueAddress)),
         new($"{Actions}+SendGossipTo, Akka.Cluster", ConstructorInfo.ConstructorName, typeof(Address)),
         new("Akka.Cluster.ClusterEvent+SeenChanged, Akka.Cluster"),
+        MemberShutdown.StopMethod,
         new("Akka.Remote.EndpointWriter, Akka.Remote"),
         new("Akka.Remote.EndpointReader, Akka.Remote"),
         .. ContentRule.All.Select(rule => Encoding.UTF8.GetString(rule.Manifest))
@@ -52,6 +53,14 @@ internal static class AkkaInternals
         ];
         RefuseIfAny([.. settings.Where(setting => !setting.IsHeeded).Select(setting => $"the setting {setting.Setting}")]);
     }
+
+    /// <summary>
+    /// Returns a warning if the version is 1.6 or later, or else null. NuGet admits previews of 1.6 despite the packages' upper
+    /// bound, and only warns if a program refers to a later version.
+    /// </summary>
+    public static string? FindVersionWarning(Version akka) => akka < new Version(1, 6) ? null
+        : $"Akka.NET {akka.ToString(3)} is not supported: other cluster members may refuse its messages. Use Akka.NET "
+            + $"{SupportedVersions} for all of the program's Akka packages.";
 
     private static void RefuseIfAny(string[] missing)
     {

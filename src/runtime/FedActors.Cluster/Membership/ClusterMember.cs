@@ -15,13 +15,15 @@ namespace FedActors.Cluster.Membership;
 /// <param name="options">The settings and actors that the operator or the host program adds to the actor system.</param>
 internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Action<string> say, MemberOptions? options = null) : IAsyncDisposable
 {
-    private static readonly TimeSpan TerminateMax = TimeSpan.FromSeconds(30);
-
     private readonly SemaphoreSlim _turn = new(1);
     private readonly MemberOptions _options = options ?? new MemberOptions();
+    private readonly TaskCompletionSource _mayLeave = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ActorSystem? _system;
     private volatile Address? _contact;
-    private bool _isOver;
+    private volatile bool _isOver;
+
+    // The valid settings of the akka section; null until the first start.
+    private Config? _section;
 
     /// <summary>All members as this member sees them; empty until it has joined.</summary>
     public IReadOnlyList<MemberView> Members => _system is { } system ? MemberView.Of(Akka.Cluster.Cluster.Get(system).State) : [];
@@ -100,25 +102,46 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         }
     }
 
-    /// <summary>Leaves the cluster gracefully. If that times out, the other members detect the departure themselves.</summary>
+    /// <summary>
+    /// Runs the program's shutdown tasks that precede leaving the cluster, for a caller that must stay connected until they end.
+    /// <see cref="LeaveAsync"/> continues the shutdown.
+    /// </summary>
+    public Task PrepareToLeaveAsync() => InTurnAsync(async () =>
+    {
+        _isOver = true;
+        if (_system is { } system)
+        {
+            await MemberShutdown.RunUntilLeavingAsync(system, _mayLeave.Task);
+        }
+    });
+
+    /// <summary>
+    /// Runs the coordinated shutdown, in which this member leaves the cluster. If the other members do not confirm that in time,
+    /// they detect the departure themselves.
+    /// </summary>
+    /// <param name="timeMax">How long to wait for the other members. It does not limit the program's shutdown tasks.</param>
     /// <param name="connectedMax">The longer timeout that applies while a connection is open.</param>
     public Task LeaveAsync(TimeSpan timeMax, TimeSpan connectedMax = default) => InTurnAsync(async () =>
     {
         _isOver = port.IsEnding = true;
-        if (_system is { } system && Members.Count > 0)
+        if (_system is not { } system)
         {
-            long began = port.Time.GetTimestamp();
-            Task leaving = Akka.Cluster.Cluster.Get(system).LeaveAsync();
-            do
-            {
-                await leaving.WaitAsync(timeMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-            while (!leaving.IsCompleted && port.IsConnected && port.Time.GetElapsedTime(began) < connectedMax);
-
-            // Shut down while still connected, so that the other members are notified and do not treat the shutdown as a
-            // failure.
-            await EndAsync();
+            return;
         }
+
+        var cluster = Akka.Cluster.Cluster.Get(system);
+        if (Members.Count == 0)
+        {
+            MemberShutdown.StopCluster(cluster);
+        }
+
+        MemberShutdown.OnPhase(system, CoordinatedShutdown.PhaseClusterExiting,
+            () => _ = LimitExitAsync(cluster, timeMax, connectedMax));
+        _mayLeave.TrySetResult();
+
+        // Shut down while still connected, so that the other members are notified and do not treat the shutdown as a failure.
+        await ShutDownAsync(system, CoordinatedShutdown.ClrExitReason.Instance);
+        _system = null;
     });
 
     public async ValueTask DisposeAsync()
@@ -126,7 +149,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         await InTurnAsync(async () =>
         {
             _isOver = true;
-            await EndAsync();
+            _mayLeave.TrySetResult();
+            await EndAsync(_system, CoordinatedShutdown.ClrExitReason.Instance);
         });
         port.Dispose();
     }
@@ -170,27 +194,43 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
     private async Task<ActorSystem> StartAsync()
     {
+        _section ??= ReviewSettings();
         ActorSystem? system = null;
         try
         {
-            system = Create();
+            system = Create(_section);
             AkkaInternals.RequireSettings((ExtendedActorSystem)system);
             await (_options.Actors?.StartAsync(system) ?? Task.CompletedTask);
             return system;
         }
         catch (Exception error)
         {
-            say($"{port.Self} is not a cluster member, because its actor system failed to start: {error.Message}");
-            await (system?.Terminate() ?? Task.CompletedTask);
+            string[] changed = [.. AkkaSetting.ListAll(_section).Select(setting => setting.Path)];
+            Warn($"{port.Self} is not a cluster member, because its actor system failed to start: {error.Message}"
+                + (system is null && changed.Length > 0 ? $" Check {string.Join(", ", changed)}." : ""));
+            await EndAsync(system, CoordinatedShutdown.UnknownReason.Instance);
             throw;
         }
     }
 
-    private ActorSystem Create()
+    private Config ReviewSettings()
     {
-        Config settings = MemberSettings.Of(port.Self, _options);
+        if (AkkaInternals.FindVersionWarning(typeof(ActorSystem).Assembly.GetName().Version!) is { } warning)
+        {
+            Warn(warning);
+        }
+
+        return AkkaReview.ReadSection(_options.Akka, (path, problem) => Warn($"{path} {problem}"));
+    }
+
+    private void Warn(string text) => (_options.Warn ?? say)(text);
+
+    private ActorSystem Create(Config section)
+    {
         Setup[] setups = seed is null ? [new AssociationSetup(port)] : [new AssociationSetup(port), seed];
-        ActorSystem system = _options.Actors?.Create(settings, setups) ?? ActorSystems.Create(MemberName.System, settings, setups);
+        ActorSystem system = _options.Actors?.Create(port.Self, section, setups)
+            ?? ActorSystems.Create(MemberName.System, MemberSettings.Of(port.Self, section), setups);
+        MemberShutdown.OnPhase(system, CoordinatedShutdown.PhaseBeforeServiceUnbind, () => OnShutdown(system));
         if (seed is null)
         {
             system.ActorOf(ActorProps.Of(() => new Farewell()), "farewell");
@@ -200,7 +240,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
             SeedSetup.Begin(system, seed.Relay);
         }
 
-        if (_options.Actors is null && ConfigurationFactory.ParseString($"akka : {_options.Akka}").HasPath("akka.loglevel"))
+        if (_options.Actors is null && section.HasPath("akka.loglevel"))
         {
             system.EventStream.Subscribe(system.ActorOf(ActorProps.Of(() => new AkkaLog(Logging.LogLevelFor(system.Settings.LogLevel), say)), "log"), typeof(LogEvent));
         }
@@ -255,27 +295,59 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         }
     });
 
+    /// <summary>Tells the program if it began the shutdown itself. A member that was asked to leave rejoins instead.</summary>
+    private void OnShutdown(ActorSystem system)
+    {
+        bool hasLeft = CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterLeavingReason;
+        if (_options.Actors is { } actors && !_isOver && _system == system && !hasLeft)
+        {
+            _isOver = true;
+            actors.OnShutdown();
+        }
+    }
+
     private async Task StartAnewAsync()
     {
         say($"{port.Self} is no longer a cluster member: it was unreachable for too long, or the seed nodes have restarted; "
             + "rejoining");
-        await EndAsync();
+        await EndAsync(_system, CoordinatedShutdown.ClusterDowningReason.Instance);
         _system = await StartAsync();
     }
 
-    private async Task EndAsync()
+    /// <summary>Stops waiting for the other members to let this one exit, once the time is up.</summary>
+    private async Task LimitExitAsync(Akka.Cluster.Cluster cluster, TimeSpan timeMax, TimeSpan connectedMax)
     {
-        if (_system is { } system)
+        long began = port.Time.GetTimestamp();
+        Task ended = cluster.System.WhenTerminated;
+        do
+        {
+            await ended.WaitAsync(timeMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (!ended.IsCompleted && port.IsConnected && port.Time.GetElapsedTime(began) < connectedMax);
+
+        // An exiting member waits only for its own tasks.
+        if (cluster.SelfMember.Status != MemberStatus.Exiting)
+        {
+            MemberShutdown.StopCluster(cluster);
+        }
+    }
+
+    /// <summary>Shuts an actor system down without leaving the cluster, as Akka.NET does for a member that was downed.</summary>
+    private async Task EndAsync(ActorSystem? system, CoordinatedShutdown.Reason reason)
+    {
+        if (system is not null)
         {
             (_system, port.IsEnding) = (null, true);
+            MemberShutdown.StopCluster(Akka.Cluster.Cluster.Get(system));
+            await ShutDownAsync(system, reason);
+        }
+    }
 
-            // A host program's actor that never stops must not keep this member out of the cluster.
-            Task ending = system.Terminate();
-            await ending.WaitAsync(TerminateMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!ending.IsCompleted)
-            {
-                say($"the actor system of {port.Self} has not stopped after {TerminateMax.TotalSeconds} s, and is abandoned");
-            }
+    private async Task ShutDownAsync(ActorSystem system, CoordinatedShutdown.Reason reason)
+    {
+        if (!await MemberShutdown.RunAsync(system, reason))
+        {
+            Warn($"the actor system of {port.Self} has not stopped in time, and is abandoned");
         }
     }
 

@@ -10,6 +10,9 @@ internal sealed record MemberOptions
     /// <summary>The <c>akka</c> section of the member's configuration file, as HOCON or JSON.</summary>
     public string Akka { get; init; } = "{}";
 
+    /// <summary>Logs a warning. If null, warnings are logged with the membership changes.</summary>
+    public Action<string>? Warn { get; init; }
+
     /// <summary>The host program's actors; null if it has none.</summary>
     public IOwnActors? Actors { get; init; }
 
@@ -24,19 +27,19 @@ internal sealed record MemberOptions
 }
 
 /// <summary>
-/// A host program that runs its own actors in a member's actor system. Both methods are called again whenever the actor system
-/// restarts.
+/// A host program that runs its own actors in a member's actor system. They are created and started again whenever the actor
+/// system restarts.
 /// </summary>
 internal interface IOwnActors
 {
-    /// <summary>The program's Akka settings. The operator's settings take precedence.</summary>
-    string Settings { get; }
-
-    /// <summary>Creates the actor system.</summary>
-    /// <param name="settings">The Akka settings. Those from <see cref="MemberSettings.Fixed"/> must not be overridden.</param>
+    /// <summary>Creates the actor system, with the <see cref="MemberSettings"/> of the member.</summary>
+    /// <param name="section">The <c>akka</c> section of the member's file.</param>
     /// <param name="setups">The setup objects that the actor system requires.</param>
-    ActorSystem Create(Config settings, IReadOnlyList<Setup> setups);
+    ActorSystem Create(MemberName self, Config section, IReadOnlyList<Setup> setups);
 
     /// <summary>Starts the actors.</summary>
     Task StartAsync(ActorSystem system);
+
+    /// <summary>Called if the program shuts its actor system down. The member does not start another one.</summary>
+    void OnShutdown();
 }

@@ -30,6 +30,8 @@ internal static class MemberSettings
             downing-provider-class = "FedActors.Cluster.Membership.PatientDowning, FedActors.Cluster"
             failure-detector.implementation-class = "FedActors.Cluster.Membership.ConnectionDetector, FedActors.Cluster"
           }
+          # A coordinated shutdown also follows an eviction, after which the process starts a new actor system.
+          coordinated-shutdown { terminate-actor-system = on, exit-clr = off }
         }
         """;
 
@@ -57,7 +59,7 @@ internal static class MemberSettings
           cluster {
             retry-unsuccessful-join-after = 2s
           }
-          coordinated-shutdown { run-by-clr-shutdown-hook = off, run-by-actor-system-terminate = off, exit-clr = off }
+          coordinated-shutdown { run-by-clr-shutdown-hook = off, run-by-actor-system-terminate = off }
         }
         """;
 
@@ -82,16 +84,19 @@ internal static class MemberSettings
         }
         """;
 
-    public static Config Of(MemberName self, MemberOptions? options = null) =>
-        Fixed(self)
-            .WithFallback(ConfigurationFactory.ParseString($"akka : {options?.Akka ?? "{}"}"))
-            .WithFallback(ConfigurationFactory.ParseString(options?.Actors?.Settings ?? ""))
-            .WithFallback(ConfigurationFactory.ParseString(self.IsSeed ? OfSeeds : OfCentres))
-            .WithFallback(ConfigurationFactory.ParseString(Usual));
+    /// <summary>The settings that no member can override.</summary>
+    public static Config Common { get; } = ConfigurationFactory.ParseString(OfAll);
+
+    /// <param name="section">The <c>akka</c> section of the member's file.</param>
+    public static Config Of(MemberName self, Config section) => Fixed(self).WithFallback(section).WithFallback(Defaults(self));
+
+    /// <summary>Returns the settings that users may override.</summary>
+    public static Config Defaults(MemberName self) =>
+        ConfigurationFactory.ParseString(self.IsSeed ? OfSeeds : OfCentres).WithFallback(ConfigurationFactory.ParseString(Usual));
 
     /// <summary>Returns the settings that cannot be overridden.</summary>
     public static Config Fixed(MemberName self) =>
         ConfigurationFactory.ParseString($"akka.cluster.roles = [{self.ClusterRole}]")
             .WithFallback(ConfigurationFactory.ParseString(self.IsSeed ? OfJudges : ""))
-            .WithFallback(ConfigurationFactory.ParseString(OfAll));
+            .WithFallback(Common);
 }
