@@ -10,19 +10,19 @@ internal sealed class PartMachine(bool leavesWithRun)
     /// <summary>The pause before a request is repeated. An unchanged decision is repeated as a sign of life.</summary>
     public static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The leader is told of a longer review, because a run with enough other sites would start without this one.</summary>
+    /// <summary>The leader is told of a longer review, lest a run with enough other sites start without this one.</summary>
     public static readonly TimeSpan ReviewQuietly = TimeSpan.FromMilliseconds(40);
 
-    /// <summary>How often a step's acceptance is checked. An approval can be withdrawn or expire while no message passes.</summary>
+    /// <summary>How often a step's acceptance is checked. An approval can end while no message passes.</summary>
     public static readonly TimeSpan CheckAgain = TimeSpan.FromMilliseconds(250);
 
     // Whether the leader may believe that the site is not taking part.
     private bool _owesAcceptance;
     private List<PartEffect> _effects = [];
 
-    public PartState State { get; private set; } = new PartState.Opening();
+    public PartState State { get; private set; } = new PartState.Created();
 
-    /// <summary>Processes one input and appends the resulting effects. A timer of an earlier state is ignored.</summary>
+    /// <summary>Processes one input and appends the resulting effects. An answer or timer that is not awaited is ignored.</summary>
     public void Take(PartInput input, List<PartEffect> effects)
     {
         _effects = effects;
@@ -30,13 +30,18 @@ internal sealed class PartMachine(bool leavesWithRun)
         {
             (PartState.Ended, _) => State,
             (_, PartInput.Leave leave) => End(leave.End),
+            ({ HasRequest: false }, PartInput.Announced or PartInput.RequestFailed) => State,
+            ({ HasWork: false }, PartInput.Reviewed or PartInput.WorkFailed) => State,
             (PartState.Working working, _) => OnWorking(working, input),
             (PartState.Serving, _) => OnServing(input),
             (_, PartInput.WorkFailed failed) => End(PartEnd.After(failed.Failure.Error)),
-            (PartState.Notifying, PartInput.RequestFailed failed) => End(PartEnd.After(failed.Failure.Error)),
+
+            // A session cannot begin beside the review. The request that follows the review meets the same seed nodes.
+            (PartState.Notifying now, PartInput.RequestFailed { Failure.Kind: PartFailureKind.NoAnnouncements }) =>
+                OnNotified(now),
             (_, PartInput.RequestFailed failed) => Fail(failed.Failure),
 
-            (PartState.Opening, PartInput.Start) => Do(new PartEffect.Open(), State),
+            (PartState.Created, PartInput.Start) => Do(new PartEffect.Open(), new PartState.Opening()),
             (PartState.Opening, PartInput.Opened { HasTask: true }) => Serve(),
             (PartState.Opening, PartInput.Opened { First: { } first }) => Follow(first),
             (PartState.Opening, PartInput.Opened) => Ask(PartEffect.Ask.Afresh),
@@ -47,8 +52,7 @@ internal sealed class PartMachine(bool leavesWithRun)
             (PartState.Considering now, PartInput.Reviewed verdict) => Decide(now.Step, verdict),
             (PartState.Considering { Step.IsDescribed: true } now, PartInput.TimerFired) => Notify(now.Step),
             (PartState.Notifying now, PartInput.Reviewed verdict) => now with { Verdict = verdict },
-            (PartState.Notifying { Verdict: { } verdict } now, PartInput.Announced) => Decide(now.Step, verdict),
-            (PartState.Notifying now, PartInput.Announced) => Wait(AskAgain, new PartState.Considering(now.Step)),
+            (PartState.Notifying now, PartInput.Announced) => OnNotified(now),
 
             (PartState.Objecting now, PartInput.Announced announced) => OnObjected(now, announced.Step),
             (PartState.AwaitingDecision now, PartInput.DecisionChanged) => Follow(now.Step),
@@ -79,6 +83,9 @@ internal sealed class PartMachine(bool leavesWithRun)
         _owesAcceptance = true;
         return Do(new PartEffect.TellConsidering(), new PartState.Notifying(step));
     }
+
+    private PartState OnNotified(PartState.Notifying now) =>
+        now.Verdict is { } verdict ? Decide(now.Step, verdict) : Wait(AskAgain, new PartState.Considering(now.Step));
 
     private PartState Decide(Announcement step, PartInput.Reviewed verdict)
     {
@@ -136,15 +143,16 @@ internal sealed class PartMachine(bool leavesWithRun)
                 Do(new PartEffect.Decline(step, failure.Error), new PartState.Withdrawing(step)),
             PartInput.WorkFailed failed => Fail(failed.Failure),
 
-            PartInput.Watch { IsWanted: true } => Poll(working, step.Version),
+            PartInput.Watch { IsWanted: true } => Poll(working),
             PartInput.Watch => Do(new PartEffect.CancelRequest(), working with { Watch = StepWatch.Off }),
-            PartInput.Announced { Step: null } => working with { Watch = StepWatch.Paused },
+            PartInput.Announced { Step: null } => Check(working with { Watch = StepWatch.Paused }),
             PartInput.Announced { Step: { } next } when (next.Step, next.Stage) == (step.Step, step.Stage) =>
-                Poll(working, next.Version),
+                Poll(working with { Known = next.Version }),
             PartInput.Announced or PartInput.RequestFailed =>
                 Do(new PartEffect.Supersede(), working with { Watch = StepWatch.Off }),
 
-            PartInput.TimerFired when working.Watch == StepWatch.Paused => Check(Poll(working, step.Version)),
+            PartInput.TimerFired when working.Watch == StepWatch.Paused => Check(working with { Watch = StepWatch.Resuming }),
+            PartInput.TimerFired when working.Watch == StepWatch.Resuming => Check(Poll(working)),
             PartInput.TimerFired => Check(working),
             _ => working,
         };
@@ -163,6 +171,8 @@ internal sealed class PartMachine(bool leavesWithRun)
 
     private PartState Serve()
     {
+        // A session reports the site's decisions itself.
+        _owesAcceptance = false;
         _effects.Add(new PartEffect.Serve());
         return Wait(CheckAgain, new PartState.Serving());
     }
@@ -188,8 +198,8 @@ internal sealed class PartMachine(bool leavesWithRun)
 
     private PartState Check(PartState next) => Do(new PartEffect.CheckAcceptance(), Wait(CheckAgain, next));
 
-    private PartState Poll(PartState.Working working, int known) =>
-        Do(new PartEffect.Ask(known), working with { Watch = StepWatch.Polling });
+    private PartState Poll(PartState.Working working) =>
+        Do(new PartEffect.Ask(working.Known), working with { Watch = StepWatch.Polling });
 
     private PartState AwaitNext(Announcement step) => Ask(new PartEffect.Ask(step.Version));
 

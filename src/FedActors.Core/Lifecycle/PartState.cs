@@ -7,6 +7,16 @@ internal abstract record PartState
     {
     }
 
+    /// <summary>Whether the machine awaits the answer to a <see cref="PartEffect.Request"/>.</summary>
+    public bool HasRequest =>
+        this is Asking or Notifying or Objecting or AwaitingDecision or Declined or Working { Watch: StepWatch.Polling };
+
+    /// <summary>Whether the machine awaits the answer to a <see cref="PartEffect.Work"/>.</summary>
+    public bool HasWork =>
+        this is Opening or Considering or Notifying { Verdict: null } or Working or Withdrawing or Forgetting or Serving;
+
+    public sealed record Created : PartState;
+
     public sealed record Opening : PartState;
 
     /// <summary>The node waits for the leader's next announcement.</summary>
@@ -33,7 +43,11 @@ internal abstract record PartState
     public sealed record Declined : PartState;
 
     /// <summary>The site performs a step, such as describing its data, training or scoring.</summary>
-    public sealed record Working(Announcement Step, StepWatch Watch = StepWatch.Off) : PartState;
+    public sealed record Working(Announcement Step, StepWatch Watch = StepWatch.Off) : PartState
+    {
+        /// <summary>The latest version of the announcement. The leader can repeat it during the step.</summary>
+        public int Known { get; init; } = Step.Version;
+    }
 
     /// <summary>A step has failed, and the site turns that into an objection.</summary>
     public sealed record Withdrawing(Announcement Step) : PartState;
@@ -53,6 +67,9 @@ internal enum StepWatch
     Off,
     Polling,
 
-    /// <summary>No seed node has responded.</summary>
+    /// <summary>No seed node has responded. The pause lasts for two checks of the acceptance, which use the only timer.</summary>
     Paused,
+
+    /// <summary>The second half of the pause.</summary>
+    Resuming,
 }
