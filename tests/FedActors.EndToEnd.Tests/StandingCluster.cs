@@ -44,11 +44,14 @@ internal sealed class StandingCluster : IDisposable
     }
 
     /// <summary>Starts a node, and waits until the seed node has admitted it to the cluster.</summary>
-    public Site Node(int site, params string[] settings)
+    public Site Node(int site, params string[] settings) => AwaitMember(StartNode(site, settings));
+
+    public Site StartNode(int site, params string[] settings) => Cluster.Node(
+        site, ["data.source=csv", $"data.csv.file=\"{PathOf($"{site}.csv")}\"", "node.policy.permissions=[changed-sites]",
+            .. settings]);
+
+    public Site AwaitMember(Site node)
     {
-        Site node = Cluster.Node(
-            site, ["data.source=csv", $"data.csv.file=\"{PathOf($"{site}.csv")}\"", "node.policy.permissions=[changed-sites]",
-                .. settings]);
         Until(node.Name, () => Text(Ask("status"), "cluster").Contains(node.Name, StringComparison.Ordinal));
         return node;
     }

@@ -96,9 +96,9 @@ public sealed class GoldenBriefTests : IDisposable
     private void Start(string run, string[]? first = null, string[]? others = null)
     {
         _federation.Seed();
-        _federation.Node(0, first ?? []);
-        _federation.Node(1, others ?? []);
-        _federation.Node(2, others ?? []);
+        string[][] settings = [first ?? [], others ?? [], others ?? []];
+        Site[] nodes = [.. settings.Select((own, site) => _federation.StartNode(site, own))];
+        Array.ForEach(nodes, node => _federation.AwaitMember(node));
         Until("the idle brief", _tap.Briefs.Any);
         (int code, string errors) = _federation.Start("golden", run);
         Assert.True(code == 0, errors);
