@@ -50,8 +50,20 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     [InlineData("ProjectEndsADayLate", "answer-is-approved")]
     [InlineData("TrustOverrulesWithdrawal", "code-is-admitted")]
     [InlineData("TrustGoesByName", "code-is-admitted")]
+    [InlineData("ApprovalNotAwaited", "step-is-accepted")]
+    [InlineData("StepNeverSuperseded", "no-run-blocks-another")]
     public void A_planted_bug_is_found_in_the_life_cycle(string bug, string invariant) =>
         Find(bug, invariant, seed => LifecycleCluster.Simulate(LifecycleWorld.Draw(seed)));
+
+    [Theory]
+    [InlineData(30607UL)]
+    [InlineData(97895UL)]
+    public void The_kept_worlds_of_the_life_cycle_still_find_their_bug(ulong seed)
+    {
+        PlantedBugs.Selected = PlantedBug.HungRunKeepsBudget;
+
+        Assert.Equal("no-run-blocks-another", LifecycleCluster.Simulate(LifecycleWorld.Draw(seed)).Violation?.Invariant);
+    }
 
     [Theory]
     [InlineData("FollowUpCountsTwice", "follow-up-sum-is-exact")]

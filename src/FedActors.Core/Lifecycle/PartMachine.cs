@@ -22,7 +22,7 @@ internal sealed class PartMachine(bool leavesWithRun)
 
     public PartState State { get; private set; } = new PartState.Created();
 
-    /// <summary>Processes one input and appends the resulting effects. An answer or timer that is not awaited is ignored.</summary>
+    /// <summary>Processes one input and appends its effects. An answer or timer that is not awaited is ignored.</summary>
     public void Take(PartInput input, List<PartEffect> effects)
     {
         _effects = effects;
@@ -89,6 +89,9 @@ internal sealed class PartMachine(bool leavesWithRun)
 
     private PartState Decide(Announcement step, PartInput.Reviewed verdict)
     {
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.ApprovalNotAwaited && verdict.Decision == Acceptance.Waiting) return Perform(step);
+#endif
         if (verdict.Decision != Acceptance.Accepted)
         {
             _owesAcceptance = step.IsDescribed;
@@ -130,6 +133,9 @@ internal sealed class PartMachine(bool leavesWithRun)
 
     private PartState OnWorking(PartState.Working working, PartInput input)
     {
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.StepNeverSuperseded && input is PartInput.Watch) return working;
+#endif
         if (working.Watch == StepWatch.Polling && input is PartInput.StepEnded or PartInput.WorkFailed)
         {
             _effects.Add(new PartEffect.CancelRequest());

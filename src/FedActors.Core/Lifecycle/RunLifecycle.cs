@@ -82,6 +82,9 @@ internal sealed class RunLifecycle
         : IsEnding || IsPaused ? BudgetClaim.None
         : Wait is null ? BudgetClaim.Ready
         : !_sites.AreEnough ? BudgetClaim.Waiting
+#if FEDACTORS_PLANTED_BUG
+        : PlantedBugs.Selected == PlantedBug.HungRunKeepsBudget ? BudgetClaim.Preparing
+#endif
         : _sites.Willing >= Math.Max(_sites.Min, Plan.Sites.Count) ? BudgetClaim.Accepted
         : BudgetClaim.Preparing;
 

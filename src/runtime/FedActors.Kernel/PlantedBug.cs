@@ -97,6 +97,15 @@ internal enum PlantedBug
     /// <summary>A site trusts another key that has a trusted researcher's name.</summary>
     TrustGoesByName,
 
+    /// <summary>A run whose site hangs has the same claim to a privacy budget as a run that enough sites have accepted.</summary>
+    HungRunKeepsBudget,
+
+    /// <summary>A site performs the steps of a run that still awaits its approval.</summary>
+    ApprovalNotAwaited,
+
+    /// <summary>A site stays in a sub-run after the leader has moved on.</summary>
+    StepNeverSuperseded,
+
     /// <summary>A repeated answer to a follow-up is added again.</summary>
     FollowUpCountsTwice,
 

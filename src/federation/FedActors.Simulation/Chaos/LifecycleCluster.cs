@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// Simulates a <see cref="LifecycleWorld"/>. The scheduler, the sites' life cycles and their rules for approvals are the real
-/// ones. The store, the operators and the work of the steps are modelled.
+/// Simulates a <see cref="LifecycleWorld"/>. The scheduler, the sites' life cycles, their parts in the runs and their rules for
+/// approvals are the real ones. The network, the store, the people and the work of the steps are modelled.
 /// </summary>
 internal sealed class LifecycleCluster
 {
@@ -14,14 +14,16 @@ internal sealed class LifecycleCluster
     private readonly SeededRandom _random;
     private long _submissions;
     private int? _effectsLeft;
+    private int _version;
 
     private LifecycleCluster(LifecycleWorld world, Action<string>? narrate)
     {
         (World, _loop) = (world, new EventLoop(world.Seed, shuffleTies: false));
         _random = new SeededRandom(world.Seed, 0, 0, RandomPurpose.Schedule);
         Narrate = narrate is null ? null : text => narrate($"{Now}: {text}");
+        Polls = new PollTimers(this);
         Runs = [.. world.Runs.Select(run => new ModelledRun(run))];
-        Sites = [.. world.SitePlaces.Select((places, site) => new ModelledSite(this, site, places))];
+        Sites = [.. world.SitePlaces.Select((places, site) => new SiteLink(this, site, places))];
         (Checker, Approvals) = (new LifecycleChecker(this), new ApprovalChecker(this));
     }
 
@@ -29,13 +31,15 @@ internal sealed class LifecycleCluster
 
     public ModelledRun[] Runs { get; }
 
-    public ModelledSite[] Sites { get; }
+    public SiteLink[] Sites { get; }
 
     public ModelledLeader? Leader { get; private set; }
 
     public LifecycleChecker Checker { get; }
 
     public ApprovalChecker Approvals { get; }
+
+    public PollTimers Polls { get; }
 
     public Action<string>? Narrate { get; }
 
@@ -52,6 +56,9 @@ internal sealed class LifecycleCluster
 
     /// <summary>Runs the action after a random delay of at most the given time.</summary>
     public void Within(double seconds, Action action) => After(seconds * _random.NextDouble(), action);
+
+    /// <summary>Returns a version for an announcement that no leader has used.</summary>
+    public int NextVersion() => ++_version;
 
     public void WakeSites() => Array.ForEach(Sites, site => site.Wake());
 
@@ -73,7 +80,7 @@ internal sealed class LifecycleCluster
         Elect();
         foreach (int seconds in World.Versions.SelectMany(version => (int[])[0, version.EndSeconds]).Distinct())
         {
-            After(seconds, () => Array.ForEach(Sites, site => site.Reconsider()));
+            After(seconds, () => Array.ForEach(Sites, site => site.Steward.Reconsider()));
         }
 
         Array.ForEach(Runs, run => After(run.Planned.AtSeconds, () => Submit(run)));
@@ -103,7 +110,7 @@ internal sealed class LifecycleCluster
         Notify();
     }
 
-    private void Inject(LifecycleFault fault, ModelledRun run, ModelledSite site)
+    private void Inject(LifecycleFault fault, ModelledRun run, SiteLink site)
     {
         Narrate?.Invoke($"fault at {fault}");
         Count($"{fault.Kind}");
@@ -115,16 +122,18 @@ internal sealed class LifecycleCluster
             case LifecycleFaultKind.SiteRestart: site.Disconnect(fault.Size, restarts: true); break;
             case LifecycleFaultKind.SiteDeparture: site.Disconnect(null, restarts: false); break;
             case LifecycleFaultKind.Revocation: site.Revoke(); break;
-            case LifecycleFaultKind.Approval: Array.ForEach(Sites, each => each.Decide(run, Acceptance.Accepted, null)); break;
-            case LifecycleFaultKind.Rejection: site.Decide(run, Acceptance.Declined, DeclineCause.Rejected); break;
+            case LifecycleFaultKind.Approval:
+                Array.ForEach(Sites, each => each.Steward.Decide(run, Acceptance.Accepted, null));
+                break;
+            case LifecycleFaultKind.Rejection: site.Steward.Decide(run, Acceptance.Declined, DeclineCause.Rejected); break;
             case LifecycleFaultKind.ProjectApproval or LifecycleFaultKind.ProjectWithdrawal:
                 bool approves = fault.Kind == LifecycleFaultKind.ProjectApproval;
                 Approvals.OnDecision(fault.Site, fault.Size, approves);
-                site.Decide(World.Versions[fault.Size].Project, approves);
+                site.Steward.Decide(World.Versions[fault.Size].Project, approves);
                 break;
             case LifecycleFaultKind.CodeApproval or LifecycleFaultKind.CodeWithdrawal or LifecycleFaultKind.CodeTrust:
                 Approvals.OnCodeDecision(fault);
-                site.DecideOnCode(fault);
+                site.Steward.DecideOnCode(fault);
                 break;
             case LifecycleFaultKind.Pause when fault.Size < 4: Command(run, RunWish.Pause); break;
             case LifecycleFaultKind.Pause:

@@ -6,6 +6,7 @@ internal sealed class ModelledLane(LifecycleCluster cluster, ModelledLeader lead
     private const double RoundSecondsMax = 2;
 
     private readonly SiteVerdict?[] _verdicts = new SiteVerdict?[cluster.Sites.Length];
+    private readonly bool[] _hasDescribed = new bool[cluster.Sites.Length];
     private string[]? _reported;
     private bool _isBusy;
     private int _work;
@@ -17,7 +18,15 @@ internal sealed class ModelledLane(LifecycleCluster cluster, ModelledLeader lead
     /// <summary>The digest of the run's description, which changes when the sites have agreed on the columns.</summary>
     public Sha256Digest? Description => run.StepsDone.Contains(RunStep.Describe) ? default(Sha256Digest) : null;
 
-    public RunStep? Step { get; private set; }
+    public RunStep? Step
+    {
+        get;
+        private set
+        {
+            field = value;
+            leader.Announcer.Announce(Address);
+        }
+    }
 
     public LifecycleEffect.Steer? Steer { get; private set; }
 
@@ -25,10 +34,33 @@ internal sealed class ModelledLane(LifecycleCluster cluster, ModelledLeader lead
 
     private bool IsInRounds => Step is RunStep.Train or RunStep.Compute;
 
-    public SiteVerdict? VerdictOf(ModelledSite site) => _verdicts[site.Index];
+    public SiteVerdict? VerdictOf(SiteLink site) => _verdicts[site.Index];
+
+    public bool HasDescription(SiteLink site) => _hasDescribed[site.Index];
+
+    public void Hear(SiteLink site, SiteMessage message)
+    {
+        switch (message)
+        {
+            case SiteMessage.Ask { Known: < 0 }: _hasDescribed[site.Index] = false; break;
+            case SiteMessage.Description:
+                _hasDescribed[site.Index] = true;
+                Hear(site.Index, new SiteVerdict(site.Name, Acceptance.Accepted));
+                break;
+            case SiteMessage.Decision decision when decision.Run == run: Hear(site.Index, decision.Verdict); break;
+            case SiteMessage.Decision: Hear(site.Index, new SiteVerdict(site.Name, Acceptance.Considering)); break;
+        }
+    }
 
     public void Hear(int site, SiteVerdict verdict)
     {
+        // A site that is reading its data again keeps its earlier refusal.
+        if (verdict.Decision == Acceptance.Considering && _verdicts[site]?.Decision == Acceptance.Declined)
+        {
+            return;
+        }
+
+        _hasDescribed[site] &= !verdict.Objects;
         if (_verdicts[site] != verdict)
         {
             leader.Post(new LifecycleInput.SiteDecided(run.Name, _verdicts[site] = verdict));
@@ -105,12 +137,13 @@ internal sealed class ModelledLane(LifecycleCluster cluster, ModelledLeader lead
         }
     }
 
-    private bool IsReady(ModelledSite site) => site.IsOnline && VerdictOf(site)?.Decision == Acceptance.Accepted
+    private bool IsReady(SiteLink site) => site.IsOnline && VerdictOf(site)?.Decision == Acceptance.Accepted
+        && site.Node.FindPart(Address)?.Step.HasJoined(this) == true
         && !run.Record.Excluded.Contains(site.Name) && (run.Required.Count == 0 || run.Required.Contains(site.Name));
 
     private void Commit(string[] asked)
     {
-        int answered = cluster.Sites.Count(site => IsReady(site) && asked.Contains(site.Name) && site.Answer(run));
+        int answered = cluster.Sites.Count(site => IsReady(site) && asked.Contains(site.Name) && site.Steward.Answer(run));
         if (run.CrashesLeft > 0)
         {
             (Step, run.CrashesLeft) = (null, run.CrashesLeft - 1);
@@ -130,6 +163,8 @@ internal sealed class ModelledLane(LifecycleCluster cluster, ModelledLeader lead
             if (Step == RunStep.Describe)
             {
                 Array.Clear(_verdicts);
+                Array.Clear(_hasDescribed);
+                leader.Announcer.Announce(Address);
                 leader.Post(new LifecycleInput.Redescribed(run.Name));
                 cluster.WakeSites();
             }

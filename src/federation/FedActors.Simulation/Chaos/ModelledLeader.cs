@@ -15,6 +15,8 @@ internal sealed class ModelledLeader(LifecycleCluster cluster)
     /// <summary>The runs that are offered to the sites, in the order of submission.</summary>
     public List<ModelledLane> Lanes { get; } = [];
 
+    public ModelledAnnouncer Announcer => field ??= new ModelledAnnouncer(cluster, this);
+
     public HashSet<string> Connected { get; } = [];
 
     /// <summary>The archived runs that the scheduler has not been told about yet. They may still hold places.</summary>
@@ -60,6 +62,8 @@ internal sealed class ModelledLeader(LifecycleCluster cluster)
 
     public ModelledLane? LaneOf(string run) => Lanes.Find(lane => lane.Run.Name == run);
 
+    public ModelledLane? LaneAt(string address) => Lanes.Find(lane => lane.Address == address);
+
     private void Take(LifecycleInput input)
     {
         if (!IsAlive)
@@ -70,6 +74,7 @@ internal sealed class ModelledLeader(LifecycleCluster cluster)
         cluster.Narrate?.Invoke(input is LifecycleInput.RosterChanged changed
             ? $"connected: {string.Join(' ', changed.Roster.Connected)}"
             : $"{input.GetType().Name} {(input as LifecycleInput.OfRun)?.Run} {(input as LifecycleInput.SiteDecided)?.Verdict}");
+        cluster.Polls.NoteChange();
         cluster.Checker.Before(input);
         _effects.Clear();
         _scheduler.Take(cluster.Now, input, _effects);
@@ -103,6 +108,7 @@ internal sealed class ModelledLeader(LifecycleCluster cluster)
             case LifecycleEffect.Open open:
                 Lanes.Add(new ModelledLane(cluster, this, cluster.RunOf(open.Record.Name)));
                 Lanes.Sort((first, second) => first.Run.Order.CompareTo(second.Run.Order));
+                Announcer.Announce(LaneOf(open.Record.Name)!.Address);
                 cluster.WakeSites();
                 break;
             case LifecycleEffect.Steer steer: LaneOf(steer.Run)!.Apply(steer); break;
@@ -127,7 +133,12 @@ internal sealed class ModelledLeader(LifecycleCluster cluster)
     private void Close(ModelledRun run)
     {
         Invariant.Require(run.Record.End is not null && LaneOf(run.Name)?.Step is null);
-        Lanes.RemoveAll(lane => lane.Run == run);
+        if (LaneOf(run.Name) is { } lane)
+        {
+            Lanes.Remove(lane);
+            Announcer.Announce(lane.Address);
+        }
+
         _loaded.Remove(run);
         Closing.Add(run.Name);
         run.IsArchived = true;

@@ -6,7 +6,7 @@ namespace FedActors.Simulation.Chaos;
 /// </summary>
 internal sealed class WaitChecker(LifecycleCluster cluster, ModelledRun run)
 {
-    private readonly ModelledSite[] _eligible =
+    private readonly SiteLink[] _eligible =
         Array.FindAll(cluster.Sites, site => run.Required.Count == 0 || run.Required.Contains(site.Name));
 
     private readonly ModelledLane? _lane = cluster.Leader?.LaneOf(run.Name);
@@ -44,13 +44,13 @@ internal sealed class WaitChecker(LifecycleCluster cluster, ModelledRun run)
         }, "that is not what keeps it waiting");
     }
 
-    private bool Names(LifecycleState.Waiting wait, Func<ModelledSite, bool> isAtFault) =>
+    private bool Names(LifecycleState.Waiting wait, Func<SiteLink, bool> isAtFault) =>
         wait.Parties.Count > 0 && wait.Parties.All(party => _eligible.Any(site => site.Name == party && isAtFault(site)));
 
-    private bool IsWilling(ModelledSite site) => site.IsOnline && run.Stances[site.Index].Decision == Acceptance.Accepted;
+    private bool IsWilling(SiteLink site) => site.IsOnline && run.Stances[site.Index].Decision == Acceptance.Accepted;
 
     // A site can refuse a run only if it has been offered the run.
-    private bool IsLost(ModelledSite site) => site.IsRevoked
+    private bool IsLost(SiteLink site) => site.IsRevoked
         || (site.IsOnline ? _lane is not null && run.Stances[site.Index].IsFinal : _lane?.VerdictOf(site)?.IsFinal == true);
 
     private void Require(string invariant, bool holds, string but) =>
