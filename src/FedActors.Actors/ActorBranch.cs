@@ -8,10 +8,10 @@ namespace FedActors.Actors;
 /// </summary>
 internal sealed class ActorBranch(string name, SupervisorStrategy supervision)
 {
-    private const string Interim = "interim";
-
     // The inbox enforces the bound. A bounded default mailbox in the user's settings would drop inputs silently.
-    private const string Mailbox = "akka.actor.mailbox.unbounded-queue-based";
+    public const string Mailbox = "akka.actor.mailbox.unbounded-queue-based";
+
+    private const string Interim = "interim";
 
     private readonly Dictionary<RunInbox, RunSupervisor.StartChild> _children = [];
 

@@ -25,6 +25,10 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
     /// <summary>The clock that times restarts and hand-overs. It must keep pace with the actor system's scheduler.</summary>
     internal TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>A life cycle uses no work pool, and its inputs are changes of state that must not be refused.</summary>
+    internal static ActorLimits ForLifecycle(Action<Exception> failed, TimeProvider time) =>
+        new(work: null!, int.MaxValue, failed) { Time = time };
+
     /// <summary>The inbox that a stand-alone actor and its <see cref="ActorInbox{TInput}"/> share.</summary>
     internal RunInbox<TInput> InboxOf<TInput>()
         where TInput : class => (RunInbox<TInput>)LazyInitializer.EnsureInitialized(

@@ -9,7 +9,7 @@ namespace FedActors.Actors;
 /// /user/aggregator/_scheduler   SchedulerActor
 /// /user/aggregator/RUN          one AggregatorActor per run
 /// /user/client                  RunSupervisor (ClientSupervisor on a cluster member)
-/// /user/client/_site            SiteActor
+/// /user/client/_site            SiteActor, with one RunActor for each address (both in FedActors.Node)
 /// /user/client/RUN              one ClientActor per run
 /// </code>
 /// </summary>
@@ -53,16 +53,9 @@ internal sealed class ActorTree
     public RunInbox<LifecycleInput> StartScheduler(
         RunScheduler scheduler, Func<Instant> clock, Action<LifecycleEffect> perform, Action<Exception> failed)
     {
-        var inbox = new RunInbox<LifecycleInput>(LifecycleLimits(failed), Aggregators, "_scheduler", SchedulerActor.Wrap);
+        var inbox = new RunInbox<LifecycleInput>(
+            ActorLimits.ForLifecycle(failed, TimeProvider.System), Aggregators, "_scheduler", SchedulerActor.Wrap);
         Aggregators.Add(inbox, () => new SchedulerActor(inbox, scheduler, clock, perform));
-        return inbox;
-    }
-
-    public RunInbox<SiteInput> StartSite(
-        SiteLifecycle site, Func<Instant> clock, Action<SiteEffect> perform, Action<Exception> failed)
-    {
-        var inbox = new RunInbox<SiteInput>(LifecycleLimits(failed), Clients, "_site", SiteActor.Wrap);
-        Clients.Add(inbox, () => new SiteActor(inbox, site, clock, perform));
         return inbox;
     }
 
@@ -73,7 +66,4 @@ internal sealed class ActorTree
         Clients.HostIn(system);
         return this;
     }
-
-    /// <summary>A life cycle starts no background work, and its inputs are changes of state that must not be refused.</summary>
-    private static ActorLimits LifecycleLimits(Action<Exception> failed) => new(work: null!, int.MaxValue, failed);
 }

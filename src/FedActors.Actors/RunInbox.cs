@@ -75,6 +75,14 @@ internal abstract class RunInbox(ActorLimits limits, ActorBranch? branch, string
         };
     }
 
+    /// <summary>Returns the reply, or the default value if the executor has stopped.</summary>
+    public async Task<TReply?> AskAsync<TReply>(Request<TReply> request)
+    {
+        Send(request);
+        await Task.WhenAny(request.Reply.Task, _ended.Task);
+        return request.Reply.Task.IsCompleted ? await request.Reply.Task : default;
+    }
+
     /// <summary>Stops the executor after the queued inputs. Returns false if the timeout expires first.</summary>
     public async Task<bool> StopAsync(TimeSpan timeout)
     {

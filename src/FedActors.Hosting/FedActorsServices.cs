@@ -1,7 +1,10 @@
 using Akka.Actor;
 using Akka.Hosting;
+using FedActors.Cluster.Membership;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Daemon;
+using FedActors.Daemon.Logging;
 using FedActors.Network.Client;
 using FedActors.Sites.Records;
 using Microsoft.Extensions.DependencyInjection;
@@ -37,7 +40,9 @@ public static class FedActorsServices
             };
             options = options with { Federation = HostedMethods.AddTo(options.Federation, program) };
             var contact = new SeedContact();
-            return new MemberTerms(options.Kit, options.Seeds, options.Proxy, (log, stop, actors) => NodeProgram.TakePart(options, log, stop, actors, trainer, contact), contact)
+            Task<HostExit> RunAsync(HostLog log, StopRequest stop, IOwnActors? actors) =>
+                NodeProgram.RunAsync(new NodeSetup(options, log, stop) { Actors = actors, Trainer = trainer, Contact = contact });
+            return new MemberTerms(options.Kit, options.Seeds, options.Proxy, RunAsync, contact)
             {
                 Site = SiteRecords.Of(options),
             };
@@ -53,7 +58,8 @@ public static class FedActorsServices
         {
             SeedOptions options = SeedProgram.Read(file, settings, given.Code.ToCatalogue());
             options = options with { Federation = HostedMethods.AddTo(options.Federation, program) };
-            return new MemberTerms(options.Kit, options.Seeds, "none", (log, stop, actors) => SeedProgram.Serve(options, log, stop, actors));
+            return new MemberTerms(options.Kit, options.Seeds, "none",
+                (log, stop, actors) => BackgroundWork.OnOwnThread(() => SeedProgram.Serve(options, log, stop, actors)));
         });
 
     private static void RefuseMisplaced(FedActorsOptions options, bool isNode)

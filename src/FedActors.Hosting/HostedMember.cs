@@ -14,7 +14,8 @@ internal sealed class HostedMember(
     : MemberService(host), IDisposable
 {
     private readonly StopRequest _stop = new();
-    private readonly WaitHandle[] _startedOrStopping = [host.ApplicationStarted.WaitHandle, host.ApplicationStopping.WaitHandle];
+    private readonly (CancellationToken Started, CancellationToken Stopping) _host =
+        (host.ApplicationStarted, host.ApplicationStopping);
 
     // A trainer may be a scoped service, for example to use a database context. The scope lasts as long as the member.
     private readonly AsyncServiceScope _scope = services.CreateAsyncScope();
@@ -54,10 +55,10 @@ internal sealed class HostedMember(
 
     protected override void AskToStop() => _stop.Ask("the program is stopping", HostExit.Done);
 
-    protected override void Run()
+    protected override async Task RunAsync()
     {
         var log = new ProgramLog(logs);
-        HostExit exit = _terms is null ? Refuse(log) : TakePart(_terms, log);
+        HostExit exit = _terms is null ? Refuse(log) : await TakePartAsync(_terms, log);
         if (options.KeepsHostRunning && _terms is not null && exit != HostExit.Done)
         {
             StopsHost = false;
@@ -69,7 +70,7 @@ internal sealed class HostedMember(
 
         // Wait until the host has started, because stopping a web server during startup throws an exception that aborts the
         // program.
-        WaitHandle.WaitAny(_startedOrStopping);
+        await _host.Started.WhenCancelled(_host.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private HostExit Refuse(ProgramLog log)
@@ -78,7 +79,7 @@ internal sealed class HostedMember(
         return _refusal.Exit;
     }
 
-    private HostExit TakePart(MemberTerms terms, ProgramLog log)
+    private async Task<HostExit> TakePartAsync(MemberTerms terms, ProgramLog log)
     {
         try
         {
@@ -87,7 +88,7 @@ internal sealed class HostedMember(
                 standing.Hear(entry.Name, entry.Text, entry.Fields);
                 log.Write(entry);
             });
-            HostExit exit = terms.Run(lines, _stop, actors.Any ? actors : null);
+            HostExit exit = await terms.Run(lines, _stop, actors.Any ? actors : null);
             standing.End(_stop.IsRequested ? _stop.Wait().Reason : "the FedActors service has ended");
             return exit;
         }

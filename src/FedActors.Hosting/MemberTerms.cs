@@ -12,7 +12,9 @@ namespace FedActors.Hosting;
 /// <param name="Proxy">The proxy setting, in the format of <c>node.proxy</c>.</param>
 /// <param name="Run">Runs the member until a stop is requested.</param>
 /// <param name="Contact">The node's connection state, or null for a seed node.</param>
-internal sealed record MemberTerms(string Kit, IReadOnlyList<string> Seeds, string Proxy, Func<HostLog, StopRequest, IOwnActors?, HostExit> Run, SeedContact? Contact = null)
+internal sealed record MemberTerms(
+    string Kit, IReadOnlyList<string> Seeds, string Proxy, Func<HostLog, StopRequest, IOwnActors?, Task<HostExit>> Run,
+    SeedContact? Contact = null)
 {
     /// <summary>The site's approval requests and log, or null for a seed node.</summary>
     public SiteRecords? Site { get; init; }

@@ -2,7 +2,7 @@ using FedActors.Core.Lifecycle;
 
 namespace FedActors.Actors.Tests;
 
-/// <summary>Tests the life cycles that <c>/user/aggregator</c> and <c>/user/client</c> host.</summary>
+/// <summary>Tests the life cycle that <c>/user/aggregator</c> hosts.</summary>
 public sealed class LifecycleActorTests : FederationKit
 {
     private readonly long _began = TimeProvider.System.GetTimestamp();
@@ -52,28 +52,6 @@ public sealed class LifecycleActorTests : FederationKit
         FishForMessage(effect => effect is LifecycleEffect.Store { Record.State: LifecycleState.Waiting });
         Assert.True(scheduler.Ask(new CatchUp()));
         scheduler.Send(new Finish());
-    }
-
-    [Fact]
-    public void A_sites_life_cycle_and_its_timer_outlive_the_actor()
-    {
-        RunInbox<SiteInput> site = new ActorTree().HostIn(Sys).StartSite(new SiteLifecycle(2), Clock, Report, Report);
-        site.Ask(new CatchUp());
-        Sys.ActorSelection("/user/client/_site").Tell(new Identify(0), TestActor);
-        IActorRef host = Watch(ExpectMsg<ActorIdentity>().Subject);
-
-        // Other cluster members can reach the path, so inputs that are sent to it are ignored.
-        host.Tell(new SiteInput.Listed(["stray"], []));
-        site.Tell(new SiteInput.Listed(["heart"], []));
-        ExpectMsg(new SiteEffect.Follow(""));
-        ExpectMsg(new SiteEffect.Follow("heart"));
-        Assert.Equal(host, LastSender);
-
-        Sys.Stop(host);
-        ExpectTerminated(host);
-        site.Tell(new SiteInput.Left("heart", HasFailed: false));
-        ExpectMsg(new SiteEffect.Follow("heart"));
-        site.Send(new Finish());
     }
 
     private static LifecycleInput.Submitted Submission() =>

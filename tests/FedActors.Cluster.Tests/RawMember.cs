@@ -38,10 +38,8 @@ internal sealed class RawMember : IClusterMembership, IAsyncDisposable
         return new Ear(Refusals);
     };
 
-    public void Leave(TimeSpan timeMax)
-    {
-        // This node never joins the cluster.
-    }
+    // This node never joins the cluster.
+    public Task LeaveAsync(TimeSpan timeMax) => Task.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {

@@ -8,6 +8,7 @@ using FedActors.Core.Protocol;
 using FedActors.Daemon.Logging;
 using FedActors.Network.Wire;
 using FedActors.Node.Exit;
+using FedActors.Sites.Exit;
 using FedActors.Sites.Records;
 using FedActors.Sites.Terms;
 using Microsoft.Extensions.Logging;
@@ -74,10 +75,12 @@ public sealed partial class ExitTests
         Assert.All(Reviewed, each => Assert.Equal(each.Value, string.Join(' ', each.Key.GetProperties().Where(field => field.CanWrite).Select(field => field.Name).Order(StringComparer.Ordinal))));
     }
 
-    [Fact]
-    public void Only_the_exit_talks_to_seeds()
+    [Theory]
+    [InlineData("FedActors.Node")]
+    [InlineData("operations/FedActors.Sites")]
+    public void Only_the_exit_talks_to_seeds(string project)
     {
-        string node = Path.Combine(Cluster.Root, "src", "FedActors.Node");
+        string node = Path.Combine(Cluster.Root, "src", project);
         string[] talking = [.. Directory.GetFiles(node, "*.cs", SearchOption.AllDirectories).Where(file => WayOut().IsMatch(File.ReadAllText(file)))];
         Assert.Equal(["Exit"], talking.Select(file => Path.GetDirectoryName(Path.GetRelativePath(node, file))).Distinct());
     }

@@ -4,6 +4,7 @@ using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Daemon;
 using FedActors.Daemon.Logging;
+using FedActors.Node;
 using FedActors.Node.Hosting;
 using FedActors.Seed.Hosting;
 using Shared;
@@ -51,7 +52,7 @@ internal sealed class HostedSite : Site
     {
         NodeOptions options = NodeProgram.Read(Path.Combine(kit, "node.conf"), ["node.log.format=json", .. settings], trainer is not null);
         using var said = new HostLog(options.Log, lines, TimeProvider.System);
-        return NodeProgram.TakePart(options, said, stop, trainer: trainer);
+        return NodeProgram.RunAsync(new NodeSetup(options, said, stop) { Trainer = trainer }).GetAwaiter().GetResult();
     });
 
     /// <inheritdoc/>

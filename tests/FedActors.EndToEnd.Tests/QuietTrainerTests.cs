@@ -3,7 +3,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Daemon.Logging;
-using FedActors.Node.Exit;
+using FedActors.Sites.Exit;
 
 namespace FedActors.EndToEnd.Tests;
 

@@ -3,6 +3,7 @@ using Akka.Hosting;
 using FedActors.Actors;
 using FedActors.Cluster.Membership;
 using FedActors.Cluster.Messages;
+using FedActors.Node.Actors;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -27,7 +28,7 @@ public sealed class RealActorTests
         await UntilAsync(async () => await CommittedAsync() > 0);
 
         await ChildAsync<SchedulerActor>(leader, "_scheduler");
-        await ChildAsync<SiteActor>(site, "_site");
+        await ChildAsync<RunActor>(await ChildAsync<SiteActor>(site, "_site"), "_queue");
         ActorRefWithCell[] actors =
             [await ChildAsync<AggregatorActor>(leader, "trial"), await ChildAsync<ClientActor>(site, "trial")];
         foreach (ActorRefWithCell actor in actors)

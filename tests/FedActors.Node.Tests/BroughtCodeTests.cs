@@ -5,7 +5,7 @@ using FedActors.Core.Metrics;
 using FedActors.Core.Projects;
 using FedActors.Federation.Code;
 using FedActors.Network.Identity;
-using FedActors.Node.Exit;
+using FedActors.Sites.Exit;
 using FedActors.Sites.Code;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -6,6 +6,7 @@ using FedActors.Analyses.Validation;
 using FedActors.Core.Edges;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;
 
@@ -112,7 +113,8 @@ public sealed class ComparisonTests
         var kept = new ConcurrentDictionary<string, AnalysisResult>();
         var started = new TaskCompletionSource<CancellationToken>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var release = new ManualResetEventSlim();
-        var queue = new ComparisonQueue((run, result) => kept[run] = result);
+        var background = new BackgroundWork(NullLogger.Instance, TimeProvider.System);
+        var queue = new ComparisonQueue((run, result) => kept[run] = result, background);
         foreach (string run in (string[])["a", "b", "c", "d", "e"])
         {
             queue.Add(run, (_, cancellation) =>
@@ -127,7 +129,7 @@ public sealed class ComparisonTests
         Assert.Equal(TestComparison.PendingKind, kept["d"].Kind);
         Assert.Contains("busy", kept["e"].Method, StringComparison.Ordinal);
 
-        queue.Dispose();
+        await background.CancelAsync();
         release.Set();
         await queue.Idle;
 

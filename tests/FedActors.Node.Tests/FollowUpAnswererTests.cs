@@ -6,7 +6,7 @@ using FedActors.Core.Protocol;
 using FedActors.Core.Queries;
 using FedActors.Core.Receipts;
 using FedActors.Network.Client;
-using FedActors.Node.Exit;
+using FedActors.Sites.Exit;
 using FedActors.Security.Sums;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -7,8 +7,7 @@ using FedActors.Core.Vectors;
 using FedActors.Data.Schemas;
 using FedActors.Data.Values;
 using FedActors.Federation.Tasks;
-using FedActors.Node.Exit;
-using FedActors.Node.Lanes;
+using FedActors.Sites.Exit;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;

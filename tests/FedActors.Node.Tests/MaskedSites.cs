@@ -8,7 +8,7 @@ using FedActors.Configuration.Options;
 using FedActors.Core.Queries;
 using FedActors.Data.Requests;
 using FedActors.Network.Identity;
-using FedActors.Node.Exit;
+using FedActors.Sites.Exit;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;

@@ -9,7 +9,7 @@ using FedActors.Core.Protocol;
 using FedActors.Core.Queries;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
-using FedActors.Node.Exit;
+using FedActors.Sites.Exit;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace FedActors.Node.Tests;

@@ -16,6 +16,7 @@ public sealed class PlainCodeTests
         + @"|Analyses/(SavedModels/(Fitted|Planned|Inference|AutoModels|Rescoring)|Features|Fitters/(Additive|Contests))/"
         + @"|Analyses/(SavedModels/Blended|SiteModels)/"
         + @"|/(\w+Release|OpenSite|(Column|Study)Agreement|ColumnScaling|ScoreSum)\.cs"
+        + @"|FedActors\.Node/(Actors/|Program|Sessions/(ClientSession|Session))|Daemon/Nodes/I|Sites/(Steps|Module)/"
         + @"|src/(\w+/)?FedActors\.(Runs|Jobs|Prediction|Torch\.Jobs)/"
         + @"|/(RunProgress|RunSnapshot|SiteStates|StoredResult|DisclosedScores|UnscoredRun|RunStatusText|SeedStatusText)\.cs");
 

@@ -21,8 +21,12 @@ public static class ProjectArrows
         ["Reports"] = ["Hocon", "Data", "Learning", "Configuration", "Analyses"],
         ["Federation"] = ["Core", "Hocon", "Data", "Learning", "Actors", "Configuration", "Reports", "Analyses"],
         ["Computations"] = ["Data", "Configuration", "Federation", "Analyses"],
-        ["Sites"] = ["Hocon", "Data", "Learning", "Configuration", "Reports", "Federation", "Computations", "Analyses", "Daemon"],
-        ["Daemon"] = ["Hocon", "Configuration", "Reports"],
+        ["Sites"] =
+        [
+            "Hocon", "Data", "Learning", "Configuration", "Reports", "Federation", "Computations", "Analyses", "Daemon",
+            "Network",
+        ],
+        ["Daemon"] = ["Hocon", "Configuration", "Reports", "Federation", "Network"],
         ["Export"] = ["Configuration", "Reports", "Daemon"],
         ["Simulation"] = ["Core", "Learning", "Federation", "Data", "Configuration", "Reports"],
         ["Runs"] =
@@ -38,11 +42,7 @@ public static class ProjectArrows
             "Federation", "Data", "Configuration", "Reports", "Computations",
             "Sites", "Daemon", "Export", "Cluster", "Network", "Storage", "Analyses",
         ],
-        ["Node"] =
-        [
-            "Export", "Federation", "Data", "Configuration", "Reports",
-            "Computations", "Sites", "Daemon", "Cluster", "Network", "Analyses",
-        ],
+        ["Node"] = ["Actors", "Export", "Federation", "Configuration", "Reports", "Sites", "Daemon", "Cluster", "Network"],
         ["Prediction"] = ["Data", "Learning", "Analyses"],
         ["Jobs"] =
         [

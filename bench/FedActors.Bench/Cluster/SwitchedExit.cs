@@ -6,7 +6,7 @@ using FedActors.Core.Protocol;
 using FedActors.Daemon.Logging;
 using FedActors.Network.Client;
 using FedActors.Sites.Admission;
-using FedActors.Node.Exit;
+using FedActors.Sites.Exit;
 using FedActors.Sites.Records;
 
 namespace FedActors.Bench.Cluster;

@@ -8,7 +8,6 @@ using FedActors.Core.Queries;
 using FedActors.Core.Randomness;
 using FedActors.Node;
 using FedActors.Sites.Admission;
-using FedActors.Node.Hosting;
 using FedActors.Sites.Records;
 using FedActors.Sites.Terms;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -11,31 +11,33 @@ internal static class FirstModelFetch
     public static bool IsNeeded(NodeOptions options) =>
         options.Federation.Model is { Trained.Count: > 0, From: { } from } && !File.Exists(from.Path);
 
-    public static void Run(NodeOptions options, PeerTransport transport, ILogger log, StopRequest stop)
+    public static async Task RunAsync(
+        NodeOptions options, PeerTransport transport, ILogger log, TimeProvider time, CancellationToken stop)
     {
         string path = options.Federation.Model.From!.Path, run = options.Federation.Name, said = "";
         var seeds = new SeedClient(transport, options.Seeds);
-        for (; !stop.IsRequested; stop.Wait(AskAgain))
+        while (!stop.IsCancellationRequested)
         {
             try
             {
-                ModelPlace place = seeds.ModelAsync(run, round: 0).GetAwaiter().GetResult();
+                ModelPlace place = await seeds.ModelAsync(run, round: 0, cancellation: stop);
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-                long bytes =
-                    seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path).GetAwaiter().GetResult();
+                long bytes = await seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path, stop);
                 log.Event(LogLevel.Information, "first-model", $"downloaded the initial model of run {run}: {path}, {bytes} bytes",
                     ("run", run), ("file", path));
                 return;
             }
             catch (Exception error) when (error is not (IOException or UnauthorizedAccessException))
             {
-                if (error.Message != said)
+                if (error.Message != said && !stop.IsCancellationRequested)
                 {
                     said = error.Message;
                     log.Event(LogLevel.Information, "first-model", $"{path} does not exist, and the initial model of run {run} is "
                         + $"not yet available from the seed nodes: {said}", ("run", run), ("reason", said));
                 }
             }
+
+            await Task.Delay(AskAgain, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -14,7 +14,10 @@ internal static class NodeCluster
                 + "own actors, which require cluster membership. Set node.membership = member.");
         }
 
-        var member = new MemberOptions { Akka = options.Akka, Actors = actors };
+        var member = new MemberOptions
+        {
+            Akka = options.Akka, Actors = actors, Warn = text => log.Event(LogLevel.Warning, "cluster", text),
+        };
         return new CentreMembership(kit.Identity, text => log.Event(LogLevel.Information, "cluster", text), member);
     }
 

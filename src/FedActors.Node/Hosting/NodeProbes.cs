@@ -11,10 +11,10 @@ namespace FedActors.Node.Hosting;
 /// <summary>
 /// Serves health probes at <c>node.probes</c>. Callers are not authenticated, so each response is a single word.
 /// </summary>
-internal sealed class NodeProbes(WebApplication app) : IDisposable
+internal sealed class NodeProbes(WebApplication app) : IAsyncDisposable
 {
     /// <exception cref="MalformedInputException">The address is in use or does not belong to this machine.</exception>
-    public static NodeProbes Start(string address, SeedContact contact, ILogger log)
+    public static async Task<NodeProbes> StartAsync(string address, SeedContact contact, ILogger log)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>().AddRoutingCore();
@@ -29,11 +29,11 @@ internal sealed class NodeProbes(WebApplication app) : IDisposable
         var probes = new NodeProbes(app);
         try
         {
-            app.StartAsync().GetAwaiter().GetResult();
+            await app.StartAsync();
         }
         catch (Exception error) when (error is IOException or SocketException)
         {
-            probes.Dispose();
+            await probes.DisposeAsync();
             throw new MalformedInputException("node.probes", $"cannot listen on {address}: "
                 + $"{error.GetBaseException().Message.TrimEnd('.')}. Specify a free port and an address of this machine.");
         }
@@ -43,7 +43,7 @@ internal sealed class NodeProbes(WebApplication app) : IDisposable
         return probes;
     }
 
-    public void Dispose() => app.DisposeAsync().AsTask().GetAwaiter().GetResult();
+    public ValueTask DisposeAsync() => app.DisposeAsync();
 
     private static Task TellAsync(HttpContext context, bool isWell)
     {

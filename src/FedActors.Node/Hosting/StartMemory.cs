@@ -12,9 +12,9 @@ internal static partial class StartMemory
 
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(15);
 
-    public static async Task GiveBackAsync()
+    public static async Task GiveBackAsync(TimeProvider time)
     {
-        await Task.Delay(StartMax);
+        await Task.Delay(StartMax, time);
         if (GC.GetTotalMemory(forceFullCollection: false) > HeapBytesMax)
         {
             return;

@@ -3,8 +3,8 @@ namespace FedActors.Node.Sessions;
 /// <summary>A model compatibility check that lets the node adopt a run's model shape instead of its configured shape.</summary>
 internal interface IFollowingFit : IModelFit
 {
-    /// <summary>Completes with the run's model shape if the node must prepare its task again for that shape.</summary>
-    Task<ModelShape> Wanted { get; }
+    /// <summary>Completes if the node must prepare its task again for the run's model.</summary>
+    Task<ModelRequest> Wanted { get; }
 }
 
 /// <summary>
@@ -12,11 +12,11 @@ internal interface IFollowingFit : IModelFit
 /// </summary>
 internal sealed class DrawnFit : IFollowingFit
 {
-    private readonly TaskCompletionSource<ModelShape> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ModelRequest> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public Task<ModelShape> Wanted => _wanted.Task;
+    public Task<ModelRequest> Wanted => _wanted.Task;
 
-    public bool Follows(ModelShape run) => _wanted.TrySetResult(run);
+    public bool Follows(ModelShape run) => _wanted.TrySetResult(new(run, FetchesFrom: null));
 
     public string? Advice(ModelShape run) => null;
 

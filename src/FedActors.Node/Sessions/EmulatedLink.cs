@@ -7,6 +7,9 @@ internal sealed class EmulatedLink(IClientPort link, MachineProfile machine, Tim
     private readonly Lock _gate = new();
     private int _transfer;
 
+    public static IClientPort Wrap(IClientPort link, MachineProfile machine, TimeProvider time) =>
+        IsSlow(machine) ? new EmulatedLink(link, machine, time) : link;
+
     public void Send(AggregatorMessage message) => Locked(() => link.Send(message));
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => Locked(() =>
@@ -31,7 +34,12 @@ internal sealed class EmulatedLink(IClientPort link, MachineProfile machine, Tim
     });
 
     /// <summary>Returns a follow-up whose answer is held back for the time of both its transfers.</summary>
-    public static FollowUpQuery Delay(FollowUpQuery query, MachineProfile machine, TimeProvider time) => query with
+    public static FollowUpQuery Delay(FollowUpQuery query, MachineProfile machine, TimeProvider time) =>
+        IsSlow(machine) ? DelayReply(query, machine, time) : query;
+
+    private static bool IsSlow(MachineProfile machine) => machine is not { Upload: null, Download: null };
+
+    private static FollowUpQuery DelayReply(FollowUpQuery query, MachineProfile machine, TimeProvider time) => query with
     {
         Reply = values =>
         {

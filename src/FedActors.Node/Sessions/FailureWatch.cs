@@ -6,13 +6,14 @@ namespace FedActors.Node.Sessions;
 /// </summary>
 /// <param name="answersQueries">Whether one declined task would cost all sites their answers, or end the run.</param>
 /// <param name="decline">Ends the step and declines the run. From then on, the session sends nothing.</param>
-internal sealed class FailureWatch(bool answersQueries, Action<RunRefusal> decline)
+internal sealed class FailureWatch(bool answersQueries, Action<NodeFailure> decline)
 {
     // A trainer's process is restarted after a crash, and often works again.
     private const int TrainingFailuresMax = 2;
 
-    private readonly TaskCompletionSource<NodeFailure> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _failures;
+    private NodeFailure? _last;
 
     /// <summary>Completes when training has failed too often, so that the node must end its step.</summary>
     public Task Failed => _failed.Task;
@@ -32,30 +33,22 @@ internal sealed class FailureWatch(bool answersQueries, Action<RunRefusal> decli
 
         if (answersQueries)
         {
-            decline(RunRefusal.OfFailure(failure));
+            decline(failure);
         }
         else if (++_failures >= TrainingFailuresMax)
         {
             // The client still declines this task, because the trainer's reason may help the operator.
-            _failed.TrySetResult(failure);
-        }
-    }
-
-    /// <summary>A site refuses what it cannot record. On a full disk, that must not pass for its policy's refusal.</summary>
-    public void ObserveWriteFailure(Exception error)
-    {
-        if (NodeFailures.FindShortage(error) is { } shortage)
-        {
-            decline(RunRefusal.OfFailure(shortage));
+            _last ??= failure;
+            _failed.TrySetResult();
         }
     }
 
     /// <summary>Declines the run if training has failed too often. Call it when the step has ended.</summary>
     public void Conclude()
     {
-        if (_failed.Task.IsCompleted)
+        if (_last is { } failure)
         {
-            decline(RunRefusal.OfFailure(_failed.Task.Result));
+            decline(failure);
         }
     }
 }

@@ -2,35 +2,45 @@ namespace FedActors.Node.Sessions;
 
 /// <summary>Logs a node's activity: one line per task, and connection changes.</summary>
 /// <param name="trainer">Null if the node answers queries.</param>
-/// <param name="omitsEnd">
-/// Whether to omit the end of the run from the log. Set for preparatory steps, and for concurrent runs, whose end is logged
-/// elsewhere.
-/// </param>
-internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider time, bool omitsEnd)
+internal sealed class NodeLines(IRunHost run, SessionPlan plan, TimedTrainer? trainer, TimeProvider time)
 {
     private static readonly TimeSpan ManyRoundsInterval = TimeSpan.FromSeconds(5);
 
+    private readonly ILogger _log = run.Log;
     private readonly LinkWords _words = new(time);
     private bool _isEvaluation, _hasLoggedCap;
     private long? _weightMax;
     private string _purpose = "";
     private long? _loggedAt;
 
-    /// <inheritdoc cref="HostedRun.HasManyRounds"/>
-    public bool HasManyRounds { get; init; }
+    /// <summary>A preparatory step does not end its run, and the end of a concurrent run is logged elsewhere.</summary>
+    private bool OmitsEnd => plan.Work is SessionWork.Sum || plan.IsAuxiliary || !run.Lane.IsQueue;
 
-    public void LogStart(PeerIdentity node, NodeTask task, IReadOnlyList<string> seeds) => log.Event(
-        LogLevel.Information, "started",
-        $"node {node.Name} (site {node.Client?.Value}) of '{node.Federation}': "
-        + $"{(task.Processes?.ExamplesMax is null ? "" : "at most ")}{task.Trainer.Examples} examples, {task.Shape.Dimension} "
-        + $"parameters; seed nodes {string.Join(", ", seeds)}",
-        ("node", node.Name), ("client", node.Client?.Value),
-        ("examples", task.Trainer.Examples), ("parameters", task.Shape.Dimension));
+    public void LogStart(PeerIdentity node)
+    {
+        foreach (string line in plan.Task?.DataLines ?? [])
+        {
+            _log.Event(LogLevel.Information, "data", line);
+        }
+
+        if (plan is not { Trains: true, Task: { } task })
+        {
+            return;
+        }
+
+        string bound = task.Processes?.ExamplesMax is null ? "" : "at most ";
+        _log.Event(LogLevel.Information, "started",
+            $"node {node.Name} (site {node.Client?.Value}) of '{node.Federation}': "
+            + $"{bound}{task.Trainer.Examples} examples, {task.Shape.Dimension} "
+            + $"parameters; seed nodes {string.Join(", ", plan.Options.Seeds)}",
+            ("node", node.Name), ("client", node.Client?.Value),
+            ("examples", task.Trainer.Examples), ("parameters", task.Shape.Dimension));
+    }
 
     /// <summary>Logs a link event. Calls must not overlap.</summary>
     public void Log(LinkEvent happened)
     {
-        if (_words.Of(happened) is { } line && !(omitsEnd && line.Event == "run-ended"))
+        if (_words.Of(happened) is { } line && !(OmitsEnd && line.Event == "run-ended"))
         {
             LogLevel level = line.Weight switch
             {
@@ -38,7 +48,7 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
                 LinkLine.Matters.News => LogLevel.Information,
                 _ => LogLevel.Debug,
             };
-            log.Event(level, line.Event, line.Text, line.Fields);
+            _log.Event(level, line.Event, line.Text, line.Fields);
         }
     }
 
@@ -53,7 +63,7 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
                 _purpose = train.Asked?.Query?.Purpose ?? "";
                 break;
             case ClientEffect.TaskEnded ended: LogTask(ended); break;
-            case ClientEffect.Report report: log.Event(LogLevel.Warning, "trouble", report.Message); break;
+            case ClientEffect.Report report: _log.Event(LogLevel.Warning, "trouble", report.Message); break;
         }
     }
 
@@ -81,16 +91,16 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
         if (!_hasLoggedCap && _weightMax > 1 && trainer?.Last?.Examples > _weightMax)
         {
             _hasLoggedCap = true;
-            log.Event(LogLevel.Warning, "trouble",
+            _log.Event(LogLevel.Warning, "trouble",
                 $"with secure aggregation, this site's {trainer.Last.Examples} examples get a weight of only {_weightMax}. To "
                 + "weight the site by its size, raise aggregation.weight-max in the run file");
         }
 
         bool isTrouble = ended.Answer is UpdateAnswer.RefusedInvalid;
-        bool isRoutine = HasManyRounds && ended.Answer == UpdateAnswer.Counted && _loggedAt is { } at
-            && time.GetElapsedTime(at) < ManyRoundsInterval;
+        bool isRoutine = plan.Work is SessionWork.Queries { AreMany: true } && ended.Answer == UpdateAnswer.Counted
+            && _loggedAt is { } at && time.GetElapsedTime(at) < ManyRoundsInterval;
         _loggedAt = isRoutine ? _loggedAt : time.GetTimestamp();
-        log.Event(isTrouble ? LogLevel.Warning : isRoutine ? LogLevel.Debug : LogLevel.Information, "task",
+        _log.Event(isTrouble ? LogLevel.Warning : isRoutine ? LogLevel.Debug : LogLevel.Information, "task",
             $"round {round}: {figures}; {outcome}",
             ("round", round), ("attempt", ended.Key.Attempt), ("answer", ended.Answer?.ToString()), ("detail", ended.Detail),
             ("examples", trainer?.Last?.Examples), ("loss", trainer?.Last?.Loss), ("seconds", trainer?.Last?.Took.TotalSeconds));

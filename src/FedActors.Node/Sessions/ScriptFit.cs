@@ -11,29 +11,19 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
     private const string WriteFirst = "create the seed nodes' initial model (model.from) by running \"fedactors model first\" "
         + "with this script";
 
-    private readonly TaskCompletionSource<ModelShape> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ModelRequest> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _warnedFor;
 
-    public Task<ModelShape> Wanted => _wanted.Task;
+    public Task<ModelRequest> Wanted => _wanted.Task;
 
     /// <summary>Whether the node can still take the untrained tensors from the run's initial model.</summary>
     public bool MayFetch { get; init; }
 
-    /// <summary>The run whose initial model the node needs, once <see cref="Wanted"/> has completed; otherwise null.</summary>
-    public string? FetchesFrom { get; private set; }
+    public bool Fetches(WelcomeTerms terms, ModelShape run) =>
+        MayFetch && (HasOtherFrozen(terms) || HasOtherKept(terms)) && _wanted.TrySetResult(new(run, terms.RunId));
 
-    public bool Fetches(WelcomeTerms terms, ModelShape run)
-    {
-        if (!MayFetch || !(HasOtherFrozen(terms) || HasOtherKept(terms)))
-        {
-            return false;
-        }
-
-        FetchesFrom = terms.RunId;
-        return _wanted.TrySetResult(run);
-    }
-
-    public bool Follows(ModelShape run) => ProcessModel.CanFollow(tensors, run, options.Trained) && _wanted.TrySetResult(run);
+    public bool Follows(ModelShape run) =>
+        ProcessModel.CanFollow(tensors, run, options.Trained) && _wanted.TrySetResult(new(run, FetchesFrom: null));
 
     public string? Advice(ModelShape run) =>
         run.Tensors.All(tensor => tensors.Find(tensor.Name)?.Shape.SequenceEqual(tensor.Dimensions) == true)

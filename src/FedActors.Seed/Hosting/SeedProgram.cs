@@ -62,7 +62,8 @@ internal static class SeedProgram
             using var log = new HostLog(options.Log, Console.Out, TimeProvider.System);
             using IDisposable? telemetry = Telemetry.Start("fedactors-seed", () => SiteKit.Load(options.Kit).Identity.Name, Environment.GetEnvironmentVariable, log);
             return ServiceProcess.Run(
-                started => Serve(options, log, stop, started: started), reason => stop.Ask(reason, HostExit.Done),
+                started => BackgroundWork.OnOwnThread(() => Serve(options, log, stop, started: started)),
+                reason => stop.Ask(reason, HostExit.Done),
                 warning => log.Event(LogLevel.Warning, "service-manager", warning), stop.Token);
         }
         catch (Exception error)

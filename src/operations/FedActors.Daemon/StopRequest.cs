@@ -41,7 +41,7 @@ internal sealed class StopRequest : IDisposable
 
     public bool IsRequested => _requested.Task.IsCompleted;
 
-    public Task Requested => _requested.Task;
+    public Task<(string Reason, HostExit Exit)> Requested => _requested.Task;
 
     /// <summary>Cancelled when a stop is requested.</summary>
     public CancellationToken Token => _source.Token;

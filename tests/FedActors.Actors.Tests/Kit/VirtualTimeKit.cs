@@ -5,16 +5,18 @@ namespace FedActors.Actors.Tests.Kit;
 /// <summary>Runs the production actor tree on TestKit's scheduler, whose time passes only when the test advances it.</summary>
 public abstract class VirtualTimeKit : TestKit
 {
+    internal const string Settings = """
+        akka { loglevel = OFF, stdout-loglevel = OFF, test.single-expect-default = 60s }
+        akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
+        """;
+
     private protected static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10), Moment = TimeSpan.FromMilliseconds(1);
 
     private readonly ActorTree _tree;
     private readonly List<TestClient> _sites = [];
 
     protected VirtualTimeKit()
-        : base("""
-            akka { loglevel = OFF, stdout-loglevel = OFF, test.single-expect-default = 60s }
-            akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
-            """)
+        : base(Settings)
     {
         _tree = new ActorTree().HostIn(Sys);
         _tree.Aggregators.Listener = (_, happened) =>
@@ -79,12 +81,5 @@ public abstract class VirtualTimeKit : TestKit
             _sites.ForEach(site => site.Inbox.Ask(new CatchUp()));
             Run.Aggregator.Ask(new CatchUp());
         }
-    }
-
-    private sealed class SchedulerTime(IScheduler scheduler) : TimeProvider
-    {
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => scheduler.Now.UtcTicks;
     }
 }

@@ -1,6 +1,6 @@
 using Contracts;
 using FedActors.Core;
-using FedActors.Sites.State;
+using FedActors.Daemon.Nodes;
 
 namespace FedActors.Federation.Tests.Hosts;
 

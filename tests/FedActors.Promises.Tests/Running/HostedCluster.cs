@@ -2,6 +2,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Daemon;
 using FedActors.Daemon.Logging;
+using FedActors.Node;
 using FedActors.Node.Hosting;
 using FedActors.Seed.Hosting;
 
@@ -41,7 +42,8 @@ internal sealed class HostedCluster : IDisposable
     public (StopRequest Stop, Task Ended) StartNode(string site, params string[] settings)
     {
         NodeOptions node = NodeProgram.Read($"{_folder}/kits/{site}/node.conf", settings, false);
-        Start($"{_folder}/{site}.log", node.Log, (log, stop) => NodeProgram.TakePart(node, log, stop));
+        Start($"{_folder}/{site}.log", node.Log,
+            (log, stop) => NodeProgram.RunAsync(new NodeSetup(node, log, stop)).GetAwaiter().GetResult());
         return _hosts[^1];
     }
 

@@ -3,7 +3,7 @@ using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
 using FedActors.Data.Sources;
-using FedActors.Node.Hosting;
+using FedActors.Node;
 using FedActors.Sites.Admission;
 using FedActors.Sites.Disclosures;
 using FedActors.Sites.Records;

@@ -29,7 +29,7 @@ internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
     public Func<ChannelQueue, IChannelEnd> PrepareAttach() =>
         new Uplink(_port) { Connected = Member.GreetingHandler(), PutOut = Member.OnPutOut }.Attach;
 
-    public void Leave(TimeSpan timeMax) => Member.LeaveAsync(timeMax, LeaveConnectedMax).GetAwaiter().GetResult();
+    public Task LeaveAsync(TimeSpan timeMax) => Member.LeaveAsync(timeMax, LeaveConnectedMax);
 
     public ValueTask DisposeAsync() => Member.DisposeAsync();
 }

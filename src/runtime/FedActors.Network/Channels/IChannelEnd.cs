@@ -32,5 +32,5 @@ internal interface IClusterMembership
     /// The timeout, which is extended by a few seconds while a seed node is connected. If it expires, the seed nodes detect the
     /// departure themselves.
     /// </param>
-    void Leave(TimeSpan timeMax);
+    Task LeaveAsync(TimeSpan timeMax);
 }

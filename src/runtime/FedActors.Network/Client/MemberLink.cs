@@ -33,7 +33,7 @@ internal sealed class MemberLink(IClusterMembership membership, IReadOnlyList<st
         return outgoing => new SessionEnd(attach(outgoing), this);
     }
 
-    public void Leave(TimeSpan timeMax) => membership.Leave(timeMax);
+    public Task LeaveAsync(TimeSpan timeMax) => membership.LeaveAsync(timeMax);
 
     public async ValueTask DisposeAsync()
     {

@@ -2,17 +2,14 @@ using Microsoft.Extensions.Hosting;
 
 namespace FedActors.Network.Hosting;
 
-/// <summary>
-/// A hosted service that runs on its own thread. Stopping the host stops the service, and the service's end usually stops the
-/// host.
-/// </summary>
+/// <summary>A hosted service for a member. Stopping the host stops it, and its end usually stops the host.</summary>
 internal abstract class MemberService(IHostApplicationLifetime host) : IHostedService
 {
     private Task _ended = Task.CompletedTask;
 
     public virtual Task StartAsync(CancellationToken cancellationToken)
     {
-        _ended = Task.Factory.StartNew(Work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        _ended = Task.Run(WorkAsync, CancellationToken.None);
         return Task.CompletedTask;
     }
 
@@ -22,17 +19,17 @@ internal abstract class MemberService(IHostApplicationLifetime host) : IHostedSe
         return _ended.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Whether the host stops too, once <see cref="Run"/> has returned.</summary>
+    /// <summary>Whether the host stops too, once <see cref="RunAsync"/> has ended.</summary>
     protected bool StopsHost { get; set; } = true;
 
-    protected abstract void Run();
+    protected abstract Task RunAsync();
 
     /// <summary>Requests a stop. It may also be called after the service has ended.</summary>
     protected abstract void AskToStop();
 
-    private void Work()
+    private async Task WorkAsync()
     {
-        Run();
+        await RunAsync();
         if (StopsHost)
         {
             host.StopApplication();

@@ -12,7 +12,8 @@ internal static class ServiceProcess
     /// <param name="askToStop">Requests that the work stop. Its argument is the reason.</param>
     /// <param name="warn">Logs a failure to reach the service manager.</param>
     /// <param name="stopping">Cancelled when the work begins to stop.</param>
-    public static T Run<T>(Func<Action, T> work, Action<string> askToStop, Action<string> warn, CancellationToken stopping)
+    public static T Run<T>(
+        Func<Action, Task<T>> work, Action<string> askToStop, Action<string> warn, CancellationToken stopping)
     {
         var systemd = new SystemdReadiness(warn);
         using CancellationTokenRegistration registration = stopping.Register(systemd.Stopping);
@@ -30,7 +31,8 @@ internal static class ServiceProcess
         return member!.Result;
     }
 
-    private sealed class Work<T>(IHostApplicationLifetime host, Func<T> work, Action<string> askToStop) : MemberService(host)
+    private sealed class Work<T>(IHostApplicationLifetime host, Func<Task<T>> work, Action<string> askToStop)
+        : MemberService(host)
     {
         private T? _result;
         private ExceptionDispatchInfo? _error;
@@ -44,11 +46,11 @@ internal static class ServiceProcess
             }
         }
 
-        protected override void Run()
+        protected override async Task RunAsync()
         {
             try
             {
-                _result = work();
+                _result = await work();
             }
             catch (Exception error)
             {

@@ -14,6 +14,9 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentDictionary<string, DateTimeOffset> _skippedUntil = new();
 
+    /// <summary>Completes after disposal, once nothing writes to the kit any more.</summary>
+    public Task Ended { get; private set; } = Task.CompletedTask;
+
     private string Stamp => Path.Combine(updater.Kit.Directory, "trust.checked");
 
     /// <summary>Updates the kit before returning, unless it is valid and was checked recently, and then every minute.</summary>
@@ -32,7 +35,7 @@ internal sealed class KitRenewal(KitUpdater updater, RelayClient seeds) : IDispo
             renewal.RefreshAllAsync(seeds with { Waiting = text => report(text, true) }, stop).GetAwaiter().GetResult();
         }
 
-        _ = renewal.RepeatAsync();
+        renewal.Ended = renewal.RepeatAsync();
         return renewal;
     }
 
