@@ -81,22 +81,7 @@ internal sealed class TestFederation : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        // A stopping node waits only briefly for its background work, which can outlast that on a busy machine.
-        for (int triesLeft = 20; ; triesLeft--)
-        {
-            try
-            {
-                Directory.Delete(Path, recursive: true);
-                return;
-            }
-            catch (IOException) when (triesLeft > 0)
-            {
-                Thread.Sleep(250);
-            }
-        }
-    }
+    public void Dispose() => Directory.Delete(Path, recursive: true);
 
     private string Write(IssuedKit kit, params string[] seeds)
     {
