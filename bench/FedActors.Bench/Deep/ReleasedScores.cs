@@ -2,7 +2,7 @@ using Shared.Deep;
 
 namespace FedActors.Bench.Deep;
 
-/// <summary>What commit 38d6def67 (commit 38d6def67) has scored in this benchmark, with the random seeds 1, 2 and 3.</summary>
+/// <summary>What commit 38d6def67 has scored in this benchmark, with the random seeds 1, 2 and 3.</summary>
 internal static class ReleasedScores
 {
     private static readonly Dictionary<(string Network, Situation Situation), double[]> Scores = new()
