@@ -9,6 +9,9 @@ public sealed class CapabilityTests
     private const string Start = "<!-- Generated from the checks and tests/gaps.txt; see CONTRIBUTING.md. -->\n\n";
     private const string End = "\n<!-- End of the generated part. -->";
 
+    // AutomaticWorldTests and SiteStatisticsTests run these draws.
+    private static readonly (string Check, string Subject)[] RunElsewhere = [("chaos", "automatic"), ("freezing", "loop")];
+
     [Fact]
     public void Every_value_of_model_kind_belongs_to_a_checked_kind() =>
         Assert.Equal(Enum.GetValues<ModelKind>().Except([ModelKind.None]), Kind.All.SelectMany(kind => kind.Models).Order());
@@ -18,13 +21,12 @@ public sealed class CapabilityTests
         ["compare-models", "count-people", "describe", "kaplan-meier", "score"],
         MethodCatalogue.BuiltIn.Methods.Select(method => method.Kind).Except(Kind.All.Select(kind => kind.Method)).Order());
 
-    // AutomaticWorldTests runs the gaps of chaos.
     [Fact]
     public void Every_gap_is_run_exactly_once()
     {
         KnownGap[] unused = [.. KnownGaps.All.Except(Cell.Applicable.SelectMany(cell => cell.Gaps))];
 
-        Assert.All(unused, gap => Assert.Equal(("chaos", "automatic"), (gap.Check, gap.Subject)));
+        Assert.All(unused, gap => Assert.Contains((gap.Check, gap.Subject), RunElsewhere));
         Assert.Distinct(KnownGaps.All.Select(gap => (gap.Check, gap.Subject, gap.Seed)));
     }
 
@@ -33,14 +35,14 @@ public sealed class CapabilityTests
         FailedDraws.ListSeeds(gap.Check, gap.Subject).Contains(gap.Seed),
         $"Add \"{gap.Check} | {gap.Subject} | {gap.Seed}\" to {FailedDraws.FileName}."));
 
-    // A renamed check or a new exemption would otherwise drop a draw in silence. AutomaticWorldTests runs those of chaos.
+    // A renamed check or a new exemption would otherwise drop a draw in silence.
     [Fact]
     public void Every_draw_that_has_ever_failed_is_run()
     {
         IEnumerable<FailedDraw> run =
             from draw in CommonCheckTests.UsualDraws select new FailedDraw(draw.Cell.Check.Name, draw.Cell.Kind.Name, draw.Seed);
 
-        Assert.All(FailedDraws.All.Except(run), draw => Assert.Equal(("chaos", "automatic"), (draw.Check, draw.Subject)));
+        Assert.All(FailedDraws.All.Except(run), draw => Assert.Contains((draw.Check, draw.Subject), RunElsewhere));
     }
 
     [Fact]

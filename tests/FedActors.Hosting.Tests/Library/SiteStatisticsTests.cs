@@ -1,6 +1,7 @@
 using FedActors.Federation.Programs;
 using FedActors.Learning.Processes;
 using FedActors.Torch.Native;
+using Shared;
 using Shared.Deep;
 using TorchSharp;
 using static TorchSharp.torch;
@@ -58,6 +59,8 @@ public sealed class SiteStatisticsTests : LibraryTest
     [InlineData(true)]
     public async Task Freezing_mends_the_global_model_if_one_model_can_fit_all_sites(bool isBuiltIn)
     {
+        // Without freezing, the global model is right for two thirds of the rows.
+        const double RightMin = 0.9;
         Job job = Job.Classify(nameof(Probe.Fault)) with { Rounds = 40 };
         job = isBuiltIn
             ? job.With("model.kind", "mlp").With("model.normalisation", "batch")
@@ -69,9 +72,14 @@ public sealed class SiteStatisticsTests : LibraryTest
         FederatedModel global = isBuiltIn ? result.Model : result.Model.WithModule<NormalisedLayers>();
         double right = global.PredictAll(fresh).Zip(fresh).Average(each => each.First.Class == each.Second.Fault ? 1 : 0);
 
-        // Without freezing, the global model is right for two thirds of the rows.
-        Assert.InRange(right, 0.9, 1);
         Assert.Matches("freezing them|froze them", string.Join(' ', result.Findings.Select(finding => finding.Message)));
+        if (!isBuiltIn && KnownGaps.All.SingleOrDefault(gap => gap is { Check: "freezing", Subject: "loop" }) is { } known)
+        {
+            Assert.Contains(result.Findings, finding => finding.Kind == Misfit);
+            known.Confirm(right < RightMin ? "PartlyMended" : null, $"The global model is right for {right:P0} of the rows.");
+        }
+
+        Assert.InRange(right, RightMin, 1);
     }
 
     [Fact]
