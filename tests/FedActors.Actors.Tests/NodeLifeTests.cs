@@ -153,6 +153,18 @@ public sealed class NodeLifeTests : NodeKit
     }
 
     [Fact]
+    public async Task A_session_that_fails_at_its_start_stops_its_client()
+    {
+        PlayedAddress node = StartNode();
+        node.ExpectAsk(Afresh).Answer(Step(PlayedAddress.Train, version: 1, PlayedSession.Unconnectable));
+        node.ExpectReview().Answer(Accepted);
+
+        node.ExpectSession().Expect<AggregatorMessage.Goodbye>();
+
+        Assert.IsType<IOException>((await node.Closed).Error);
+    }
+
+    [Fact]
     public void An_unknown_step_is_logged_once_and_the_node_waits_for_the_next_one()
     {
         PlayedAddress node = StartNode();

@@ -92,17 +92,22 @@ internal sealed class ClientSession
 
     private async Task<ModelRequest?> TakePartAsync()
     {
-        _lines.LogStart(_node.Identity);
-        _client.Tell(new ClientInput.Start(LoadFinished()));
-        _guard.Connect(_client);
-        using (_run.Stopping.Register(End))
+        bool isStopped;
+        try
         {
+            _lines.LogStart(_node.Identity);
+            _client.Tell(new ClientInput.Start(LoadFinished()));
+            _guard.Connect(_client);
+            using CancellationTokenRegistration stop = _run.Stopping.Register(End);
             await Task.WhenAny(_over.Task, _guard.Closed, _failures.Failed, _plan.Over ?? _over.Task, _fit?.Wanted ?? _over.Task);
+            isStopped = _run.Stopping.IsCancellationRequested;
+        }
+        finally
+        {
+            await LeaveAsync();
         }
 
         // A node that stops keeps its finished update for its next start.
-        bool isStopped = _run.Stopping.IsCancellationRequested;
-        await LeaveAsync();
         if (isStopped)
         {
             return null;

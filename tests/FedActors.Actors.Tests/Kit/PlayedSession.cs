@@ -15,6 +15,9 @@ namespace FedActors.Actors.Tests.Kit;
 /// <param name="connected">Receives this session once its client has started.</param>
 internal sealed class PlayedSession(string run, Action<object> connected) : ISessionGuard, IClientPort, ITrainer
 {
+    /// <summary>The name of a run whose session fails after its client has started.</summary>
+    public const string Unconnectable = "unconnectable";
+
     private readonly BlockingCollection<object> _sent = [];
     private readonly TaskCompletionSource _withdrawn = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Action<LinkEvent> _observe = null!;
@@ -75,6 +78,10 @@ internal sealed class PlayedSession(string run, Action<object> connected) : ISes
     {
         _client = client;
         connected(this);
+        if (run == Unconnectable)
+        {
+            throw new IOException("the state cannot be read");
+        }
     }
 
     Task ISessionGuard.EvaluateAsync() => Task.FromResult(HasEvaluated = true);
