@@ -42,14 +42,13 @@ public sealed class LoopNeedsTests : LibraryTest
     public async Task A_task_whose_update_is_not_counted_leaves_no_state()
     {
         Site[] sites = [.. Patient.Hospitals.Select((name, seed) => Site.FromDataset(name, new Points(seed, 40 + seed)))];
-        Job job = Job.Train<Remembering>().With("training.automatic", false).With("run.uploads-min", 3) with { Rounds = 4 };
-        sites[0] = sites[0].SlowerBy(1e6, round: 2).SlowerBy(1, at: TimeSpan.FromMinutes(1));
-        sites[0] = sites[0].DropsOut(TimeSpan.FromMinutes(2)).Returns(TimeSpan.FromMinutes(5));
+        Job job = Job.Train<DivergingOnce>().With("training.automatic", false) with { Rounds = 4, Deadline = Long };
 
-        await SimulateAsync(job with { Deadline = TimeSpan.FromSeconds(30) }, sites);
+        RunResult result = await SimulateAsync(job, sites);
 
-        Assert.Contains(Seen.CountBy(task => (task.Site, task.Round)), repeated => repeated.Value > 1);
-        Assert.All(Seen, task => Assert.Equal(task.Expected * (task.Round - 1), task.Found));
+        Assert.DoesNotContain("north", result.Round(2).Contributors);
+        Assert.Equal([(1, 0L), (2, 40L), (3, 40L), (4, 80L)],
+            Seen.Where(task => task.Site == "north").Select(task => (task.Round, task.Found)));
     }
 
     [Theory]
@@ -172,7 +171,7 @@ public sealed class LoopNeedsTests : LibraryTest
         }
     }
 
-    private sealed class Remembering : Scored<Line>
+    private class Remembering : Scored<Line>
     {
         public override void Train(Line module, SiteTask task)
         {
@@ -182,6 +181,19 @@ public sealed class LoopNeedsTests : LibraryTest
             {
                 task.Backward(Loss(module, batch));
                 task.State.Save("rows", rows + task.Data.Count);
+            }
+        }
+    }
+
+    private sealed class DivergingOnce : Remembering
+    {
+        public override void Train(Line module, SiteTask task)
+        {
+            base.Train(module, task);
+            if (task is { Site: "north", Round: 2 })
+            {
+                using IDisposable untracked = no_grad();
+                module.parameters().First().fill_(float.NaN);
             }
         }
     }
