@@ -9,7 +9,7 @@ namespace FedActors.Node.Exit;
 internal static class NodeRenewal
 {
     /// <summary>Updates the kit if that is due, and then keeps it up to date until the node stops.</summary>
-    public static async Task<KitRenewal> StartAsync(
+    public static async Task<KitRefresh> StartAsync(
         SiteKit kit, IReadOnlyList<string> seeds, SeedProxy? proxy, BackgroundWork background, ILogger log, TimeProvider time,
         CancellationToken stop)
     {
@@ -19,6 +19,6 @@ internal static class NodeRenewal
         KitRenewal renewal = await BackgroundWork.OnOwnThread(() => KitRenewal.Start(kit, relay, Report, stop));
         background.Stopping.Register(renewal.Dispose);
         _ = background.Add(renewal.Ended);
-        return renewal;
+        return renewal.RefreshAsync;
     }
 }

@@ -1,5 +1,3 @@
-using FedActors.Network.Joining;
-
 namespace FedActors.Node.Hosting;
 
 /// <summary>A node's one start and one stop. Between them, <see cref="SiteActor"/> decides what the node does.</summary>
@@ -33,7 +31,7 @@ internal sealed class NodeService(NodeSetup setup, SiteKit kit, ISiteModule modu
         await using NodeProbes? probes =
             _options.Probes is { } address ? await NodeProbes.StartAsync(address, setup.Contact, _log) : null;
         SeedProxy? proxy = SeedProxy.Of(_options.Proxy, Environment.GetEnvironmentVariable);
-        KitRenewal renewal = await NodeRenewal.StartAsync(kit, _options.Seeds, proxy, background, _log, setup.Time, _stop.Token);
+        KitRefresh refresh = await NodeRenewal.StartAsync(kit, _options.Seeds, proxy, background, _log, setup.Time, _stop.Token);
         if (FirstModelFetch.IsNeeded(_options))
         {
             // The data can be checked only with the model, and the node's start must not depend on a seed node.
@@ -70,7 +68,7 @@ internal sealed class NodeService(NodeSetup setup, SiteKit kit, ISiteModule modu
             {
                 Slots = new TrainingQueue(_options.TrainingSlots, setup.Time), Cluster = link,
             };
-            await ServeAsync(new SiteRuns(_options, module.StartGuard(transport, renewal), sessions, _log), link);
+            await ServeAsync(new SiteRuns(_options, module.StartGuard(transport, refresh), sessions, _log), link);
         }
     }
 

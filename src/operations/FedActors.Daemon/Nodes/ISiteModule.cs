@@ -1,5 +1,3 @@
-using FedActors.Network.Joining;
-
 namespace FedActors.Daemon.Nodes;
 
 /// <summary>
@@ -12,8 +10,11 @@ internal interface ISiteModule
     /// <exception cref="MalformedInputException">The data or the trainer cannot be used.</exception>
     void Prepare();
 
-    ISiteGuard StartGuard(PeerTransport transport, KitRenewal renewal);
+    ISiteGuard StartGuard(PeerTransport transport, KitRefresh refreshKit);
 }
+
+/// <summary>Fetches the kit's renewal and the revocation lists now, instead of at their next regular time.</summary>
+internal delegate Task KitRefresh(CancellationToken cancellation);
 
 /// <summary>Admits runs, and logs everything that leaves the site before it is sent.</summary>
 internal interface ISiteGuard

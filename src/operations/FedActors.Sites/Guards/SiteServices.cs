@@ -1,5 +1,3 @@
-using FedActors.Network.Joining;
-
 namespace FedActors.Sites.Guards;
 
 /// <summary>What all runs at a site share.</summary>
@@ -24,7 +22,7 @@ internal sealed class SiteServices(
 
     public required PreparedTask Prepared { get; init; }
 
-    public required KitRenewal Renewal { get; init; }
+    public required KitRefresh RefreshKit { get; init; }
 
     public SettingsWatch Settings { get; } = SettingsWatch.Start(site, log);
 

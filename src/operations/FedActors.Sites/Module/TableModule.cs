@@ -1,5 +1,4 @@
 using FedActors.Learning.Processes;
-using FedActors.Network.Joining;
 using FedActors.Sites.Steps;
 
 namespace FedActors.Sites.Module;
@@ -52,10 +51,13 @@ internal sealed class TableModule : ISiteModule, IDisposable
         _prepared.Keep(TryStart());
     }
 
-    public ISiteGuard StartGuard(PeerTransport transport, KitRenewal renewal)
+    public ISiteGuard StartGuard(PeerTransport transport, KitRefresh refreshKit)
     {
         var exit = new SiteExit(transport, _options.Seeds, _site.Record, _log, _site.Time);
-        var services = new SiteServices(_site, _kit, _tasks, _background, exit, _log) { Prepared = _prepared, Renewal = renewal };
+        var services = new SiteServices(_site, _kit, _tasks, _background, exit, _log)
+        {
+            Prepared = _prepared, RefreshKit = refreshKit,
+        };
         return _guard = new SiteGuard(services, RegisterSteps);
     }
 

@@ -68,7 +68,7 @@ internal sealed class StudyStep(RunGuard run) : BriefStep(run)
     {
         if (Node.KnownSites.LacksRevocation(brief.Evidence ?? []))
         {
-            await Node.Renewal.RefreshAsync(Stopping);
+            await Node.RefreshKit(Stopping);
         }
 
         SiteStatement own = OwnStatement.Compose(Node.Site.Approvals, part.Rules.PermitsOwnSums ? [part.DataSet] : null);
