@@ -2,6 +2,7 @@ namespace Tidy.Tests;
 
 /// <summary>
 /// Says which source files are the module of tables, studies and the sites' governance, and which are the general runtime.
+/// The module's part of a general project is in that project's folder Tabular. Each other part has an entry.
 /// An entry names a project, a folder or a file without its extension. A final * stands for the rest of a name.
 /// </summary>
 public static class TabularModule
@@ -39,7 +40,8 @@ public static class TabularModule
         "Node/Program", "Seed/Program", "Cli", "Hosting", "Jobs", "Prediction", "Torch.Jobs", "Seed/Page", "Simulation/Chaos",
     ];
 
-    public static bool Contains(string path) => Members.Any(entry => Covers(entry, path));
+    public static bool Contains(string path) =>
+        Members.Append($"{SourceTree.ProjectOf(path)}/Tabular").Any(entry => Covers(entry, path));
 
     public static bool IsGeneralRuntime(string path) => !Contains(path) && !Users.Any(entry => Covers(entry, path));
 
