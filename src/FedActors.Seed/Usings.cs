@@ -5,6 +5,7 @@ global using FedActors.Seed.Hosting;
 global using FedActors.Seed.Scheduling;
 global using FedActors.Seed.Leadership;
 global using FedActors.Seed.Operations;
+global using FedActors.Seed.Tabular.Results;
 global using FedActors.Seed.Page;
 global using FedActors.Seed.Regions;
 global using FedActors.Seed.Registration;

@@ -5,7 +5,7 @@ using FedActors.Core.Lifecycle;
 using FedActors.Core.Rounds;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
-using FedActors.Reports.Studies;
+using FedActors.Reports.Tabular.Studies;
 
 namespace FedActors.Bench.Service;
 

@@ -4,7 +4,7 @@ using FedActors.Federation.InProcess;
 using FedActors.Reports.Summaries;
 using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.Tasks;
-using FedActors.Reports.Results;
+using FedActors.Reports.Tabular.Results;
 using static FedActors.Federation.Tests.Contests.MadeUpTables;
 
 namespace FedActors.Federation.Tests.Contests;

@@ -1,6 +1,6 @@
 using FedActors.Computations.Agreement;
 using FedActors.Core.Findings;
-using FedActors.Reports.Studies;
+using FedActors.Reports.Tabular.Studies;
 
 namespace FedActors.Federation.Tests.Contests;
 

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 using FedActors.Analyses.Features;
 using FedActors.Analyses.SavedModels.Planned;
 using FedActors.Learning.Predictions;
-using FedActors.Reports.Charts;
-using FedActors.Reports.Studies;
+using FedActors.Reports.Tabular.Charts;
+using FedActors.Reports.Tabular.Studies;
 
 namespace FedActors.Federation.Tests.Reports;
 

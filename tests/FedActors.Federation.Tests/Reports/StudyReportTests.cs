@@ -4,9 +4,9 @@ using Contracts;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
 using FedActors.Analyses.StudyResults;
-using FedActors.Reports.Charts;
-using FedActors.Reports.Results;
-using FedActors.Reports.Studies;
+using FedActors.Reports.Tabular.Charts;
+using FedActors.Reports.Tabular.Results;
+using FedActors.Reports.Tabular.Studies;
 
 namespace FedActors.Federation.Tests.Reports;
 

@@ -2,7 +2,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.StudyResults;
 using FedActors.Core.Findings;
 using FedActors.Core.Randomness;
-using FedActors.Reports.Studies;
+using FedActors.Reports.Tabular.Studies;
 using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.Studies;

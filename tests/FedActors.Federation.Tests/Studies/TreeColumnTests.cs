@@ -5,7 +5,7 @@ using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Core;
 using FedActors.Core.Identity;
-using FedActors.Reports.Studies;
+using FedActors.Reports.Tabular.Studies;
 
 namespace FedActors.Federation.Tests.Studies;
 

@@ -1,0 +1,176 @@
+using FedActors.Analyses.Scores;
+using FedActors.Learning.Models;
+
+namespace FedActors.Seed.Tabular.Results;
+
+/// <summary>Reads the results of analysis runs from the store, so that any seed node can serve them.</summary>
+internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, string federation)
+{
+    /// <summary>Returns a run's result, or null if it has none.</summary>
+    public StoredStudy? Find(string run, bool allowsPartial = false)
+    {
+        if (runs.Deleted(run) is not null)
+        {
+            return null;
+        }
+
+        RegisteredRun? scores = SubRuns.Of(runs.Store, run, RunKind.FoldScores).FirstOrDefault();
+        if ((scores ?? runs.Find(run)) is not { } known || runs.Journal().Last(known.RunId) is not { } last)
+        {
+            return null;
+        }
+
+        byte[]? json = QueryBlob.IsResult(last) ? QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
+            ?? throw new IOException($"the result of run {run} is missing from the store; run `fedactors verify` to check the "
+                + "store."))
+            : (allowsPartial || runs.RecordOf(run)?.End is not null) && StoredColumns.OptionsOf(known) is { } options
+                ? GrownTrees.ResultOf(runs.Store, options) : null;
+        if (json is null)
+        {
+            return null;
+        }
+
+        StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
+        StudyFacts facts = FactsOf(known, last, json) with
+        {
+            Run = run, Partial = runs.RowOf(run).Partial,
+            Course = scores is null ? measured.FindCourse(run, result.Attendance) : null,
+        };
+        if (result.Analyses is [var fit])
+        {
+            result = result with { Analyses = [StudyEvidence.AddFindings(fit, [.. runs.ListAbsences(run)])] };
+        }
+
+        return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
+    }
+
+    /// <summary>Adds the tables of rounds and tasks, which only a report needs.</summary>
+    public StoredStudy AddTables(StoredStudy study) => study with
+    {
+        Facts = study.Facts with
+        {
+            Course = study.Facts.Course?.AddTables(measured.ReadHistory(study.Facts.Run).Replay(new RunLog(() => 0))),
+        },
+    };
+
+    /// <summary>Returns the result of a study that has trained or scored a model; null for any other run.</summary>
+    public StudyResult? FindModel(string run) =>
+        runs.OptionsOf(run) is StudyOptions { Plan.HoldsOut: true } ? Find(run)?.Result : null;
+
+    /// <inheritdoc cref="ISeedView.Result"/>
+    /// <param name="run">Null if there is no analysis run.</param>
+    public JsonDocument? Document(string? run, Caller caller, out Problem? problem, bool allowsPartial = false)
+    {
+        problem = null;
+        if (run is null)
+        {
+            // `results` learns from this answer that it must ask for a network instead.
+            problem = new Problem(404, Reasons.NotFound,
+                "The cluster has no analysis run. `fedactors start FILE.conf` starts one; see docs/guides/analyses.md "
+                + "for an example file.",
+                Retryable: false) { IsRoutine = true };
+            return null;
+        }
+
+        // If the seed node's configuration file was edited, do not present the earlier result as the result of the new
+        // settings.
+        if (runs.OwnRun is StudyOptions own && own.Name == run && BegunRun.Conflict(runs.Store, own) is { } conflict)
+        {
+            problem = Problems.BadSettings($"Run {run}: {conflict}");
+            return null;
+        }
+
+        // Read the status before the result: if the status shows that the run has ended, its result is already in the store.
+        RunStatus? status = caller.Filter(runs.StatusOf(run));
+        if (Find(run, allowsPartial) is { } found)
+        {
+            return JsonSerializer.SerializeToDocument(AddTables(found), StoredStudyJson.Default.StoredStudy);
+        }
+
+        problem = runs.Deleted(run) ?? (runs.OptionsOf(run) is { } options ? WhyNone(options, status) : null);
+        return null;
+    }
+
+    public string? Newest(Caller caller) => caller.Newest(new RunFilter())
+        .Where(entry => entry.Record?.Link?.Compared is null)
+        .FirstOrDefault(entry => HasAnalyses(StoredColumns.OptionsOf(entry.Run)))?.Run.RunId
+        ?? (caller.SeesAll && HasAnalyses(runs.OwnRun) ? runs.OwnRun?.Name : null);
+
+    /// <summary>The result of a cross-validation has the form of a study's result.</summary>
+    private static bool HasAnalyses(FederationOptions? run) => run is StudyOptions or { Validation: not null };
+
+    private StudyResult WithWarningsOfTraining(StudyResult result, string run, RegisteredRun scores)
+    {
+        FederationOptions? folds = StoredColumns.OptionsOf(scores);
+        List<string> warnings = [];
+        if (folds is not null && Approximation.Of(FederatedTaskFactory.CardOf(folds)) is { } notice)
+        {
+            warnings.Add($"{StudyNumbers.Capitalised(notice)}.");
+        }
+
+        // Warn if more rounds were added to the run after it finished, because its cross-validation folds are not retrained.
+        if (runs.Journal().Last(run)?.Round.Value is { } rounds && rounds > folds?.Run.RoundsMax)
+        {
+            warnings.Add($"The cross-validation models were trained for at most {folds.Run.RoundsMax} rounds and the final "
+                + $"model for {rounds}, so these scores may not represent the final model. Start the run under a new name to "
+                + "validate with the full number of rounds.");
+        }
+
+        AnalysisResult Warned(AnalysisResult one) => one with { Warnings = [.. warnings, .. one.Warnings ?? []] };
+        return warnings.Count == 0 ? result : result with { Analyses = [.. result.Analyses.Select(Warned)] };
+    }
+
+    private static Problem Routine(string detail) => Problems.BadSettings(detail) with { IsRoutine = true };
+
+    private Problem WhyNone(FederationOptions run, RunStatus? status)
+    {
+        // A seed node serves requests before it has submitted the run in its configuration file.
+        if (status is null && runs.StatusOf(run.Name) is null)
+        {
+            return new Problem(409, Reasons.NoResult, $"Run {run.Name} has no result yet: it has not begun.", Retryable: false);
+        }
+
+        if (!HasAnalyses(run))
+        {
+            // `results` and `up` learn from this answer that they must ask for the model's scores instead.
+            return Routine($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches "
+                + "the model, and `fedactors sites` shows its metrics. `fedactors results --wait` waits for its test scores.");
+        }
+
+        string advice = status is { Next: { } next } ? $". What to do: {next}" : "";
+        string? detail = status?.Detail?.TrimEnd('.');
+        string? end = status is { Phase: RunPhase.Ended } ? detail : null;
+        if (run is TrainingOptions && runs.Journal().Last(run.Name) is not null)
+        {
+            end = "its cross-validation folds were not scored; see the event \"validation\" in the leader's log";
+        }
+
+        return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)
+            : new Problem(409, Reasons.NoResult,
+                $"Run {run.Name} has no result yet: {detail ?? "it is still running"}{advice}.", Retryable: false);
+    }
+
+    private StudyFacts FactsOf(RegisteredRun known, RoundRecord last, byte[] result)
+    {
+        FederationOptions? run = StoredColumns.OptionsOf(known);
+        FixedCohort? cohort = FixedCohort.Find(runs.Store, known.RunId, known.Configuration);
+        return new StudyFacts(known.RunId, StudyHost.Cluster)
+        {
+            Purpose = run?.Description is { Length: > 0 } purpose ? purpose : null,
+            Federation = federation,
+            RequestedBy = run?.Run.StartedBy,
+            Predecessor = run?.Predecessor,
+            Plan = (run as StudyOptions)?.Plan,
+            Data = run?.Data.RequestForSites,
+            Columns = StoredTables.LoadAgreed(runs.Store, known.RunId),
+            Permissions = cohort?.Permissions ?? default,
+            Rounds = last.Round.Value,
+            Receipts = runs.Journal().Read(known.RunId).Sum(record => record.ReceiptsRoot is not { } root ? 0
+                : runs.Store.Receipts.Find(known.RunId, record.Round, root)?.Count ?? 0),
+            Finished = runs.Store.LastEntry(known.RunId)!.CommittedAt,
+            DescriptionDigest = cohort?.Description,
+            ResultDigest = Sha256Digest.Of(result).ToString(),
+            RecordDigest = last.Hash.ToString(),
+        };
+    }
+}
