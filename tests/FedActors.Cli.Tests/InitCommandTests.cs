@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using FedActors.Cli.Failures;
 using FedActors.Cli.Local;
 using FedActors.Cli.Processes;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Learning.Predictions;
 using FedActors.Sites.Records;
 using Shared;

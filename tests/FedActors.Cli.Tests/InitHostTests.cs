@@ -4,6 +4,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Runs.Jobs;
+using FedActors.Runs.Tabular;
 
 namespace FedActors.Cli.Tests;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using FedActors.Cli.Local;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Columns;

@@ -1,7 +1,7 @@
 using FedActors.Core.Projects;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
-using FedActors.Runs.Remote;
+using FedActors.Runs.Tabular;
 
 namespace FedActors.Cli.Tests;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using FedActors.Computations.Agreement;
 using FedActors.Computations.Scoring;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Metrics;
 using FedActors.Core.Policy;
 using FedActors.Core.Protocol;

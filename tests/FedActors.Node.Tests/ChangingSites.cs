@@ -4,7 +4,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Policy;
 using FedActors.Core.Queries;
 using FedActors.Security.Masks;

@@ -3,7 +3,7 @@ using System.Text.Json;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Policy;
 using FedActors.Core.Queries;
 using Microsoft.Extensions.Logging.Abstractions;

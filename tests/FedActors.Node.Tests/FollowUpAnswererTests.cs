@@ -1,5 +1,5 @@
 using Contracts;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Execution;
 using FedActors.Core.Protocol;

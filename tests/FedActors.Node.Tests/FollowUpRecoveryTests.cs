@@ -2,7 +2,7 @@ using System.Text;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Edges;
 using FedActors.Core.Queries;
 using FedActors.Core.Vectors;

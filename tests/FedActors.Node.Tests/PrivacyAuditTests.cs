@@ -1,7 +1,7 @@
 using System.Text.Json;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Privacy;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Randomness;
 using Shared.Privacy;
 

@@ -1,7 +1,7 @@
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Privacy;
 using FedActors.Computations.Agreement;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Queries;
 using FedActors.Core.Randomness;
 

@@ -9,6 +9,7 @@ using FedActors.Analyses.SavedModels.Rescoring;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Findings;
 using FedActors.Core.Randomness;
 using Shared.Privacy;

@@ -4,6 +4,7 @@ using FedActors.Analyses.Privacy;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Edges;
 using FedActors.Core.Findings;
 using FedActors.Core.Policy;

@@ -7,6 +7,7 @@ using FedActors.Analyses.Results;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Policy;
 using FedActors.Core.Queries;
 using FedActors.Core.Randomness;

@@ -3,6 +3,7 @@ using FedActors.Analyses.Privacy;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Core.Privacy.Accounting;
 using FedActors.Core.Queries;

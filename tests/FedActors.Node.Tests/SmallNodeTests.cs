@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Findings;
 using FedActors.Data.Tables.Layout;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Contracts;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Data.Streams;

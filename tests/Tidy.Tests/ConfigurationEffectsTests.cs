@@ -10,14 +10,17 @@ public sealed partial class ConfigurationEffectsTests
     [Fact]
     public void Only_these_files_of_the_configuration_reach_files_the_environment_or_assemblies() => Assert.Equal(
         [
-            // These open only a StartingModel, which has a file only if a LocalFile named it.
-            "Options/EarlierModels.cs", "Options/StartingModel.cs",
+            // This opens only a StartingModel, which has a file only if a LocalFile named it.
+            "Options/StartingModel.cs",
 
             // This makes a configuration local, and only a local configuration yields a LocalFile.
             "Reading/ConfigurationLoader.cs", "Reading/LocalFile.cs",
 
             // Text includes files only if its options name this reader.
             "Syntax/DiskFiles.cs",
+
+            // This opens only a StartingModel.
+            "Tabular/EarlierModels.cs",
         ],
         SourceTree.Sources.Where(file => SourceTree.ProjectOf(file.Path) is "Configuration" or "Hocon" && Effect().IsMatch(file.Text))
             .Select(file => SourceTree.InProject(file.Path)!).Order(StringComparer.Ordinal));

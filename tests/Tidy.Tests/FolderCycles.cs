@@ -9,7 +9,8 @@ public static class FolderCycles
     public static IEnumerable<Finding> Check(IEnumerable<SourceFile> sources)
     {
         ILookup<(string From, string To), TypeReference> edges = new TypeReferences(sources)
-            .Find((from, to) => Folder(from) != Folder(to) && SourceTree.ProjectOf(from) == SourceTree.ProjectOf(to))
+            .Find((from, to) => Folder(from) != Folder(to) && SourceTree.ProjectOf(from) == SourceTree.ProjectOf(to)
+                && !EntersModule(from, to))
             .ToLookup(use => (Folder(use.FromPath), Folder(use.ToPath)));
         List<(string From, string To)> kept = [];
         foreach (IGrouping<(string From, string To), TypeReference> edge in edges.OrderByDescending(edge => edge.Count()))
@@ -26,6 +27,10 @@ public static class FolderCycles
             yield return new Finding(edge.First().FromPath, edge.First().Line, message);
         }
     }
+
+    // ForbiddenEdgeTests lists each of these references, so they need not be reported as cycles too.
+    private static bool EntersModule(string from, string to) =>
+        TabularModule.IsGeneralRuntime(from) && to.Contains("/Tabular/", StringComparison.Ordinal);
 
     private static string Folder(string path) => path[..path.LastIndexOf('/')];
 

@@ -1,7 +1,7 @@
 using FedActors.Computations;
 using FedActors.Computations.Agreement;
 using FedActors.Computations.Statistics;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Data.Examples;

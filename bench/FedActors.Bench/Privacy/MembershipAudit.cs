@@ -4,6 +4,7 @@ using FedActors.Analyses.Privacy;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Queries;
 using FedActors.Core.Randomness;
 using FedActors.Node;

@@ -6,8 +6,9 @@ using FedActors.Analyses.Studies;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Data.Sources;
-using FedActors.Runs.Rehearsal;
+using FedActors.Runs.Tabular;
 using FedActors.Sites.Terms;
 
 namespace FedActors.Bench.Quality;

@@ -5,6 +5,7 @@ using FedActors.Cli.Processes;
 using FedActors.Runs.Jobs;
 using FedActors.Runs.Local;
 using FedActors.Runs.Messages;
+using FedActors.Runs.Tabular;
 using FedActors.Simulation.Scenarios;
 using Shared;
 

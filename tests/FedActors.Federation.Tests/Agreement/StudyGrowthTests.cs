@@ -1,7 +1,7 @@
 using FedActors.Analyses.Primitive;
 using FedActors.Computations.Agreement;
-using FedActors.Configuration.Options;
 using FedActors.Configuration;
+using FedActors.Configuration.Tabular;
 using FedActors.Learning.Tables;
 
 namespace FedActors.Federation.Tests.Agreement;

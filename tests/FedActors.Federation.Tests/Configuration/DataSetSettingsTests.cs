@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 using FedActors.Sites.Records;

@@ -2,6 +2,7 @@ using FedActors.Analyses.Methods;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 
 namespace FedActors.Federation.Tests.Configuration;
 

@@ -1,4 +1,3 @@
-using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
 using static FedActors.Configuration.Reading.SettingType;
 

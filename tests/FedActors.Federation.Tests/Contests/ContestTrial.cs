@@ -10,7 +10,7 @@ using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Findings;
 using FedActors.Core.Queries;
 using FedActors.Data.Requests;

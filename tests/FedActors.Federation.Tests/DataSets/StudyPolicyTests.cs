@@ -1,8 +1,8 @@
 using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Configuration;
-using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 using FedActors.Sites.Terms;

@@ -1,5 +1,5 @@
 using FedActors.Analyses.Privacy;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;

@@ -2,6 +2,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 using static FedActors.Federation.Tests.Studies.StudyTrial;

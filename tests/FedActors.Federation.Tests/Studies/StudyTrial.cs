@@ -8,7 +8,7 @@ using FedActors.Analyses.Studies;
 using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables.Options;

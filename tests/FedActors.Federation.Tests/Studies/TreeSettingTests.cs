@@ -2,6 +2,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
 using FedActors.Hocon;

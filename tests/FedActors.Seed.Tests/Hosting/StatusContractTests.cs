@@ -2,6 +2,7 @@ using System.Text.Json;
 using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Lifecycle;

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Configuration.Validation;
 using FedActors.Core;
 using FedActors.Core.Rounds;

@@ -6,6 +6,7 @@ using FedActors.Configuration.Declarations;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;

@@ -4,7 +4,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Privacy;
 using FedActors.Analyses.StudyResults;
 using FedActors.Configuration;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Queries;
 using FedActors.Core.Randomness;
 

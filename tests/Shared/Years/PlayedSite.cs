@@ -1,7 +1,7 @@
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Data.Sources;
 using FedActors.Node;
 using FedActors.Sites.Admission;

@@ -3,7 +3,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
-using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Queries;
 using FedActors.Data.Sources;
 using FedActors.Sites.Admission;

@@ -1,0 +1,36 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace FedActors.Configuration.Tabular;
+
+/// <summary>A run that adds the sites' answers to queries: analyses, trees, a contest or a private model.</summary>
+internal record StudyOptions : FederationOptions
+{
+    [SetsRequiredMembers]
+    public StudyOptions(FederationOptions shared, StudyPlan plan)
+        : base(shared) => Plan = plan;
+
+    public StudyPlan Plan { get; init; }
+
+    /// <summary>Whether the file leaves secure aggregation unset, so that the number of sites decides.</summary>
+    public bool MasksByDefault { get; init; }
+
+    public override RunKind Kind => Plan.TrainsModel ? RunKind.Trees : RunKind.Analysis;
+
+    public override bool TrainsModel => Plan.TrainsModel;
+
+    public override bool HasFixedSites => !Run.SelectsAll;
+
+    public override IReadOnlyList<string> RequiredSites => Run.Sites;
+
+    /// <remarks>A study's core protects its sites, not its quorum.</remarks>
+    public override RunOptions SteeredRun => Run with { Encryption = null, CohortSize = Math.Max(Data.Centres, Run.UploadsMin) };
+
+    public override bool IsMaskedWith(int sites) => ForStudyOf(sites).Run.Encryption is not null;
+
+    /// <summary>
+    /// Returns the options for a study with the given number of sites. Secure aggregation is enabled for three or more sites,
+    /// unless the file configures it explicitly.
+    /// </summary>
+    public StudyOptions ForStudyOf(int sites) => !MasksByDefault || sites < SecAggSetting.CohortMin ? this
+        : this with { MasksByDefault = false, Run = Run with { Encryption = new SecAggOptions { Kind = SecAggKind.Secagg } } };
+}

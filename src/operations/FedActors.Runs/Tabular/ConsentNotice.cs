@@ -1,0 +1,27 @@
+namespace FedActors.Runs.Tabular;
+
+/// <summary>The words in which a site grants <see cref="SitePermissions.OwnSums"/>.</summary>
+internal static class ConsentNotice
+{
+    /// <summary>The lines for the site's node.conf.</summary>
+    public const string Settings = """
+        # This site agrees that a masked model's run may continue without it, give it less work or admit it late. The seed
+        # node can then work out this site's own sums as if they were unmasked, including those of single rows. Without the
+        # next line, such a run waits for this site.
+        node.policy.permissions += own-sums
+
+        """;
+
+    public const string OfInit = "Because you hold these files, their sites consent that a masked model's run continues without "
+        + "them, gives them less work or admits them late, and that later runs have other sites. The seed node can then work out "
+        + "their own sums, as if unmasked. To withdraw that, delete the line with own-sums in a site's node.conf.";
+
+    public const string InBrief =
+        "A run may continue without a site, or give it less work. The seed node can then work out that site's own sums.";
+
+    /// <summary>Names the sites that a run cannot do without, or returns null if it has none or has not begun.</summary>
+    public static string? DescribeCore(RunStatus run) => run.Indispensable is [_, ..] sites
+        ? $"run {run.RunId} cannot do without {string.Join(", ", sites.Order(StringComparer.Ordinal))}, "
+            + "and waits if one of them is absent"
+        : null;
+}

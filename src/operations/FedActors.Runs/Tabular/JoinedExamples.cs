@@ -1,0 +1,40 @@
+namespace FedActors.Runs.Tabular;
+
+/// <summary>Joins the examples that each site has read on its own into the input of a run in one process.</summary>
+internal static class JoinedExamples
+{
+    /// <param name="read">Null for a site that declines. It keeps its number, and has no examples.</param>
+    /// <exception cref="AgreementException">The sites' examples have different shapes.</exception>
+    public static SiteExamples Join(string[] names, SiteExamples?[] read)
+    {
+        SiteExamples first = read.OfType<SiteExamples>().First();
+        ExampleSet none = first.Test.Subset([]);
+        SiteExamples[] sites = [.. read.Select(site => site ?? new([none], none, [none], first.ClassNames))];
+        ExampleSet[] train = [.. sites.Select(site => site.Train[0])], test = [.. sites.Select(site => site.Test)];
+        if (train.DistinctBy(own => (own.FeatureCount, own.ClassCount)).Count() > 1)
+        {
+            throw new AgreementException("the sites' data give different numbers of features or classes, and the run "
+                + "cannot agree on them. State them in data.schema.");
+        }
+
+        // A site without data.csv.group has one group for each row.
+        static int[] Number(ExampleSet rows) => [.. Enumerable.Range(0, rows.Count)];
+        bool hasGroups = sites.Any(site => site.Groups is not null);
+        int[][] testGroups = [.. sites.Select(site => site.HeldOutGroups?.Pooled ?? Number(site.Test))];
+        int[] pooledGroups = [.. testGroups.SelectMany((groups, site) => groups.Select(group => (group * sites.Length) + site))];
+        return new SiteExamples(train, SiteSets.Pool(test), test, first.ClassNames)
+        {
+            Schema = first.Schema,
+            Names = names,
+            OwnRows = [.. sites.SelectMany((site, number) => site.OwnRows.Select(rows => rows with { Site = names[number] }))],
+            CopiedTables = [.. names.Where((_, site) => sites[site].CopiedTables.Count > 0)],
+            SeriesColumn = sites.Select(site => site.SeriesColumn).FirstOrDefault(column => column is not null),
+            Warnings = RowWarnings.Join(sites.Select(site => site.Warnings)),
+            FileWarnings = [.. sites.SelectMany((site, number) => site.FileWarnings.Select(text => $"{names[number]}: {text}"))],
+            TestKeys = [.. test.SelectMany((rows, site) => Enumerable.Repeat(names[site], rows.Count))],
+            Groups = hasGroups ? [.. sites.Select(site => site.Groups?[0] ?? Number(site.Train[0]))] : null,
+            HeldOutGroups = hasGroups ? (pooledGroups, testGroups) : null,
+            Notes = [.. sites.SelectMany((site, number) => site.Notes.Select(note => $"{names[number]}: {note.Trim()}"))],
+        };
+    }
+}
