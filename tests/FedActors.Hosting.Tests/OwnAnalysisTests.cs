@@ -4,7 +4,7 @@ using FedActors.Analyses.StudyResults;
 using FedActors.Configuration;
 using FedActors.Core.Queries;
 using FedActors.Hocon.Values;
-using FedActors.Seed.Tables;
+using FedActors.Seed.Tabular.Stored;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using KMeans;

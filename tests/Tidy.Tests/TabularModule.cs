@@ -17,10 +17,6 @@ public static class TabularModule
             "LinearTerm", "ModelFeatures", "NetworkModel", "Row*", "Table*", "TrainedRange"),
         .. In("Federation/SiteEvaluation", "FoldValidation", "LocalSiteModels", "NetworkSiteModels", "SiteModels"),
         .. In("Federation/Tasks", "GrowthRules", "Table*", "UnitCheck", "WordOffer"),
-        .. In("Seed", "Regions/StudyAbove", "Runs/AgreedColumns"),
-        .. In("Seed/Steps", "ComputeStep", "DescribeStep", "FixCohortStep", "GrowthRound", "KindRequest", "LateForTrees",
-            "ModelGrowth", "RegionStudyStep", "Study*", "SumColumnsStep", "ValidateStep"),
-        .. In("Seed/Tables", "EarlierCohort", "FixedCohort", "RefusedWords", "SeriesWarnings", "Stored*"),
     ];
 
     /// <summary>The entry points, commands, library, screens and checkers, which may use both.</summary>

@@ -29,7 +29,8 @@ internal sealed class RunScope
             Cleared = () => tell(new LifecycleInput.Redescribed(Name)),
         };
         string dataSet = Options.Data.Request.Set ?? SiteRequest.DefaultDataSet;
-        lane.Tables.Described = (site, table) => term.Seed.Sites.Learn(site, dataSet, table);
+        lane.Tables.Described = (site, table) =>
+            term.Seed.Sites.Learn(site, dataSet, table.Columns.Select(column => column.Name).Append(table.Label));
         lane.Tables.Recorded = site => term.Seed.Sites.NoteRun(site, dataSet, Name);
         lane.Tables.FindLastRun = site => term.Seed.Sites.FindLastRun(site, dataSet);
         lane.Tables.Begin(Progress.Decisions, StoredTables.LoadSettled(Store, Name));

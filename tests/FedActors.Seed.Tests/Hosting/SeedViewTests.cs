@@ -16,7 +16,6 @@ using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Operations;
 using FedActors.Seed.State;
-using FedActors.Seed.Tables;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;

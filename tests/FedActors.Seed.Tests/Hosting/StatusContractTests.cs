@@ -11,8 +11,8 @@ using FedActors.Core.Rounds;
 using FedActors.Network.Admin;
 using FedActors.Network.Server;
 using FedActors.Reports.Views;
+using FedActors.Seed.Membership;
 using FedActors.Seed.State;
-using FedActors.Seed.Tables;
 using FedActors.Seed.Tests.Page;
 
 namespace FedActors.Seed.Tests.Hosting;

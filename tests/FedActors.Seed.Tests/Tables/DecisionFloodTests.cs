@@ -1,5 +1,5 @@
 using FedActors.Core.Lifecycle;
-using FedActors.Seed.Tables;
+using FedActors.Seed.Membership;
 
 namespace FedActors.Seed.Tests.Tables;
 

@@ -1,6 +1,6 @@
 using FedActors.Configuration.Options;
 using FedActors.Core.Lifecycle;
-using FedActors.Seed.Tables;
+using FedActors.Seed.Membership;
 
 namespace FedActors.Seed.Tests.Tables;
 

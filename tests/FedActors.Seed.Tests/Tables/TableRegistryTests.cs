@@ -4,7 +4,7 @@ using FedActors.Core.Identity;
 using FedActors.Learning.Tables;
 using FedActors.Network.Identity;
 using FedActors.Reports.Views;
-using FedActors.Seed.Tables;
+using FedActors.Seed.Tabular.Briefs;
 using FedActors.Sites.Terms;
 
 namespace FedActors.Seed.Tests.Tables;

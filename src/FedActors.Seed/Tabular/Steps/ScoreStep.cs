@@ -1,0 +1,199 @@
+namespace FedActors.Seed.Tabular.Steps;
+
+/// <summary>
+/// Scores the exported model of a run on the test rows of all sites. Each site evaluates the model on its own rows and reports
+/// that it has done so; one round of secure aggregation then sums the results. A failure in this step does not fail the run.
+/// </summary>
+internal sealed class ScoreStep : IRunStep
+{
+    // The timeouts for the sites' evaluations; evaluating a million rows takes seconds. Once a quorum has reported, the wait is
+    // extended only by the time spent so far, because the remaining sites may have exited when the run ended.
+    private static readonly TimeSpan EvaluateMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>Whether the ended run's scores still need to be summed and stored.</summary>
+    private static bool IsDue(FederationStore store, FederationOptions run, RunEnd end) =>
+        end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && NamedScores(store, run.Name) is null
+        && StoredScores.Of(run.Name, end.CommittedRounds, store) is null;
+
+    public async Task RunAsync(RunScope run, CancellationToken cancellation)
+    {
+        try
+        {
+            if (run.Options.Run.Encryption is not null && run.End is { IsPartial: true }
+                && run.Record.End?.SitesLeft < Math.Max(run.Options.Run.UploadsMin, SecAggSetting.CohortMin))
+            {
+                LogUnknown(run, "too few sites are left for a masked sum");
+            }
+            else if (IsDue(run.Store, run.Options, run.End!))
+            {
+                await ScoreAsync(run, run.Store.LastEntry(run.Name)!.Open(run.Store.Name), cancellation);
+            }
+        }
+        catch (Exception error) when (error is not StoreException && !cancellation.IsCancellationRequested)
+        {
+            LogUnknown(run, error.Message);
+        }
+        finally
+        {
+            run.Progress.Scores.IsSumming = false;
+        }
+    }
+
+    private static async Task ScoreAsync(RunScope run, RoundRecord last, CancellationToken cancellation)
+    {
+        // A node whose script loads its own data does not poll for the run's steps, but it can still take part if the run sums
+        // script metrics.
+        ClientId[] connected = [.. run.Lane.Connected];
+        bool isMasked = run.Options.Run.Encryption is not null;
+        bool asksAll = (isMasked && last.Metrics.TestedSites is not null) || HasInheritedTables(run);
+        ClientId[] sites = [.. connected.Where(site => asksAll || run.Lane.Tables.IsAsking(site))];
+        if (isMasked ? connected.Length > 0 && sites.Length == 0 : sites.Length < SecAggSetting.CohortMin)
+        {
+            return;
+        }
+
+        (run.Progress.Scores.HasAsked, run.Progress.Scores.IsSumming) = (true, true);
+        IReadOnlyDictionary<ClientId, JudgedModel> evaluated =
+            await EvaluateAsync(run, sites, last.ClosedAt - last.StartedAt, cancellation);
+        (string, JudgedModel)[] named = [.. evaluated.Select(site => (run.Lane.NameOf(site.Key), site.Value))];
+        StoredChecks.Save(run.Store, run.Name, StoredChecks.Load(run.Store, run.Name).Add(named));
+        int exported = (last.Best?.Round ?? last.Round).Value;
+        var sum = ScoreSum.Plan(run.Options.Run, evaluated, run.Store.Reports.Of(run.Name), exported);
+        if (sum.Problem is null)
+        {
+            await AddAsync(run, last, sum, cancellation);
+        }
+        else if (sum.Cohort.Count > 0 || (isMasked && !sites.All(evaluated.ContainsKey)))
+        {
+            LogUnknown(run, sum.Problem);
+        }
+    }
+
+    /// <summary>Whether an earlier leader agreed on the schema. Nodes that have trained since have not polled this one.</summary>
+    private static bool HasInheritedTables(RunScope run) => run.Columns is { Schema: not null }
+        && run.Store.ReadEntries(run.Name, 1, 1)[0].Open(run.Store.Name).Epoch != run.Term.Epoch;
+
+    /// <param name="sites">
+    /// The nodes that were in the run when it ended; empty if this seed node became the leader afterwards.
+    /// </param>
+    /// <param name="lastRound">The last round's duration, which bounds the time to download the model.</param>
+    private static async Task<IReadOnlyDictionary<ClientId, JudgedModel>> EvaluateAsync(
+        RunScope run, ClientId[] sites, TimeSpan lastRound, CancellationToken cancellation)
+    {
+        (TableRegistry tables, RunOptions options) = (run.Lane.Tables, run.Options.Run);
+        var heard = new ChangeWatch(tables.Heard);
+        run.Term.WhileLeading(() =>
+        {
+            run.Term.Seed.Router.SetNeedsSites(run.Lane.Sessions, true);
+            run.CloseSessions(TableRegistry.ScoresFirst);
+            tables.Judge(new RunBrief(run.Name, RunStage.Judge));
+        });
+        long began = TimeProvider.System.GetTimestamp();
+        bool hasQuorum = false, hasReported = false, isMasked = options.Encryption is not null;
+        TimeSpan limit = sites.Length == 0 ? ReturnMax
+            : (options.Local.WantsMetrics || options.IsEvaluation) && options.Deadline > EvaluateMax ? options.Deadline
+            : EvaluateMax;
+        while (true)
+        {
+            IReadOnlyDictionary<ClientId, JudgedModel> results = tables.Judged;
+            TimeSpan passed = TimeProvider.System.GetElapsedTime(began);
+            if (isMasked && results.Count >= options.UploadsMin && !hasQuorum && !options.IsEvaluation)
+            {
+                (hasQuorum, limit) = (true, passed + (passed > OthersMin ? passed : OthersMin));
+            }
+
+            // The deadline can be hours, which is worth waiting only for a site that is still connected.
+            bool needsConnection = passed >= limit || passed >= (isMasked ? EvaluateMax : OthersMin);
+            TimeSpan left = (passed < limit ? limit : limit + lastRound) - passed;
+            if ((sites.Length > 0 && sites.All(results.ContainsKey)) || left <= TimeSpan.Zero
+                || (needsConnection && !IsAnyConnected(run, sites.Except(results.Keys))))
+            {
+                return results;
+            }
+
+            if (passed >= ReturnMax && sites.Length > 0 && !hasReported)
+            {
+                hasReported = true;
+                string awaited = string.Join(", ", sites.Except(results.Keys).Take(5).Select(run.Lane.NameOf));
+                run.Log.Event(LogLevel.Information, "waiting",
+                    $"run {run.Name}: waiting for sites to evaluate the last model, among them {awaited}", ("run", run.Name));
+            }
+
+            await heard.WaitAsync(left < OthersMin ? left : OthersMin, cancellation);
+        }
+    }
+
+    private static bool IsAnyConnected(RunScope run, IEnumerable<ClientId> sites) => run.Term.Seed.Sites.Presence.All
+        .Where(site => site.IsConnected).Select(site => site.Name).Intersect(sites.Select(run.Lane.NameOf)).Any();
+
+    private static async Task AddAsync(RunScope run, RoundRecord last, ScoreSum sum, CancellationToken cancellation)
+    {
+        FederationOptions scores = ScoresRun.For(
+            run.Options, last.Round.Value, run.Term.Epoch, sum.Shape.Classes, sum.Shape.Outputs, sum.Cohort.Count, sum.CellMin,
+            sum.HasPowers);
+        run.AddSubRun(scores.Name, RunKind.Scores, last.Round.Value);
+        AggregatorHost host = run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)),
+            node => sum.Cohort.ContainsKey(node.Client!.Value) ? null : TableRegistry.ScoresFirst);
+        run.Brief(
+            new RunBrief(scores.Name, RunStage.AddScores)
+                { IsOfMetricsOnly = !sum.Shape.HasScores, HasFourthPowers = sum.HasPowers });
+        RunEnd end = await host.Result.WaitAsync(AddMax, cancellation);
+        if (end.Reason != RunEndReason.RoundsDone || StoredColumns.Read(run.Store, end.Model) is not { } totals)
+        {
+            throw new IOException($"summing the scores ended early: {end.Detail}");
+        }
+
+        if (run.Options.Run.Encryption is null)
+        {
+            foreach ((ClientId site, CentreReport report) in sum.WithholdClassCounts(run.Store.Reports.Of(run.Name)))
+            {
+                run.Store.Reports.Keep(run.Name, site, report);
+            }
+        }
+        else if (sum.Shape.HasScores)
+        {
+            SummedScores summed = ScoreDigits.Read(totals.Values)
+                ?? throw new IOException("the scores that the sites contributed are inconsistent");
+            Publish(run, (last.Best?.Round ?? last.Round).Value, PublishedScores.Of(summed, scores.CellMin));
+        }
+
+        if (NamedScores(run.Store, run.Name) is { } named)
+        {
+            run.Progress.Exports.JudgeNamed(named.Round, named.Metrics.ByLabel());
+            run.Log.Event(LogLevel.Information, "model",
+                $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, summed with secure "
+                + "aggregation",
+                ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
+        }
+    }
+
+    private static void Publish(RunScope run, int round, PublishedScores found)
+    {
+        if (found.Metrics is not { } metrics)
+        {
+            run.Log.Event(LogLevel.Warning, "model",
+                $"run {run.Name}: the metrics for the model of round {round} are withheld, because they are based on too few "
+                + "test rows (see node.policy.cell-min)",
+                ("run", run.Name), ("round", round), ("sites", found.Sites));
+            return;
+        }
+
+        run.Progress.Exports.Judge(round, metrics);
+        string rows = $"{MetricText.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
+        run.Log.Event(LogLevel.Information, "model",
+            $"run {run.Name}: the model of round {round} has {MetricText.All(metrics)} on {rows}, summed with secure "
+            + $"aggregation{MetricText.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
+            ("run", run.Name), ("round", round), ("sites", found.Sites), ("examples", metrics.Examples),
+            ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError),
+            ("r2", metrics.R2), ("worstFrom", found.WorstFrom), ("isApproximate", metrics.IsApproximate));
+    }
+
+    /// <summary>Returns the summed metrics of the sites' scripts, or null if they have not been summed.</summary>
+    private static PooledMetrics? NamedScores(FederationStore store, string run) =>
+        store.LastEntry(run)?.Open(store.Name) is { } last ? StoredScores.NamedOf(last, store) : null;
+
+    private static void LogUnknown(RunScope run, string reason) => run.Log.Event(LogLevel.Warning, "model",
+        $"run {run.Name}: the last model's metrics over all sites are unavailable: {reason}",
+        ("run", run.Name), ("reason", reason));
+}
