@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using FedActors.Analyses.Features;
 using FedActors.Analyses.SavedModels.Planned;
 using FedActors.Learning.Predictions;
-using FedActors.Reports.Tabular.Charts;
+using FedActors.Reports.Charts;
 using FedActors.Reports.Tabular.Studies;
 
 namespace FedActors.Federation.Tests.Reports;
