@@ -123,6 +123,9 @@ internal sealed record FleetEstimate
     /// <summary>What has happened to each site, oldest first. See <see cref="IncidentBook"/>.</summary>
     public Dictionary<int, IReadOnlyList<Incident>> Incidents { get; set; } = [];
 
+    /// <summary>The seed nodes' own standstills during the rounds, oldest first; null if there were none.</summary>
+    public IReadOnlyList<Standstill>? Standstills { get; set; }
+
     /// <summary>The round of the model that the run would export now; null if that is the last one.</summary>
     public int? BestRound { get; set; }
 

@@ -126,6 +126,13 @@ public abstract record RunEvent
     /// <summary>Automatic pacing has been waiting unusually long for these sites, and will do so until the given time.</summary>
     internal sealed record Held(IReadOnlyList<ClientId> Sites, Instant Until) : RunEvent;
 
+    /// <summary>The seed node's process did not run for a while. No site is at fault.</summary>
+    internal sealed record StoodStill(Standstill Standstill) : RunEvent;
+
+    /// <summary>A standstill, or the wait for the nodes after it, has moved the open tasks and their time limits.</summary>
+    /// <param name="Plan">The open round with its new times; null between rounds.</param>
+    internal sealed record Postponed(TimeSpan Delay, RoundPlan? Plan) : RunEvent;
+
     /// <summary>A site has answered a further query of a round that has its sum.</summary>
     internal sealed record FollowUpAnswered(RoundPlan Plan, ClientId Client, TimeSpan Took) : RunEvent;
 }
