@@ -6,6 +6,7 @@ using FedActors.Configuration.Options;
 using FedActors.Daemon;
 using FedActors.Daemon.Logging;
 using FedActors.Network.Client;
+using FedActors.Seed;
 using FedActors.Sites.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -59,7 +60,7 @@ public static class FedActorsServices
             SeedOptions options = SeedProgram.Read(file, settings, given.Code.ToCatalogue());
             options = options with { Federation = HostedMethods.AddTo(options.Federation, program) };
             return new MemberTerms(options.Kit, options.Seeds, "none",
-                (log, stop, actors) => BackgroundWork.OnOwnThread(() => SeedProgram.Serve(options, log, stop, actors)));
+                (log, stop, actors) => SeedProgram.RunAsync(new SeedNodeSetup(options, log, stop) { Actors = actors }));
         });
 
     private static void RefuseMisplaced(FedActorsOptions options, bool isNode)

@@ -6,6 +6,7 @@ using FedActors.Daemon;
 using FedActors.Daemon.Logging;
 using FedActors.Node;
 using FedActors.Node.Hosting;
+using FedActors.Seed;
 using FedActors.Seed.Hosting;
 using Shared;
 
@@ -40,7 +41,7 @@ internal sealed class HostedSite : Site
         {
             SeedOptions options = SeedProgram.Read(Path.Combine(kit, "seed.conf"), ["seed-node.log.format=json", .. settings]);
             using var said = new HostLog(options.Log, lines, TimeProvider.System);
-            return SeedProgram.Serve(options, said, stop);
+            return SeedProgram.RunAsync(new SeedNodeSetup(options, said, stop)).GetAwaiter().GetResult();
         });
         seed.Await("serving");
         return seed;

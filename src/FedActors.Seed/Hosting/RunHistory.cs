@@ -4,10 +4,9 @@ namespace FedActors.Seed.Hosting;
 /// The run information available to cluster members' actors: names, phases and model digests, as listed by <c>fedactors
 /// runs</c>.
 /// </summary>
-/// <param name="term">Returns the epoch in which this seed node leads, or null if it is not the leader.</param>
-internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?> term) : IRunHistory
+internal sealed class RunHistory(RunCatalog catalog, SeedState state) : IRunHistory
 {
-    public long? Term => state.IsLoaded ? term() : null;
+    public long? Term => state.IsLoaded ? state.LeadingEpoch?.Value : null;
 
     public string Revision => string.Join(' ', state.Runs.Select(run => $"{run.RunId}:{run.HasEnded}"));
 

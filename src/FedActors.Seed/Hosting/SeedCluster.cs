@@ -2,6 +2,7 @@ using FedActors.Actors;
 
 namespace FedActors.Seed.Hosting;
 
+/// <summary>Makes a seed node a member of the Akka.NET cluster, and admits the nodes that join it.</summary>
 internal sealed class SeedCluster
 {
     private readonly ConcurrentDictionary<MemberName, PeerIdentity> _connected = new();
@@ -10,13 +11,24 @@ internal sealed class SeedCluster
     private volatile Refusal? _elsewhere = new(Reasons.NoLeader, "this seed node has just started and has not discovered the "
         + "leader yet.", Retryable: true, RetryAfterMilliseconds: 200);
 
-    /// <param name="run">Returns the state of the run that this seed node leads, or null if there is none.</param>
-    public SeedCluster(SiteKit kit, PeerTransport transport, ClusterEndpoint endpoint, int membersMax, ILogger log, MemberOptions options, Func<RunState?> run)
+    /// <param name="above">The parent federation; null unless this one is a region.</param>
+    public SeedCluster(
+        SeedNodeSetup setup, SiteKit kit, PeerTransport transport, SeedNetwork network, SeedView view, RunAbove? above = null)
     {
-        _endpoint = endpoint;
+        (ILogger log, int membersMax) = (setup.Log, setup.Options.Limits.MembersMax);
+        ClusterEndpoint endpoint = _endpoint = network.Cluster;
+        var options = new MemberOptions
+        {
+            Akka = setup.Options.Akka,
+            Warn = text => log.Event(LogLevel.Warning, "cluster", text),
+            Actors = setup.Actors,
+            HasClient = above is not null,
+            History = new RunHistory(view.Catalog, view.State),
+        };
         _membership = new SeedMembership(
-            kit.Identity, transport, said => log.Event(LogLevel.Information, "cluster", said), (who, reason, detail) => endpoint.NoteRefusal(_connected.GetValueOrDefault(who), reason, detail), options: options);
-        _membership.Member.Run = run;
+            kit.Identity, transport, said => log.Event(LogLevel.Information, "cluster", said),
+            (who, reason, detail) => endpoint.NoteRefusal(_connected.GetValueOrDefault(who), reason, detail), options: options);
+        _membership.Member.Run = () => view.State.Current.RunState(kit.Identity.Name);
         endpoint.Revoked = _membership.Expel;
         endpoint.MemberRefusal = who => _elsewhere ?? (HasPlace(MemberName.Of(who)!.Value, membersMax) ? null : new Refusal(
             Reasons.Overloaded, $"the cluster has reached its limit of {membersMax} sites (seed-node.limits.members); this node "
@@ -49,10 +61,10 @@ internal sealed class SeedCluster
     }
 
     /// <summary>Runs the host program's shutdown tasks that precede leaving the cluster.</summary>
-    public void PrepareToLeave() => _membership.Member.PrepareToLeaveAsync().GetAwaiter().GetResult();
+    public Task PrepareToLeaveAsync() => _membership.Member.PrepareToLeaveAsync();
 
     /// <summary>Leaves the cluster gracefully. Must be called while the nodes are still connected.</summary>
-    public void Leave() => _membership.DisposeAsync().AsTask().GetAwaiter().GetResult();
+    public Task LeaveAsync() => _membership.DisposeAsync().AsTask();
 
     /// <summary>Whether a node may be a cluster member: true if it is one already or the cluster is not full.</summary>
     private bool HasPlace(MemberName node, int membersMax)

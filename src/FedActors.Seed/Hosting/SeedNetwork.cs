@@ -4,26 +4,28 @@ using System.Security.Cryptography.X509Certificates;
 namespace FedActors.Seed.Hosting;
 
 /// <summary>A seed node's web server, which routes each node to the run queue or to a concurrent run.</summary>
-internal sealed class SeedNetwork : IDisposable
+internal sealed class SeedNetwork : IAsyncDisposable
 {
     private readonly SeedServer _server;
     private readonly NetworkMetrics _metrics;
-    private readonly SeedRenewal _renewal;
+    private readonly SeedOptions _options;
+    private readonly SiteKit _kit;
 
-    private SeedNetwork(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, SeedState state, ILogger log)
+    public SeedNetwork(
+        SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, SeedRenewal renewal,
+        IEnumerable<ISeedEndpoint> endpoints, ILogger log, TimeProvider time)
     {
-        TimeProvider time = TimeProvider.System;
+        (_options, _kit) = (options, kit);
         _metrics = options.IsRehearsal ? new NetworkMetrics("FedActors.Rehearsal") : new NetworkMetrics();
         Lanes = new LaneFactory(options, _metrics, log);
         Router = new LaneRouter(Lanes.Default.Sessions, time) { HasEnded = run => view.Catalog.RecordOf(run)?.End is not null };
-        state.Idle.Sessions = Lanes.Default.Sessions;
-        _renewal = new SeedRenewal(options, store, kit, view.Expiries, log);
+        view.State.Idle.Sessions = Lanes.Default.Sessions;
         _server = new SeedServer(new SeedServerOptions
         {
             Endpoints = [IPEndPoint.Parse(options.Listen)],
             Kit = kit,
             AcceptsTunnels = options.Seeds.Append(options.Advertise).Any(address => SeedUri.Parse(address)?.IsIngress() == true),
-            Relay = _renewal.Endpoint,
+            Relay = renewal.Endpoint,
             Expiries = view.Expiries,
             Lanes = Router,
             Presence = view.Sites.Presence,
@@ -41,8 +43,11 @@ internal sealed class SeedNetwork : IDisposable
             Routes = app =>
             {
                 new PageEndpoint(new Page.PageSource(view, kit, time)).Map(app);
-                new CatalogueEndpoint(view, time).Map(app);
-                new StatementEndpoint(view).Map(app);
+                foreach (ISeedEndpoint endpoint in endpoints)
+                {
+                    endpoint.Map(app);
+                }
+
                 new FailureEndpoint(view).Map(app);
                 new ModelFileEndpoint(view).Map(app);
             },
@@ -70,14 +75,12 @@ internal sealed class SeedNetwork : IDisposable
     public string Listening { get; private set; } = "";
 
     /// <summary>Starts listening. Until a leader is known, nodes are asked to retry.</summary>
-    public static SeedNetwork Start(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, SeedState state, ILogger log)
+    public async Task StartAsync()
     {
-        var network = new SeedNetwork(options, store, kit, view, state, log);
-        network._server.StartAsync().GetAwaiter().GetResult();
-        IPEndPoint endpoint = network._server.Endpoints[0];
-        network.Listening = $"{endpoint}";
-        network.Address = SeedAddress.Of(options, kit.Certificate, endpoint);
-        return network;
+        await _server.StartAsync();
+        IPEndPoint endpoint = _server.Endpoints[0];
+        Listening = $"{endpoint}";
+        Address = SeedAddress.Of(_options, _kit.Certificate, endpoint);
     }
 
     /// <summary>
@@ -88,12 +91,11 @@ internal sealed class SeedNetwork : IDisposable
     /// <summary>
     /// Notifies all peers that this seed node is stopping, names the successor if known, and closes the server.
     /// </summary>
-    public void Stop(string? successor = null) => _server.StopAsync(successor).GetAwaiter().GetResult();
+    public Task StopAsync(string? successor = null) => _server.StopAsync(successor);
 
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
-        _server.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        _renewal.Dispose();
+        await _server.DisposeAsync();
         _metrics.Dispose();
     }
 }

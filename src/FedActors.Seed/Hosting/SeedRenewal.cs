@@ -5,18 +5,19 @@ namespace FedActors.Seed.Hosting;
 /// <summary>Hosts a seed node's relay, and keeps its own kit and a region's upstream kit up to date.</summary>
 internal sealed class SeedRenewal : IDisposable
 {
-    // The kit has a timer of its own, so that a store that hangs delays no incoming revocation.
-    private readonly PeriodicTimer _kitTimer = new(TimeSpan.FromSeconds(1)), _storeTimer = new(TimeSpan.FromSeconds(5));
+    private static readonly TimeSpan KitInterval = TimeSpan.FromSeconds(1), StoreInterval = TimeSpan.FromSeconds(5);
+
     private readonly ExpiryWatch _expiries;
     private readonly KitUpdater _updater;
     private readonly TrustRelay _relay;
     private readonly KitRenewal? _upstream;
 
-    public SeedRenewal(SeedOptions options, StoreConnection store, SiteKit kit, ExpiryWatch expiries, ILogger log)
+    public SeedRenewal(
+        SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, BackgroundWork background, ILogger log,
+        TimeProvider time)
     {
         void Report(string text, bool isWarning) => Log(log, text, isWarning);
-        TimeProvider time = TimeProvider.System;
-        (_updater, _expiries) = (new KitUpdater(kit, time, Report), expiries);
+        (_updater, _expiries) = (new KitUpdater(kit, time, Report), view.Expiries);
         _relay = new TrustRelay(_updater, time, (kind, name) => Ask(() => store.Store.Documents.Find(kind, name)),
             (kind, name, expected, body) => Ask(() => store.Store.Documents.TryReplace(kind, name, expected, body)));
         Endpoint = new RelayEndpoint(_relay, time);
@@ -28,8 +29,10 @@ internal sealed class SeedRenewal : IDisposable
 
         // Catch up before serving, so that nobody is admitted who was revoked while this seed node was off.
         Attempt(_relay.Refresh);
-        _ = RepeatAsync(_storeTimer, _relay.Refresh);
-        _ = RepeatAsync(_kitTimer, CheckKit);
+
+        // The kit has a timer of its own, so that a store that hangs delays no incoming revocation.
+        _ = background.Add(RepeatAsync(StoreInterval, _relay.Refresh, background.Stopping));
+        _ = background.Add(RepeatAsync(KitInterval, CheckKit, background.Stopping));
     }
 
     public RelayEndpoint Endpoint { get; }
@@ -38,12 +41,7 @@ internal sealed class SeedRenewal : IDisposable
     public static void Prepare(SiteKit kit, ILogger log) =>
         new KitUpdater(kit, TimeProvider.System, (text, isWarning) => Log(log, text, isWarning)).ApplyLocal();
 
-    public void Dispose()
-    {
-        _kitTimer.Dispose();
-        _storeTimer.Dispose();
-        _upstream?.Dispose();
-    }
+    public void Dispose() => _upstream?.Dispose();
 
     private static void Log(ILogger log, string text, bool isWarning) =>
         log.Event(isWarning ? LogLevel.Warning : LogLevel.Information, isWarning ? "kit" : "kit-updated", text);
@@ -61,9 +59,10 @@ internal sealed class SeedRenewal : IDisposable
         }
     }
 
-    private async Task RepeatAsync(PeriodicTimer timer, Action step)
+    private async Task RepeatAsync(TimeSpan interval, Action step, CancellationToken stopping)
     {
-        while (await timer.WaitForNextTickAsync())
+        using var timer = new PeriodicTimer(interval);
+        while (await timer.WaitForNextTickAsync(stopping))
         {
             Attempt(step);
         }

@@ -17,7 +17,7 @@ internal static class TakeoverRehearsal
     private static bool _hasBegun;
 
     /// <param name="state">The seed node's state directory, which holds the rehearsal's temporary files.</param>
-    public static void Run(string state, CancellationToken stopping)
+    public static async Task RunAsync(string state, CancellationToken stopping)
     {
         // A process compiles its code once, however many seed nodes it hosts.
         if (Interlocked.Exchange(ref _hasBegun, true))
@@ -38,8 +38,8 @@ internal static class TakeoverRehearsal
 
             // The second leader resumes from the journal, as after a failover. Few rounds are used, so that the JIT compiler
             // does not start tiered recompilation.
-            Lead(directory, kits[1..], rounds: 2, stopping);
-            Lead(directory, kits[1..], rounds: 3, stopping);
+            await LeadAsync(directory, kits[1..], rounds: 2, stopping);
+            await LeadAsync(directory, kits[1..], rounds: 3, stopping);
         }
         finally
         {
@@ -54,7 +54,7 @@ internal static class TakeoverRehearsal
         return SiteKit.Load(place);
     }
 
-    private static void Lead(string directory, SiteKit[] nodes, int rounds, CancellationToken stopping)
+    private static async Task LeadAsync(string directory, SiteKit[] nodes, int rounds, CancellationToken stopping)
     {
         stopping.ThrowIfCancellationRequested();
         string file = Path.Combine(directory, "seed.conf");
@@ -84,15 +84,15 @@ internal static class TakeoverRehearsal
         });
         try
         {
-            if (SeedProgram.Serve(options, log, stop) != HostExit.Done)
+            if (await SeedProgram.RunAsync(new SeedNodeSetup(options, log, stop)) != HostExit.Done)
             {
                 stopping.ThrowIfCancellationRequested();
-                throw new InvalidOperationException(stop.Wait().Reason);
+                throw new InvalidOperationException((await stop.Requested).Reason);
             }
         }
         finally
         {
-            Task.WaitAll(clients.Select(client => client.EndAsync()), CancellationToken.None);
+            await Task.WhenAll(clients.Select(client => client.EndAsync()));
         }
     }
 

@@ -6,18 +6,14 @@ namespace FedActors.Seed.Hosting;
 /// </summary>
 internal static class WarmUp
 {
-    /// <summary>Starts the warm-up on a dedicated thread.</summary>
-    public static Task Begin(SeedOptions options, FederationStore store, ILogger log, CancellationToken stopping) =>
-        Task.Factory.StartNew(() => Run(options, store, log, stopping), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-
-    private static void Run(SeedOptions options, FederationStore store, ILogger log, CancellationToken stopping)
+    public static async Task RunAsync(SeedOptions options, FederationStore store, ILogger log, CancellationToken stopping)
     {
         try
         {
-            store.Rehearse(options.Federation.Run.RunId);
+            await BackgroundWork.OnOwnThread(() => store.Rehearse(options.Federation.Run.RunId));
             if (store is PostgresStore)
             {
-                TakeoverRehearsal.Run(options.State, stopping);
+                await TakeoverRehearsal.RunAsync(options.State, stopping);
             }
 
             log.Event(LogLevel.Information, "warmed-up", "this seed node can take over without delay: its code is compiled and "

@@ -30,10 +30,8 @@ internal sealed class LeadershipDriver : IDisposable
 
     private readonly LeadershipMachine _machine;
     private readonly Func<Instant> _clock;
-    private readonly ILeadershipHost _host;
     private readonly LeaseAsker _asker;
-    private readonly Thread _thread;
-    private readonly BlockingCollection<Action> _inputs = new(WaitingMax);
+    private readonly BlockingCollection<Action<ILeadershipHost>> _inputs = new(WaitingMax);
     private readonly Instant?[] _timers = new Instant?[Enum.GetValues<LeadershipTimer>().Length];
     private readonly List<LeadershipEffect> _effects = [];
     private volatile bool _isClosed;
@@ -41,64 +39,65 @@ internal sealed class LeadershipDriver : IDisposable
     /// <param name="machine">The state machine; used only on this driver's thread.</param>
     /// <param name="lease">The lease store; used by one thread only.</param>
     public LeadershipDriver(
-        LeadershipMachine machine, ILeaseStore lease, SeedIncarnation self, string address, TimeSpan timeToLive, Func<Instant> clock, ILeadershipHost host)
+        LeadershipMachine machine, ILeaseStore lease, SeedIncarnation self, string address, TimeSpan timeToLive,
+        Func<Instant> clock)
     {
-        (_machine, _clock, _host) = (machine, clock, host);
+        (_machine, _clock) = (machine, clock);
         _asker = new LeaseAsker(lease, self, address, timeToLive, clock, Tell);
-        _thread = new Thread(Run) { IsBackground = true, Name = "leadership", Priority = ThreadPriority.AboveNormal };
     }
 
-    public void Start()
+    /// <returns>A task that completes when the driver has been disposed of, and calls the host no more.</returns>
+    public Task Start(ILeadershipHost host)
     {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Tell(new LeadershipInput.Start());
         _asker.Start();
-        _thread.Start();
+        new Thread(() =>
+        {
+            Run(host);
+            ended.SetResult();
+        })
+        {
+            IsBackground = true, Name = "leadership", Priority = ThreadPriority.AboveNormal,
+        }.Start();
+        return ended.Task;
     }
 
-    public void Tell(LeadershipInput input) => Do(() => Step(input));
+    public void Tell(LeadershipInput input) => Do(host => Step(input, host));
 
     /// <summary>
     /// Releases the lease if it is held, stops trying to acquire it, and waits for the store to confirm the release.
     /// </summary>
     /// <returns>Whether the store responded in time. If not, the lease expires on its own.</returns>
-    public bool Stop(TimeSpan patience)
+    public async Task<bool> StopAsync(TimeSpan patience)
     {
-        using var done = new ManualResetEventSlim();
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Tell(new LeadershipInput.Stop());
 
         // Pass through both queues twice: wait for any lease claim in flight, process its response, then wait for the resulting
         // release.
-        Do(() => _asker.Ask(() => Do(() => _asker.Ask(done.Set))));
-        return done.Wait(patience);
+        Do(_ => _asker.Ask(() => Do(_ => _asker.Ask(done.SetResult))));
+        await done.Task.WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return done.Task.IsCompleted;
     }
 
     /// <summary>
-    /// After <see cref="Stop"/>, returns the address of the new leader, or null if none took the lease in time.
+    /// After <see cref="StopAsync"/>, returns the address of the new leader, or null if none took the lease in time.
     /// </summary>
-    public string? Successor(TimeSpan patience)
-    {
-        Task<LeaseView?> answer = _asker.Successor(patience);
-
-        // This wait also times out if the store hangs.
-        return answer.Wait(patience) ? answer.Result?.Address : null;
-    }
+    public Task<string?> FindSuccessorAsync(TimeSpan patience) => _asker.FindSuccessorAsync(patience);
 
     /// <summary>Stops both threads without waiting for a claim in flight.</summary>
     public void Dispose()
     {
         _isClosed = true;
-        _inputs.TryAdd(() => { });
+        _inputs.TryAdd(_ => { });
         _asker.Dispose();
-        if (_thread.IsAlive && Thread.CurrentThread != _thread)
-        {
-            _thread.Join(TimeSpan.FromSeconds(1));
-        }
     }
 
     /// <summary>
     /// The driver's main loop. Expired timers are handled before inputs, so that lease expiry is never handled late.
     /// </summary>
-    private void Run()
+    private void Run(ILeadershipHost host)
     {
         while (!_isClosed)
         {
@@ -106,24 +105,24 @@ internal sealed class LeadershipDriver : IDisposable
             if (due >= 0)
             {
                 _timers[due] = null;
-                Step(new LeadershipInput.TimerDue((LeadershipTimer)due));
+                Step(new LeadershipInput.TimerDue((LeadershipTimer)due), host);
             }
-            else if (_inputs.TryTake(out Action? next, UntilNextTimer()))
+            else if (_inputs.TryTake(out Action<ILeadershipHost>? next, UntilNextTimer()))
             {
-                next();
+                next(host);
             }
         }
     }
 
-    private void Do(Action action) => Invariant.Require(_inputs.TryAdd(action));
+    private void Do(Action<ILeadershipHost> action) => Invariant.Require(_inputs.TryAdd(action));
 
-    private void Step(LeadershipInput input)
+    private void Step(LeadershipInput input, ILeadershipHost host)
     {
         _effects.Clear();
         _machine.Step(_clock(), input, _effects);
         foreach (LeadershipEffect effect in _effects)
         {
-            Perform(effect);
+            Perform(effect, host);
         }
     }
 
@@ -134,20 +133,20 @@ internal sealed class LeadershipDriver : IDisposable
         return wait is not { } left ? Timeout.InfiniteTimeSpan : left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
-    private void Perform(LeadershipEffect effect)
+    private void Perform(LeadershipEffect effect, ILeadershipHost host)
     {
         switch (effect)
         {
             case LeadershipEffect.Claim claim: _asker.Claim(claim.Over); break;
             case LeadershipEffect.Look: _asker.Look(); break;
             case LeadershipEffect.Release release: _asker.Release(release.Epoch); break;
-            case LeadershipEffect.Lead lead: _host.Lead(lead.Epoch); break;
-            case LeadershipEffect.StepDown down: _host.StepDown(down.Epoch, down.Reason); break;
-            case LeadershipEffect.Follow follow: _host.Follow(follow.Leader, follow.Address, follow.Epoch); break;
-            case LeadershipEffect.NoLeader none: _host.NoLeader(none.Reason); break;
+            case LeadershipEffect.Lead lead: host.Lead(lead.Epoch); break;
+            case LeadershipEffect.StepDown down: host.StepDown(down.Epoch, down.Reason); break;
+            case LeadershipEffect.Follow follow: host.Follow(follow.Leader, follow.Address, follow.Epoch); break;
+            case LeadershipEffect.NoLeader none: host.NoLeader(none.Reason); break;
             case LeadershipEffect.SetTimer timer: _timers[(int)timer.Timer] = _clock() + timer.Due; break;
             case LeadershipEffect.CancelTimer timer: _timers[(int)timer.Timer] = null; break;
-            case LeadershipEffect.Report report: _host.Report(report.Event); break;
+            case LeadershipEffect.Report report: host.Report(report.Event); break;
             default: throw new InvariantBrokenException("The leadership driver does not support the effect "
                 + $"{effect.GetType().Name}.");
         }

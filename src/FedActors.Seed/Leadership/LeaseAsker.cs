@@ -33,12 +33,29 @@ internal sealed class LeaseAsker : IDisposable
 
     public void Release(Epoch epoch) => Ask(() => GiveUp(epoch));
 
-    /// <summary>Polls until another seed node holds the lease. The result is null on a timeout or a store failure.</summary>
-    public Task<LeaseView?> Successor(TimeSpan patience)
+    /// <summary>Polls until another seed node holds the lease, and returns its address.</summary>
+    /// <returns>Null after a timeout, or if the store fails or hangs.</returns>
+    public async Task<string?> FindSuccessorAsync(TimeSpan patience)
     {
-        var answer = new TaskCompletionSource<LeaseView?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Ask(() => answer.SetResult(AwaitSuccessor(_clock() + patience)));
-        return answer.Task;
+        using var limit = new CancellationTokenSource(patience);
+        try
+        {
+            while (await LookAsync().WaitAsync(limit.Token) is { } view)
+            {
+                if (view.Holder is { } holder && holder != _self && view.Left > TimeSpan.Zero)
+                {
+                    return view.Address;
+                }
+
+                await Task.Delay(LookAgain, limit.Token);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The nodes will find the next leader by themselves.
+        }
+
+        return null;
     }
 
     /// <summary>Queues an action behind all earlier operations.</summary>
@@ -79,24 +96,23 @@ internal sealed class LeaseAsker : IDisposable
         _tell(answer);
     }
 
-    private LeaseView? AwaitSuccessor(Instant until)
+    /// <returns>Null if the store fails.</returns>
+    private Task<LeaseView?> LookAsync()
     {
-        try
+        var answer = new TaskCompletionSource<LeaseView?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Ask(() =>
         {
-            for (; _clock() < until; Thread.Sleep(LookAgain))
+            try
             {
-                if (_lease.Look() is { Holder: { } holder } view && view.Left > TimeSpan.Zero && holder != _self)
-                {
-                    return view;
-                }
+                answer.SetResult(_lease.Look());
             }
-        }
-        catch (Exception error)
-        {
-            _tell(new LeadershipInput.StoreFailed($"could not look up the next leader: {error.Message}", _clock()));
-        }
-
-        return null;
+            catch (Exception error)
+            {
+                _tell(new LeadershipInput.StoreFailed($"could not look up the next leader: {error.Message}", _clock()));
+                answer.SetResult(null);
+            }
+        });
+        return answer.Task;
     }
 
     private void GiveUp(Epoch epoch)

@@ -18,8 +18,11 @@ internal sealed class SeedView : ISeedView, IRunResults
     private readonly RunUploads _uploads;
     private PeerIdentity? _caller;
 
-    public SeedView(SeedOptions options, SeedState state, StoreConnection store, SiteKit kit, ILogger log, TimeProvider time)
+    public SeedView(
+        SeedOptions options, SeedState state, StoreConnection store, SiteKit kit, ILogger log, TimeProvider time,
+        RunAbove? above = null, RecentNews? news = null)
     {
+        (Above, News) = (above, news);
         (State, _store, _kit, _log, _time, _startedAt) = (state, store, kit, log, time, time.GetUtcNow());
         Catalog = new RunCatalog(state, store, kit.Identity.Name);
         var participation = new ParticipationBooks(state, Catalog);
@@ -66,10 +69,10 @@ internal sealed class SeedView : ISeedView, IRunResults
     public Func<IReadOnlyList<ClusterRow>?>? Cluster { get; set; }
 
     /// <summary>The parent run, if this federation is a region; else null.</summary>
-    public RunAbove? Above { get; init; }
+    public RunAbove? Above { get; }
 
     /// <summary>The most recent log lines, or null if they are not kept.</summary>
-    public RecentNews? News { get; init; }
+    public RecentNews? News { get; }
 
     /// <inheritdoc cref="RunControl.Registry"/>
     public IRunRegistry? Registry { get; init; }

@@ -4,7 +4,7 @@ namespace FedActors.Seed.State;
 /// Tracks the current leader, the store's health and the runs that this seed node leads. The state is held in memory, so it can
 /// be reported while the store is down. Thread-safe.
 /// </summary>
-internal sealed class SeedState : IDisposable
+internal sealed class SeedState : IDisposable, IAsyncDisposable
 {
     // The number of ended runs to keep in memory. Sites may still be evaluating those runs' final models, and operators may
     // read the results.
@@ -58,6 +58,9 @@ internal sealed class SeedState : IDisposable
     public IReadOnlyList<RunProgress> Runs => _runs;
 
     public bool IsLeading => _gate.Read(() => _role == "leading");
+
+    /// <summary>Null unless this seed node is the leader.</summary>
+    public Epoch? LeadingEpoch => _gate.Read<Epoch?>(() => _role == "leading" ? _epoch : null);
 
     /// <summary>The conditions that need an operator's attention.</summary>
     public IReadOnlyList<Alarm> Alarms =>
@@ -164,11 +167,17 @@ internal sealed class SeedState : IDisposable
     }
 
     /// <summary>Waits until the exporters have delivered their last metrics.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Dispose();
+        await _exportsClosed;
+    }
+
+    /// <summary>Closes the exporters without waiting for them.</summary>
     public void Dispose()
     {
         Forget(null);
         Idle.Exports.Dispose();
-        _exportsClosed.Wait();
     }
 
     private void Remove(RunProgress[] removed)

@@ -75,21 +75,26 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
         }
     }
 
+    /// <summary>Retries after <see cref="TryOpen"/> has failed.</summary>
     /// <param name="failed">Called after each failed attempt, whose cause may differ from the last one's.</param>
     /// <returns>True if the store is open; false if a stop was requested first.</returns>
-    public bool WaitUntilOpen(StopRequest stop, Action<StoreOutage?>? failed = null)
+    public async Task<bool> OpenAsync(Action<StoreOutage?> failed, CancellationToken stopping)
     {
-        while (!stop.Wait(Retry))
+        while (true)
         {
-            if (TryOpen())
+            await Task.Delay(Retry, _time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stopping.IsCancellationRequested)
+            {
+                return false;
+            }
+
+            if (await BackgroundWork.OnOwnThread(TryOpen))
             {
                 return true;
             }
 
-            failed?.Invoke(Away);
+            failed(Away);
         }
-
-        return false;
     }
 
     Incarnation ISiteRegistry.Register(SiteName site, Guid boot) => Store.Sites.Register(site, boot);

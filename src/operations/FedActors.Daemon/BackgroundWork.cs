@@ -52,7 +52,8 @@ internal sealed class BackgroundWork(ILogger log, TimeProvider time)
 
     /// <summary>Cancels all work and waits for it, including the work that it starts meanwhile.</summary>
     /// <param name="patience">How long the other work may take once the essential work has ended.</param>
-    public async Task DrainAsync(TimeSpan patience)
+    /// <param name="abandoned">Reports that work was left unfinished; null for a general warning.</param>
+    public async Task DrainAsync(TimeSpan patience, Action? abandoned = null)
     {
         await CancelAsync();
         await WaitAsync(onlyEssential: true, CancellationToken.None);
@@ -61,7 +62,9 @@ internal sealed class BackgroundWork(ILogger log, TimeProvider time)
         if (limit.IsCancellationRequested && ListUnfinished(onlyEssential: false) is [_, ..])
         {
             _open.Clear();
-            log.Event(LogLevel.Warning, "trouble", $"background work is abandoned after {patience.TotalSeconds} s");
+            abandoned ??= () =>
+                log.Event(LogLevel.Warning, "trouble", $"background work is abandoned after {patience.TotalSeconds} s");
+            abandoned();
         }
     }
 

@@ -4,6 +4,7 @@ using FedActors.Daemon;
 using FedActors.Daemon.Logging;
 using FedActors.Node;
 using FedActors.Node.Hosting;
+using FedActors.Seed;
 using FedActors.Seed.Hosting;
 
 namespace FedActors.Promises.Tests.Running;
@@ -23,7 +24,7 @@ internal sealed class HostedCluster : IDisposable
         _folder = folder;
         SeedOptions seed = SeedProgram.Read($"{folder}/kits/seed-1/seed.conf", ["seed-node.log.format=json"]);
         seed = waitClock is null ? seed : seed with { WaitClock = waitClock.Read };
-        Start(SeedLog, seed.Log, (log, stop) => SeedProgram.Serve(seed, log, stop));
+        Start(SeedLog, seed.Log, (log, stop) => SeedProgram.RunAsync(new SeedNodeSetup(seed, log, stop)).GetAwaiter().GetResult());
         bool IsServing() => File.ReadAllText(SeedLog).Contains("\"event\":\"serving\"", StringComparison.Ordinal);
         Assert.True(
             SpinWait.SpinUntil(IsServing, WatchedProcess.Patience), $"The seed node does not serve: {_hosts[0].Ended.Exception}");

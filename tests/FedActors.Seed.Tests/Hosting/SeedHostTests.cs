@@ -16,6 +16,7 @@ using FedActors.Seed.State;
 using FedActors.Storage;
 using FedActors.Storage.Failures;
 using FedActors.Storage.Opening;
+using Microsoft.Extensions.DependencyInjection;
 using Shared;
 
 namespace FedActors.Seed.Tests.Hosting;
@@ -130,11 +131,9 @@ public sealed class SeedHostTests : IDisposable
         Assert.Equal(HostExit.Done, await running.WaitAsync(Patience, TestContext.Current.CancellationToken));
     }
 
-    private Task<HostExit> Start(StoreConnection door, SeedTask task)
-    {
-        SiteKit kit = _federation.Load("seed-1");
-        return Task.Factory.StartNew(() => SeedHost.Run(_options, task, door, kit, _log, _stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-    }
+    /// <summary>Starts a seed node without the module.</summary>
+    private Task<HostExit> Start(StoreConnection door, SeedTask task) => SeedService.RunAsync(
+        new ServiceCollection().AddSeed(new SeedNodeSetup(_options, _log, _stop)).AddSingleton(door).AddSingleton(new OwnTask(task)));
 
     private static async Task<byte[]> Until(HttpClient http, string path, Func<HttpResponseMessage, bool> isWanted)
     {

@@ -26,7 +26,7 @@ public sealed class StoreDoorTests : IDisposable
     }
 
     [Fact]
-    public void A_store_that_comes_later_is_waited_for_and_meanwhile_named()
+    public async Task A_store_that_comes_later_is_waited_for_and_meanwhile_named()
     {
         int tries = 0;
         using var door = new StoreConnection("postgres://olga@db:5432/x", () => ++tries < 3 ? throw new StoreException("postgres://olga@db:5432/x", "connecting", "No route.")
@@ -37,7 +37,7 @@ public sealed class StoreDoorTests : IDisposable
         string asked = Assert.ThrowsAny<IOException>(() => ((ISiteRegistry)door).All()).Message;
         Assert.Contains("postgres://olga@db:5432/x", asked, StringComparison.Ordinal);
         Assert.Contains("since", asked, StringComparison.Ordinal);
-        Assert.True(door.WaitUntilOpen(stop));
+        Assert.True(await door.OpenAsync(_ => { }, stop.Token));
         Assert.Equal((3, null), (tries, door.Away));
         Assert.Empty(((ISiteRegistry)door).All());
         _log.Dispose();
@@ -46,13 +46,13 @@ public sealed class StoreDoorTests : IDisposable
     }
 
     [Fact]
-    public void A_stop_ends_the_wait()
+    public async Task A_stop_ends_the_wait()
     {
         using var door = new StoreConnection("postgres://db/x", () => throw new StoreException("postgres://db/x", "connecting", "No route."), _log, TimeProvider.System);
         using var stop = new StopRequest(TimeSpan.FromSeconds(60));
         Assert.False(door.TryOpen());
         stop.Ask("enough", HostExit.Done);
-        Assert.False(door.WaitUntilOpen(stop));
+        Assert.False(await door.OpenAsync(_ => { }, stop.Token));
     }
 
     [Fact]

@@ -33,27 +33,27 @@ public sealed class LeadershipDriverTests : IDisposable
     }
 
     [Fact]
-    public void A_leader_renews_and_gives_the_lease_up_when_it_stops()
+    public async Task A_leader_renews_and_gives_the_lease_up_when_it_stops()
     {
-        _driver.Start();
+        _ = _driver.Start(_host);
         Assert.Equal("lead 1", _host.Next());
         SpinWait.SpinUntil(() => _lease.Claims >= 5, TimeSpan.FromSeconds(60));
         Assert.InRange(_lease.Claims, 5, int.MaxValue);
-        Assert.True(_driver.Stop(TimeSpan.FromSeconds(60)));
+        Assert.True(await _driver.StopAsync(TimeSpan.FromSeconds(60)));
         Assert.Equal(TimeSpan.Zero, _lease.Look().Left);
         Assert.Equal("step down 1", _host.Next());
     }
 
     [Fact]
-    public void A_seed_that_has_stopped_finds_out_who_leads_now()
+    public async Task A_seed_that_has_stopped_finds_out_who_leads_now()
     {
-        _driver.Start();
+        _ = _driver.Start(_host);
         Assert.Equal("lead 1", _host.Next());
-        Assert.True(_driver.Stop(TimeSpan.FromSeconds(60)));
-        Assert.Null(_driver.Successor(TimeSpan.FromMilliseconds(20)));
+        Assert.True(await _driver.StopAsync(TimeSpan.FromSeconds(60)));
+        Assert.Null(await _driver.FindSuccessorAsync(TimeSpan.FromMilliseconds(20)));
         var next = new Thread(() => _lease.Claim(new LeaseClaim(new SeedIncarnation("seed-2", Guid.NewGuid()), "https://seed-2:7443", Options.TimeToLive, null)));
         next.Start();
-        Assert.Equal("https://seed-2:7443", _driver.Successor(TimeSpan.FromSeconds(60)));
+        Assert.Equal("https://seed-2:7443", await _driver.FindSuccessorAsync(TimeSpan.FromSeconds(60)));
         next.Join();
     }
 
@@ -61,7 +61,7 @@ public sealed class LeadershipDriverTests : IDisposable
     public void A_leader_whose_store_hangs_steps_down_by_its_own_clock()
     {
         using LeadershipDriver driver = DriverOf(Options with { TimeToLive = TimeSpan.FromMilliseconds(400), DemoteAfter = TimeSpan.FromMilliseconds(300) });
-        driver.Start();
+        driver.Start(_host);
 
         // If the first claim is answered too late, it is released, and the next claim has a different epoch.
         string led = _host.Next();
@@ -71,16 +71,14 @@ public sealed class LeadershipDriverTests : IDisposable
     }
 
     [Fact]
-    public void A_stop_during_a_claim_gives_up_what_the_claim_wins()
+    public async Task A_stop_during_a_claim_gives_up_what_the_claim_wins()
     {
         _lease.Answers.Reset();
-        _driver.Start();
+        _ = _driver.Start(_host);
         Assert.True(_lease.Asked.WaitOne(TimeSpan.FromSeconds(60)));
-        var stopped = new Thread(() => _driver.Stop(TimeSpan.FromSeconds(60)));
-        stopped.Start();
-        Thread.Yield();
+        Task<bool> stopped = _driver.StopAsync(TimeSpan.FromSeconds(60));
         _lease.Answers.Set();
-        stopped.Join();
+        Assert.True(await stopped);
         Assert.NotEqual(LeaseView.Never, _lease.Look());
         Assert.Equal(TimeSpan.Zero, _lease.Look().Left);
     }
@@ -89,7 +87,7 @@ public sealed class LeadershipDriverTests : IDisposable
     public void A_store_that_fails_is_asked_again_until_it_answers()
     {
         _lease.Trouble = new IOException("the store is away.");
-        _driver.Start();
+        _driver.Start(_host);
         Assert.Equal(nameof(LeadershipEvent.StoreLost), _host.Next());
         _lease.Trouble = null;
         Assert.Equal(nameof(LeadershipEvent.StoreBack), _host.Next());
@@ -97,5 +95,5 @@ public sealed class LeadershipDriverTests : IDisposable
     }
 
     private LeadershipDriver DriverOf(LeadershipOptions options) =>
-        new(new LeadershipMachine(Self, options), _lease, Self, "https://seed-1:7443", options.TimeToLive, new WallClock(TimeProvider.System).Now, _host);
+        new(new LeadershipMachine(Self, options), _lease, Self, "https://seed-1:7443", options.TimeToLive, new WallClock(TimeProvider.System).Now);
 }

@@ -26,11 +26,13 @@ using FedActors.Seed.Operations;
 using FedActors.Seed.Regions;
 using FedActors.Seed.Registration;
 using FedActors.Seed.State;
+using FedActors.Seed.Tabular;
 using FedActors.Seed.Tabular.Briefs;
 using FedActors.Sites.Terms;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.Extensions.DependencyInjection;
 using Shared;
 
 namespace FedActors.Seed.Tests.Operations;
@@ -52,6 +54,8 @@ public sealed partial class AccessTests : IDisposable
     private readonly SeedState _state = new(() => new Instant(0), Options("kidney-run"));
     private readonly Dictionary<string, PeerTransport> _transports = [];
     private readonly StoreConnection _store;
+    private readonly StopRequest _stop = new();
+    private readonly ServiceProvider _services;
     private readonly SeedNetwork _network;
     private readonly Epoch _epoch;
 
@@ -68,11 +72,12 @@ public sealed partial class AccessTests : IDisposable
         SeedOptions options = SeedSettings.Defaults with
         {
             Federation = Options("kidney-run"), Listen = "127.0.0.1:0", State = Path.Combine(_federation.Path, "state"),
-            Limits = new() { RunsMax = 3, RequestsPerSecond = 1e6 },
+            Limits = new() { RunsMax = 3, RequestsPerSecond = 1e6 }, Kit = _federation.KitOf("seed-1"), Store = "sqlite:store",
         };
-        SiteKit kit = _federation.Load("seed-1");
-        var view = new SeedView(options, _state, _store, kit, _log, TimeProvider.System);
-        _network = SeedNetwork.Start(options, _store, kit, view, _state, _log);
+        _services = new ServiceCollection().AddSeed(new SeedNodeSetup(options, _log, _stop)).AddTables()
+            .AddSingleton(_store).AddSingleton(_state).BuildServiceProvider();
+        _network = _services.GetRequiredService<SeedNetwork>();
+        _network.StartAsync().GetAwaiter().GetResult();
         _epoch = Store.Lease.Claim(new LeaseClaim(_self, _network.Address, TimeSpan.FromHours(1))).Epoch;
         _state.Lead("seed-1", _network.Address, _epoch);
         StoredProjects.TrySave(Store, Heart);
@@ -86,7 +91,10 @@ public sealed partial class AccessTests : IDisposable
 
     public void Dispose()
     {
-        IDisposable[] all = [.. _transports.Values, _network, _state, _store, _log, _federation];
+        Array.ForEach([.. _transports.Values], each => each.Dispose());
+        _services.GetRequiredService<BackgroundWork>().DrainAsync(TimeSpan.FromMinutes(1)).GetAwaiter().GetResult();
+        _services.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        IDisposable[] all = [_state, _store, _stop, _log, _federation];
         Array.ForEach(all, each => each.Dispose());
     }
 

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Routing;
 namespace FedActors.Seed.Tabular.Results;
 
 /// <summary>Keeps what stewards publish, as one document per site. The certificate decides whose document is changed.</summary>
-internal sealed class CatalogueEndpoint(SeedView view, TimeProvider time)
+internal sealed class CatalogueEndpoint(SeedView view, TimeProvider time) : ISeedEndpoint
 {
     private const string Kind = "catalogue";
 

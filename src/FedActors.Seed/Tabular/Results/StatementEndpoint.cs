@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Routing;
 namespace FedActors.Seed.Tabular.Results;
 
 /// <summary>Takes a site's decisions on changes of sites. The certificate decides whose statement is replaced.</summary>
-internal sealed class StatementEndpoint(SeedView view)
+internal sealed class StatementEndpoint(SeedView view) : ISeedEndpoint
 {
     private const int BytesMax = 64 << 10;
 

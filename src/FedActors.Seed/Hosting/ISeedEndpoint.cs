@@ -1,0 +1,9 @@
+using Microsoft.AspNetCore.Routing;
+
+namespace FedActors.Seed.Hosting;
+
+/// <summary>Routes that a module adds to the seed node's web server.</summary>
+internal interface ISeedEndpoint
+{
+    void Map(IEndpointRouteBuilder app);
+}
