@@ -6,7 +6,6 @@ using FedActors.Configuration.Options;
 using FedActors.Daemon;
 using FedActors.Daemon.Logging;
 using FedActors.Network.Client;
-using FedActors.Seed;
 using FedActors.Sites.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;

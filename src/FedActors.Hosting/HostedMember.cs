@@ -89,7 +89,7 @@ internal sealed class HostedMember(
                 log.Write(entry);
             });
             HostExit exit = await terms.Run(lines, _stop, actors.Any ? actors : null);
-            standing.End(_stop.IsRequested ? _stop.Wait().Reason : "the FedActors service has ended");
+            standing.End(_stop.IsRequested ? (await _stop.Requested).Reason : "the FedActors service has ended");
             return exit;
         }
         catch (Exception error)

@@ -1,6 +1,7 @@
 // Namespaces imported in this project and in the projects that reference it.
 global using FedActors.Hocon;
 global using FedActors.Hocon.Values;
+global using FedActors.Seed;
 global using FedActors.Seed.Hosting;
 global using FedActors.Seed.Scheduling;
 global using FedActors.Seed.Leadership;
@@ -13,6 +14,7 @@ global using FedActors.Seed.Registration;
 global using FedActors.Seed.Runs;
 global using FedActors.Seed.State;
 global using FedActors.Seed.Steps;
+global using FedActors.Seed.Tabular;
 global using FedActors.Seed.Tabular.Briefs;
 global using FedActors.Seed.Tabular.Parents;
 global using FedActors.Seed.Tabular.Steps;

@@ -81,15 +81,6 @@ internal sealed class StopRequest : IDisposable
         Name = "parent",
     }.Start();
 
-    public (string Reason, HostExit Exit) Wait()
-    {
-        ((IAsyncResult)_requested.Task).AsyncWaitHandle.WaitOne();
-        return _requested.Task.Result;
-    }
-
-    /// <returns>Whether a stop was requested before the timeout.</returns>
-    public bool Wait(TimeSpan most) => ((IAsyncResult)_requested.Task).AsyncWaitHandle.WaitOne(most);
-
     public void Dispose()
     {
         _guard?.Dispose();
