@@ -74,8 +74,10 @@ public sealed partial class AccessTests : IDisposable
             Federation = Options("kidney-run"), Listen = "127.0.0.1:0", State = Path.Combine(_federation.Path, "state"),
             Limits = new() { RunsMax = 3, RequestsPerSecond = 1e6 }, Kit = _federation.KitOf("seed-1"), Store = "sqlite:store",
         };
+
+        // The dashboard's news stay empty, because they would quote the refusals of earlier requests.
         _services = new ServiceCollection().AddSeed(new SeedNodeSetup(options, _log, _stop)).AddTables()
-            .AddSingleton(_store).AddSingleton(_state).BuildServiceProvider();
+            .AddSingleton(_store).AddSingleton(_state).AddSingleton(new RecentNews(TimeProvider.System)).BuildServiceProvider();
         _network = _services.GetRequiredService<SeedNetwork>();
         _network.StartAsync().GetAwaiter().GetResult();
         _epoch = Store.Lease.Claim(new LeaseClaim(_self, _network.Address, TimeSpan.FromHours(1))).Epoch;
