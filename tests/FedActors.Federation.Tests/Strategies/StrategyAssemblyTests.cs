@@ -94,7 +94,7 @@ public sealed class StrategyAssemblyTests
             root = Path.GetDirectoryName(root)!;
         }
 
-        string source = File.ReadAllText(Path.Combine(root, "tests/My.Strategies/Damped.cs"));
+        string source = File.ReadAllText(Path.Combine(root, "tests/Fixtures/My.Strategies/Damped.cs"));
         string page = File.ReadAllText(Path.Combine(root, "docs/reference/strategies.md"));
         Assert.Contains($"```csharp\n{source}```", page, StringComparison.Ordinal);
         Assert.All(StrategyCatalogue.BuiltIn.Names, name => Assert.Contains($"`{name}`", page, StringComparison.Ordinal));
