@@ -12,17 +12,19 @@ internal static class NodeProgram
     private const string Help = """
         Runs a site's node: it connects to the seed nodes, trains on the site's data, and sends updates.
 
-        Usage:
-          fedactors node --config FILE | --kit DIR [--seed URL ...] [--set path=value ...]
+        It needs a kit, which is a folder with its certificate and settings. To try it on this machine:
+          fedactors init --to trial anna ben carla
+          fedactors seed --kit trial/kits/seed-1 &
+          fedactors node --kit trial/kits/anna
 
-          --config FILE      The configuration file; hocon/node.conf explains every setting.
-          --kit DIR          Uses the node.conf in this kit, as created by fedactors provision.
+        Usage:
+          fedactors node --kit DIR | --config FILE [options]
+
+          --kit DIR          A kit from fedactors init, join or provision; uses the node.conf in it.
+          --config FILE      Another configuration file; hocon/node.conf explains every setting.
           --seed URL         A seed node's https or wss address; overrides the file. Can be repeated.
           --set path=value   Changes a setting, for example --set threads=2. Can be repeated.
           --with-parent      Stops when standard input is closed; for programs that start nodes.
-
-        Example:
-          fedactors node --kit kits/berlin
 
         Ctrl-C and SIGTERM stop the node gracefully; a finished update is kept for the next start.
         Exit codes: 0 stopped, or the run has ended; 1 internal failure; 2 invalid command line or configuration;

@@ -10,11 +10,15 @@ internal static class SeedProgram
         Runs a seed node. It serves nodes over HTTPS and, while it is the leader, aggregates their updates.
         Any number of seed nodes may share one store.
 
-        Usage:
-          fedactors seed --config FILE | --kit DIR [--store STORE] [--listen ADDRESS] [--seed URL ...] [--upstream URL ...] [--tensorboard DIR] [--set path=value ...]
+        It needs a kit, which is a folder with its certificate and settings. To try it on this machine:
+          fedactors init --to trial anna ben carla
+          fedactors seed --kit trial/kits/seed-1
 
-          --config FILE      The configuration; hocon/seed.conf explains every setting.
-          --kit DIR          A kit from fedactors provision; uses the seed.conf in it.
+        Usage:
+          fedactors seed --kit DIR | --config FILE [options]
+
+          --kit DIR          A kit from fedactors init or provision; uses the seed.conf in it.
+          --config FILE      Another configuration file; hocon/seed.conf explains every setting.
           --store STORE      sqlite:DIRECTORY, or postgres://USER@HOST:PORT/DATABASE, which several seed nodes may share.
           --listen ADDRESS   Address and port, for example 0.0.0.0:7443.
           --seed URL         Another seed node's https or wss address, which is passed on to the nodes. Repeatable.
@@ -22,9 +26,6 @@ internal static class SeedProgram
           --tensorboard DIR  Writes event files for tensorboard --logdir DIR.
           --set path=value   Changes a setting, for example --set run.rounds=100. Repeatable.
           --with-parent      Stops when standard input closes. For programs that start seed nodes.
-
-        Example:
-          fedactors seed --kit kits/seed-1
 
         Ctrl-C and SIGTERM stop it. The lease is released first, so that a standby takes over at once.
         """;
