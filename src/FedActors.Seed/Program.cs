@@ -51,8 +51,10 @@ internal static class SeedProgram
     /// <summary>
     /// Composes a seed node and runs it until it stops. This program, its warm-up and <c>AddFedActorsSeed</c> all call it.
     /// </summary>
-    public static async Task<HostExit> RunAsync(SeedNodeSetup setup) =>
-        await SeedService.RunAsync(new ServiceCollection().AddSeed(setup).AddTables());
+    public static async Task<HostExit> RunAsync(SeedNodeSetup setup) => await SeedService.RunAsync(new ServiceCollection()
+        .AddSeed(setup)
+        .AddTables()
+        .AddSingleton(new TakeoverRehearsal(file => Read(file, []), RunAsync)));
 
     public static SeedOptions Read(string file, IReadOnlyList<string> settings, StrategyCatalogue? installed = null)
     {

@@ -51,6 +51,7 @@ internal static class SeedComposition
             .AddSingleton(provider => CreateLeadership(provider, self))
             .AddSingleton(CreateWatch)
             .AddSingleton(provider => CreateServices(provider, self))
+            .AddSingleton<WarmUp>()
             .AddSingleton<SeedService>();
     }
 

@@ -10,7 +10,8 @@ namespace FedActors.Seed.Hosting;
 /// <param name="above">The parent federation; null unless this one is a region.</param>
 internal sealed class SeedService(
     SeedNodeSetup setup, SeedServices seed, SeedNetwork network, SeedView view, LeadershipDriver leadership, LeaderWatch watch,
-    OwnTask own, BackgroundWork background, SeedCluster? cluster = null, RunAbove? above = null) : ILeadershipHost
+    OwnTask own, WarmUp warmUp, BackgroundWork background, SeedCluster? cluster = null, RunAbove? above = null)
+    : ILeadershipHost
 {
     // The sum of these timeouts and the web server's shutdown timeout must stay below the overall shutdown timeout.
     private static readonly TimeSpan ReleaseMax = TimeSpan.FromSeconds(2), SuccessorMax = TimeSpan.FromMilliseconds(500);
@@ -170,7 +171,7 @@ internal sealed class SeedService(
         setup.Started?.Invoke();
         if (!seed.Options.IsRehearsal)
         {
-            _ = background.Start(() => WarmUp.RunAsync(seed.Options, seed.Store, _log, setup.Stop.Token));
+            _ = background.Start(() => warmUp.RunAsync(setup.Stop.Token));
         }
 
         await StopAsync((await setup.Stop.Requested).Reason);

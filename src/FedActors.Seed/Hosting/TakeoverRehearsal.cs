@@ -7,7 +7,9 @@ namespace FedActors.Seed.Hosting;
 /// a loopback port. This loads and JIT-compiles the failover code in advance; compiling it during a failover would take longer
 /// than the failover itself. The real federation is not involved.
 /// </summary>
-internal static class TakeoverRehearsal
+/// <param name="read">Reads a configuration file as the program does.</param>
+/// <param name="run">Runs a seed node as the program does, so that the module's code is compiled too.</param>
+internal sealed class TakeoverRehearsal(Func<string, SeedOptions> read, Func<SeedNodeSetup, Task<HostExit>> run)
 {
     private const string Name = "rehearsal";
     private const int Nodes = 2, Examples = 10;
@@ -17,7 +19,7 @@ internal static class TakeoverRehearsal
     private static bool _hasBegun;
 
     /// <param name="state">The seed node's state directory, which holds the rehearsal's temporary files.</param>
-    public static async Task RunAsync(string state, CancellationToken stopping)
+    public async Task RunAsync(string state, CancellationToken stopping)
     {
         // A process compiles its code once, however many seed nodes it hosts.
         if (Interlocked.Exchange(ref _hasBegun, true))
@@ -54,7 +56,7 @@ internal static class TakeoverRehearsal
         return SiteKit.Load(place);
     }
 
-    private static async Task LeadAsync(string directory, SiteKit[] nodes, int rounds, CancellationToken stopping)
+    private async Task LeadAsync(string directory, SiteKit[] nodes, int rounds, CancellationToken stopping)
     {
         stopping.ThrowIfCancellationRequested();
         string file = Path.Combine(directory, "seed.conf");
@@ -63,7 +65,7 @@ internal static class TakeoverRehearsal
             data { source = none, centres = {{Nodes}} }, model { kind = none, parameters = 64 }
             seed-node { kit = seed, listen = "127.0.0.1:0", store = "sqlite:store", state = state }
             """);
-        SeedOptions options = SeedProgram.Read(file, []) with { IsRehearsal = true };
+        SeedOptions options = read(file) with { IsRehearsal = true };
         using var stop = new StopRequest();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using CancellationTokenRegistration overdue = limit.Token.Register(() => stop.Ask("the rehearsal timed "
@@ -84,7 +86,7 @@ internal static class TakeoverRehearsal
         });
         try
         {
-            if (await SeedProgram.RunAsync(new SeedNodeSetup(options, log, stop)) != HostExit.Done)
+            if (await run(new SeedNodeSetup(options, log, stop)) != HostExit.Done)
             {
                 stopping.ThrowIfCancellationRequested();
                 throw new InvalidOperationException((await stop.Requested).Reason);

@@ -4,16 +4,17 @@ namespace FedActors.Seed.Hosting;
 /// Loads and JIT-compiles the code that a takeover needs, and opens the store's connections, before the first run starts. The store
 /// is not modified.
 /// </summary>
-internal static class WarmUp
+/// <param name="rehearsal">Null to open only the connections.</param>
+internal sealed class WarmUp(SeedServices seed, ILogger log, TakeoverRehearsal? rehearsal = null)
 {
-    public static async Task RunAsync(SeedOptions options, FederationStore store, ILogger log, CancellationToken stopping)
+    public async Task RunAsync(CancellationToken stopping)
     {
         try
         {
-            await BackgroundWork.OnOwnThread(() => store.Rehearse(options.Federation.Run.RunId));
-            if (store is PostgresStore)
+            await BackgroundWork.OnOwnThread(() => seed.Store.Rehearse(seed.Options.Federation.Run.RunId));
+            if (seed.Store is PostgresStore && rehearsal is not null)
             {
-                await TakeoverRehearsal.RunAsync(options.State, stopping);
+                await rehearsal.RunAsync(seed.Options.State, stopping);
             }
 
             log.Event(LogLevel.Information, "warmed-up", "this seed node can take over without delay: its code is compiled and "

@@ -131,6 +131,24 @@ public sealed class SeedHostTests : IDisposable
         Assert.Equal(HostExit.Done, await running.WaitAsync(Patience, TestContext.Current.CancellationToken));
     }
 
+    [Theory]
+    [InlineData(false, HttpStatusCode.NotFound)]
+    [InlineData(true, HttpStatusCode.OK)]
+    public async Task Only_a_seed_with_the_module_has_the_routes_of_the_module(bool hasModule, HttpStatusCode expected)
+    {
+        var setup = new SeedNodeSetup(_options, _log, _stop);
+        Task<HostExit> running =
+            hasModule ? SeedProgram.RunAsync(setup) : SeedService.RunAsync(new ServiceCollection().AddSeed(setup));
+        using HttpClient http = Http();
+        await Status(http, seed => seed.Standing == "leading");
+
+        using HttpResponseMessage catalogue = await http.GetAsync(AdminPaths.Catalogue, TestContext.Current.CancellationToken);
+
+        _stop.Ask("the test is over", HostExit.Done);
+        Assert.Equal(HostExit.Done, await running.WaitAsync(Patience, TestContext.Current.CancellationToken));
+        Assert.Equal(expected, catalogue.StatusCode);
+    }
+
     /// <summary>Starts a seed node without the module.</summary>
     private Task<HostExit> Start(StoreConnection door, SeedTask task) => SeedService.RunAsync(
         new ServiceCollection().AddSeed(new SeedNodeSetup(_options, _log, _stop)).AddSingleton(door).AddSingleton(new OwnTask(task)));
