@@ -6,9 +6,6 @@ namespace FedActors.Analyses.Scores;
 /// <summary>Turns pooled test results into a <see cref="ModelSummary"/>, and applies the disclosure threshold to it.</summary>
 internal static class ModelSummaries
 {
-    // If a class has a smaller share of the rows, accuracy says little, because ignoring the class scores well.
-    public const double RareShare = 0.2;
-
     // Merging moves the highest-ranked cases down, which ruins the average precision unless they fill this many groups.
     private const int MergedGroupsMin = 20;
 
@@ -118,10 +115,6 @@ internal static class ModelSummaries
             : auc.Estimate > 0.5 ? ConstantComparison.Unclear : ConstantComparison.NoBetter,
     };
 
-    /// <summary>Whether the interval of the accuracy or the AUC lies above the constant's score.</summary>
-    public static bool SeparatesClasses(IEnumerable<SummaryScore> scores) =>
-        scores.Any(score => score.Metric is SummaryMetric.Accuracy or SummaryMetric.Auc && score.Lower > score.Constant);
-
     /// <summary>Returns the classes of which the model finds under a quarter, and too few for a true share of a half.</summary>
     private static string[]? ListMissed(ClassTotals totals, ModelSummary summary, int cellMin, IReadOnlyList<string>? names)
     {
@@ -157,7 +150,7 @@ internal static class ModelSummaries
         }
 
         SummaryScore auc = Score(SummaryMetric.Auc, ScoreIntervals.Rounded(ScoreIntervals.Auc(area, variance, size))!, 0.5);
-        if (share >= RareShare)
+        if (share >= ModelSummary.RareShare)
         {
             return summary with { Scores = [.. summary.Scores.SkipLast(1), auc, summary.Scores[^1]] };
         }
@@ -180,7 +173,8 @@ internal static class ModelSummaries
     /// <param name="gain">The model's log likelihood minus that of the best constant.</param>
     public static ConstantComparison Compare(double gain, IEnumerable<SummaryScore> scores) =>
         gain <= 0 ? ConstantComparison.NoBetter
-        : Math.Sqrt(2 * gain) > Distributions.Normal95 || SeparatesClasses(scores) ? ConstantComparison.Better
+        : Math.Sqrt(2 * gain) > Distributions.Normal95 || ModelSummary.SeparatesClasses(scores)
+            ? ConstantComparison.Better
         : ConstantComparison.Unclear;
 
     private static SummaryScore Score(SummaryMetric metric, Interval score, double? constant) =>

@@ -189,7 +189,7 @@ internal sealed record UnitTotals(long? Groups, double Units, double DesignEffec
         }
 
         double gain = rows * (loss.Metric == SummaryMetric.Rmse ? Math.Log(constant / loss.Estimate) : constant - loss.Estimate);
-        bool isClear = Math.Sqrt(2 * gain) > Distributions.Normal95 * Widening || ModelSummaries.SeparatesClasses(scores);
+        bool isClear = Math.Sqrt(2 * gain) > Distributions.Normal95 * Widening || ModelSummary.SeparatesClasses(scores);
         return isClear ? verdict : ConstantComparison.Unclear;
     }
 }

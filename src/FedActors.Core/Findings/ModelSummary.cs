@@ -6,6 +6,9 @@ namespace FedActors.Core.Findings;
 /// <param name="Scores">The score that suits the task, followed by others; empty if there is no pooled score.</param>
 internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnlyList<string> Notes)
 {
+    // If a class has a smaller share of the rows, accuracy says little, because ignoring the class scores well.
+    public const double RareShare = 0.2;
+
     public long? Rows { get; init; }
 
     /// <summary>The number of sites whose rows are scored; null if one process holds all test rows.</summary>
@@ -100,6 +103,10 @@ internal sealed record ModelSummary(IReadOnlyList<SummaryScore> Scores, IReadOnl
 
         return covered with { Sites = sites, SitesInRun = Math.Max(sites, sitesInRun) };
     }
+
+    /// <summary>Whether the interval of the accuracy or the AUC lies above the constant's score.</summary>
+    public static bool SeparatesClasses(IEnumerable<SummaryScore> scores) =>
+        scores.Any(score => score.Metric is SummaryMetric.Accuracy or SummaryMetric.Auc && score.Lower > score.Constant);
 }
 
 /// <summary>A score with its 95 % confidence interval.</summary>

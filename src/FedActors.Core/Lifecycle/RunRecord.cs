@@ -66,7 +66,7 @@ internal sealed record RunRecord(string Name, RunKind Kind)
     /// <summary>Returns why the run's model is a partial result, or null if it is not. An unfinished analysis has none.</summary>
     public RunEndReason? FindPartialCause(int committed)
     {
-        bool hasModel = Kind is RunKind.Training or RunKind.Trees && committed > 0;
+        bool hasModel = Kind.KeepsPartialResult && committed > 0;
         return hasModel && End is { HasNoTrees: false } end && end.Reason.IsCutShort() ? end.Reason : null;
     }
 

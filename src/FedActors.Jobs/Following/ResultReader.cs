@@ -27,8 +27,8 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
         };
         (FederatedModel? model, string whyNone) = ReadModel(ended);
         Dictionary<string, Score> scores = CollectScores(found, isOwnCode: model is { Saved.Card.Architecture: null });
-        IEnumerable<RunFinding> listed =
-            FindingList.Read(found.Sites, found.Study).Select(each => new RunFinding(each.Kind, each.Message));
+        IEnumerable<RunFinding> listed = FindingList.Read(found.Sites).Concat(StudyFindingList.Read(found.Study))
+            .Select(each => new RunFinding(each.Kind, each.Message));
         IEnumerable<RunFinding> missing = MissingScores.Find(found.Summary, hasScores: scores.Count > 0);
         Dictionary<string, SiteShare> account =
             (found.Sites?.Participation ?? []).DistinctBy(site => site.Name).ToDictionary(site => site.Name);

@@ -24,7 +24,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         Func<int, string> registered = NamesOf(sites);
         var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
         {
-            SteerCommand = command, Excluded = excluded, IsStudy = OptionsOf(run) is StudyOptions,
+            SteerCommand = command, Excluded = excluded, AsksQueries = OptionsOf(run) is { Kind.TrainsInRounds: false },
             FindWork = site => attendance?.MeasureWork(site), Failures = record?.Failures,
         };
 

@@ -74,8 +74,8 @@ internal sealed class StoredResult
         var model = new ModelFacts(isFinal ? AddFinalEvidence(evidence, scores, sites) : evidence, _card, isFinal)
         {
             Measured = sites.Metrics is { } metrics ? new Measurement(metrics, "test", sites.MetricsRound ?? 0) : null,
-            MeasureReliance = () => _last is null ? null : leaks.MeasureReliance(_last, _card, Store),
         };
+        model = new NetworkFit(model, () => _last is null ? null : leaks.MeasureReliance(_last, _card, Store)).Complete();
         var facts = new RunFacts(new RunActivity { Committed = _last?.Round.Value }) { Record = record, Model = model };
         ModelResult result = RunView.Build(facts).Result!;
         return sites with

@@ -230,7 +230,7 @@ internal sealed class RunScope
         }
 
         Progress.End(end);
-        Progress.Exports.End(end, trees);
+        Progress.Exports.End(end, trees?.Measured);
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
         string made = end.Model == default ? ""
             : Options is TrainingOptions ? $"; {rounds}model {end.Model}"

@@ -119,7 +119,7 @@ internal sealed class RunProgress
     public bool Asks(Sha256Digest blob) => _gate.Read(() => _activity.OpenRound?.Model == blob);
 
     /// <summary>Whether this is the last model of a training run that has ended.</summary>
-    public bool HasTrained(Sha256Digest blob) => _gate.Read(() => _options is TrainingOptions && _activity.End?.Model == blob);
+    public bool HasTrained(Sha256Digest blob) => _gate.Read(() => _options.Kind.TrainsInRounds && _activity.End?.Model == blob);
 
     public bool IsSilent(ClientId client) => _gate.Read(() => _siteStates.Silent.ContainsKey(client));
 

@@ -13,8 +13,10 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
 
     private IterationReport? Iteration => Cluster.Iteration;
 
+    private bool TrainsInRounds => Cluster.Options.Kind.TrainsInRounds;
+
     /// <summary>The last round that the run may commit; 0 for analyses, whose rounds are not known in advance.</summary>
-    public static int CountRoundsMax(FederationOptions options) => options is TrainingOptions ? options.Run.RoundsMax : 0;
+    public static int CountRoundsMax(FederationOptions options) => options.Kind.TrainsInRounds ? options.Run.RoundsMax : 0;
 
     public RunView BuildView() => RunView.Build(new RunFacts(Activity) { Record = Record, Cluster = Cluster });
 
@@ -40,8 +42,8 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             IsFailing = state.IsFailing,
             IsDeclined = state.IsDeclined,
             IsConcurrent = Record is { IsConcurrent: true },
-            IsStudy = Cluster.Options is StudyOptions,
-            MayChangeSites = Cluster.Options is StudyOptions && run.SelectsAll,
+            IsStudy = !TrainsInRounds,
+            MayChangeSites = !TrainsInRounds && run.SelectsAll,
             Measured = Activity.Metrics,
             Steering = Steering == Steering.None ? null : Steering,
             Members = Activity.End is null ? Members : null,
@@ -68,7 +70,7 @@ internal sealed record RunSnapshot(RunActivity Activity, ClusterFacts Cluster, R
             plan.Round.Value, plan.Attempt, plan.Slots.Count, Activity.Counted, plan.UploadsWanted, plan.UploadsMin, secondsLeft)
         {
             Working = Working, PaceSeconds = plan.Pace?.TotalSeconds,
-            IsPaced = Cluster.Options is TrainingOptions { Run.IsAutoPaced: true },
+            IsPaced = TrainsInRounds && Cluster.Options.Run.IsAutoPaced,
         };
     }
 }

@@ -172,12 +172,12 @@ internal sealed class RunExports : IDisposable
     }
 
     /// <summary>Reports the end of the run.</summary>
-    /// <param name="trees">A summary of the final model if the run trained boosted trees; otherwise null.</param>
-    public void End(RunEnd end, TreeSummary? trees)
+    /// <param name="final">The scores of the final model, if the run's result has them; otherwise null.</param>
+    public void End(RunEnd end, Measurement? final)
     {
-        if (trees?.Metrics is { } metrics)
+        if (final is not null)
         {
-            Judge(trees.Training.Kept, metrics);
+            Judge(final.Round, final.Metrics);
         }
 
         ExportOutcome outcome = LifecycleState.Ended.Of(end.Reason).Outcome switch

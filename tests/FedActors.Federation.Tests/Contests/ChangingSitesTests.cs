@@ -3,6 +3,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
 using FedActors.Core.Queries;
 using FedActors.Learning.Predictions;
+using FedActors.Reports.Tabular.Studies;
 using FedActors.Reports.Views;
 using static FedActors.Federation.Tests.Contests.MadeUpTables;
 
@@ -64,7 +65,7 @@ public sealed class ChangingSitesTests
         (int, long?, long?) CountAfterDeath(Func<Query, bool> isDue)
         {
             bool isDead = false;
-            ModelBasis basis = ModelBasis.Read(Run(trial, (_, query) => (isDead |= isDue(query)) ? "1110" : "1111").Study);
+            ModelBasis basis = StudyBasis.Read(Run(trial, (_, query) => (isDead |= isDue(query)) ? "1110" : "1111").Study);
             return (basis.Sites, basis.Rows, basis.TrainingRows);
         }
 

@@ -9,7 +9,7 @@ using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
 using FedActors.Data.Sources;
 using FedActors.Learning.Tables;
-using FedActors.Reports.Views;
+using FedActors.Reports.Tabular.Studies;
 using static FedActors.Federation.Tests.Contests.MadeUpTables;
 
 namespace FedActors.Federation.Tests.Contests;

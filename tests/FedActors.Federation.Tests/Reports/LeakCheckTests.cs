@@ -8,6 +8,7 @@ using FedActors.Federation.InProcess;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Predictions;
 using FedActors.Reports.Summaries;
+using FedActors.Reports.Tabular.Studies;
 using FedActors.Reports.Views;
 
 namespace FedActors.Federation.Tests.Reports;
@@ -61,10 +62,8 @@ public sealed class LeakCheckTests : IDisposable
             new UnscoredRun(options.Run, task, log, end, log.Summarise("t", options.Run, end, 0, 1), model).Score();
         RoundRecord last = journal.Last(options.Run.RunId)!;
         var evidence = new ModelEvidence(options.Run) { Last = last with { Metrics = new RoundMetrics(last.Metrics.TrainLoss) } };
-        var running = new ModelFacts(evidence, task.Card, IsFinal: false)
-        {
-            MeasureReliance = () => ColumnReliance.Measure(task.Card, () => model),
-        };
+        ModelFacts running = new NetworkFit(
+            new ModelFacts(evidence, task.Card, IsFinal: false), () => ColumnReliance.Measure(task.Card, () => model)).Complete();
         Assert.Equal(summary.Leak, summary.Quality!.Findings?.OfType<Finding.LabelLeak>().SingleOrDefault()?.ToWarning());
         return (summary.Leak, ModelResult.Assess(running, partialCause: null).Leak);
 

@@ -26,7 +26,7 @@ public sealed class StudyFindingTests
         StudyResult result = Prepare(settings, 1, leaksTime ? Fault.LeakedTime : Fault.LeakedEvent).Run();
 
         Assert.Equal(["later"], Assert.IsType<Finding.LabelLeak>(Assert.Single(result.Analyses[0].Findings!)).Columns);
-        ListedFinding listed = Assert.Single(FindingList.Read(null, result), each => each.Message.Contains("nearly perfect"));
+        ListedFinding listed = Assert.Single(StudyFindingList.Read(result), each => each.Message.Contains("nearly perfect"));
         Assert.Equal("label-leak", listed.Kind);
         Assert.Contains(advice, listed.Message);
         Assert.Single(StudyText.Lines(result), line => line.Contains("nearly perfect"));

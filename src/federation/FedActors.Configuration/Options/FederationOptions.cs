@@ -89,6 +89,9 @@ internal abstract record FederationOptions
     /// <summary>Whether the run uses secure aggregation if it begins with this many sites.</summary>
     public abstract bool IsMaskedWith(int sites);
 
+    /// <summary>Null if the run needs no restart to continue with fewer sites, because its quorum can be lowered.</summary>
+    public virtual RestartTerms? Restart => null;
+
     /// <summary>The analysis methods installed in this process. This is not a setting.</summary>
     public MethodCatalogue Methods { get; init; } = MethodCatalogue.BuiltIn;
 

@@ -25,6 +25,10 @@ internal record StudyOptions : FederationOptions
     /// <remarks>A study's core protects its sites, not its quorum.</remarks>
     public override RunOptions SteeredRun => Run with { Encryption = null, CohortSize = Math.Max(Data.Centres, Run.UploadsMin) };
 
+    public override RestartTerms Restart => new(
+        MayDropMasks: MasksByDefault, SpendsBudget: Plan.Privacy is not null,
+        KeepsProgress: Plan.TrainsTrees && !IsAutomatic && Validation is null);
+
     public override bool IsMaskedWith(int sites) => ForStudyOf(sites).Run.Encryption is not null;
 
     /// <summary>

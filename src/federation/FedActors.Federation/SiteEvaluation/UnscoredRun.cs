@@ -73,10 +73,12 @@ internal sealed record UnscoredRun(
         {
             Measured = ChooseMeasurement(summary),
             ReadCounted = () => Log.Counted,
-            MeasureReliance = () => ColumnReliance.Measure(Task.Card, () => Model),
+        };
+        var fit = new NetworkFit(model, () => ColumnReliance.Measure(Task.Card, () => Model))
+        {
             ProbeTrainer = () => test?.Counts is null ? null : ProbeTrainer(Model!),
         };
-        RunView view = RunView.Build(new RunFacts(new RunActivity().Finish(End)) { Model = model });
+        RunView view = RunView.Build(new RunFacts(new RunActivity().Finish(End)) { Model = fit.Complete() });
         ModelResult result = view.Result!;
         return summary with
         {

@@ -1,5 +1,3 @@
-using FedActors.Analyses.Pooling;
-
 namespace FedActors.Reports.Summaries;
 
 internal sealed record ListedFinding(string Kind, string Message);
@@ -21,33 +19,20 @@ internal static class FindingList
     ];
 
     /// <param name="sites">The result of training in rounds, if the run has one.</param>
-    public static IEnumerable<ListedFinding> Read(CentresSummary? sites, StudyResult? study) =>
+    public static IEnumerable<ListedFinding> Read(CentresSummary? sites) =>
     [
         .. Read(sites?.Summary),
         .. Name(LeakKind, FindEarlyLeak(sites?.Leak, sites?.Summary)?.ToString()),
         .. Name("time-series", sites?.SeriesWarning),
         .. ParticipationReport.Findings(sites?.Participation)
             .Select(site => new ListedFinding(site.IsLeftOut ? "site-left-out" : "site-slow", $"{site.Finding}. {site.Fix}")),
-        .. Describe(FindRareClass(study)),
-        .. Describe(study?.Study.Findings).Union(study?.Analyses.SelectMany(Read) ?? []),
     ];
 
     /// <summary>Returns the warning of a leak, unless the final summary has it among its findings.</summary>
     public static LeakWarning? FindEarlyLeak(LeakWarning? leak, ModelSummary? summary) =>
         summary?.Has<Finding.LabelLeak>() == true ? null : leak;
 
-    private static Finding[] FindRareClass(StudyResult? result) =>
-        result is { Study.Label: { } label, Participants.WithRareLevels: { } columns } && columns.Contains(label)
-            ? [RareClasses.InStudy(label, result.Study.CellMin).ReportLeftOut()]
-            : [];
-
-    private static IEnumerable<ListedFinding> Read(AnalysisResult analysis) =>
-    [
-        .. analysis.TestSummary is { } summary ? Read(summary) : Describe(analysis.Findings),
-        .. analysis.MethodWarnings.Select(warning => new ListedFinding("analysis", warning)),
-    ];
-
-    private static IEnumerable<ListedFinding> Describe(IEnumerable<Finding>? findings) => (findings ?? []).Select(
+    public static IEnumerable<ListedFinding> Describe(IEnumerable<Finding>? findings) => (findings ?? []).Select(
         finding => new ListedFinding(JsonNamingPolicy.KebabCaseLower.ConvertName(finding.GetType().Name), finding.Describe()));
 
     private static ListedFinding[] Name(string kind, string? message) => message is null ? [] : [new(kind, message)];
@@ -55,7 +40,7 @@ internal static class FindingList
     private static string? CompareWithConstant(ModelSummary summary) => summary.AgainstConstant switch
     {
         ConstantComparison.Unclear
-            when summary.Privacy is { NoiseHidesLead: true } && ModelSummaries.SeparatesClasses(summary.Scores) =>
+            when summary.Privacy is { NoiseHidesLead: true } && ModelSummary.SeparatesClasses(summary.Scores) =>
             "the model tells the classes apart, but its probabilities may be no better than a constant prediction: the privacy "
             + "noise in the test score is too large to tell. Raise epsilon or data.test-share.",
         ConstantComparison.Unclear when summary.Privacy is { NoiseHidesLead: true } =>
@@ -64,7 +49,7 @@ internal static class FindingList
         ConstantComparison.NoBetter when summary.Privacy is not null =>
             "the model is no better than a constant prediction on the test rows. Check that the declared columns can predict "
             + "the label, and that their levels are spelt as at the sites.",
-        ConstantComparison.NoBetter when ModelSummaries.SeparatesClasses(summary.Scores) =>
+        ConstantComparison.NoBetter when ModelSummary.SeparatesClasses(summary.Scores) =>
             "the model tells the classes apart, but its probabilities are no better than a constant prediction. Do not read "
             + "them as risks. Usual causes are too much training and class weights.",
         ConstantComparison.NoBetter =>

@@ -44,7 +44,7 @@ internal static class MetricText
     public static string? DescribeRareClass(ModelMetrics metrics)
     {
         ClassMetrics? rare = metrics is { Classes: [_, _] both, ErrorsRoundedTo: null } ? both.MinBy(one => one.Examples) : null;
-        if (rare is not { Examples: > 0 } || rare.Examples >= ModelSummaries.RareShare * metrics.Examples)
+        if (rare is not { Examples: > 0 } || rare.Examples >= ModelSummary.RareShare * metrics.Examples)
         {
             return null;
         }

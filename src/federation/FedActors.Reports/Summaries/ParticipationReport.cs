@@ -15,8 +15,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
     public string? SteerCommand { get; init; }
 
-    /// <summary>Whether the run is a study, in which each round waits for all of its sites.</summary>
-    public bool IsStudy { get; init; } = run.Queries is not null;
+    /// <summary>Whether each round is a query, which waits for all of its sites.</summary>
+    public bool AsksQueries { get; init; } = run.Queries is not null;
 
     /// <summary>A site's work per step in a study's result, which leaves out counts, scores and abandoned fits.</summary>
     public Func<string, double?> FindWork { get; init; } = _ => null;
@@ -80,7 +80,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             return share;
         }
 
-        if (IsStudy)
+        if (AsksQueries)
         {
             return NoteLag(share, site, usual);
         }
@@ -148,7 +148,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             share = share with { IsLeftOut = share.IsLeftOut && 2 * CountMissed(events, exported) > exported };
         }
 
-        if (IsStudy && site.Counted == fleet.Rounds && site.Counted > 0)
+        if (AsksQueries && site.Counted == fleet.Rounds && site.Counted > 0)
         {
             // The run has waited for the site, so its failed attempts took nothing from the result.
             share = share with { IsLeftOut = false };
@@ -167,7 +167,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         // Pacing trims many training tasks a little, but a study gives less work only to a straggler, and returns the
         // work if that has saved no time.
         bool hasFullWork = site is { TimedTasks: > 1, RecentWork: > 0.9 };
-        bool isShortened = IsStudy ? share.TaskShare < 1 && !hasFullWork : share.TaskShare < 0.5;
+        bool isShortened = AsksQueries ? share.TaskShare < 1 && !hasFullWork : share.TaskShare < 0.5;
         if (!share.IsLeftOut && !isShortened)
         {
             return share;
@@ -220,7 +220,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
     private string FixFor(Cause cause, SiteShare share, bool isBack) => cause switch
     {
-        Cause.Absence when isBack && !IsStudy => "It has returned since, so more rounds raise its share.",
+        Cause.Absence when isBack && !AsksQueries => "It has returned since, so more rounds raise its share.",
         Cause.Absence when isBack || SteerCommand is null => "To include it in every round, repeat the run while it is connected.",
         Cause.Absence => "Start its node, and check that it accepts the run.",
         Cause.Outage => isBack ? "Its node kept running, so check the site's network."

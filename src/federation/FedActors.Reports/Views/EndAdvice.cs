@@ -11,7 +11,7 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
     /// <summary>Returns a sentence on how a finished training run can go further, or null if it cannot.</summary>
     public static string? DescribeFurtherTraining(RunRecord record)
     {
-        if (record is not { Kind: RunKind.Training, End: { Outcome: RunOutcome.Finished } end, IsDeleted: false })
+        if (record is not { Kind.TrainsInRounds: true, End: { Outcome: RunOutcome.Finished } end, IsDeleted: false })
         {
             return null;
         }
@@ -76,12 +76,12 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
             return null;
         }
 
-        if (record.Kind == RunKind.Training)
+        if (record.Kind.TrainsInRounds)
         {
             return $"{new NextStep.ExportModel()} fetches the run's model";
         }
 
-        if (record.Kind == RunKind.Trees || _end.Outcome == RunOutcome.Finished)
+        if (record.Kind.KeepsPartialResult || _end.Outcome == RunOutcome.Finished)
         {
             return $"{new NextStep.ShowResults()} shows the results";
         }
@@ -96,7 +96,7 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
 
     private Advice AdviseContinuing()
     {
-        if (committed == 0 && options is StudyOptions { Run.Sites: [] } && _end.ListRevoked() is not null)
+        if (committed == 0 && options is { Restart: not null, Run.Sites: [] } && _end.ListRevoked() is not null)
         {
             return AdviseAfterRevocation();
         }
@@ -162,13 +162,13 @@ internal sealed class EndAdvice(RunRecord record, FederationOptions? options, in
             return null;
         }
 
-        if (options is not StudyOptions study)
+        if (options.Restart is null)
         {
             return FewerSites.AdviseQuorum(options.Run, left, hasModel: committed > 0);
         }
 
         bool knowsItsSites = options.Run.Sites.Count > 0 || options.Run.SelectsAll || committed > 0;
         IReadOnlyList<string> gone = _end.Wait?.Parties ?? [.. _end.Lost?.Select(site => site.Site) ?? []];
-        return knowsItsSites ? FewerSites.AdviseRestart(gone, left + gone.Count, study, hasAnswers: committed > 0) : null;
+        return knowsItsSites ? FewerSites.AdviseRestart(gone, left + gone.Count, options, hasAnswers: committed > 0) : null;
     }
 }

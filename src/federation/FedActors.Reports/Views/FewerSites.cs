@@ -34,21 +34,22 @@ internal static class FewerSites
 
     /// <summary>Says how to repeat an analysis without some of its sites; null if too few would be left.</summary>
     /// <param name="hasAnswers">Whether sites may already have answered queries.</param>
-    public static Advice? AdviseRestart(IReadOnlyList<string> absent, int all, StudyOptions? run, bool hasAnswers)
+    public static Advice? AdviseRestart(IReadOnlyList<string> absent, int all, FederationOptions? run, bool hasAnswers)
     {
-        bool isMasked = run?.IsMaskedWith(all) == true;
+        RestartTerms? terms = run?.Restart;
+        bool isMasked = run is { Restart: not null } && run.IsMaskedWith(all);
         bool losesMasks = isMasked && all - absent.Count < SecAggSetting.CohortMin;
-        if (absent.Count == all || (losesMasks && run is not { MasksByDefault: true }))
+        if (absent.Count == all || (losesMasks && terms is not { MayDropMasks: true }))
         {
             return null;
         }
 
-        if (run?.Plan.Privacy is not null)
+        if (terms is { SpendsBudget: true })
         {
             return $"`fedactors start` can begin a new run with only the others in run.sites";
         }
 
-        bool keepsTrees = hasAnswers && run is { Plan.TrainsTrees: true, IsAutomatic: false, Validation: null };
+        bool keepsTrees = hasAnswers && terms is { KeepsProgress: true };
         string masks = losesMasks ? ", which are too few for secure aggregation" : "";
         string trees = keepsTrees ? ", and keeps the trees grown so far" : "";
         string approval = hasAnswers || isMasked ? $"; {DifferencingRule}" : "";

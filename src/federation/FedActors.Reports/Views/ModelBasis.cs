@@ -7,25 +7,8 @@ namespace FedActors.Reports.Views;
 /// <param name="TrainingRows">The rows that the model was fitted to; null if they are unknown, and for estimates.</param>
 internal sealed record ModelBasis(int Sites, IReadOnlyList<string> Names, long? Rows, long? TrainingRows)
 {
-    public static ModelBasis? Find(RunFacts facts) => facts switch
-    {
-        { Study: { } study } => Read(study),
-        { Model: { } model } => Read(model),
-        _ => null,
-    };
-
-    public static ModelBasis Read(StudyResult result)
-    {
-        IEnumerable<string> idle = result.Participants.Sites.Where(site => site.Analysed == 0).Select(site => site.Site);
-        string[] sites = [.. result.Study.Sites.Intersect(result.Attendance?.ListFitted() ?? result.Study.Sites).Except(idle)];
-        long? trainingRows =
-            result.Analyses is [{ Statistics: { } statistics }] && statistics.TryGetValue("trainingRows", out double rows)
-                ? (long)rows : null;
-        return new ModelBasis(sites.Length, sites, result.Participants.Analysed, trainingRows);
-    }
-
     /// <summary>Returns null before the first round, and if privacy hides which sites were selected.</summary>
-    private static ModelBasis? Read(ModelFacts model)
+    public static ModelBasis? Find(ModelFacts model)
     {
         ModelEvidence evidence = model.Evidence;
         if (evidence is not { Last: not null, Run.Privacy: null } || model.ReadCounted() is not { } counted)

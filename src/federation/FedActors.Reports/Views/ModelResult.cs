@@ -12,20 +12,18 @@ internal sealed record ModelResult(ModelSummary? Scores, IReadOnlyList<Finding> 
     /// <param name="partialCause">Why the run was cut short, or null.</param>
     public static ModelResult Assess(ModelFacts model, RunEndReason? partialCause)
     {
-        var reliance = new Lazy<ColumnReliance?>(model.MeasureReliance);
-        TableFit? fit = new NetworkFit(model with { MeasureReliance = () => reliance.Value }).Describe();
-        LeakWarning? leak = Finding.LabelLeak.Find(model.Evidence with { Fit = fit }).FirstOrDefault()?.ToWarning();
+        LeakWarning? leak = Finding.LabelLeak.Find(model.Evidence).FirstOrDefault()?.ToWarning();
         string? approximate = Approximation.Of(model.Card);
         if (!model.IsFinal)
         {
             return new ModelResult(Scores: null, Findings: [], leak, approximate);
         }
 
-        ModelEvidence evidence = model.Evidence with { PartialCause = partialCause, Fit = fit };
+        ModelEvidence evidence = model.Evidence with { PartialCause = partialCause };
         ModelSummary? scores = LacksLosses(evidence) ? evidence.Summary?.WithNote(NoLosses) : evidence.Summary;
         if (scores is not null)
         {
-            scores = AllowForUnits(scores, evidence) with { Importance = reliance.Value?.ListShares() };
+            scores = AllowForUnits(scores, evidence) with { Importance = model.ListImportance() };
 
             // The rules keep the intervals of independent rows, because those of the worst case would hide overfitting.
             evidence = evidence with { Summary = evidence.Summary! with { Groups = scores.Groups } };

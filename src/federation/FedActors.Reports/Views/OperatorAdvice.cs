@@ -71,7 +71,7 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
             return null;
         }
 
-        if (Options is TrainingOptions)
+        if (Options.Kind.TrainsInRounds)
         {
             return Options.Run.Encryption is null ? null : MaskedShifts.DescribeForTraining(Options.Run);
         }
@@ -92,8 +92,8 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
         var step = new NextStep.ResumeWithout(absent);
         string effect = facts.Record!.Kind switch
         {
-            RunKind.Training => "ends the run now, with its best model as a partial result",
-            RunKind.Trees => "ends the run now, with the model so far as a partial result",
+            { TrainsInRounds: true } => "ends the run now, with its best model as a partial result",
+            { KeepsPartialResult: true } => "ends the run now, with the model so far as a partial result",
             _ => "ends the run now, without a result",
         };
         bool restarts = cluster.Core?.Intersect(absent).Any() != false;

@@ -24,13 +24,13 @@ internal static class RemainingTime
         }
 
         RunOptions run = cluster.Options.Run;
-        bool mayEndEarly = cluster.Options is TrainingOptions && (run.Automatic is { ChoosesEnd: true } || run.Patience > 0);
+        bool mayEndEarly = cluster.Options.Kind.TrainsInRounds && (run.Automatic is { ChoosesEnd: true } || run.Patience > 0);
         return rounds > 0 ? new TimeLeft(Math.Round(seconds * rounds, 1), mayEndEarly) : null;
     }
 
     private static double? CountRounds(ClusterFacts cluster, int committed)
     {
-        if (cluster.Options is TrainingOptions { Run.RoundsMax: < EndlessRounds and var limit })
+        if (cluster.Options is { Kind.TrainsInRounds: true, Run.RoundsMax: < EndlessRounds and var limit })
         {
             return limit - committed;
         }

@@ -11,9 +11,6 @@ internal sealed record RunFacts(RunActivity Activity)
 
     /// <summary>Null if the caller needs only the state, or if the run has no model.</summary>
     public ModelFacts? Model { get; init; }
-
-    /// <summary>Null unless the run is a study with a result.</summary>
-    public StudyResult? Study { get; init; }
 }
 
 /// <summary>What a seed node knows about a run's sites.</summary>
@@ -63,11 +60,8 @@ internal sealed record ModelFacts(ModelEvidence Evidence, ModelCard Card, bool I
     /// <summary>Returns the updates in the committed rounds; null if the caller needs no <see cref="ModelBasis"/>.</summary>
     public Func<CountedUpdates?> ReadCounted { get; init; } = () => null;
 
-    /// <summary>Measures the columns on which the model relies. That is slow, and only a nearly perfect score needs it.</summary>
-    public Func<ColumnReliance?> MeasureReliance { get; init; } = () => null;
-
-    /// <summary>Measures the same by running the user's code, so it is called only if a leak is suspected.</summary>
-    public Func<ColumnReliance?> ProbeTrainer { get; init; } = () => null;
+    /// <summary>Returns each input's share of the effect on the predictions, or null if it is unknown. That is slow.</summary>
+    public Func<IReadOnlyList<ColumnShare>?> ListImportance { get; init; } = () => null;
 }
 
 /// <param name="Metrics">The scores. Their <see cref="ModelMetrics.Examples"/> is 0 if the number of rows is unknown.</param>

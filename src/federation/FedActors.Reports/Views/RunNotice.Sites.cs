@@ -133,7 +133,7 @@ internal abstract partial record RunNotice
             _ => $"{string.Join(", ", Core)} must be in every sum, to hide those that have not granted \"own-sums\"",
         };
 
-        public override Advice Next => FewerSites.AdviseRestart(Sites, All, Run as StudyOptions, hasAnswers: IsFixed) switch
+        public override Advice Next => FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) switch
         {
             _ when AreOnlyLate => $"wait; the run leaves a late site out once its time is up and a quorum has answered",
             { } restart => $"{Recall}. {restart}",

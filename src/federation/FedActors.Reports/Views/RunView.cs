@@ -8,7 +8,7 @@ namespace FedActors.Reports.Views;
 /// <param name="Result">Null unless the facts describe a model.</param>
 internal sealed record RunView(RunCondition State, Advice? Advice, ModelResult? Result)
 {
-    /// <summary>Null unless the facts describe a model or a study's result, and if the sites are secret.</summary>
+    /// <summary>Null unless the facts describe a model, and if the sites are secret.</summary>
     public ModelBasis? Basis { get; init; }
 
     /// <summary>Null outside a cluster, and if it cannot be estimated.</summary>
@@ -23,6 +23,7 @@ internal sealed record RunView(RunCondition State, Advice? Advice, ModelResult? 
         Advice? advice = facts.Cluster is null ? null : new OperatorAdvice(facts, facts.Cluster, state).Advise();
         ModelResult? result = facts.Model is null ? null : ModelResult.Assess(facts.Model, state.PartialCause);
         TimeLeft? left = facts.Cluster is null ? null : RemainingTime.Estimate(facts.Activity, facts.Cluster, state);
-        return new RunView(state, advice, result) { Basis = ModelBasis.Find(facts), TimeLeft = left };
+        ModelBasis? basis = facts.Model is null ? null : ModelBasis.Find(facts.Model);
+        return new RunView(state, advice, result) { Basis = basis, TimeLeft = left };
     }
 }

@@ -26,7 +26,7 @@ internal sealed class ExportedRun
     /// <summary>
     /// Whether metrics are exported per round. False for boosted trees, whose series have one step per iteration.
     /// </summary>
-    internal bool ExportsRounds => Options.Kind != RunKind.Trees;
+    internal bool ExportsRounds => !Options.Kind.CountsIterations;
 
     /// <summary>The time at which this process started or resumed the run.</summary>
     internal DateTimeOffset StartedAt { get; } = TimeProvider.System.GetUtcNow();

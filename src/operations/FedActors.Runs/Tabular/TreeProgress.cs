@@ -68,7 +68,8 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
         messages.ReportProgress($"{outlook.Stage}{IterationText.Metrics(_report)}{(left is null ? "" : $"  {left}")}");
     }
 
-    public void End(QueryOutcome outcome) => _exports.End(outcome.End, outcome.Result is { } json ? TreeSummary.Of(json) : null);
+    public void End(QueryOutcome outcome) =>
+        _exports.End(outcome.End, outcome.Result is { } json ? TreeSummary.Of(json)?.Measured : null);
 
     public void Dispose()
     {

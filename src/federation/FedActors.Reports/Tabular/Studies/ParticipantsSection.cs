@@ -15,7 +15,7 @@ internal static class ParticipantsSection
         }
 
         Participants rows = result.Participants;
-        string source = $"Rows at {Figures.Count(ModelBasis.Read(result).Sites, "site")}"
+        string source = $"Rows at {Figures.Count(StudyBasis.Read(result).Sites, "site")}"
             + (facts.Data?.Where is { } filter ? $" where {filter}" : "")
             + (rows.HoldsBack ? ", excluding a few rows that sites withhold" : "");
         string missing = string.Concat(rows.Missing.OrderByDescending(pair => pair.Value)
@@ -38,7 +38,7 @@ internal static class ParticipantsSection
         Participants all = result.Participants;
         if (all.Sites.All(site => site.Analysed is null))
         {
-            string names = string.Join(", ", ModelBasis.Read(result).Names);
+            string names = string.Join(", ", StudyBasis.Read(result).Names);
             page.Paragraph($"The sites are {names}. They did not disclose their row counts.");
             return;
         }

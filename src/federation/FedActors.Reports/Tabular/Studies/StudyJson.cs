@@ -21,7 +21,7 @@ internal static class StudyJson
             ["participants"] = JsonSerializer.SerializeToNode(result.Participants, ResultJson.Default.Participants),
             ["study"] = JsonSerializer.SerializeToNode(result.Study, ResultJson.Default.Study),
         };
-        json["basis"] = JsonSerializer.SerializeToNode(ModelBasis.Read(result), ReportJson.Default.ModelBasis);
+        json["basis"] = JsonSerializer.SerializeToNode(StudyBasis.Read(result), ReportJson.Default.ModelBasis);
         if (trees is not null)
         {
             AddTo(json, trees);

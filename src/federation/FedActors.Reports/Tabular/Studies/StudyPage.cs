@@ -67,7 +67,7 @@ internal static class StudyPage
 
         int warnings = result.Analyses.Sum(analysis => analysis.Warnings?.Count ?? 0)
             + StudyWarnings.Of(result.Study, result.Participants).Count();
-        ModelBasis basis = ModelBasis.Read(result);
+        ModelBasis basis = StudyBasis.Read(result);
         page.Paragraph(
             $"{(basis.Rows is { } analysed ? Count(analysed) : "A withheld number of")} rows "
             + $"analysed at {Figures.Count(basis.Sites, "site")}."

@@ -8,7 +8,7 @@ internal static class StudyProse
 {
     public static string Methods(StudyResult result, StudyFacts facts)
     {
-        ModelBasis basis = ModelBasis.Read(result);
+        ModelBasis basis = StudyBasis.Read(result);
         int omitted = result.Study.Sites.Count - basis.Sites;
         string?[] sentences =
         [
@@ -92,7 +92,7 @@ internal static class StudyProse
         (string Name, string? Text, bool IsCode)[] entries =
         [
             ("Name", facts.Run, false), ("Federation", facts.Federation, false), ("Started by", facts.RequestedBy, false),
-            ("Sites", string.Join(", ", ModelBasis.Read(result).Names), false), ("Data set", facts.Data?.Set, false),
+            ("Sites", string.Join(", ", StudyBasis.Read(result).Names), false), ("Data set", facts.Data?.Set, false),
             ("Row filter", facts.Data?.Where, true),
             .. (facts.Plan?.Analyses ?? []).Select(analysis => ($"Analysis {analysis.Name}", (string?)Settings(analysis), true)),
             ("Fold column", facts.Plan?.Validation?.FoldColumn, false),

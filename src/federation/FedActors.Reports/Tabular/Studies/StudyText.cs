@@ -112,7 +112,7 @@ internal static class StudyText
             || sites.Any(site => site.Analysed is null || site.Incomplete is null);
         return
         [
-            $"Participants at {Figures.Count(ModelBasis.Read(result).Sites, "site")} "
+            $"Participants at {Figures.Count(StudyBasis.Read(result).Sites, "site")} "
             + $"({(study.IsMasked ? "masked sums" : "no secure aggregation")})",
             .. Table(
             [

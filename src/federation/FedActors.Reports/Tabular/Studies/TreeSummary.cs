@@ -70,6 +70,9 @@ internal sealed record TreeSummary(Sha256Digest Model, TrainingResult Training, 
         R2 = ValueOf("r2"),
     };
 
+    /// <inheritdoc cref="Metrics"/>
+    public Measurement? Measured => Metrics is { } metrics ? new(metrics, "test", Training.Kept) : null;
+
     /// <summary>
     /// Returns a test metric of the final model by its name in <c>run.best-by</c>, or null if it was not measured.
     /// </summary>

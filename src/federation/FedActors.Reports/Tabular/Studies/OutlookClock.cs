@@ -1,4 +1,4 @@
-namespace FedActors.Reports.Views;
+namespace FedActors.Reports.Tabular.Studies;
 
 /// <summary>Turns a computation's remaining steps into time, by the median pace of the later half of its phase so far.</summary>
 internal sealed class OutlookClock(TimeProvider time)

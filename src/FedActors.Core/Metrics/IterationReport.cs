@@ -1,4 +1,4 @@
-namespace FedActors.Analyses.Primitive;
+namespace FedActors.Core.Metrics;
 
 /// <summary>
 /// Reports a finished iteration of training. The same iteration may be reported again after a failed commit or a failover.

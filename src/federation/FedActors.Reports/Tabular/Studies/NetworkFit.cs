@@ -1,13 +1,25 @@
-namespace FedActors.Reports.Views;
+namespace FedActors.Reports.Tabular.Studies;
 
 /// <summary>Describes a model that was trained in rounds as a <see cref="TableFit"/>.</summary>
-internal sealed class NetworkFit(ModelFacts model)
+/// <param name="measureReliance">Measures the columns on which the model relies. It is called at most once.</param>
+internal sealed class NetworkFit(ModelFacts model, Func<ColumnReliance?> measureReliance)
 {
     // Made-up rows cannot estimate a smaller share of a class.
     private const double RareShareMin = 0.05;
 
+    private readonly Lazy<ColumnReliance?> _reliance = new(measureReliance);
+
+    /// <summary>Measures the reliance by running the user's code, so it is called only if a leak is suspected.</summary>
+    public Func<ColumnReliance?> ProbeTrainer { get; init; } = () => null;
+
+    /// <summary>Returns the model's facts with its fit and the importance of its columns.</summary>
+    public ModelFacts Complete() => model with
+    {
+        Evidence = model.Evidence with { Fit = Describe() }, ListImportance = () => _reliance.Value?.ListShares(),
+    };
+
     /// <summary>Uses the model's metrics and, unless they have an AUC or R2 of enough rows, also the last round's.</summary>
-    public TableFit? Describe()
+    private TableFit? Describe()
     {
         if (model.Card.Schema is not { Columns.Count: > 0 } schema)
         {
@@ -21,7 +33,7 @@ internal sealed class NetworkFit(ModelFacts model)
             measurements.Add(ReadRound(last, schema.Label));
         }
 
-        var reliance = new Lazy<ColumnReliance?>(() => model.MeasureReliance() ?? model.ProbeTrainer());
+        var reliance = new Lazy<ColumnReliance?>(() => _reliance.Value ?? ProbeTrainer());
         return new TableFit(schema.Label.Name)
         {
             Scores = [.. measurements.SelectMany(ListScores)],
@@ -56,7 +68,7 @@ internal sealed class NetworkFit(ModelFacts model)
         }
 
         // The schema lacks the deviation of a label that is not scaled. A nearly perfect model's predictions vary as much.
-        double? variance = label.Deviation != 1 ? label.Deviation * label.Deviation : model.MeasureReliance()?.Variance;
+        double? variance = label.Deviation != 1 ? label.Deviation * label.Deviation : _reliance.Value?.Variance;
         var metrics = new ModelMetrics { Examples = 0, R2 = 1 - (round.Loss / variance), IsApproximate = true };
         return new(metrics, round.MeasuredOn, modelRound);
     }
@@ -78,7 +90,7 @@ internal sealed class NetworkFit(ModelFacts model)
     private IEnumerable<FitScore> ListScoresOfClasses(ModelMetrics metrics)
     {
         bool mayBeHigh = CompareWithConstant(metrics, rareShare: 0.5).Any(score => score.IsNearlyPerfect);
-        return mayBeHigh && model.MeasureReliance() is { OtherAnswers: >= RareShareMin } reliance
+        return mayBeHigh && _reliance.Value is { OtherAnswers: >= RareShareMin } reliance
             ? CompareWithConstant(metrics, Math.Min(reliance.OtherAnswers, 0.5))
             : [];
     }

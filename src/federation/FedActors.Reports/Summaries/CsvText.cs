@@ -1,4 +1,4 @@
-namespace FedActors.Reports.Tabular.Results;
+namespace FedActors.Reports.Summaries;
 
 /// <summary>Escapes user-supplied text for CSV files.</summary>
 internal static class CsvText
