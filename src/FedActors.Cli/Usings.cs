@@ -16,4 +16,5 @@ global using FedActors.Cli.Site;
 global using FedActors.Cli.Studies;
 global using FedActors.Learning.Models;
 global using FedActors.Learning.Predictions;
+global using FedActors.Learning.Tabular;
 global using System.CommandLine;

@@ -41,7 +41,7 @@ public sealed class TrainedNetwork : IDisposable
 
         var tensors = new NetworkTensors(Module);
         _network = ColourProbe.Fit(_network, start.Picture);
-        if (_schema is { Label.Name: not DataRequest.NoLabel } && Module is nn.Module<Tensor, Tensor>)
+        if (_schema is { Label.IsAbsent: false } && Module is nn.Module<Tensor, Tensor>)
         {
             _network = new NetworkProbe(tensors, SentExamples.Sample(start)) { BatchSize = card.BatchSize }
                 .Fit(_network, start, Console.Error.WriteLine);
@@ -89,7 +89,7 @@ public sealed class TrainedNetwork : IDisposable
         var scores = new NetworkScores(
             _schema ?? throw new InvalidOperationException("The model file does not describe its inputs. Pass tensors to Run."),
             Evaluate, _network.MixesRows);
-        return [.. scores.Open(path, new TableOptions(), []).Run().Select(row => new NetworkPrediction(
+        return [.. NetworkInputs.Open(scores, path).Run().Select(row => new NetworkPrediction(
             row.Kept is [var name] ? name : $"line {row.Line}", row.Class < 0 ? null : Classes[row.Class], row.Scores,
             row.Problem))];
     }

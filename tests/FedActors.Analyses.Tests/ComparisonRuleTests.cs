@@ -1,5 +1,5 @@
 using FedActors.Analyses.Scores;
-using FedActors.Data.Sources;
+using FedActors.Data.Examples;
 
 namespace FedActors.Analyses.Tests;
 

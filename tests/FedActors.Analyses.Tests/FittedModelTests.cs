@@ -6,6 +6,7 @@ using FedActors.Core;
 using FedActors.Core.Safetensors;
 using FedActors.Data.Tables.Options;
 using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 using FedActors.Learning.Tests.Onnx;
 
 namespace FedActors.Analyses.Tests;

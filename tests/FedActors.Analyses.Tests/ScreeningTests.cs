@@ -1,6 +1,6 @@
 using FedActors.Analyses.StatisticalMethods.Preparation;
+using FedActors.Data.Examples;
 using FedActors.Data.Expressions;
-using FedActors.Data.Sources;
 
 namespace FedActors.Analyses.Tests;
 

@@ -7,7 +7,7 @@ using FedActors.Analyses.SavedModels.TreeExports;
 using FedActors.Analyses.SavedModels.TreeFiles;
 using FedActors.Analyses.SavedModels.TreeModels;
 using FedActors.Federation.Tests.Tasks;
-using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 using FedActors.Learning.Tests.Onnx;
 
 namespace FedActors.Analyses.Tests;

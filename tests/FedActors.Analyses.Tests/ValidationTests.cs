@@ -1,5 +1,5 @@
 using System.Text.Json;
-using FedActors.Analyses.Validation;
+using FedActors.Data.Partitions;
 
 namespace FedActors.Analyses.Tests;
 

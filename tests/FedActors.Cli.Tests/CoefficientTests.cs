@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 
 namespace FedActors.Cli.Tests;
 

@@ -162,7 +162,7 @@ internal sealed class Cluster : IDisposable
     {
         string run = string.Join('\n', [_run, .. settings, .. rounds is null ? Array.Empty<string>() : [$"run.rounds = {rounds}"]]);
         options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText(run, "run.conf")));
-        task = FederatedTaskFactory.Create(options);
+        task = FederatedTask.Create(options);
         return InProcessFederation.Run(options, task, journal, models, new RunLog(() => 0), CancellationToken.None);
     }
 

@@ -61,7 +61,7 @@ public sealed partial class ExitTests
         [typeof(SiteColumn).GetProperty("Slot")!.PropertyType] = "Index Length Name Vector",
         [typeof(JudgedModel)] =
             "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasGroups HasMetrics IsReversed Magnitudes Outputs",
-        [typeof(FedActors.Federation.Tasks.ColumnMagnitude)] = "Column IsLabel Magnitude",
+        [typeof(FedActors.Configuration.Tabular.ColumnMagnitude)] = "Column IsLabel Magnitude",
         [typeof(SiteDecision)] = "Cause Decision Failure Flaw HasOwnData Run Threshold",
     };
 

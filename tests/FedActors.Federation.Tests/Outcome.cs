@@ -21,7 +21,7 @@ internal sealed record Outcome(RunEnd End, RunLog Log, IRoundJournal Journal, IM
         var journal = new MemoryJournal();
         var models = new MemoryModelStore();
         RunEnd end = InProcessFederation.Run(
-            options, task ?? FederatedTaskFactory.Create(options), journal, models, log, stop ?? TestContext.Current.CancellationToken);
+            options, task ?? FederatedTask.Create(options), journal, models, log, stop ?? TestContext.Current.CancellationToken);
         return new Outcome(end, log, journal, models);
     }
 }

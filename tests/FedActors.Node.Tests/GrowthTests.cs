@@ -4,8 +4,9 @@ using FedActors.Core.Payloads;
 using FedActors.Core.Strategies;
 using FedActors.Core.Training;
 using FedActors.Core.Vectors;
+using FedActors.Data.Names;
 using FedActors.Data.Schemas;
-using FedActors.Data.Values;
+using FedActors.Federation.Tabular;
 using FedActors.Federation.Tasks;
 using FedActors.Sites.Exit;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -118,7 +119,7 @@ public sealed class GrowthTests : IDisposable
         using SiteRun part = Review(rare, 4, "", site);
         float[][] Split(AddedWord[]? added)
         {
-            SiteExamples examples = Load(part, added, "softmax").Table!.Examples;
+            SiteExamples examples = Load(part, added, "softmax").Inputs!.Examples;
             var split = ValidationSplit.Of(examples.Train[0], groups: null, isInTimeOrder: false, peopleMin: 5);
             return [.. new[] { examples.Train[0].Subset(split.Train), examples.Train[0].Subset(split.HeldOut), examples.Test }
                 .Select(rows => rows.Features.ToArray().Chunk(rows.FeatureCount).Select(row => row[^1]).ToArray())];
@@ -187,7 +188,7 @@ public sealed class GrowthTests : IDisposable
         {
             Schema = First.Append(added), Added = added, Model = ModelTerms.Of(ReadRun($"model.kind = {kind}").Model),
         };
-        return FederatedTaskFactory.Create(LocalSchema.ForTraining(brief, part, NullLogger.Instance).Federation);
+        return FederatedTask.Create(LocalSchema.ForTraining(brief, part, NullLogger.Instance).Federation);
     }
 
     /// <summary>Reviews a run at a site with 200 usual rows, before which come some with the given line and defect.</summary>

@@ -2,6 +2,7 @@ using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Computations.Agreement;
 using FedActors.Core.Findings;
+using FedActors.Data.Partitions;
 using FedActors.Data.Sources;
 
 namespace FedActors.Node.Tests;

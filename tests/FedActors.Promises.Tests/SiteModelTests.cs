@@ -1,5 +1,7 @@
 using FedActors.Analyses.Results;
 using FedActors.Analyses.SiteModels;
+using FedActors.Data.Options;
+using FedActors.Data.Partitions;
 using FedActors.Data.Sources;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -12,11 +12,6 @@ public static class TabularModule
         "Analyses", "Computations", "Sites", "Simulation/Scenarios/LateWords",
         .. In("Core", "Projects", "Findings/TableFit"),
         .. In("Data", "Expressions", "Requests", "Schemas", "Sources", "Sql", "Streams/Table*", "Tables", "Values"),
-        .. In("Learning/Onnx", "OnnxColumns", "OnnxFeatures", "WordPattern"),
-        .. In("Learning/Predictions", "Column*", "EncodedRow", "Explainer", "Explanation", "InputBlock", "LayerShap",
-            "LinearTerm", "ModelFeatures", "NetworkModel", "Row*", "Table*", "TrainedRange"),
-        .. In("Federation/SiteEvaluation", "FoldValidation", "LocalSiteModels", "NetworkSiteModels", "SiteModels"),
-        .. In("Federation/Tasks", "GrowthRules", "Table*", "UnitCheck", "WordOffer"),
     ];
 
     /// <summary>The entry points, commands, library, screens and checkers, which may use both.</summary>

@@ -67,7 +67,7 @@ public sealed class TypeReferences
     private IEnumerable<(string Type, string Path)> Resolve(SemanticModel model, SimpleNameSyntax name)
     {
         SymbolInfo info = model.GetSymbolInfo(name);
-        IEnumerable<ISymbol> symbols = info.Symbol is { } resolved ? [resolved] : info.CandidateSymbols;
+        IEnumerable<ISymbol> symbols = info.Symbol is { } resolved ? [resolved] : PreferOwnProject(info.CandidateSymbols, name);
         if (!symbols.Any() && name.Parent is MemberAccessExpressionSyntax or MemberBindingExpressionSyntax)
         {
             // The receiver's type is from a package, which this compilation lacks: any such extension method may be meant.
@@ -91,6 +91,15 @@ public sealed class TypeReferences
             })
             .OfType<INamedTypeSymbol>()
             .SelectMany(type => type.DeclaringSyntaxReferences.Select(place => (type.Name, place.SyntaxTree.FilePath)));
+    }
+
+    /// <summary>This compilation has the global usings of all projects, so a name can be ambiguous only here.</summary>
+    private static IEnumerable<ISymbol> PreferOwnProject(IReadOnlyList<ISymbol> candidates, SimpleNameSyntax name)
+    {
+        string project = SourceTree.ProjectOf(name.SyntaxTree.FilePath);
+        ISymbol[] own = [.. candidates.OfType<INamedTypeSymbol>().Where(type =>
+            type.DeclaringSyntaxReferences.Any(place => SourceTree.ProjectOf(place.SyntaxTree.FilePath) == project))];
+        return own is [] ? candidates : own;
     }
 
     private static IEnumerable<string> DeclaredNames(SyntaxTree tree) => tree.GetRoot()

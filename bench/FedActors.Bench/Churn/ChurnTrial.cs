@@ -28,7 +28,7 @@ internal sealed class ChurnTrial : IDisposable
             run { members-min = 4, uploads-min = 3, cohort = all, deadline = auto, wait-max = auto }
             {{(isMasked ? "aggregation { encryption = secagg-plus, dropout-rate = 0 }" : "")}}
             """);
-        _task = FederatedTaskFactory.FromExamples(Scenario.ReadOptions(_file, new()).Options, sites);
+        _task = FederatedTask.FromExamples(Scenario.ReadOptions(_file, new()).Options, sites);
         AllPresent = Play(_calm, protects: true, []);
     }
 

@@ -99,7 +99,7 @@ internal sealed class DrawnFaultsTrial : IDisposable
         int present = Sites - cues.Count(cue => cue.Kind == CueKind.Join);
         var (options, cluster) = Scenario.ReadOptions(_file, new ScenarioOverrides { Settings = [$"run.members-min={present}"] });
         FederatedTask task = _tasks[scored] =
-            _tasks.GetValueOrDefault(scored) ?? FederatedTaskFactory.FromExamples(options, DrawSets(scored));
+            _tasks.GetValueOrDefault(scored) ?? FederatedTask.FromExamples(options, DrawSets(scored));
         cluster = cluster with { Cues = cues, PermitsOwnSums = permits, Agreements = ChaosWorld.Reused };
         var scenario = new Scenario(options, cluster, task);
         var log = new RunLog(() => 0);

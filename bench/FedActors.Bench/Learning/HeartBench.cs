@@ -5,8 +5,8 @@ using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Rounds;
 using FedActors.Data.Examples;
+using FedActors.Data.Names;
 using FedActors.Data.Schemas;
-using FedActors.Data.Tables.Options;
 using FedActors.Federation.InProcess;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
@@ -86,7 +86,7 @@ internal static class HeartBench
             {{settings}}
             """, "heart")));
         var models = new MemoryModelStore();
-        RunEnd end = InProcessFederation.Run(options, FederatedTaskFactory.FromExamples(options, sets), new MemoryJournal(), models, new RunLog(() => 0), CancellationToken.None);
+        RunEnd end = InProcessFederation.Run(options, FederatedTask.FromExamples(options, sets), new MemoryJournal(), models, new RunLog(() => 0), CancellationToken.None);
         return models.Find(end.Model)!.Memory;
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using FedActors.Data.Examples;
+using FedActors.Data.Names;
 using FedActors.Data.Published;
 using FedActors.Data.Schemas;
 using FedActors.Data.Tables;

@@ -5,6 +5,7 @@ using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Data.Examples;
+using FedActors.Data.Names;
 using FedActors.Data.Schemas;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Options;

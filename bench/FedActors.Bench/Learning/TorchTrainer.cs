@@ -32,7 +32,7 @@ internal sealed class TorchTrainer : IDisposable
     {
         FederationOptions options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText(
             $"name = torch, seed = 1, threads = 1, run.cohort = 1, data {{ source = blobs, centres = 1, blobs {{ examples = {examples}, test-examples = 10 }} }}, {settings}", "bench")));
-        _task = given is null ? FederatedTaskFactory.Create(options)
+        _task = given is null ? FederatedTask.Create(options)
             : ProcessTask.Create(options, new SiteExamples([given], given, [given], null), new(_ => SystemRandomness.Instance));
         _update = new float[_task.Shape.Dimension];
         using TrainerLease lease = _task.Processes!.Take(null, CancellationToken.None);

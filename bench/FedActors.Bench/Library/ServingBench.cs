@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using FedActors.Bench.Harness;
-using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.ML.OnnxRuntime;
 

@@ -6,8 +6,8 @@ using FedActors.Bench.Trees;
 using FedActors.Core.Identity;
 using FedActors.Core.Queries;
 using FedActors.Core.Rounds;
+using FedActors.Data.Partitions;
 using FedActors.Data.Published;
-using FedActors.Data.Sources;
 using FedActors.Federation.InProcess;
 using Shared.Privacy;
 

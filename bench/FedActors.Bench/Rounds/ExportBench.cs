@@ -66,7 +66,7 @@ internal static class ExportBench
                     }
                 }
             };
-            InProcessFederation.Run(options, FederatedTaskFactory.Create(options, pictures.Directory), new MemoryJournal(), new MemoryModelStore(), log, CancellationToken.None);
+            InProcessFederation.Run(options, FederatedTask.Create(options, pictures.Directory), new MemoryJournal(), new MemoryModelStore(), log, CancellationToken.None);
 
             // Replay the events at their original pace without training, whose time varies by more than the target. A new run
             // name makes the receivers treat the events as new.

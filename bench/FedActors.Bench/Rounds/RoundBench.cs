@@ -46,7 +46,7 @@ internal static class RoundBench
         using var pictures = new PictureFiles();
         List<string> settings = [$"run.rounds={Rounds(report)}"];
         FederationOptions options = FederationReader.ReadAlone(ConfigurationLoader.Load(Repository.Find(ScenarioFile), settings));
-        FederatedTask task = FederatedTaskFactory.Create(options, pictures.Directory);
+        FederatedTask task = FederatedTask.Create(options, pictures.Directory);
         RunLog log = NewLog();
         InProcessFederation.Run(options, task, new MemoryJournal(), new MemoryModelStore(), log, CancellationToken.None);
         Report(report, "actors in process", log, pictures);

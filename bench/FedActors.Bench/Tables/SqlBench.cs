@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Contracts.Postgres;
 using FedActors.Bench.Harness;
+using FedActors.Data.Options;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Data.Sql;

@@ -3,6 +3,7 @@ using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Python;
 using FedActors.Bench.Tables;
+using FedActors.Data.Options;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables;

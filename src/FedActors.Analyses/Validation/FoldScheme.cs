@@ -21,7 +21,7 @@ internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func
         {
             yield return new(DrawnName(plan.Folds), [.. Enumerable.Range(1, plan.Folds).Select(fold => $"fold {fold}")], data =>
                 FoldDraw.Of(
-                    FoldDraw.ContentsOf(study, data), GroupsOf(data), StrataOf(study, needs, data), plan.Folds, study.Seed));
+                    RowContents.Hash(study, data), GroupsOf(data), StrataOf(study, needs, data), plan.Folds, study.Seed));
         }
 
         if (plan.LeaveOneSiteOut)

@@ -23,11 +23,6 @@ internal sealed record LocalNetwork(
         Linear = spec.Sizes.Count == 2 ? spec : null,
     };
 
-    /// <summary>Returns each row's class, or its target in the label's units.</summary>
-    public static double[] OutcomesOf(ExampleSet examples) => [.. Enumerable.Range(0, examples.Count).Select(row =>
-        examples.IsClassification ? examples.Labels[row]
-            : (examples.Targets[row] * examples.TargetDeviation) + examples.TargetMean)];
-
     public Predicted Predict(float[] weights, ExampleSet rows)
     {
         double[] scores = Score(weights, rows);
@@ -36,7 +31,7 @@ internal sealed record LocalNetwork(
             0 => Array.ConvertAll(scores, score => (score * rows.TargetDeviation) + rows.TargetMean),
             2 => [.. scores.Where((_, at) => at % 2 == 1)],
             _ => scores,
-        }, OutcomesOf(rows));
+        }, rows.ListOutcomes());
     }
 
     private static double[] ScoreDense(ModelSpec spec, float[] weights, ExampleSet rows)

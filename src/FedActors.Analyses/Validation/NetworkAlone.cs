@@ -70,7 +70,7 @@ internal sealed class NetworkAlone(LocalNetwork network, ulong seed, ClassWeight
         int least = SkipsRepeat ? AutomaticTask.Folds : Folds;
         int count = (int)Math.Max(least, Math.Min(1000, 2L * StagesMin * rows.Length / Math.Max(1, network.ExamplesMax)));
         int[] folds = IsInTimeOrder ? Array.ConvertAll(rows, row => (int)((long)row * count / rows.Length))
-            : TrainedFolds.Draw(examples, groups, new FoldTerms(count, seed));
+            : FoldDraw.Of(examples, groups, count, seed);
         int last = folds.Max();
         HashSet<int> held = [.. groups.Where((_, row) => folds[row] == last)];
         int[] fitted = Array.FindAll(rows, row => !held.Contains(groups[row]));

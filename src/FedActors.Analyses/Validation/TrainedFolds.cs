@@ -22,7 +22,7 @@ internal sealed class TrainedFolds
     public TrainedFolds(ModelSpec spec, ExampleSet examples, int[]? groups, FoldTerms terms, int heldOutMin = 1)
     {
         (_spec, _examples, _groups) = (spec, examples, groups ?? [.. Enumerable.Range(0, examples.Count)]);
-        _folds = Draw(examples, _groups, terms);
+        _folds = FoldDraw.Of(examples, _groups, terms.Count, terms.Seed);
         int[] sizes = [.. People.Of(_groups).CountBy(row => _folds[row]).Select(fold => fold.Value)];
         if (sizes.Length < 2 || sizes.Min() < heldOutMin)
         {
@@ -31,14 +31,6 @@ internal sealed class TrainedFolds
     }
 
     public PredictionTarget Target => TargetOf(_examples.ClassCount);
-
-    /// <summary>Returns each example's fold.</summary>
-    public static int[] Draw(ExampleSet examples, int[] groups, FoldTerms terms)
-    {
-        double[] outcomes = LocalNetwork.OutcomesOf(examples);
-        ulong[] contents = [.. outcomes.Select((outcome, row) => examples.HashRow(row, outcome))];
-        return FoldDraw.Of(contents, groups, examples.IsClassification ? outcomes : null, terms.Count, terms.Seed);
-    }
 
     /// <param name="classes">The number of classes, or 0 for a numeric label.</param>
     public static PredictionTarget TargetOf(int classes) => classes switch

@@ -71,7 +71,7 @@ internal static class CheckCommand
 
             using var site = CheckedSite.Read(path, parsed.Settings, runFile, set);
             DownloadedImages.Require(site.Options.Data, parsed.GetValue(data), Terminal.Errors);
-            FederatedTask task = FederatedTaskFactory.Create(site.Options, parsed.GetValue(data));
+            FederatedTask task = FederatedTask.Create(site.Options, parsed.GetValue(data));
             using (task.Processes)
             {
                 TimeSpan limit = TimeSpan.FromSeconds(Math.Min(parsed.GetValue(seconds) ?? SecondsDefault, 86_400));

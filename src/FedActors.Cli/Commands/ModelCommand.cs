@@ -179,7 +179,7 @@ internal static class ModelFirstCommand
 
     public static void Write(FederationOptions options, string file)
     {
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         using (task.Processes)
         {
             ModelShape shape = SharedLayout.ModelOf(task.Shape);

@@ -30,7 +30,8 @@ internal static class PartitionCommand
         ConfigSection root = ConfigurationLoader.Load(path, settings);
         FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root, Terminal.Errors);
         StudyRun.RequireTraining(root, options);
-        if (FederatedTaskFactory.PictureOf(options, data) is not { } picture)
+        bool pretends = options is { SyntheticTraining: true, Data.Source: DataSource.Declared };
+        if (pretends || ExampleSources.Find(options).Load(options, data)?.Picture() is not { } picture)
         {
             Console.Out.WriteLine($"{Screen.Printable(options.Name)} has no data to partition: "
                 + $"{(options.Model.IsOfSiteCode ? "its script loads the data" : "its sites send updates without training")}.");

@@ -120,7 +120,7 @@ internal static class PlannedFile
 
         if (run.Privacy is not null && !parsed.GetValue(Examples))
         {
-            return PrivacyPlanText.Of(PrivacyPlan.Of(run, FederatedTaskFactory.CreateForSeed(options).Shape.Dimension));
+            return PrivacyPlanText.Of(PrivacyPlan.Of(run, SeedTask.Create(options).Shape.Dimension));
         }
 
         if (options.Data.Source == DataSource.Declared)
@@ -129,7 +129,7 @@ internal static class PlannedFile
                 + "specify (data.source = declared); plan with --mechanism dp-sgd --examples N.");
         }
 
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         IEnumerable<long> examples = Enumerable.Range(0, task.Centres).Select(centre => task.ExamplesOf(new ClientId(centre)));
         return PrivacyPlanText.Of(ExamplePlan.OfCostliest(run.Local, examples, run.RoundsMax, task.Shape.Dimension));
     }

@@ -112,7 +112,7 @@ internal static class RunCommand
         string table = data.Source switch
         {
             DataSource.Sql or DataSource.Declared => "FILE",
-            DataSource.Pictures => ImageLoader.DirectoryOf(data, job.Overrides.DataDirectory),
+            DataSource.Pictures => ImageSource.DirectoryOf(data, job.Overrides.DataDirectory),
             _ => data.Csv.PathIn(job.Overrides.DataDirectory),
         };
         bool needsCode = training.Task.Processes is not null && !training.Options.Model.IsBuiltInNetwork;

@@ -34,7 +34,7 @@ internal sealed class DemoModels : IDisposable
 
     /// <summary>Scores the model that was last fetched from the cluster.</summary>
     public DemoScores ScoreFederation() =>
-        Score(new WeightsFile(_folder.Model).Read(FederatedTaskFactory.CreateForSeed(_run).Shape).Values.ToArray());
+        Score(new WeightsFile(_folder.Model).Read(SeedTask.Create(_run).Shape).Values.ToArray());
 
     /// <summary>Trains the same network on one site's images, as a node does for its own comparison, and scores it.</summary>
     public DemoScores ScoreAlone(DemoSite site, CancellationToken stop)

@@ -59,7 +59,7 @@ internal sealed class LiveTraining(
         }
 
         // A seed node loads no data for a TorchSharp network, so it is told their shape.
-        ExampleSet examples = ExampleLoader.Load(options, overrides.DataDirectory).Train[0];
+        ExampleSet examples = ExampleSources.Require(options, overrides.DataDirectory).Train[0];
         return
         [
             .. run, "data.source=declared", "partition=null", $"data.declared.classes={examples.ClassCount}",

@@ -64,7 +64,7 @@ internal static class InitImages
     }
 
     private static ImageOptions OptionsOf(InitPlan plan, InitSite site, Schema? schema) =>
-        ImageLoader.OptionsOf(plan.NodeOf(site).Federation.Data with { AgreedSchema = schema });
+        ImageSource.OptionsOf(plan.NodeOf(site).Federation.Data with { AgreedSchema = schema });
 
     private static IEnumerable<(int Height, int Width)> SizesOf(string folder, ImageOptions options) =>
         CifarFiles.Find(folder)?.ShapeFor(options) is { } shape ? [(shape.Height, shape.Width)]

@@ -29,7 +29,7 @@ internal static class InitSchema
             if (run.Model.IsBuiltInNetwork)
             {
                 // Fails if the images are too small for the layers.
-                FederatedTaskFactory.CreateForSeed(run with { Data = run.Data with { AgreedSchema = schema } });
+                SeedTask.Create(run with { Data = run.Data with { AgreedSchema = schema } });
             }
 
             return schema;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using FedActors.Analyses.SiteModels;
-using FedActors.Federation.SiteEvaluation;
+using FedActors.Federation.Tabular;
 
 namespace FedActors;
 

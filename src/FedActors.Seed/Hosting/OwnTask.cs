@@ -23,7 +23,7 @@ internal sealed record OwnTask(SeedTask? Task)
             return new OwnTask(Task: null);
         }
 
-        SeedTask task = FederatedTaskFactory.CreateForSeed(options.Federation);
+        SeedTask task = SeedTask.Create(options.Federation);
         ModelSize.Require(options.Federation.Run, task);
         return new OwnTask(task);
     }

@@ -1,5 +1,5 @@
 using FedActors.Learning.Models;
-using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 
 namespace FedActors.Seed.Operations;
 

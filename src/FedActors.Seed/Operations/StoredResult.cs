@@ -19,7 +19,7 @@ internal sealed class StoredResult
         _run = run.RunId;
         _last = runs.Journal().Last(_run);
         _options = StoredColumns.OptionsOf(run) is { } begun ? StoredColumns.Grow(begun, _last?.Added) : null;
-        _card = _options is null ? new ModelCard() : FederatedTaskFactory.CardOf(_options);
+        _card = _options is null ? new ModelCard() : RunCard.Describe(_options);
     }
 
     private FederationStore Store => _runs.Store;

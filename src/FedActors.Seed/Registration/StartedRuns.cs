@@ -51,7 +51,7 @@ internal static class StartedRuns
                 : throw new MalformedInputException("model.shape-only", "the sites of this run do not agree on columns.");
         }
 
-        ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
+        ModelSize.Require(options.Run, SeedTask.Create(options));
         return options;
     }
 

@@ -31,8 +31,8 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
         // Announce the training step first, so that nodes load their rows while this seed node opens the run.
         run.CloseSessions(Lane.NotYet("the run is starting"));
         run.Brief(brief ?? growth.CreateBrief());
-        SeedTask task = (run.Columns is null ? run.Plan.Task : null) ?? FederatedTaskFactory.CreateForSeed(options);
-        if (Approximation.Of(FederatedTaskFactory.CardOf(options)) is { } notice)
+        SeedTask task = (run.Columns is null ? run.Plan.Task : null) ?? SeedTask.Create(options);
+        if (Approximation.Of(RunCard.Describe(options)) is { } notice)
         {
             run.Log.Event(LogLevel.Information, "approximate", notice);
         }
@@ -77,7 +77,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             {
                 options = growth.Options;
                 run.Brief(growth.CreateBrief());
-                task = FederatedTaskFactory.CreateForSeed(options);
+                task = SeedTask.Create(options);
             }
 
             return end;

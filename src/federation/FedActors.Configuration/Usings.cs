@@ -4,6 +4,7 @@ global using FedActors.Configuration.Declarations;
 global using FedActors.Configuration.Options;
 global using FedActors.Configuration.Reading;
 global using FedActors.Configuration.Sections;
+global using FedActors.Configuration.Sources;
 global using FedActors.Configuration.Tabular;
 global using FedActors.Configuration.Validation;
 

@@ -2,6 +2,8 @@
 global using FedActors.Data.Examples;
 global using FedActors.Data.Expressions;
 global using FedActors.Data.Images;
+global using FedActors.Data.Names;
+global using FedActors.Data.Options;
 global using FedActors.Data.Partitions;
 global using FedActors.Data.Published;
 global using FedActors.Data.Requests;

@@ -7,5 +7,6 @@ global using FedActors.Learning.Predictions;
 global using FedActors.Learning.Privacy;
 global using FedActors.Learning.Processes;
 global using FedActors.Learning.Sandbox;
+global using FedActors.Learning.Tabular;
 global using FedActors.Learning.Trainers;
 global using FedActors.Learning.Training;

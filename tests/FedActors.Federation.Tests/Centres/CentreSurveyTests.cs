@@ -16,7 +16,7 @@ public sealed class CentreSurveyTests
     [Fact]
     public void Model_is_measured_centre_by_centre_on_what_each_keeps()
     {
-        FederatedTask task = FederatedTaskFactory.Create(Texts.Options(""));
+        FederatedTask task = FederatedTask.Create(Texts.Options(""));
 
         CentresSummary summary = CentreSurvey.Take(task, new ParticipationBook(), task.InitialModel, null, threads: 2);
 
@@ -34,7 +34,7 @@ public sealed class CentreSurveyTests
     [Fact]
     public void Metrics_of_all_centres_are_over_their_examples_and_those_of_each_say_on_how_many()
     {
-        FederatedTask task = FederatedTaskFactory.Create(Texts.Options("data { source = blobs, centres = 10 }, partition { kind = quantity, test-share = 0.3 }"));
+        FederatedTask task = FederatedTask.Create(Texts.Options("data { source = blobs, centres = 10 }, partition { kind = quantity, test-share = 0.3 }"));
         CentresSummary summary = CentreSurvey.Take(task, new ParticipationBook(), task.InitialModel, null, threads: 2);
         Evaluation[] each = [.. Enumerable.Range(0, 10).Select(centre => task.EvaluatorOf(new ClientId(centre))!.Evaluate(task.InitialModel.Memory))];
         double examples = each.Sum(one => one.Examples);
@@ -48,7 +48,7 @@ public sealed class CentreSurveyTests
     [Fact]
     public void Where_nobody_keeps_any_all_are_measured_on_what_they_train_on()
     {
-        FederatedTask task = FederatedTaskFactory.Create(Texts.Options("data { source = blobs, centres = 10 }, partition { kind = pathological, classes-per-centre = 1 }"));
+        FederatedTask task = FederatedTask.Create(Texts.Options("data { source = blobs, centres = 10 }, partition { kind = pathological, classes-per-centre = 1 }"));
 
         CentresSummary summary = CentreSurvey.Take(task, new ParticipationBook(), task.InitialModel, null, threads: 1);
 
@@ -62,7 +62,7 @@ public sealed class CentreSurveyTests
     public void Where_centres_have_models_of_their_own_these_are_measured_beside_the_global_one()
     {
         FederationOptions options = Texts.Options("strategy.name = ditto, run { rounds = 8, cohort = 10 }, data.centres = 10");
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         var journal = new MemoryJournal();
         var models = new MemoryModelStore();
         RunEnd end = InProcessFederation.Run(options, task, journal, models, new RunLog(() => 0), TestContext.Current.CancellationToken);
@@ -78,7 +78,7 @@ public sealed class CentreSurveyTests
     {
         FederationOptions options = Texts.Options("model.kind = none, data { source = none, centres = 20000 }");
 
-        CentresSummary summary = CentreSurvey.Take(FederatedTaskFactory.Create(options), new ParticipationBook(), null, null, threads: 1);
+        CentresSummary summary = CentreSurvey.Take(FederatedTask.Create(options), new ParticipationBook(), null, null, threads: 1);
 
         Assert.Equal((20_000, 0, 0, 0, null), (summary.Centres, summary.TookPart, summary.CountedLeast, summary.CountedMost, summary.Accuracy));
         Assert.Empty(summary.Rows);

@@ -20,7 +20,7 @@ public sealed class ContributionMeterTests
     public void Worth_of_an_update_is_the_model_with_it_against_the_mean_of_the_others()
     {
         FederationOptions options = Texts.Options($"{Blobs}\npartition {{ kind = quantity, distribution = linear }}");
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         (ContributionMeter meter, _, _) = Run(options, task);
 
         float[][] updates = [.. Enumerable.Range(0, 4).Select(centre => Update(options, task, centre))];
@@ -40,7 +40,7 @@ public sealed class ContributionMeterTests
     public void Measuring_changes_no_bit_of_the_run_and_only_those_who_took_part_are_worth_something()
     {
         FederationOptions options = Texts.Options($"{Blobs}, run {{ cohort = 2, rounds = 6 }}");
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         (ContributionMeter meter, RunEnd measured, RunLog log) = Run(options, task);
 
         RunEnd plain = InProcessFederation.Run(options, task, new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0), TestContext.Current.CancellationToken);
@@ -56,7 +56,7 @@ public sealed class ContributionMeterTests
     public void Strategies_that_remember_are_followed_from_round_to_round(string strategy)
     {
         FederationOptions options = Texts.Options($"{Blobs}, run {{ cohort = 3, rounds = 6 }}, strategy.name = {strategy}");
-        (ContributionMeter meter, _, RunLog log) = Run(options, FederatedTaskFactory.Create(options));
+        (ContributionMeter meter, _, RunLog log) = Run(options, FederatedTask.Create(options));
 
         // A round counts as missed if it cannot be reproduced exactly.
         Assert.Equal((6, 0), (log.Rows.Count, meter.RoundsMissed));
@@ -67,7 +67,7 @@ public sealed class ContributionMeterTests
     public void Only_update_of_a_round_is_worth_the_whole_round()
     {
         FederationOptions options = Texts.Options("data { source = linear, centres = 1 }, model.kind = linear, run { cohort = 1, rounds = 1 }");
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         (ContributionMeter meter, _, RunLog log) = Run(options, task);
 
         double before = task.Evaluator!.Evaluate(task.InitialModel.Memory).Loss;
@@ -86,7 +86,7 @@ public sealed class ContributionMeterTests
         FederationOptions options = Texts.Options($"data {{ source = blobs, centres = 100 }}\n{setting}");
 
         Assert.Contains(words, Assert.Throws<MalformedInputException>(
-            () => ContributionMeter.For(options, FederatedTaskFactory.Create(options), _ => null)).Message);
+            () => ContributionMeter.For(options, FederatedTask.Create(options), _ => null)).Message);
     }
 
     private static (ContributionMeter Meter, RunEnd End, RunLog Log) Run(FederationOptions options, FederatedTask task)

@@ -11,6 +11,7 @@ using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
+using FedActors.Federation.Tabular;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Predictions;
 using FedActors.Reports.Summaries;
@@ -48,7 +49,7 @@ public sealed class SiteModelsTests : IDisposable
             data { source = blobs, centres = 4 }
             partition { kind = pathological, classes-per-centre = 2, test-share = 0.3 }
             """);
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         var journal = new MemoryJournal();
         var models = new MemoryModelStore();
         var log = new RunLog(() => 0);
@@ -80,7 +81,7 @@ public sealed class SiteModelsTests : IDisposable
     public void Where_there_is_one_model_and_nothing_to_test_it_on_there_is_no_work()
     {
         FederationOptions options = Texts.Options("data { source = blobs, centres = 2 }, run.cohort = 2");
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
 
         Assert.False(new SiteModels(new LocalCentre(task.TrainerOf(new ClientId(0))), null, _directory).HasWork(options.Run.Local));
     }

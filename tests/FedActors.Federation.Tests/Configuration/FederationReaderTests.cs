@@ -7,7 +7,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Membership;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
-using FedActors.Data.Tables.Options;
+using FedActors.Data.Names;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 

@@ -99,7 +99,7 @@ public sealed class HostReaderTests
     public void A_node_of_a_divided_trial_trains_on_the_part_of_its_number()
     {
         NodeOptions options = NodeReader.Read(Texts.Section($"{Seeds}\ndata.centres = 3"));
-        FederatedTask whole = FederatedTaskFactory.Create(Texts.Options("data.centres = 3\nrun.cohort = 3"));
+        FederatedTask whole = FederatedTask.Create(Texts.Options("data.centres = 3\nrun.cohort = 3"));
         Assert.Equal(whole.ExamplesOf(new ClientId(2)), NodeTask.Create(options, new ClientId(2)).Trainer.Examples);
         Assert.Equal(whole.ExamplesOf(new ClientId(1)), NodeTask.Create(options with { Centre = 1 }, new ClientId(2)).Trainer.Examples);
         MalformedInputException error = Assert.Throws<MalformedInputException>(() => NodeTask.Create(options, new ClientId(3)));
@@ -131,9 +131,9 @@ public sealed class HostReaderTests
     [Fact]
     public void A_seed_without_data_has_the_model_of_what_is_declared()
     {
-        SeedTask task = FederatedTaskFactory.CreateForSeed(SeedReader.Read(Texts.Section("data { source = declared, declared { features = 4, classes = 3 } }")).Federation);
+        SeedTask task = SeedTask.Create(SeedReader.Read(Texts.Section("data { source = declared, declared { features = 4, classes = 3 } }")).Federation);
         Assert.Equal((15, 15, null), (task.Shape.Dimension, task.InitialModel().Dimension, task.Evaluator));
-        Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(Texts.Options("data { source = declared }")));
+        Assert.Throws<MalformedInputException>(() => FederatedTask.Create(Texts.Options("data { source = declared }")));
     }
 
     private static void Refused(Action read, string start, string[] pieces)

@@ -1,3 +1,4 @@
+using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
 using static FedActors.Configuration.Reading.SettingType;
 

@@ -13,6 +13,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Tabular;
 using FedActors.Core.Findings;
 using FedActors.Core.Queries;
+using FedActors.Data.Options;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Learning.Predictions;

@@ -68,7 +68,7 @@ public sealed class DependentRowsTests
             data { source = csv, centres = 2, csv { file = "t.csv", label = y, regression = true } }
             {{settings}}
             """);
-        FederatedTask task = FederatedTaskFactory.Create(options, Path.GetDirectoryName(directory["t.csv"]));
+        FederatedTask task = FederatedTask.Create(options, Path.GetDirectoryName(directory["t.csv"]));
         (MemoryModelStore models, RunLog log) = (new(), new(() => 0));
         RunEnd end =
             InProcessFederation.Run(options, task, new MemoryJournal(), models, log, TestContext.Current.CancellationToken);

@@ -2,12 +2,12 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Sources;
 using FedActors.Data.Requests;
 using FedActors.Data.Schemas;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables.Columns;
 using FedActors.Data.Tables.Scanning;
-using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 using FedActors.Learning.Tables;
@@ -39,7 +39,7 @@ public sealed partial class SiteRowsTests : IDisposable
         FederationOptions local = _wards.Run($"csv.label = died, {Request}"), site = _wards.Run("csv.label = died");
         using SiteRows rows = SiteRows.Open(site.Data, Texts.Options($"data {{ source = declared, {Request} }}").Data.RequestForSites);
 
-        SiteExamples here = ExampleLoader.Load(local, null), there = ExampleLoader.Load(site with { Data = rows.Data }, null);
+        SiteExamples here = ExampleSources.Require(local), there = ExampleSources.Require(site with { Data = rows.Data });
 
         Assert.Equal(Enumerable.Range(59, 36).Select(half => 2 * half), Wards.AgesOf(there.Train[0]).Concat(Wards.AgesOf(there.Test)).Order());
         Assert.Equal(here.Train[0].Features.ToArray(), there.Train[0].Features.ToArray());
@@ -63,7 +63,7 @@ public sealed partial class SiteRowsTests : IDisposable
 
         using SiteRows rows = SiteRows.Open(source, DataRequest.None);
         var schema = new Schema { Label = new("died") { Classes = ["no", "yes"] }, Columns = [new("name", ColumnKind.Category) { Categories = ["P01", "P02"], FillCategory = "P02" }] };
-        Assert.Throws<DataRequestException>(() => ExampleLoader.Load(_wards.Run("label = died") with { Data = rows.Data with { AgreedSchema = schema } }, null));
+        Assert.Throws<DataRequestException>(() => ExampleSources.Require(_wards.Run("label = died") with { Data = rows.Data with { AgreedSchema = schema } }));
     }
 
     [Theory]
@@ -144,7 +144,7 @@ public sealed partial class SiteRowsTests : IDisposable
         File.WriteAllLines(_wards.Path, Wards.Rows(120).Where((_, line) => line is 0 or > 2));
         using SiteRows next = SiteRows.Open(site.Data, DataRequest.None);
 
-        Assert.Equal([100, 101, 102, 103], Wards.AgesOf(ExampleLoader.Load(site with { Data = rows.Data }, null).Train[0]));
+        Assert.Equal([100, 101, 102, 103], Wards.AgesOf(ExampleSources.Require(site with { Data = rows.Data }).Train[0]));
         Assert.Equal(118, next.Table.Profile.Rows);
     }
 

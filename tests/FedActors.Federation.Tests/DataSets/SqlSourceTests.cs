@@ -4,10 +4,10 @@ using Contracts.Postgres;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Sources;
 using FedActors.Core;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
-using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 using Microsoft.Data.Sqlite;
@@ -80,7 +80,7 @@ public abstract class SqlSourceContract : IDisposable
 
         Execute("delete from wards");
 
-        Assert.Equal([100, 101, 102, 103], Wards.AgesOf(ExampleLoader.Load(site with { Data = rows.Data }, null).Train[0]));
+        Assert.Equal([100, 101, 102, 103], Wards.AgesOf(ExampleSources.Require(site with { Data = rows.Data }).Train[0]));
         Assert.Contains("returned no rows", Assert.Throws<MalformedInputException>(() => SiteRows.Open(site.Data, DataRequest.None)).Message, StringComparison.Ordinal);
         Assert.DoesNotContain(Directory.GetFiles(Path.GetTempPath(), "fedactors-rows-*"), path => File.Exists(path) && new FileInfo(path).Length > 0);
     }
@@ -112,7 +112,7 @@ public abstract class SqlSourceContract : IDisposable
         return run with { Data = run.Data with { Sql = run.Data.Sql with { Hosted = Hosted } } };
     }
 
-    private protected SiteExamples Load(string query, string data = "") => ExampleLoader.Load(Options(query, data), null);
+    private protected SiteExamples Load(string query, string data = "") => ExampleSources.Require(Options(query, data));
 
     protected void Insert(int first, int count, bool isFirst = false)
     {

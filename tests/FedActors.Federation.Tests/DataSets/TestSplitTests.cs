@@ -1,8 +1,9 @@
 using System.Text.Json.Nodes;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Sources;
+using FedActors.Data.Partitions;
 using FedActors.Data.Sources;
-using FedActors.Federation.Tasks;
 using FedActors.Learning.Datasets;
 
 namespace FedActors.Federation.Tests.DataSets;
@@ -58,7 +59,7 @@ public sealed class TestSplitTests
         {
             float[] pixels = [.. pictures.Select(picture => (float)picture)];
             ExampleSet all = ExampleSet.Classification(pixels, 1, [.. pixels.Select(pixel => (int)pixel % 2)], 2).WithPicture(new PictureShape(1, 1, 1));
-            return Wards.AgesOf(ExampleLoader.Drawn(Texts.Options("data.centres = 1"), all, 0.2).Test);
+            return Wards.AgesOf(ExampleDivision.HoldOutAndDeal(Texts.Options("data.centres = 1"), all, 0.2).Test);
         }
 
         int[] all = Tested(Enumerable.Range(100, 2000));
@@ -74,7 +75,7 @@ public sealed class TestSplitTests
         JsonNode stored = JsonNode.Parse(EffectiveConfiguration.Json(wards.Run("csv.label = died")))!;
         stored["data"]!.AsObject().Remove("split");
 
-        int[] tested = Wards.AgesOf(ExampleLoader.Load(Texts.Options(stored.ToJsonString()), null).Test);
+        int[] tested = Wards.AgesOf(ExampleSources.Require(Texts.Options(stored.ToJsonString())).Test);
 
         Assert.Equal(TestDraw.Of(100, 0.1, seed: 1).Test.Select(row => 100 + row), tested);
         Assert.NotEqual(tested, Wards.AgesOf(wards.Load("csv.label = died").Test));
@@ -83,6 +84,6 @@ public sealed class TestSplitTests
         stored["data"]!["source"] = "declared";
         FederationOptions site = wards.Run("csv.label = died");
         using SiteRows rows = SiteRows.Open(site.Data, Texts.Options(stored.ToJsonString()).Data.RequestForSites);
-        Assert.Equal(tested, Wards.AgesOf(ExampleLoader.Load(site with { Data = rows.Data }, null).Test));
+        Assert.Equal(tested, Wards.AgesOf(ExampleSources.Require(site with { Data = rows.Data }).Test));
     }
 }

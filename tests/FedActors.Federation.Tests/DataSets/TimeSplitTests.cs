@@ -1,6 +1,8 @@
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sources;
+using FedActors.Data.Examples;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
-using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.DataSets;
 
@@ -20,7 +22,7 @@ public sealed class TimeSplitTests
 
         Assert.Equal("when", rows.Data.TimeColumn);
         Assert.All([local,
-            ExampleLoader.Load(table.Run("label = died") with { Data = rows.Data with { Centres = 1 } }, null)], found =>
+            ExampleSources.Require(table.Run("label = died") with { Data = rows.Data with { Centres = 1 } })], found =>
         {
             Assert.Equal(Enumerable.Range(189, 10), Wards.AgesOf(found.Test).Order());
             Assert.Equal(Enumerable.Range(100, 89).Prepend(199), Wards.AgesOf(found.Train[0]));

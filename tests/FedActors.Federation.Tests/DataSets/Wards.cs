@@ -1,8 +1,8 @@
 using Contracts;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Sources;
 using FedActors.Data.Sources;
-using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests.DataSets;
@@ -30,7 +30,7 @@ internal sealed class Wards : IDisposable
     public FederationOptions Run(string data) =>
         Texts.Options($"model.kind = mlp, data {{ source = csv, centres = 1, csv {{ file = \"{Path}\", standardise = false }}\n{data} }}");
 
-    public SiteExamples Load(string data) => ExampleLoader.Load(Run(data), null);
+    public SiteExamples Load(string data) => ExampleSources.Require(Run(data));
 
     public void Dispose() => _directory.Dispose();
 }

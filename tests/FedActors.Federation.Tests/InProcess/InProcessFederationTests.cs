@@ -128,7 +128,7 @@ public sealed class InProcessFederationTests
 
         const string Text = "data { source = idx, centres = 100, idx.test-max = 2000 }, model.kind = mlp, run { rounds = 4, cohort = 10 }";
         FederationOptions options = Texts.Options(Text);
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
 
         Outcome one = Outcome.Of(options with { Threads = 1 }, task: task), two = Outcome.Of(options with { Threads = 2 }, task: task);
 
@@ -249,7 +249,7 @@ public sealed class InProcessFederationTests
     private static RunEnd Continue(FederationOptions options, Stores stores, int stopAfter)
     {
         using var stop = new CancellationTokenSource();
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         var log = new RunLog(() => 0)
         {
             Changed = happened =>

@@ -44,7 +44,7 @@ public sealed class ReceiptedRunTests
     private static RunEnd Execute(string text, ILocalJournal journal)
     {
         FederationOptions options = Texts.Options(text);
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         return InProcessFederation.Run(options, task, journal, new MemoryModelStore(), new RunLog(() => 0), TestContext.Current.CancellationToken);
     }
 }

@@ -6,7 +6,7 @@ using FedActors.Core.Vectors;
 using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
 using FedActors.Federation.Tasks;
-using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 using FedActors.Reports.Summaries;
 using FedActors.Reports.Tabular.Studies;
 using FedActors.Reports.Views;
@@ -54,7 +54,7 @@ public sealed class LeakCheckTests : IDisposable
             run { rounds = {{Rounds}}, cohort = 2 }, model.kind = {{kind}}, training { epochs = 10, batch-size = 10 }
             data { source = csv, centres = 2, csv { file = "t.csv", label = outcome, regression = {{(isRegression ? "true" : "false")}} } }
             """);
-        FederatedTask task = FederatedTaskFactory.Create(options, _directory);
+        FederatedTask task = FederatedTask.Create(options, _directory);
         (MemoryJournal journal, MemoryModelStore models, RunLog log) = (new(), new(), new(() => 0));
         RunEnd end = InProcessFederation.Run(options, task, journal, models, log, TestContext.Current.CancellationToken);
         ModelVector model = models.Find(end.Model)!;

@@ -32,7 +32,7 @@ public sealed class PrivacyPlanTests
     public void Run_spends_and_adds_what_was_planned(string privacy, string encryption = "none")
     {
         FederationOptions options = Texts.Options($"{Run}\nprivacy {{ {privacy} }}\naggregation {{ encryption = {encryption}, corruption-rate = 0.2, dropout-rate = 0.2 }}");
-        PrivacyPlan plan = PrivacyPlan.Of(options.Run, FederatedTaskFactory.Create(options).Shape.Dimension);
+        PrivacyPlan plan = PrivacyPlan.Of(options.Run, FederatedTask.Create(options).Shape.Dimension);
 
         var plans = new List<RoundPlan>();
         Outcome outcome = Outcome.Of(options, new RunLog(() => 0) { Changed = happened => plans.AddRange(happened is RunEvent.RoundStarted started ? [started.Plan] : []) });
@@ -82,8 +82,8 @@ public sealed class PrivacyPlanTests
             try
             {
                 var ledger = new ExampleLedger(file);
-                ITrainer trainer = new ChargedTrainer(FederatedTaskFactory.Create(options).TrainerOf(new ClientId(0)), ledger, null, _ => { });
-                float[] model = FederatedTaskFactory.Create(options).InitialModel.Values.ToArray();
+                ITrainer trainer = new ChargedTrainer(FederatedTask.Create(options).TrainerOf(new ClientId(0)), ledger, null, _ => { });
+                float[] model = FederatedTask.Create(options).InitialModel.Values.ToArray();
                 for (int round = 1; round <= 3; round++)
                 {
                     var task = new TrainingTask(1, new RoundNumber(round), new ClientId(0), local);

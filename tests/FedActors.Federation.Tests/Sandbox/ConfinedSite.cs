@@ -93,7 +93,7 @@ internal sealed class ConfinedSite : IDisposable
             {{Settings}}
             """);
         FederationOptions options = NodeReader.Read(ConfigurationLoader.Load(this["listed/node.conf"], [])).Federation;
-        FederatedTask task = FederatedTaskFactory.Create(options with
+        FederatedTask task = FederatedTask.Create(options with
         {
             Site = new LocalSite(0, "site-1", IsTrial: false),
             Trainer = options.Trainer with

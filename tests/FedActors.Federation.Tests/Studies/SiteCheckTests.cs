@@ -1,9 +1,9 @@
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
 using FedActors.Core.Randomness;
-using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Studies;
 

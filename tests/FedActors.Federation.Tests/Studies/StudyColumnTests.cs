@@ -2,6 +2,7 @@ using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
 using FedActors.Core;
+using FedActors.Data.Options;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using static FedActors.Federation.Tests.Studies.StudyTrial;

@@ -9,6 +9,7 @@ using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
 using FedActors.Configuration.Tabular;
+using FedActors.Data.Options;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables.Options;

@@ -226,7 +226,7 @@ public sealed class AdapterTests : IDisposable
 
     private Outcome Run(FederationOptions options)
     {
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         using (task.Processes)
         {
             (task.Processes!.Output.Heard, task.Processes.Troubled) = (_said.Enqueue, _said.Enqueue);

@@ -27,9 +27,9 @@ public sealed class BuiltInNetworkTests
     {
         FederationOptions options = Texts.Options($"data {{ source = blobs, centres = 1 }}, run {{ cohort = 1, rounds = 1 }}, training {{ epochs = 2, learning-rate = {learningRate} }}, model {{ {model} }}");
         SiteSets blobs = BlobGenerator.Generate(new BlobOptions { Centres = 1, Features = Colour.Length, TrainPerCentre = 60, TestPerCentre = 30 }, seed: 1);
-        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTaskFactory.FromExamples(options, new SiteSets([blobs.Train[0].WithPicture(Colour)], [blobs.Test[0].WithPicture(Colour)])));
+        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTask.FromExamples(options, new SiteSets([blobs.Train[0].WithPicture(Colour)], [blobs.Test[0].WithPicture(Colour)])));
         using TrainerProcesses? processes = task.Processes;
-        SeedTask seed = FederatedTaskFactory.CreateForSeed(Texts.Options($"data {{ source = declared, declared {{ picture = [3, 8, 12], classes = 3 }} }}, model {{ {model} }}"));
+        SeedTask seed = SeedTask.Create(Texts.Options($"data {{ source = declared, declared {{ picture = [3, 8, 12], classes = 3 }} }}, model {{ {model} }}"));
 
         Assert.Equal(seed.InitialModel().Values.ToArray(), task.InitialModel.Values.ToArray());
         Assert.Equal(seed.Shape, task.Shape);
@@ -41,7 +41,7 @@ public sealed class BuiltInNetworkTests
     {
         FederationOptions options = Texts.Options("data { source = blobs, centres = 1 }, run { cohort = 1, rounds = 2 }, model.kind = lstm, training { learning-rate = 0.01, optimizer = adam, epochs = 6 }");
         ExampleSet text = Text("the cat sat on the mat and the rat sat on the hat; ");
-        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTaskFactory.FromExamples(options, new SiteSets([text], [text])));
+        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTask.FromExamples(options, new SiteSets([text], [text])));
         using TrainerProcesses? processes = task.Processes;
 
         RequireLearning(options, task, text.ClassCount);
@@ -51,7 +51,7 @@ public sealed class BuiltInNetworkTests
     [InlineData("[3, 32, 32]", "kind = resnet18", 11_173_962)]
     [InlineData("[1, 28, 28]", "kind = cnn, layers = [conv 6 5x5 valid, pool 2, conv 16 5x5 valid, pool 2, dense 120, dense 84]", 44_426)]
     public void A_network_has_as_many_parameters_as_it_is_known_for(string picture, string model, int parameters) =>
-        Assert.Equal(parameters, FederatedTaskFactory.CreateForSeed(Texts.Options($"data {{ source = declared, declared {{ picture = {picture}, classes = 10 }} }}, model {{ {model} }}")).Shape.Dimension);
+        Assert.Equal(parameters, SeedTask.Create(Texts.Options($"data {{ source = declared, declared {{ picture = {picture}, classes = 10 }} }}, model {{ {model} }}")).Shape.Dimension);
 
     [Theory]
     [InlineData("picture = [1, 7, 9]", "kind = resnet18", "needs images of at least 8 x 8 pixels, but these are 1 x 7 x 9")]
@@ -60,7 +60,7 @@ public sealed class BuiltInNetworkTests
     [InlineData("features = 64", "kind = cnn, layers = [conv 4 5x5 valid, conv 4 5x5 valid]", "contains \"conv 4 5x5 valid\" at a point where 8 x 8 images have already shrunk to 4 x 4")]
     public void A_network_that_does_not_go_with_the_examples_is_refused(string declared, string model, string reason)
     {
-        var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.CreateForSeed(Texts.Options($"data {{ source = declared, declared {{ {declared} }} }}, model {{ {model} }}")));
+        var error = Assert.Throws<MalformedInputException>(() => SeedTask.Create(Texts.Options($"data {{ source = declared, declared {{ {declared} }} }}, model {{ {model} }}")));
 
         Assert.Contains(reason, error.Message);
     }
@@ -79,7 +79,7 @@ public sealed class BuiltInNetworkTests
     [Fact]
     public void Numbers_that_are_no_characters_are_refused()
     {
-        var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(Texts.Options("data.source = blobs, model.kind = lstm")));
+        var error = Assert.Throws<MalformedInputException>(() => FederatedTask.Create(Texts.Options("data.source = blobs, model.kind = lstm")));
 
         Assert.Contains("reads character codes from 0 to 2", error.Message);
     }

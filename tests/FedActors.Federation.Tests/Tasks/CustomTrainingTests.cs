@@ -43,6 +43,6 @@ public sealed class CustomTrainingTests
     {
         TorchTaskTests.RequireLibtorch();
         Assert.Contains(reason,
-            Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(Texts.Options(Settings + more))).Message);
+            Assert.Throws<MalformedInputException>(() => FederatedTask.Create(Texts.Options(Settings + more))).Message);
     }
 }

@@ -20,7 +20,7 @@ public sealed class DistillationTests
         string kind, double predicted, double target)
     {
         var rows = ExampleSet.Classification(new float[4 * 16], 16, [0, 0, 0, 1], 3);
-        FederatedTask site = TorchTaskTests.TaskOf(() => FederatedTaskFactory.FromExamples(
+        FederatedTask site = TorchTaskTests.TaskOf(() => FederatedTask.FromExamples(
             Texts.Options($"data {{ source = blobs, centres = 1 }}, run.cohort = 1, model.kind = {kind}"),
             new SiteSets([rows], [rows])));
         using TrainerProcesses? processes = site.Processes;
@@ -48,7 +48,7 @@ public sealed class DistillationTests
     {
         float[] features = [.. Enumerable.Range(0, 40).Select(row => MathF.Sin(row) + (row % 2) - 0.5f)];
         var rows = ExampleSet.Classification(features, 1, [.. Enumerable.Range(0, 40).Select(row => row % 2)], 3);
-        FederatedTask site = FederatedTaskFactory.FromExamples(
+        FederatedTask site = FederatedTask.FromExamples(
             Texts.Options("data { source = blobs, centres = 1 }, run.cohort = 1, model.kind = softmax"),
             new SiteSets([rows], [rows]));
         OutputLayer output = OutputLayer.Find(site.Shape, 3)!;

@@ -98,7 +98,7 @@ public sealed class FrameworkTests(FrameworkTests.SharedScript shared) : IClassF
                     pass
             """;
         FederationOptions options = OptionsOf(_directory, $"{Blobs}, threads = 1", Doubtful, "torch");
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         var said = new ConcurrentQueue<string>();
         using (task.Processes)
         {
@@ -129,7 +129,7 @@ public sealed class FrameworkTests(FrameworkTests.SharedScript shared) : IClassF
     public void A_model_file_opens_in_PyTorch_by_the_lines_of_the_guide()
     {
         string guide = File.ReadAllText(Path.Combine(AppContext.BaseDirectory.Split("/artifacts/")[0], "docs", "reference", "python.md")), python = Python.With("torch");
-        ModelVector model = FederatedTaskFactory.CreateForSeed(Texts.Options("data { source = declared, declared { picture = [1, 28, 28], classes = 10 } }, model.kind = cnn")).InitialModel();
+        ModelVector model = SeedTask.Create(Texts.Options("data { source = declared, declared { picture = [1, 28, 28], classes = 10 } }, model.kind = cnn")).InitialModel();
         string file = Path.Combine(_directory, "model.safetensors"), script = Path.Combine(_directory, "open.py");
         File.WriteAllBytes(file, SafetensorsWriter.ToArray(model));
         File.WriteAllText(script, $"""
@@ -155,7 +155,7 @@ public sealed class FrameworkTests(FrameworkTests.SharedScript shared) : IClassF
     private Outcome Run(string settings, string script, string module)
     {
         FederationOptions options = OptionsOf(_directory, settings, script, module);
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         using (task.Processes)
         {
             return Outcome.Of(options, task: task);
@@ -177,7 +177,7 @@ public sealed class FrameworkTests(FrameworkTests.SharedScript shared) : IClassF
         internal Outcome Run(string settings)
         {
             FederationOptions options = OptionsOf(_directory.Path, settings, Torch, "torch");
-            _task ??= FederatedTaskFactory.Create(options);
+            _task ??= FederatedTask.Create(options);
             return Outcome.Of(options, task: _task.WithStrategyOf(options));
         }
     }

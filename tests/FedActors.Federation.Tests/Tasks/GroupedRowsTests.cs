@@ -1,6 +1,7 @@
 using Contracts;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sources;
 using FedActors.Core;
-using FedActors.Federation.Tasks;
 using FedActors.Learning.Datasets;
 
 namespace FedActors.Federation.Tests.Tasks;
@@ -43,6 +44,6 @@ public sealed class GroupedRowsTests
     {
         using var directory = new TemporaryDirectory();
         File.WriteAllLines(directory["visits.csv"], ["patient_id,height,ill", .. Enumerable.Range(0, 240).Select(row => $"{patientOf(row)},{140 + (row % 60)},{row % 2}")]);
-        return ExampleLoader.Load(Texts.Options($"data {{ source = csv, centres = 3, csv {{ file = visits.csv, label = ill, test-share = 0.25 }} }}, run.cohort = 3\n{settings}"), directory.Path);
+        return ExampleSources.Require(Texts.Options($"data {{ source = csv, centres = 3, csv {{ file = visits.csv, label = ill, test-share = 0.25 }} }}, run.cohort = 3\n{settings}"), directory.Path);
     }
 }

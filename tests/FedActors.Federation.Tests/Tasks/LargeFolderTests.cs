@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Sources;
 using FedActors.Data.Examples;
 using FedActors.Data.Images;
 using FedActors.Federation.Tasks;
@@ -93,7 +94,7 @@ public sealed class LargeFolderTests : IDisposable
     [InlineData("training.automatic = false", 3)]
     public void A_grey_folder_that_one_process_divides_has_one_channel_in_automatic_training(string settings, int channels)
     {
-        FederatedTask task = FederatedTaskFactory.Create(Texts.Options($$"""
+        FederatedTask task = FederatedTask.Create(Texts.Options($$"""
             data { source = pictures, centres = 2, pictures.directory = "{{Path.Combine(_folder.FullName, "images")}}" }
             run.cohort = 2, model.kind = mlp, {{settings}}
             """));
@@ -103,9 +104,9 @@ public sealed class LargeFolderTests : IDisposable
 
     private static Outcome Run(FederationOptions options, ExampleSet all, Action<string>? warn = null)
     {
-        SiteExamples sites = ExampleLoader.Drawn(options, all, testShare: 0.2);
+        SiteExamples sites = ExampleDivision.HoldOutAndDeal(options, all, testShare: 0.2);
         var sets = new SiteSets(sites.Train, [sites.Test]);
-        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTaskFactory.FromExamples(options, sets));
+        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTask.FromExamples(options, sets));
         using TrainerProcesses? processes = task.Processes;
         processes?.Output.Heard = warn;
         return Outcome.Of(options, task: task);

@@ -34,7 +34,7 @@ public sealed class ModelPartTests
     public void Only_the_named_tensors_travel_and_the_model_learns(string how)
     {
         FederationOptions options = Texts.Options($"{Last}, {how}");
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
 
         Outcome outcome = Outcome.Of(options, task: task);
 
@@ -52,8 +52,8 @@ public sealed class ModelPartTests
     [Fact]
     public void A_seed_begins_with_the_part_that_its_nodes_train()
     {
-        FederatedTask task = FederatedTaskFactory.Create(Texts.Options(Last));
-        SeedTask seed = FederatedTaskFactory.CreateForSeed(Texts.Options($"{Last}, data {{ source = declared, declared {{ features = 6, classes = 3 }} }}"));
+        FederatedTask task = FederatedTask.Create(Texts.Options(Last));
+        SeedTask seed = SeedTask.Create(Texts.Options($"{Last}, data {{ source = declared, declared {{ features = 6, classes = 3 }} }}"));
 
         Assert.Equal(task.Shape, seed.Shape);
         Assert.Equal(task.InitialModel.Values.ToArray(), seed.InitialModel().Values.ToArray());
@@ -62,7 +62,7 @@ public sealed class ModelPartTests
     [Fact]
     public void A_pattern_that_fits_nothing_is_refused_with_the_tensors_that_there_are()
     {
-        var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(Texts.Options($"{Last}, training.parameters = [\"layers.1.*\", \"head.*\"]")));
+        var error = Assert.Throws<MalformedInputException>(() => FederatedTask.Create(Texts.Options($"{Last}, training.parameters = [\"layers.1.*\", \"head.*\"]")));
 
         Assert.Contains("\"head.*\" matches no tensor of the model, which has layers.0.weight, layers.0.bias, layers.1.weight, layers.1.bias", error.Message);
     }

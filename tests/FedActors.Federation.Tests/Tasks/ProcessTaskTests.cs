@@ -193,7 +193,7 @@ public sealed class ProcessTaskTests : IDisposable
     [Fact]
     public void A_seed_takes_the_model_from_a_file_and_runs_no_script()
     {
-        var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.CreateForSeed(Texts.Options("model.kind = python, data.source = none")));
+        var error = Assert.Throws<MalformedInputException>(() => SeedTask.Create(Texts.Options("model.kind = python, data.source = none")));
 
         Assert.Contains("fedactors model first", error.Message);
     }
@@ -209,7 +209,7 @@ public sealed class ProcessTaskTests : IDisposable
         string path = Path.Combine(_directory, "train.py");
         File.WriteAllText(path, script);
         options = Texts.Options($"{Line}\nmodel {{ kind = python, script = \"{path}\" }}, trainer.python = \"{Python.With("json")}\"\n{settings}");
-        task = FederatedTaskFactory.Create(options);
+        task = FederatedTask.Create(options);
         return task.Processes;
     }
 }

@@ -245,7 +245,7 @@ public sealed class ScriptSiteTests : IDisposable
             model { kind = python, script = "{{path}}" }, trainer.python = "{{Python.With("json")}}"
             {{settings}}
             """);
-        FederatedTask task = FederatedTaskFactory.Create(options);
+        FederatedTask task = FederatedTask.Create(options);
         _started.Add(task.Processes!);
         task.Processes!.Output.Heard = _said.Enqueue;
         return task;

@@ -24,7 +24,7 @@ public sealed class StartingModelTests : IDisposable
     {
         ModelVector weights = Keep("w.safetensors", ModelSpec.SoftmaxRegression(5, 3, Initialisation.PyTorch), null);
 
-        FederatedTask task = FederatedTaskFactory.Create(Texts.Options($"{From("w.safetensors")}, {Blobs}"));
+        FederatedTask task = FederatedTask.Create(Texts.Options($"{From("w.safetensors")}, {Blobs}"));
 
         Assert.Equal(weights.Values, task.InitialModel.Values);
     }
@@ -34,7 +34,7 @@ public sealed class StartingModelTests : IDisposable
     {
         FederationOptions run = Texts.Options(Blobs);
 
-        FederatedTask node = FederatedTaskFactory.Create(run with { Model = run.Model with { From = new StartingModel("of-the-seed.safetensors") } });
+        FederatedTask node = FederatedTask.Create(run with { Model = run.Model with { From = new StartingModel("of-the-seed.safetensors") } });
 
         Assert.Equal("layers.0.weight[3x5], layers.0.bias[3]", node.Shape.ToString());
     }
@@ -68,7 +68,7 @@ public sealed class StartingModelTests : IDisposable
         FederationOptions seed = Texts.Options($"{From("w.safetensors")}, data.source = declared");
 
         Assert.Equal(SchemaJson.Write(schema), SchemaJson.Write(seed.Data.Schema!));
-        Assert.Equal("layers.0.weight[2x1], layers.0.bias[2]", FederatedTaskFactory.CreateForSeed(seed).Shape.ToString());
+        Assert.Equal("layers.0.weight[2x1], layers.0.bias[2]", SeedTask.Create(seed).Shape.ToString());
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class StartingModelTests : IDisposable
     {
         Keep("w.safetensors", ModelSpec.SoftmaxRegression(4, 3), null);
 
-        var refused = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(Texts.Options($"{From("w.safetensors")}, {Blobs}")));
+        var refused = Assert.Throws<MalformedInputException>(() => FederatedTask.Create(Texts.Options($"{From("w.safetensors")}, {Blobs}")));
         Assert.Contains("the run's model has layers.0.weight[3, 5]; the file has layers.0.weight[3, 4]", refused.Message, StringComparison.Ordinal);
 
         refused = Assert.Throws<MalformedInputException>(() => Texts.Options($"{From("none.safetensors")}, {Blobs}"));

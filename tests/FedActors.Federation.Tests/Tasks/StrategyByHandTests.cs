@@ -190,7 +190,7 @@ public sealed class StrategyByHandTests(StrategyByHandTests.Trainers trainers) :
                 training.batch-size = 20
                 {{settings}}
                 """);
-            _task ??= FederatedTaskFactory.Create(options);
+            _task ??= FederatedTask.Create(options);
             return Outcome.Of(options, task: _task.WithStrategyOf(options));
         }
 

@@ -5,10 +5,10 @@ using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Vectors;
 using FedActors.Data.Schemas;
-using FedActors.Data.Tables.Options;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Models;
 using FedActors.Learning.Processes;
+using FedActors.Learning.Tabular;
 
 namespace FedActors.Federation.Tests.Tasks;
 
@@ -40,8 +40,8 @@ public sealed class TorchEqualityTests(TorchEqualityTests.References references)
 
         float[] model = Train(task, drawn);
         Evaluation measured = task.FitOf(new ClientId(0))!.Evaluate(model);
-        float[] scores = [.. new NetworkScorer(processes, new ModelVector(task.Shape, model), schema).Scores
-            .Open($"{folder}/rows.csv", new TableOptions(), []).Run().SelectMany(row => row.Scores)
+        var scorer = new NetworkScorer(processes, new ModelVector(task.Shape, model), schema);
+        float[] scores = [.. NetworkInputs.Open(scorer.Scores, $"{folder}/rows.csv").Run().SelectMany(row => row.Scores)
             .Select(score => (float)score)];
 
         double distance = Distance(expected, model);

@@ -72,7 +72,7 @@ public sealed class TorchScriptTests(SavedNetworks files)
     {
         TorchTaskTests.RequireLibtorch();
         FederationOptions options = OptionsOf(name, more);
-        return Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(options)).Message;
+        return Assert.Throws<MalformedInputException>(() => FederatedTask.Create(options)).Message;
     }
 
     private FederationOptions OptionsOf(string name, string more) => Texts.Options($$"""

@@ -25,7 +25,7 @@ public sealed class TorchTaskTests
     {
         FederatedTask task = TaskOf(Texts.Options(Pictures));
         using TrainerProcesses? processes = task.Processes;
-        SeedTask seed = FederatedTaskFactory.CreateForSeed(Texts.Options("data { source = declared, declared { features = 64, classes = 3 } }, model.kind = cnn"));
+        SeedTask seed = SeedTask.Create(Texts.Options("data { source = declared, declared { features = 64, classes = 3 } }, model.kind = cnn"));
 
         Assert.Equal(task.Shape, seed.Shape);
         Assert.Equal(task.InitialModel.Values.ToArray(), seed.InitialModel().Values.ToArray());
@@ -34,7 +34,7 @@ public sealed class TorchTaskTests
     [Fact]
     public void The_network_of_the_paper_has_as_many_parameters_as_the_paper_says()
     {
-        SeedTask seed = FederatedTaskFactory.CreateForSeed(Texts.Options("data { source = declared, declared { features = 784, classes = 10 } }, model.kind = cnn"));
+        SeedTask seed = SeedTask.Create(Texts.Options("data { source = declared, declared { features = 784, classes = 10 } }, model.kind = cnn"));
 
         Assert.Equal(1_663_370, seed.Shape.Dimension);
     }
@@ -42,7 +42,7 @@ public sealed class TorchTaskTests
     [Fact]
     public void A_network_whose_updates_are_drawn_needs_no_trainer()
     {
-        FederatedTask task = FederatedTaskFactory.Create(Texts.Options($"{Pictures}, training.synthetic = true"));
+        FederatedTask task = FederatedTask.Create(Texts.Options($"{Pictures}, training.synthetic = true"));
 
         Assert.Null(task.Processes);
         Assert.Equal([32, 1, 5, 5], task.Shape.Find("conv1.weight")!.Dimensions);
@@ -51,7 +51,7 @@ public sealed class TorchTaskTests
     [Fact]
     public void A_colour_picture_has_three_channels_in_the_first_layer()
     {
-        SeedTask seed = FederatedTaskFactory.CreateForSeed(Texts.Options("data { source = declared, declared { picture = [3, 32, 48], classes = 10 } }, model.kind = cnn"));
+        SeedTask seed = SeedTask.Create(Texts.Options("data { source = declared, declared { picture = [3, 32, 48], classes = 10 } }, model.kind = cnn"));
 
         Assert.Equal([32, 3, 5, 5], seed.Shape.Find("conv1.weight")!.Dimensions);
         Assert.Equal([512, 64 * 8 * 12], seed.Shape.Find("fc1.weight")!.Dimensions);
@@ -62,7 +62,7 @@ public sealed class TorchTaskTests
     [InlineData("data { source = blobs }", "to \"declared\", and set data.declared.features")]
     public void A_seed_refuses_what_it_cannot_lead(string data, string reason)
     {
-        var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.CreateForSeed(Texts.Options($"{data}, model.kind = cnn")));
+        var error = Assert.Throws<MalformedInputException>(() => SeedTask.Create(Texts.Options($"{data}, model.kind = cnn")));
 
         Assert.Contains(reason, error.Message);
     }
@@ -78,7 +78,7 @@ public sealed class TorchTaskTests
     internal static void RequireLibtorch() => TaskOf(() => TorchProgram.FindLibraries());
 
     /// <summary>Creates the task. Skips the test if the trainer is unavailable.</summary>
-    internal static FederatedTask TaskOf(FederationOptions options) => TaskOf(() => FederatedTaskFactory.Create(options));
+    internal static FederatedTask TaskOf(FederationOptions options) => TaskOf(() => FederatedTask.Create(options));
 
     /// <summary>Creates a task with the given factory. Skips the test if the trainer is unavailable.</summary>
     internal static T TaskOf<T>(Func<T> create)

@@ -1,6 +1,7 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Sources;
 using FedActors.Core.Randomness;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
@@ -25,7 +26,7 @@ public sealed class WorkedExampleTests
     [Fact]
     public void Model_is_ten_relu_units_and_one_linear_unit()
     {
-        FederatedTask task = FederatedTaskFactory.Create(Options);
+        FederatedTask task = FederatedTask.Create(Options);
 
         Assert.Equal("layers.0.weight[10x10], layers.0.bias[10], layers.1.weight[1x10], layers.1.bias[1]", task.Shape.ToString());
     }
@@ -33,13 +34,13 @@ public sealed class WorkedExampleTests
     [Fact]
     public void Ten_losses_are_those_of_the_same_computation_in_doubles()
     {
-        FederatedTask task = FederatedTaskFactory.Create(Options);
+        FederatedTask task = FederatedTask.Create(Options);
         var log = new RunLog(() => 0);
         RunEnd end = InProcessFederation.Run(
             Options, task, new MemoryJournal(), new MemoryModelStore(), log, TestContext.Current.CancellationToken);
         Assert.Equal((RunEndReason.RoundsDone, 10), (end.Reason, end.CommittedRounds));
 
-        SiteExamples data = ExampleLoader.Load(Options, null);
+        SiteExamples data = ExampleSources.Require(Options);
         double[] global = [.. task.InitialModel.Values.ToArray().Select(value => (double)value)];
         foreach (ReportedRound row in log.Rows)
         {

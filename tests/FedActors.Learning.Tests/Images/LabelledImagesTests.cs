@@ -1,8 +1,9 @@
 using FedActors.Core;
 using FedActors.Data.Images;
-using FedActors.Data.Tables.Options;
+using FedActors.Data.Names;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 using FedActors.Learning.Tests.Datasets;
 using Sdcb.SimdCodecs.Jpeg;
 using Sdcb.SimdCodecs.Png;
@@ -116,7 +117,7 @@ public sealed class LabelledImagesTests : IDisposable
         Write("b/1.png", whole);
         var adaptation = new ModelAdaptation(Read(new ImageOptions()).Schema);
 
-        IReadOnlyList<string> warnings = adaptation.AddAll(_directory.Path, new TableOptions());
+        IReadOnlyList<string> warnings = adaptation.AddAll(network => NetworkInputs.Open(network, _directory.Path));
 
         Assert.Equal(2, adaptation.Rows);
         Assert.StartsWith($"{Path.Combine("a", "2.png")} is skipped: ", Assert.Single(warnings), StringComparison.Ordinal);

@@ -1,10 +1,11 @@
 using FedActors.Core.Randomness;
 using FedActors.Core.Vectors;
+using FedActors.Data.Names;
 using FedActors.Data.Schemas;
-using FedActors.Data.Values;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;
+using FedActors.Learning.Tabular;
 
 namespace FedActors.Learning.Tests.Onnx;
 

@@ -10,6 +10,7 @@ using FedActors.Data.Tables.Options;
 using FedActors.Federation.Tests.Tasks;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 using FedActors.Learning.Tests.Datasets;
 using Microsoft.ML.OnnxRuntime;
 using Microsoft.ML.OnnxRuntime.Tensors;

@@ -6,6 +6,7 @@ using FedActors.Learning.Models;
 using FedActors.Learning.Onnx;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;
+using FedActors.Learning.Tabular;
 using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Onnx;

@@ -7,6 +7,7 @@ using FedActors.Data.Tables.Options;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;
+using FedActors.Learning.Tabular;
 using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Predictions;

@@ -1,7 +1,7 @@
+using FedActors.Data.Names;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Columns;
 using FedActors.Data.Tables.Options;
-using FedActors.Data.Values;
 using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
 

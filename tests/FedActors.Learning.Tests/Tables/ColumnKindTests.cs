@@ -1,5 +1,6 @@
 using System.Globalization;
 using FedActors.Core;
+using FedActors.Data.Names;
 using FedActors.Data.Schemas;
 using FedActors.Data.Tables;
 using FedActors.Data.Tables.Columns;

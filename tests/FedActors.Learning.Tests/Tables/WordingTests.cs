@@ -1,4 +1,4 @@
-using FedActors.Data.Values;
+using FedActors.Data.Names;
 
 namespace FedActors.Learning.Tests.Tables;
 

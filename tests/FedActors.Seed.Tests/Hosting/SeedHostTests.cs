@@ -46,7 +46,7 @@ public sealed class SeedHostTests : IDisposable
             seed-node { listen = "127.0.0.1:{{_port}}", kit = "{{_federation.KitOf("seed-1")}}", store = "sqlite:store", state = state }
             """);
         _options = SeedReader.Read(ConfigurationLoader.Load(file, []));
-        _task = FederatedTaskFactory.CreateForSeed(_options.Federation);
+        _task = SeedTask.Create(_options.Federation);
     }
 
     public void Dispose()

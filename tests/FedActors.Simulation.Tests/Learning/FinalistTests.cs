@@ -162,7 +162,7 @@ public sealed class FinalistTests
         var sets = new UnlikeSites(3, 4, Holder: null).DrawTrainingSets();
         Cue[] cues = [new Cue(CueKind.Join, 3).InRound(20), new Cue(CueKind.KillLeader).InRound(22)];
         var world = new ClusterOptions { Run = options.Run, Client = options.Clients, Cues = cues, Agreements = ChaosWorld.Reused };
-        var scenario = new Scenario(options, world, FederatedTaskFactory.FromExamples(options, new SiteSets(sets, sets)));
+        var scenario = new Scenario(options, world, FederatedTask.FromExamples(options, new SiteSets(sets, sets)));
         using var cluster = new SimulatedCluster(scenario.Task, scenario.Cluster);
 
         cluster.Start();

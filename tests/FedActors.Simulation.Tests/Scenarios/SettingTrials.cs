@@ -16,7 +16,7 @@ using FedActors.Core.Rounds;
 using FedActors.Core.Safetensors;
 using FedActors.Core.Training;
 using FedActors.Core.Vectors;
-using FedActors.Data.Sources;
+using FedActors.Data.Options;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
@@ -91,7 +91,7 @@ internal sealed class SettingTrials : IDisposable
                 row => FormattableString.Invariant($"{(row * step % 23 / 4.0) - 2},{(row % 40 == 3 ? "" : row % 7)},{(row % 3 == 0 ? "up" : "down")},{(row * step % 23 > 9 ? "yes" : "no")}"))]);
         }
 
-        SeedTask task = FederatedTaskFactory.CreateForSeed(FederationReader.ReadText($"{Base}\nmodel.initialisation = pytorch", "first model"));
+        SeedTask task = SeedTask.Create(FederationReader.ReadText($"{Base}\nmodel.initialisation = pytorch", "first model"));
         File.WriteAllBytes(Path.Combine(_directory.Path, "first.safetensors"), SafetensorsWriter.ToArray(task.InitialModel()));
     }
 
@@ -243,7 +243,7 @@ internal sealed class SettingTrials : IDisposable
             return Options(run);
         }
 
-        SeedTask task = FederatedTaskFactory.CreateForSeed(run);
+        SeedTask task = SeedTask.Create(run);
         ModelVector first = task.InitialModel();
         float[] model = [.. Enumerable.Range(0, first.Dimension).Select(i => MathF.Sin(i) / 4)];
         FederationOptions rounds = FederationSettings.Defaults with { Run = run.Run, Strategy = run.Strategy with { Settings = [run.Strategy.Terms] } };

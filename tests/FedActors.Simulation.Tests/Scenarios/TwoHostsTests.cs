@@ -28,7 +28,7 @@ public sealed class TwoHostsTests
 
         var options = Scenario.ReadOptions(path, overrides).Options;
         var real = InProcessFederation.Run(
-            options, FederatedTaskFactory.Create(options), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0), CancellationToken.None);
+            options, FederatedTask.Create(options), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0), CancellationToken.None);
 
         Assert.Equal(simulated.End.CommittedRounds, real.CommittedRounds);
         Assert.InRange(real.CommittedRounds, 2, 6);

@@ -106,7 +106,7 @@ internal sealed class TrainingRows
     });
 
     private static ulong[] ContentsOf(TreeProblem problem, ISiteData data) =>
-        FoldDraw.ContentsOf(problem.Study with { Columns = [problem.Label, .. problem.Features] }, data);
+        RowContents.Hash(problem.Study with { Columns = [problem.Label, .. problem.Features] }, data);
 
     /// <summary>Holds out a share of the rows. Both parts are in ascending order.</summary>
     private static (int[] Kept, int[] Held) Divide(

@@ -114,7 +114,7 @@ internal sealed class ContestRows
         new(new PlannedScorer(Basis.Plan, model).Predict(Planned.Subset(rows)), SelectOutcomes(rows));
 
     /// <summary>Returns a hash of each row's cells.</summary>
-    public ulong[] HashContents() => Array.ConvertAll(FoldDraw.ContentsOf(_raw.Study, Data), ContentHash.Mix);
+    public ulong[] HashContents() => Array.ConvertAll(RowContents.Hash(_raw.Study, Data), ContentHash.Mix);
 
     public double[] SelectLabels(int[] rows) => Array.ConvertAll(rows, row => Labels[row]);
 
@@ -200,7 +200,7 @@ internal sealed class ContestRows
     /// <summary>Keeps the rows with enough history, and one row for each time of a series, whatever the table's order.</summary>
     private int[] FindForecastRows(ISiteData data)
     {
-        ulong[] contents = FoldDraw.ContentsOf(_raw.Study, data);
+        ulong[] contents = RowContents.Hash(_raw.Study, data);
         var nearest = new SeriesHistory(Basis.Plan, Series!, new StepRange(1, 1));
         return
         [

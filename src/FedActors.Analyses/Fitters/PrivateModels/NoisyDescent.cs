@@ -1,6 +1,6 @@
 using FedActors.Analyses.PrivateMethods;
 using FedActors.Learning.Models;
-using FedActors.Learning.Predictions;
+using FedActors.Learning.Tabular;
 
 namespace FedActors.Analyses.Fitters.PrivateModels;
 

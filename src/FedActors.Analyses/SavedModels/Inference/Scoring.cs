@@ -109,7 +109,8 @@ internal sealed class Scoring : IDisposable
         var scorer = new Scorer(model);
         try
         {
-            var images = new ImagePredictor(schema, request.Data, (pixels, scores) => scorer.Score(pixels, scores));
+            var images = new ImagePredictor(
+                schema.Picture!, schema.Label.Classes, request.Data, (pixels, scores) => scorer.Score(pixels, scores));
             return new Scoring(images, model.Card, InputKind.Image, request, scorer);
         }
         catch

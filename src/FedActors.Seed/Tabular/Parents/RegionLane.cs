@@ -95,7 +95,7 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
         FederationOptions options =
             await code.CompleteAsync(Planned(() => above.OptionsOf(brief)), brief.Description?.Method, term.Over);
         options = AdaptedClients.AsBegun(options, _store.Runs.Find(brief.Run)?.Configuration);
-        return Planned(() => new PlannedRun(options) { Task = FederatedTaskFactory.CreateForSeed(options) });
+        return Planned(() => new PlannedRun(options) { Task = SeedTask.Create(options) });
     }
 
     private static T Planned<T>(Func<T> plan)

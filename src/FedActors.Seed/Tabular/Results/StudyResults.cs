@@ -103,7 +103,7 @@ internal sealed class StudyResults(RunCatalog runs, MeasuredSites measured, stri
     {
         FederationOptions? folds = StoredColumns.OptionsOf(scores);
         List<string> warnings = [];
-        if (folds is not null && Approximation.Of(FederatedTaskFactory.CardOf(folds)) is { } notice)
+        if (folds is not null && Approximation.Of(RunCard.Describe(folds)) is { } notice)
         {
             warnings.Add($"{StudyNumbers.Capitalised(notice)}.");
         }

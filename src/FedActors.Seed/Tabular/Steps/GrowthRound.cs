@@ -17,7 +17,7 @@ internal static class GrowthRound
         AddedWord[] added = [.. words.Select(word => word.AddIn(last.Round.Next.Value))];
         FederationOptions after = StoredColumns.Grow(before, added);
         (SeedTask narrow, SeedTask wide) =
-            (FederatedTaskFactory.CreateForSeed(before), FederatedTaskFactory.CreateForSeed(after));
+            (SeedTask.Create(before), SeedTask.Create(after));
         var widening = new ModelWidening(
             narrow.Shape, wide.Shape, SchemaGrowth.MapFeatures(before.Data.AgreedSchema!, after.Data.AgreedSchema!));
 

@@ -16,7 +16,7 @@ internal sealed class ValidateStep : IRunStep
         }
 
         FederationOptions main = TrainStep.OptionsOf(run);
-        SeedTask task = FederatedTaskFactory.CreateForSeed(main);
+        SeedTask task = SeedTask.Create(main);
         await RequireTablesAsync(run, cancellation);
         var models = new FoldModel?[count];
         for (int fold = 0; fold < count; fold++)

@@ -4,10 +4,13 @@ internal static class StoredColumns
 {
     /// <summary>Returns the schema that a run began with, whether configured or agreed.</summary>
     public static RunColumns SchemaOf(RegisteredRun run, bool? hasGroups = null) =>
-        OptionsOf(run) is { } options && FederatedTaskFactory.CardOf(options, hasGroups) is var card
+        OptionsOf(run) is { } options && RunCard.Describe(options) is var card
             ? new(card.Schema, ModelTerms.Of(options.Model) with { Loss = card.Architecture?.Loss })
             {
-                Code = card.Code, Settings = card.Settings, Split = card.Split?.Settings, Privacy = card.Privacy,
+                Code = card.Code, Settings = card.Settings, Privacy = card.Privacy,
+                Split = options.Data.IsTable || card.Schema is { Picture: null }
+                    ? RunSplit.ForRounds(options, hasGroups).Recorded?.Settings
+                    : null,
             }
             : new(null, null);
 

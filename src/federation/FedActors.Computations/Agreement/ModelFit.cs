@@ -16,7 +16,7 @@ internal static class ModelFit
             {
             _ when run.Data.ColumnOrder.Count > 0 =>
                 "data.column-order cannot be applied, because no site describes its table. Set data.schema instead.",
-                ModelKind.Cnn or ModelKind.Resnet18 when FederatedTaskFactory.IsToldBySites(run) =>
+                ModelKind.Cnn or ModelKind.Resnet18 when DeclaredSource.IsToldBySites(run) =>
                     "no site reports the shape of its images. Declare it in the run file, for example data.declared { picture "
                     + "= [1, 28, 28], classes = 10 }.",
                 ModelKind.Linear when declared > 0 =>

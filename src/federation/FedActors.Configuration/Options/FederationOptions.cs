@@ -113,6 +113,9 @@ internal abstract record FederationOptions
 
     public DataOptions Data { get; init; } = new();
 
+    /// <summary>The sources of examples that are installed in this process, besides the general ones.</summary>
+    public IReadOnlyList<IExampleSource> Sources { get; init; } = TableSource.All;
+
     public PartitionOptions Partition { get; init; } = new();
 
     public ClientOptions Clients { get; init; } = new();

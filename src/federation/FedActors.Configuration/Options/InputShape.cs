@@ -14,7 +14,7 @@ internal sealed record InputShape(int Features, int Classes, int Targets, IReadO
         new(schema.FeatureCount, schema.Label.Classes.Count, schema.Label.IsClass ? 0 : 1, schema.Picture?.ToArray());
 
     /// <summary>Returns the shape that a run's settings state, or null if they leave it to the sites.</summary>
-    public static InputShape? StatedBy(DataOptions data)
+    public static InputShape? StatedBy(SourceOptions data)
     {
         int classes = data.IsRegression ? 0 : data.Declared.Classes;
         var image = PictureShape.Of(data.Declared.Picture);

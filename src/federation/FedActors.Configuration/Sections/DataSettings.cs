@@ -117,9 +117,7 @@ internal static class DataSettings
             .CountsAlways().In(Everywhere)
         .Set("centres", Whole(1, Roster.PopulationMax), o => o.Centres, "The number of sites that hold data.").CountsAlways()
             .In(Everywhere)
-        .Section("csv", CsvSettings.Section, o => o.Csv, "A table in a file.")
-        .With(SqlSettings.Section, o => o, (_, v) => v)
-        .With(RequestSettings.Section, o => o, (_, v) => v)
+        .With(TableSettings.Section, o => o, (_, v) => v)
         .Section("declared", Declared, o => o.Declared,
             "The shape of the sites' examples, for a seed node that has no data. Such a seed node cannot evaluate the model, "
             + "so all metrics come from the nodes.")
@@ -157,24 +155,12 @@ internal static class DataSettings
             "Settings for data.source = none: how many examples each site claims to have, which determines the weight of its "
             + "synthetic update.")
             .In(Trainers & When("synthetic updates without examples", o => o is { DrawsUpdates: true, Data.Source: DataSource.None or DataSource.Declared }))
-        .Then((section, o) =>
+        .Then(TableSettings.RequireTable)
+        .Then((_, o) => o with
         {
-            if (o is { Source: DataSource.Csv, Csv.Files: [] })
-            {
-                section.RequiredString("csv.file");
-            }
-
-            if (o is { IsTable: true, Label: null, RunMayNameLabel: false })
-            {
-                section.RequiredString($"{Kebab(o.Source)}.label");
-            }
-
-            return o with
-            {
-                Synthetic = o.Synthetic with { Centres = o.Centres },
-                Linear = o.Linear with { Centres = o.Centres },
-                Blobs = o.Blobs with { Centres = o.Centres },
-            };
+            Synthetic = o.Synthetic with { Centres = o.Centres },
+            Linear = o.Linear with { Centres = o.Centres },
+            Blobs = o.Blobs with { Centres = o.Centres },
         });
 }
 
@@ -200,7 +186,7 @@ internal static class ImageSettings
         .Set("classes", Texts, o => o.Classes,
             "The classes to use, in order. An empty list uses all class folders, sorted by name. In a cluster, the sites agree "
             + "on a common list of classes.")
-        .List("spellings", CsvSettings.Spellings, new Spelling("", ""), o => o.Spellings,
+        .List("spellings", SpellingsSetting.Entry, new Spelling("", ""), o => o.Spellings,
             "Maps this site's folder names to the run's class names, for example { katze = cat }.", SpellingsSetting.Read)
         .Set("broken", OneOf<BrokenImages>(), o => o.Broken,
             "How to handle an unreadable image. skip: omit it and report its name. refuse: fail at startup.")

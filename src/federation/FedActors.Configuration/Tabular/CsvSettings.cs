@@ -15,13 +15,6 @@ internal static class CsvSettings
                 + "example values = [no, yes]."));
 
     /// <summary>The settings that map a column name or value in a site's file to the spelling that the run uses.</summary>
-    public static SettingSection<Spelling> Spellings { get; } = new SettingSection<Spelling>()
-        .Set("column", TextOrNull, o => o.Column,
-            "The column whose values this entry renames. If null, the entry applies to column names and to the values in all "
-            + "columns.")
-        .Set("from", RequiredText, o => o.From, "The column name or value as it is spelled in this site's data.")
-        .Set("to", RequiredText, o => o.To, "The spelling that the run uses.");
-
     private static readonly SettingType<char?> Delimiter = new(
         "one character, tab or space, or null", (section, name, usual) => section.HasValue(name) ? DelimiterOf(section, name) : usual,
         value => value is { } mark ? NameOf(mark) : null, value => value is { } mark ? $"\"{NameOf(mark)}\"" : "null");
@@ -77,7 +70,7 @@ internal static class CsvSettings
             + "field, \"?\", \"NA\", \"n/d\", \"null\" and \"#DIV/0!\", plus \"-\" and \"none\" in numeric columns. Add \"\" "
             + "to the list to disable the built-in markers, for example if \"NA\" is a real value.")
             .In(OwnTable)
-        .List("spellings", Spellings, new Spelling("", ""), o => o.Spellings,
+        .List("spellings", SpellingsSetting.Entry, new Spelling("", ""), o => o.Spellings,
             "Renames this file's column names and values to match the run. For example, { died = dead } reads \"died\" as "
             + "\"dead\" everywhere, and { outcome { died = dead } } does so only in the \"outcome\" column. Differences in "
             + "case, spaces, hyphens and underscores are ignored.", SpellingsSetting.Read).In(OwnTable)
@@ -156,34 +149,4 @@ internal static class CsvSettings
     };
 
     private static string NameOf(char delimiter) => delimiter switch { '\t' => "tab", ' ' => "space", _ => $"{delimiter}" };
-}
-
-/// <summary>
-/// Reads the shorthand form of the spellings setting, which maps column names and values in the site's file to the spellings
-/// that the run uses.
-/// </summary>
-internal static class SpellingsSetting
-{
-    /// <summary>Reads the shorthand form, for example <c>{ died = dead, outcome { "2" = "1" } }</c>.</summary>
-    public static IReadOnlyList<Spelling> Read(ConfigSection section, string name)
-    {
-        using var json = JsonDocument.Parse(section.Json(name)!);
-        return json.RootElement.ValueKind == JsonValueKind.Object
-            ? [.. json.RootElement.EnumerateObject().SelectMany(word => word.Value.ValueKind == JsonValueKind.Object
-                ? word.Value.EnumerateObject().Select(value => Of(section, name, value) with { Column = word.Name })
-                : [Of(section, name, word)])]
-            : throw Wrong(section, name, json.RootElement);
-    }
-
-    private static Spelling Of(ConfigSection section, string name, JsonProperty word) => word.Value.ValueKind switch
-    {
-        JsonValueKind.String when word.Value.GetString() is { Length: > 0 } text => new Spelling(word.Name, text),
-        JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => new Spelling(word.Name, word.Value.GetRawText()),
-        _ => throw Wrong(section, name, word.Value),
-    };
-
-    private static HoconException Wrong(ConfigSection section, string name, JsonElement found) => section.Error(
-        name,
-            $"found {found.GetRawText()}; expected a mapping from this file's spellings to the run's, for example {name} = {{ "
-            + $"died = dead }}, or {name} = {{ outcome {{ died = dead }} }} for the values of one column.");
 }

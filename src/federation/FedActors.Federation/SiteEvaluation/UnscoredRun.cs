@@ -130,7 +130,7 @@ internal sealed record UnscoredRun(
         Summary = null,
         Rows = [.. sites.Rows.Select(row => row with { Name = FindName(NameOf, row.Centre) })],
         Time = Shares is null ? null : TimeReport.AddUp(Log.Timeline.Snapshot()),
-        SeriesWarning = Task.SeriesColumn is { } column ? TimeSeries.Warning(column) : null,
+        SeriesWarning = Task.SeriesWarning,
     };
 
     /// <summary>Returns null if the run was interrupted, or if its sites withhold nothing.</summary>
@@ -172,7 +172,7 @@ internal sealed record UnscoredRun(
             return evidence with { Sites = sites, ReversedSites = disclosed.Reversed };
         }
 
-        bool hasRealSites = Task.Table?.Examples.Names is not null;
+        bool hasRealSites = Task.SiteNames is not null;
         bool hasTwoClasses = (test.Counts?.Classes ?? Task.ClassNames?.Count) == 2;
         if (WithholdsSiteScores && (hasRealSites || hasTwoClasses))
         {
@@ -205,5 +205,5 @@ internal sealed record UnscoredRun(
 
     public string NameSite(int site) => FindName(NameOf, site) ?? $"site {site}";
 
-    private string? FindName(Func<int, string?>? nameOf, int site) => nameOf?.Invoke(site) ?? Task.Table?.Examples.Names?[site];
+    private string? FindName(Func<int, string?>? nameOf, int site) => nameOf?.Invoke(site) ?? Task.SiteNames?[site];
 }

@@ -1,5 +1,3 @@
-using FedActors.Analyses.SiteModels;
-
 namespace FedActors.Federation.Tasks;
 
 /// <summary>The inputs of a run: the model, the sites' trainers with their data, the test examples and the strategy.</summary>
@@ -60,11 +58,14 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// </summary>
     public TrainerProcesses? Processes { get; init; }
 
-    /// <summary>The examples read from a table. Null if the data is not tabular or this process does not train on it.</summary>
-    public TableExamples? Table { get; init; }
+    /// <summary>Null unless the model is built in and this process has its examples.</summary>
+    public TaskInputs? Inputs { get; init; }
 
-    /// <inheritdoc cref="SiteRows.SeriesColumn"/>
-    public string? SeriesColumn { get => field ?? Table?.Examples.SeriesColumn; init; }
+    /// <summary>The names that the data give to real sites; null unless a dense model trains on their rows.</summary>
+    public IReadOnlyList<string>? SiteNames { get; init; }
+
+    /// <inheritdoc cref="SiteExamples.SeriesWarning"/>
+    public string? SeriesWarning { get; init; }
 
     /// <inheritdoc cref="ModelEvidence.GroupSize"/>
     public int GroupSize { get; init; } = 1;
@@ -72,13 +73,57 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <inheritdoc cref="ModelEvidence.IsInTimeOrder"/>
     public bool IsInTimeOrder { get; init; }
 
-    /// <summary>The sites' comparisons with their own models; null unless the model is built in and really trained.</summary>
-    public NetworkComparisons? Comparisons { get; init; }
+    /// <summary>Gets the examples from the run's source, and builds the model, evaluator and strategy.</summary>
+    /// <param name="dataDirectory">Overrides the configured location of the files; null uses the configuration.</param>
+    /// <param name="secrets">
+    /// The randomness for private training; null uses the operating system's generator, so such runs are not reproducible.
+    /// </param>
+    /// <exception cref="MalformedInputException">
+    /// The data is missing, damaged, or cannot be partitioned as configured.
+    /// </exception>
+    public static FederatedTask Create(FederationOptions options, string? dataDirectory = null, TrainingSecrets? secrets = null)
+    {
+        if (options.Model.Kind == ModelKind.None)
+        {
+            return Of(options, SyntheticSites.Pretend(options), FirstModel.CreateFlat(options.Model));
+        }
+
+        if (options is { SyntheticTraining: true, Data.Source: DataSource.Declared })
+        {
+            InputShape inputs = ExampleSources.Find(options).FindShape(options)!;
+            return Of(options, SyntheticSites.Pretend(options), FirstModel.Create(options, inputs));
+        }
+
+        if (options.Model.IsOfProcess)
+        {
+            return ProcessTask.Create(options, dataDirectory, OrSystem(secrets));
+        }
+
+        SiteExamples examples = ExampleSources.Require(ImageChannels.Settle(options, dataDirectory), dataDirectory);
+        DenseTask.RequireClasses(options, examples.Train[0], dataDirectory);
+        return DenseTask.Create(options, examples, OrSystem(secrets));
+    }
+
+    /// <summary>Builds the task for examples in memory. Only the number of sites is taken from <c>data</c>.</summary>
+    /// <exception cref="ArgumentException">The number of example sets differs from the number of sites.</exception>
+    /// <exception cref="MalformedInputException">The strategy is incompatible with the model.</exception>
+    public static FederatedTask FromExamples(FederationOptions options, SiteSets examples, TrainingSecrets? secrets = null) =>
+        examples.Train.Count == options.Data.Centres
+            ? Build(options, SiteExamples.Wrap(examples), OrSystem(secrets))
+            : throw new ArgumentException($"There are {examples.Train.Count} training sets, but data.centres is "
+                + $"{options.Data.Centres}; set data.centres to the number of sets.", nameof(examples));
+
+    /// <summary>Builds the task for examples that the caller has read.</summary>
+    public static FederatedTask FromSites(FederationOptions options, SiteExamples examples, TrainingSecrets secrets)
+    {
+        DenseTask.RequireClasses(options, examples.Train[0], dataDirectory: null);
+        return Build(options, examples, secrets);
+    }
 
     /// <exception cref="MalformedInputException">The run's strategy is incompatible with the model.</exception>
     public static FederatedTask Of(FederationOptions options, ISiteTrainers sites, ModelVector first)
     {
-        Strategy strategy = FederatedTaskFactory.StrategyFor(options, first.Shape);
+        Strategy strategy = RunStrategy.Create(options, first.Shape);
         return new FederatedTask(sites, SharedLayout.Extended(first, strategy), strategy, options.Data.Centres);
     }
 
@@ -111,155 +156,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>Unlike <see cref="ExamplesPerClassOf"/>, this also has the user's code read its own examples.</summary>
     public IReadOnlyList<long>? CountClasses(ClientId client) =>
         Sites is ProcessSites && TrainerOf(client) is DatasetTrainer own ? own.CountClasses() : ExamplesPerClassOf(client);
-}
 
-/// <param name="InitialModel">
-/// Creates the model of round 0 from the run's random seed. Each call creates a new instance, so the model need not be kept in
-/// memory.
-/// </param>
-/// <param name="Evaluator">Evaluates models on test examples; null if the seed node has no test examples.</param>
-internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel, Strategy Strategy, IEvaluator? Evaluator)
-{
-    /// <summary>
-    /// Creates the complete initial model. Null if the trained parameter vector fully describes the model, that is, if there
-    /// are no additional tensors or tensor roles.
-    /// </summary>
-    public Func<TensorFile>? Whole { get; private init; }
+    private static FederatedTask Build(FederationOptions options, SiteExamples examples, TrainingSecrets secrets) =>
+        options.Model.IsOfProcess ? ProcessTask.Create(options, examples, secrets) : DenseTask.Create(options, examples, secrets);
 
-    /// <summary>The digest of the frozen tensors, which is the same at all sites; null if all tensors are trained.</summary>
-    public Sha256Digest? Rest { get; private init; }
-
-    /// <summary>
-    /// The digest of the model's integer and constant buffers; null if the initial model does not record this digest.
-    /// </summary>
-    public Sha256Digest? Kept { get; private init; }
-
-    /// <summary>
-    /// Creates the task for a run whose model is defined only by a file. Tensors that are not exchanged with the sites stay in
-    /// the file.
-    /// </summary>
-    internal static SeedTask Of(FederationOptions options, WeightsFile first)
-    {
-        ModelShape shape = first.Travelling(options.Model.Trained);
-        Strategy strategy = FederatedTaskFactory.StrategyFor(options, shape);
-        return new SeedTask(SharedLayout.Of(shape, strategy), () => SharedLayout.Extended(first.Read(shape), strategy), strategy, null)
-        {
-            Whole = first.Roles is null && options.Model.Trained.Count == 0 && first.Stored.Tensors.Count == shape.Tensors.Count ? null : () => first.Stored,
-            Rest = first.FrozenDigest(shape.Tensors.Select(tensor => tensor.Name)),
-            Kept = ModelRest.Of(first).KeptDigest,
-        };
-    }
-
-    /// <summary>Creates the task for a run in which some of the model's tensors may be frozen.</summary>
-    /// <exception cref="Core.MalformedInputException">
-    /// The strategy is incompatible with the model, or the trained part is invalid.
-    /// </exception>
-    internal static SeedTask Of(FederationOptions options, ModelShape whole, Func<ModelVector> first, Func<ModelPart?, IEvaluator?> evaluatorOf)
-    {
-        // A large model is initialised only when it is needed.
-        ModelPart? part = options.Model.Trained.Count == 0 ? null : FederatedTaskFactory.PartOf(options.Model, first());
-        ModelShape shape = part?.Shape ?? whole;
-        Strategy strategy = FederatedTaskFactory.StrategyFor(options, shape);
-        return new SeedTask(SharedLayout.Of(shape, strategy), () => SharedLayout.Extended(Trained(first()), strategy), strategy, evaluatorOf(part))
-        {
-            Whole = part is null ? null : () => TensorFile.Of(first()), Rest = part?.Rest().FrozenDigest,
-        };
-
-        ModelVector Trained(ModelVector made) => FederatedTaskFactory.PartOf(options.Model, made)?.First() ?? made;
-    }
-}
-
-/// <param name="LocalTest">Each site's held-out examples. A set may be empty.</param>
-/// <param name="ClassNames">The name of each class; null if the classes are only numbered.</param>
-internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet Test, IReadOnlyList<ExampleSet> LocalTest, IReadOnlyList<string>? ClassNames)
-{
-    /// <summary>The schema that was used to read the table's rows; null if there is no table.</summary>
-    public Schema? Schema { get; init; }
-
-    public IReadOnlyList<string> Notes { get; init; } = [];
-
-    /// <inheritdoc cref="SiteRows.SeriesColumn"/>
-    public string? SeriesColumn { get; init; }
-
-    public RowWarnings Warnings { get; init; } = RowWarnings.None;
-
-    /// <summary>Names the files that are skipped because they are damaged.</summary>
-    public IReadOnlyList<string> FileWarnings { get; init; } = [];
-
-    /// <summary>The notes and the warnings. The examples of several sites have each warning only once.</summary>
-    public IReadOnlyList<string> Lines =>
-    [
-        .. Notes, .. FileWarnings.Select(warning => $"warning: {warning}"),
-        .. Warnings.ToNotes().Concat(SeriesColumn is { } time ? [$"warning: {TimeSeries.Warning(time)}"] : []),
-    ];
-
-    /// <summary>See <see cref="ClippingCheck"/>. They are known only where the table is.</summary>
-    public IReadOnlyList<string> ClippedColumns { get; init; } = [];
-
-    /// <summary>What was found while the sites agreed on their columns; null if they have not described them.</summary>
-    public IReadOnlyList<Finding>? AgreedFindings { get; init; }
-
-    /// <summary>The sites or files for which <see cref="SiteRows.TestsOnCopies"/> holds.</summary>
-    public IReadOnlyList<string> CopiedTables { get; init; } = [];
-
-    /// <summary>The <c>data.csv.group</c> value of each site's training examples; null if that setting is not used.</summary>
-    public IReadOnlyList<int[]>? Groups { get; init; }
-
-    public bool HasGroups => Groups is not null;
-
-    /// <summary>The sites' names, if each site corresponds to exactly one value of <c>data.csv.key</c>; otherwise null.</summary>
-    public IReadOnlyList<string>? Names { get; init; }
-
-    /// <summary>The <c>data.csv.key</c> of each example of <see cref="Test"/>, or null.</summary>
-    public string[]? TestKeys { get; init; }
-
-    /// <summary>Each site's rows in its table; empty if there is no table.</summary>
-    public IReadOnlyList<OwnRows> OwnRows { get; init; } = [];
-
-    /// <summary>The groups of <see cref="Test"/> and of each <see cref="LocalTest"/>; null without groups.</summary>
-    public (int[] Pooled, int[][] Local)? HeldOutGroups { get; init; }
-
-    /// <inheritdoc cref="ModelEvidence.GroupSize"/>
-    public int GroupSize => HeldOutGroups is { Pooled: var groups } ? People.Of(groups).RowsTypical : 1;
-
-    /// <summary>Compares the units of real sites. The parts of an artificial partition cannot differ in them.</summary>
-    public Finding[] FindOtherUnits() => Schema is not { } schema || Names is not { Count: > 1 } ? [] : UnitCheck.Find(
-        Names.Zip(Train, (name, rows) => (name, UnitCheck.MeasureMagnitudes(schema, rows))),
-        schema.Columns.Select(each => each.Name));
-
-    public Finding[] CheckData(FederationOptions run) =>
-    [
-        .. AgreedFindings
-            ?? [.. FindOtherUnits(), .. Finding.CopiedRows.Find(CopiedTables), .. Finding.ClippedValues.Find([], ClippedColumns)],
-        .. RunSplit.ForRounds(run, HasGroups).FindSeenRows(),
-    ];
-
-    /// <summary>Returns the examples that a site has held out or, if there are none, its part of the pooled ones.</summary>
-    public (ExampleSet Rows, int[]? Groups) OwnTestOf(int site)
-    {
-        if (LocalTest[site].Count > 0)
-        {
-            return (LocalTest[site], HeldOutGroups?.Local[site]);
-        }
-
-        int[] own = [.. Enumerable.Range(0, Test.Count)
-            .Where(row => Train.Count == 1 || (Names is not null && TestKeys![row] == Names[site]))];
-        return (Test.Subset(own), HeldOutGroups is { Pooled: var groups } ? Array.ConvertAll(own, row => groups[row]) : null);
-    }
-
-    public PartitionChart Picture()
-    {
-        PartitionInput input = Train[0].IsClassification
-            ? PartitionInput.Labelled([.. Train.SelectMany(set => set.Labels.ToArray())], Train[0].ClassCount)
-            : PartitionInput.Unlabelled(Train.Sum(set => set.Count));
-        var held = new int[Train.Count][];
-        int next = 0;
-        for (int centre = 0; centre < held.Length; centre++)
-        {
-            held[centre] = [.. Enumerable.Range(next, Train[centre].Count)];
-            next += Train[centre].Count;
-        }
-
-        return new PartitionChart(new PartitionSummary(input, held), ClassNames);
-    }
+    private static TrainingSecrets OrSystem(TrainingSecrets? secrets) => secrets ?? new(_ => SystemRandomness.Instance);
 }

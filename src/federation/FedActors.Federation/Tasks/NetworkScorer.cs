@@ -36,7 +36,7 @@ internal sealed class NetworkScorer(TrainerProcesses processes, ModelVector mode
     /// <summary>Returns the schema of a run on images whose classes have numbers instead of names, or null.</summary>
     public static Schema? ImageSchemaOf(FederationOptions run)
     {
-        SiteExamples? loaded = run.Data.Source == DataSource.Idx ? ExampleLoader.Load(run, null) : null;
+        SiteExamples? loaded = run.Data.Source == DataSource.Idx ? ExampleSources.Require(run) : null;
         IEnumerable<int> classes = run.Data.Idx.Classes is [_, ..] chosen ? chosen
             : Enumerable.Range(0, loaded?.Test.ClassCount ?? run.Data.Declared.Classes);
         return (loaded?.Test.Picture ?? PictureShape.Of(run.Data.Declared.Picture)) is { } picture

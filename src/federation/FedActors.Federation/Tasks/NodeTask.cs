@@ -43,11 +43,11 @@ internal sealed record NodeTask(
     /// <summary>The trainer processes; null if training runs in this process. The task's owner must dispose of them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
-    /// <inheritdoc cref="FederatedTask.Table"/>
-    public TableExamples? Table { get; init; }
+    /// <inheritdoc cref="FederatedTask.Inputs"/>
+    public TaskInputs? Inputs { get; init; }
 
-    /// <summary>Prepares the comparison of the exported model with the site's own; null unless the model is built in.</summary>
-    public Func<Strategy, ModelVector, TrainingTask, DeferredComparison>? Compare { get; init; }
+    /// <summary>The index of this site's examples in <see cref="Inputs"/>.</summary>
+    public int Part { get; init; }
 
     /// <summary>
     /// Whether the trainer can safely be given a task that requires example-level privacy: it either adds the required noise or
@@ -57,7 +57,7 @@ internal sealed record NodeTask(
 
     /// <summary>Creates the task for a trainer that has its own data. The node's configuration file defines the model.</summary>
     public static NodeTask Of(NodeOptions options, ITrainer trainer) =>
-        new(trainer, SharedLayout.ModelOf(FederatedTaskFactory.CreateForSeed(options.Federation).Shape)) { ClipNorm = options.Federation.Run.Local.ClipNorm, AddsNoise = trainer is IPrivateTrainer };
+        new(trainer, SharedLayout.ModelOf(SeedTask.Create(options.Federation).Shape)) { ClipNorm = options.Federation.Run.Local.ClipNorm, AddsNoise = trainer is IPrivateTrainer };
 
     /// <exception cref="MalformedInputException">
     /// The data is missing or damaged, cannot be partitioned as configured, or does not contain the requested part.
@@ -84,7 +84,7 @@ internal sealed record NodeTask(
         federation = federation with { Site = site };
         LocalCode? code = LocalCode.Of(federation.Model);
         federation = ServerRecord.With(federation, options.Kit, code);
-        FederatedTask task = FederatedTaskFactory.Create(federation, null, new TrainingSecrets(_ => SystemRandomness.Instance, options.Rules.TellsLosses));
+        FederatedTask task = FederatedTask.Create(federation, null, new TrainingSecrets(_ => SystemRandomness.Instance, options.Rules.TellsLosses));
         var centre = new ClientId(part);
         return new NodeTask(task.TrainerOf(centre), SharedLayout.ModelOf(task.Shape), task.ExamplesPerClassOf(centre))
         {
@@ -94,9 +94,8 @@ internal sealed record NodeTask(
             Card = task.Card,
             Design = federation.DrawsUpdates ? null : federation.Model.Design,
             Rest = task.Rest,
-            Table = task.Table,
-            Compare = task.Comparisons is not { } own ? null
-                : (strategy, model, last) => own.Of(part, strategy, model, last.RunSeed, last.Local.ClassWeights),
+            Inputs = task.Inputs,
+            Part = part,
             Processes = task.Processes,
             // If this node holds all the data, it also holds the pooled test examples.
             Evaluator = task.EvaluatorOf(centre) ?? (isWhole ? task.Evaluator : null),

@@ -34,7 +34,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         {
             (ModelVector whole, string[] omitted) = isStart && trains
                 ? new PretrainedBase(model.From!.OpenUnchanged(), own).Load()
-                : (FederatedTaskFactory.GivenModel(model, tensors.Shape) ?? own, []);
+                : (FirstModel.FindGiven(model, tensors.Shape) ?? own, []);
             return SplitWhole(processes, model, whole) with { Omissions = omitted };
         }
 
@@ -110,7 +110,7 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     /// <summary>Splits the model of a trainer that does not keep the other tensors itself.</summary>
     private static ProcessModel SplitWhole(TrainerProcesses processes, ModelOptions model, ModelVector whole)
     {
-        ModelPart? part = FederatedTaskFactory.PartOf(model, whole);
+        ModelPart? part = FirstModel.FindPart(model, whole);
         var roles = new TensorRoles { Buffers = [.. whole.Shape.Buffers.Select(buffer => buffer.Name)] };
         if (part is null)
         {

@@ -13,14 +13,18 @@ internal static class ProcessTask
     /// <exception cref="MalformedInputException">
     /// The trainer process fails to start or has no trainable parameters, or the data is missing or damaged.
     /// </exception>
-    public static FederatedTask Create(FederationOptions options, string? dataDirectory, TrainingSecrets secrets) => Create(options, options.Data.Source switch
+    public static FederatedTask Create(FederationOptions options, string? dataDirectory, TrainingSecrets secrets)
     {
-        DataSource.None => null,
-        DataSource.Declared => throw new MalformedInputException("data.source = declared",
-            "this source is only for seed nodes, but a run needs data to train on. Specify a source with examples, or set "
-            + "data.source = none if the script loads its own data."),
-        _ => ExampleLoader.Load(ImageChannels.Settle(options, dataDirectory), dataDirectory),
-    }, secrets);
+        if (options.Data.Source == DataSource.Declared)
+        {
+            throw new MalformedInputException("data.source = declared",
+                "this source is only for seed nodes, but a run needs data to train on. Specify a source with examples, or set "
+                + "data.source = none if the script loads its own data.");
+        }
+
+        FederationOptions settled = ImageChannels.Settle(options, dataDirectory);
+        return Create(options, ExampleSources.Find(options).Load(settled, dataDirectory), secrets);
+    }
 
     /// <param name="examples">The sites' examples; null if the trainer process loads the data itself.</param>
     /// <exception cref="MalformedInputException">The trainer process fails to start or has no trainable parameters.</exception>
@@ -35,7 +39,7 @@ internal static class ProcessTask
             Picture = like?.Picture?.ToArray(),
             Classes = like?.ClassCount ?? 0,
             Targets = like?.TargetCount ?? 0,
-            HasNoLabel = examples?.Schema?.Label.Name == DataRequest.NoLabel ? true : null,
+            HasNoLabel = examples is { Schema.Label.IsAbsent: true } ? true : null,
             BatchSize = options.Run.Local.BatchSize,
             Settings = SettingsOf(options),
             Arguments = [.. options.Model.Arguments, .. options.Trainer.Arguments],
@@ -74,32 +78,26 @@ internal static class ProcessTask
             }
 
             processes.WatchFiles(examples?.Train ?? []);
-            var centres = new ProcessSites(processes, examples, secrets) { IsInTimeOrder = options.Data.TimeColumn is not null };
+            var centres = new ProcessSites(processes, examples, secrets) { IsInTimeOrder = options.Data.IsInTimeOrder };
             return FederatedTask.Of(options, centres, first) with
             {
                 Evaluator = centres.Pooled(first.Dimension),
                 ClassNames = examples?.ClassNames,
-                Card = FederatedTaskFactory.CardOf(options) with
-                {
-                    Schema = examples?.Schema ?? ImageSchemaOf(options, examples),
-                    Split = examples?.Schema is { Picture: null }
-                        ? RunSplit.ForRounds(options, examples.HasGroups).Recorded
-                        : null,
-                },
+                Card = DescribeModel(options, examples),
                 Picture = examples?.Picture(),
                 DataLines =
                 [
-                    .. RunSplit.DescribeAssumption(options, examples is { HasGroups: true }),
-                    .. examples?.Lines ?? [], .. OrderNotes(options, examples?.Schema), $"{processes.Ready.Software} trains",
+                    .. examples?.DescribeSplit(options) ?? [], .. examples?.Lines ?? [],
+                    .. examples?.DescribeOrder(options) ?? [], $"{processes.Ready.Software} trains",
                     .. model.Omissions.Select(line => $"warning: {line}"),
                     .. TorchrunCommand.Describe(options), .. ValidationSplit.NotesOn(options, examples),
                 ],
                 Processes = processes,
-                SeriesColumn = examples?.SeriesColumn,
+                SeriesWarning = examples?.SeriesWarning,
                 GroupSize = examples?.GroupSize ?? 1,
                 IsInTimeOrder = centres.IsInTimeOrder,
                 DataFindings = examples?.CheckData(options) ?? [],
-                Comparisons = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
+                Inputs = options.Model.IsBuiltInNetwork ? new(options, examples!) { Start = start } : null,
                 Part = part,
                 Rest = rest,
                 Omissions = model.Omissions,
@@ -143,21 +141,21 @@ internal static class ProcessTask
         start with { Settings = SettingsOf(options), Arguments = [.. options.Model.Arguments, .. options.Trainer.Arguments] },
         processesMax: 1, TimeProvider.System);
 
-    /// <summary>Describes images whose classes have no folder names, so that the model file is enough for predictions.</summary>
-    private static Schema? ImageSchemaOf(FederationOptions options, SiteExamples? examples) =>
-        options.Model.IsBuiltInNetwork && options.Site is null
-            && examples?.Train[0] is { Picture: { } picture, ClassCount: var count }
-            ? LabelledImages.SchemaOf(picture, examples.ClassNames
-                ?? [.. (options.Data.Idx.Classes is [_, ..] chosen ? chosen : Enumerable.Range(0, count))
-                    .Select(label => $"{label}")])
-            : null;
+    private static ModelCard DescribeModel(FederationOptions options, SiteExamples? examples)
+    {
+        ModelCard card = RunCard.Describe(options) with { Schema = null };
+        card = examples?.AddTo(card, options) ?? card;
+        bool isOfNumberedImages = card.Schema is null && options is { Model.IsBuiltInNetwork: true, Site: null };
+        if (!isOfNumberedImages || examples?.Train[0] is not { Picture: { } picture, ClassCount: var count })
+        {
+            return card;
+        }
 
-    /// <summary>A saved network may have pretrained weights, which depend on the order of its inputs.</summary>
-    private static string[] OrderNotes(FederationOptions options, Schema? schema) =>
-        options is { Model.Kind: ModelKind.Module or ModelKind.Torchscript, Data.ColumnOrder: [] } && schema?.Columns.Count > 1
-            ? [$"the network receives {Cells.List([.. schema.Columns.Select(column => column.Name)])} in this order; a run "
-                + "can state another in data.column-order"]
-            : [];
+        // These classes have no folder names. The card describes them, so that the model file is enough for predictions.
+        IEnumerable<int> labels = options.Data.Idx.Classes is [_, ..] chosen ? chosen : Enumerable.Range(0, count);
+        IReadOnlyList<string> classes = examples.ClassNames ?? [.. labels.Select(label => $"{label}")];
+        return card with { Schema = LabelledImages.SchemaOf(picture, classes) };
+    }
 
     public static uint FirstSeedOf(FederationOptions options) =>
         new SeededRandom(options.Seed, 0, 0, RandomPurpose.ModelInitialisation).NextUInt32();

@@ -5,6 +5,21 @@ namespace FedActors.Federation.Tasks;
 /// </summary>
 internal sealed class SyntheticSites(Func<ClientId, long> examplesOf) : ISiteTrainers
 {
+    /// <summary>Creates sites that claim to have the numbers of examples that <c>data.none</c> gives.</summary>
+    public static SyntheticSites Pretend(FederationOptions options)
+    {
+        ExampleCountOptions none = options.Data.None;
+        long most = options.Run.ExamplesMax;
+        long Draw(int site) => (long)Math.Min(most, SeededRandom.ParetoOf(
+            SeededRandom.FirstDouble(options.Seed, 0, site, RandomPurpose.DataGeneration), none.Examples, 1 / none.Spread));
+        return new(client => Math.Min(most, client.Value switch
+        {
+            var site when site < none.Sizes.Count => none.Sizes[site],
+            _ when none.Spread == 0 => none.Examples,
+            var site => Draw(site),
+        }));
+    }
+
     public long ExamplesOf(ClientId client) => examplesOf(client);
 
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => null;

@@ -35,7 +35,7 @@ internal sealed record ValidationSplit(int[] Train, int[] HeldOut, string? Notic
         null => [],
         { WhyNotValidated: null } may when sites is not null => sites.Train
             .Select((own, site) =>
-                Of(own, sites.Groups?[site], options.Data.TimeColumn is not null, DataSetRules.CellMinDefault).Notice)
+                Of(own, sites.Groups?[site], options.Data.IsInTimeOrder, DataSetRules.CellMinDefault).Notice)
             .OfType<string>().CountBy(notice => notice)
             .Select(same => $"at {same.Value} of {sites.Train.Count} sites, {same.Key}").Prepend($"{may}"),
         var may => [$"{may}"],
@@ -43,7 +43,7 @@ internal sealed record ValidationSplit(int[] Train, int[] HeldOut, string? Notic
 
     private static HashSet<int> Drawn(ExampleSet examples, int[] person, int folds)
     {
-        int[] fold = TrainedFolds.Draw(examples, person, new FoldTerms(folds, Seed: 0));
+        int[] fold = FoldDraw.Of(examples, person, folds, seed: 0);
         IEnumerable<int> rows = Enumerable.Range(0, examples.Count);
 
         // A rare class is never missing from training. If it has a few people, it is not missing from validation either.

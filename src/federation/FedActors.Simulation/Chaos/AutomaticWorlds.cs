@@ -36,7 +36,7 @@ internal static class AutomaticWorlds
         var data = new UnlikeSites(seed, sites, random.NextBool(0.3) ? null : DrawHolder());
         FederationOptions options = ReadOptions(data, DrawModel(data, random), isMasked, joins ? sites - 1 : sites);
         ExampleSet[] sets = data.DrawTrainingSets(), none = [.. sets.Select(set => set.Subset([]))];
-        FederatedTask task = FederatedTaskFactory.FromExamples(options, new SiteSets(sets, none));
+        FederatedTask task = FederatedTask.FromExamples(options, new SiteSets(sets, none));
 
         TimeSpan DrawTime(double from, double until) => TimeSpan.FromSeconds(from + random.NextInt((int)(until - from)));
         double length = options.Run.Automatic!.FitsConvex ? LinearShare : 1;

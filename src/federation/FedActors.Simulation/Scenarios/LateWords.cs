@@ -34,7 +34,7 @@ internal static class LateWords
             {
                 LacksPermission = run.Run.Encryption is not null,
             };
-            string name = scenario.NameOf(site) ?? task.Table?.Examples.Names?[site] ?? $"site {site}";
+            string name = scenario.NameOf(site) ?? task.SiteNames?[site] ?? $"site {site}";
             if (offer.NewWords.Count > 0 && rules.Decide(name, offer).Refusal is { } refusal)
             {
                 yield return new Finding.GrowthAssumed(name, refusal.Reason, refusal.Advice);
@@ -51,7 +51,7 @@ internal static class LateWords
     {
         List<(NewWord Word, long Rows)> counts =
             [.. schema.Label.Classes.Select(word => new NewWord(word)).Zip(task.ExamplesPerClassOf(new ClientId(site)) ?? [])];
-        if (task.Table?.Examples.Train[site] is { } rows)
+        if (TableFolds.Find(task.Inputs)?.Examples.Train[site] is { } rows)
         {
             long CountRows(int feature) =>
                 Enumerable.Range(0, rows.Count).Count(row => rows.Features[(row * rows.FeatureCount) + feature] != 0);

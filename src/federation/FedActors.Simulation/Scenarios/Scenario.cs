@@ -11,7 +11,7 @@ internal sealed class Scenario
         Options = options;
         bool permits = cluster.PermitsOwnSums && options.Rehearsed.All(site => site.Rules.PermitsOwnSumsInTraining);
         Cluster = FleetReader.Place(FleetReader.KeepAway(cluster, task.Declining) with { PermitsOwnSums = permits }, task.Centres,
-            options.Rehearsed is [] ? task.Table?.Examples.Names : [.. options.Rehearsed.Select(site => site.Name)]);
+            options.Rehearsed is [] ? task.SiteNames : [.. options.Rehearsed.Select(site => site.Name)]);
         Federated = task;
         Task = new ClusterTask
         {
@@ -36,7 +36,7 @@ internal sealed class Scenario
     public int Threads => Cluster.Threads;
 
     /// <summary>An SVG chart of how the examples are distributed over the sites; null if the scenario has no data.</summary>
-    public string? PartitionSvg => Federated.Picture?.ToSvg(site => NameOf(site) ?? Federated.Table?.Examples.Names?[site]);
+    public string? PartitionSvg => Federated.Picture?.ToSvg(site => NameOf(site) ?? Federated.SiteNames?[site]);
 
     /// <summary>A few lines that summarise the table that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; }
@@ -100,7 +100,7 @@ internal sealed class Scenario
     /// <summary>Loads the data of a run, or of its sites.</summary>
     public static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides, TrainingSecrets secrets) =>
         options.Rehearsed is []
-            ? FederatedTaskFactory.Create(options, overrides.DataDirectory, secrets)
+            ? FederatedTask.Create(options, overrides.DataDirectory, secrets)
             : overrides.Rehearse!(options, overrides, secrets);
 
     /// <summary>Returns all settings that determine the examples, the model and the evaluator, as text.</summary>

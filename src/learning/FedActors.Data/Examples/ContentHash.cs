@@ -22,6 +22,14 @@ internal static class ContentHash
         return Mix(hash ^ rest);
     }
 
+    /// <summary>Gives each occurrence of a hash a value of its own.</summary>
+    public static ulong[] Number(ulong[] contents)
+    {
+        var occurrences = new Dictionary<ulong, int>(contents.Length);
+        return Array.ConvertAll(contents, content =>
+            Mix(content + (Golden * (ulong)CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++)));
+    }
+
     /// <summary>The finaliser of SplitMix64.</summary>
     public static ulong Mix(ulong value)
     {

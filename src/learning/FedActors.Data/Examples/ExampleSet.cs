@@ -198,6 +198,10 @@ public sealed class ExampleSet
         }
     }
 
+    /// <summary>Returns each row's class, or its target in the label's units.</summary>
+    internal double[] ListOutcomes() => [.. Enumerable.Range(0, Count)
+        .Select(row => IsClassification ? Labels[row] : (Targets[row] * TargetDeviation) + TargetMean)];
+
     internal ulong HashRow(int row) => Stored?[row].Hashes.Features ?? ExampleHashes.Compute(GetRows(row, 1));
 
     internal ulong HashRow(int row, double outcome) =>

@@ -10,7 +10,7 @@ internal sealed record DataRequest
     /// The label of a run that predicts no column, such as an autoencoder's. Each site adds it as a column of zeros, so that
     /// such a run takes the same steps as a regression.
     /// </summary>
-    public const string NoLabel = "(no label)";
+    public const string NoLabel = SchemaLabel.AbsentName;
 
     public static DataRequest None { get; } = new();
 

@@ -4,6 +4,11 @@ namespace FedActors.Data.Schemas;
 /// <param name="Name">The name that the run uses for the label column.</param>
 internal sealed record SchemaLabel(string Name)
 {
+    /// <summary>The name of the label of a model that predicts no column, such as an autoencoder.</summary>
+    public const string AbsentName = "(no label)";
+
+    public bool IsAbsent => Name == AbsentName;
+
     /// <summary>The class names, by class index; empty for regression.</summary>
     public IReadOnlyList<string> Classes { get; init; } = [];
 

@@ -40,18 +40,4 @@ internal static class RowFingerprints
             return content;
         })];
     }
-
-    /// <summary>Gives each occurrence of a hash a value of its own.</summary>
-    public static ulong[] Number(ulong[] contents)
-    {
-        var occurrences = new Dictionary<ulong, int>(contents.Length);
-        return Array.ConvertAll(contents, content => Numbered(content, occurrences));
-    }
-
-    /// <summary>Returns fingerprints computed from the features, for examples that are not table rows.</summary>
-    public static ulong[] Of(ExampleSet examples) =>
-        Number([.. Enumerable.Range(0, examples.Count).Select(row => examples.HashRow(row))]);
-
-    private static ulong Numbered(ulong content, Dictionary<ulong, int> occurrences) =>
-        Mix(content + (Golden * (ulong)CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++));
 }

@@ -67,7 +67,7 @@ internal sealed class SourceRows : IDisposable
         field ??= _scanned is not null ? _scanned.People
         : Persons is { } persons ? People.Of(persons) : People.OnePerRow(Table.Lines.Length);
 
-    public ulong[] Fingerprints => field ??= _scanned?.Fingerprints ?? RowFingerprints.Number(Contents);
+    public ulong[] Fingerprints => field ??= _scanned?.Fingerprints ?? ContentHash.Number(Contents);
 
     /// <summary>Whether copies of a row can land on both sides of the hold-out. Those of a known person stay together.</summary>
     public bool HasCopies => _hasCopies ??= _scanned?.HasCopies ?? (Persons is null && RepeatedRows.AreCopies(Contents));

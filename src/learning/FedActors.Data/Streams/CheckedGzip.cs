@@ -2,7 +2,9 @@ using System.IO.Compression;
 
 namespace FedActors.Data.Streams;
 
-/// <summary>Decompresses a gzip file, and rejects it if it is truncated, damaged or exceeds <see cref="TableLimits"/>.</summary>
+/// <summary>
+/// Decompresses a gzip file, and rejects it if it is truncated, damaged or exceeds <see cref="ExpansionLimit"/>.
+/// </summary>
 /// <remarks>
 /// <see cref="GZipStream"/> does not report a truncated file unless a process-wide switch is set. To detect truncation, this
 /// class appends one byte to the input. Decompression of a complete file stops before that byte, whereas decompression of a
@@ -58,7 +60,7 @@ internal sealed class CheckedGzip : ForwardStream
         }
 
         (_unpackedBytes, _hasEnded) = (_unpackedBytes + count, count == 0);
-        TableLimits.RequireExpansion(_source, _packed.FileLength, _unpackedBytes);
+        ExpansionLimit.Require(_source, _packed.FileLength, _unpackedBytes);
         return count;
     }
 

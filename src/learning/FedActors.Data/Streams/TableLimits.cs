@@ -12,26 +12,4 @@ internal static class TableLimits
     public const int LineCharactersMax = 16_000_000;
 
     public const int ColumnsMax = 1_000_000;
-
-    /// <summary>
-    /// The maximum compression ratio. Real tables have a ratio of 3 to 50, very sparse tables about 300, and a single repeated
-    /// byte about 1,000.
-    /// </summary>
-    public const int ExpansionMax = 500;
-
-    /// <summary>Contents up to this size are exempt from the limit on the compression ratio.</summary>
-    public const long ExpansionFreeBytes = 100_000_000;
-
-    /// <exception cref="MalformedInputException">
-    /// The contents are large and have a higher compression ratio than any real table.
-    /// </exception>
-    public static void RequireExpansion(string source, long packedBytes, long unpackedBytes)
-    {
-        if (unpackedBytes > ExpansionFreeBytes && unpackedBytes / ExpansionMax > packedBytes)
-        {
-            throw new MalformedInputException(source, $"the file unpacks to more than {ExpansionFreeBytes / 1_000_000} MB, over "
-                + $"{ExpansionMax} times its compressed size. If it really is a table, unpack it and specify the unpacked "
-                + "file.");
-        }
-    }
 }

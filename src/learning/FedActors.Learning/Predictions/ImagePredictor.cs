@@ -8,24 +8,23 @@ internal sealed class ImagePredictor : IPredictor
 {
     private const int BlockFiles = 64;
 
-    private readonly Schema _schema;
+    private readonly IReadOnlyList<string> _names;
     private readonly PictureShape _shape;
     private readonly string _root;
     private readonly string[] _files, _classes;
     private readonly Action<float[], double[]> _score;
     private readonly ScoreCounts? _counts;
 
-    /// <param name="schema">The model's classes and image shape.</param>
+    /// <param name="classes">The name of each of the model's classes.</param>
     /// <param name="path">A folder, or one image.</param>
     /// <param name="score">A callback that computes the probability of each class for each image.</param>
-    public ImagePredictor(Schema schema, string path, Action<float[], double[]> score)
+    public ImagePredictor(PictureShape shape, IReadOnlyList<string> classes, string path, Action<float[], double[]> score)
     {
-        (_schema, _shape, _score) = (schema, schema.Picture ?? throw new ArgumentException(
-            "The model was not trained on images.", nameof(schema)), score);
+        (_shape, _names, _score) = (shape, classes, score);
         _root = Directory.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!;
         _files = Directory.Exists(path) ? [.. ImageFolder.PicturesBelow(path)] : [path];
-        _classes = [.. schema.Label.Classes.Select(CategoryKey.Of)];
-        _counts = schema.OutputCount > ScoreCounts.ClassesMax ? null : ScoreCounts.ForClasses(schema.OutputCount);
+        _classes = [.. classes.Select(CategoryKey.Of)];
+        _counts = classes.Count > ScoreCounts.ClassesMax ? null : ScoreCounts.ForClasses(classes.Count);
         if (_files.Length == 0)
         {
             throw new MalformedInputException(path,
@@ -42,11 +41,11 @@ internal sealed class ImagePredictor : IPredictor
 
     public IReadOnlyList<string> Notes => [];
 
-    public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _schema.Label.Classes) : null;
+    public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _names) : null;
 
     public IEnumerable<Prediction> Run()
     {
-        int classes = _schema.OutputCount;
+        int classes = _names.Count;
         foreach (string[] block in _files.Chunk(IsOneBlock ? _files.Length : BlockFiles))
         {
             var pixels = new float[block.Length * _shape.Length];

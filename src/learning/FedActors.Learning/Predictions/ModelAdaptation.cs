@@ -43,9 +43,10 @@ internal sealed class ModelAdaptation(Schema schema)
         }
     }
 
-    /// <summary>Adds the usable rows of a table, or the usable images in a folder.</summary>
+    /// <summary>Adds the usable examples that a predictor reads.</summary>
+    /// <param name="open">Opens the examples for a network.</param>
     /// <returns>Warnings that name the others.</returns>
-    public IReadOnlyList<string> AddAll(string path, TableOptions options)
+    public IReadOnlyList<string> AddAll(Func<NetworkScores, IPredictor> open)
     {
         // A predictor scores a whole block, with blanks for unusable examples, before it says which those are.
         Queue<float[]> pending = [];
@@ -59,7 +60,7 @@ internal sealed class ModelAdaptation(Schema schema)
             return new float[block.Count * (schema.OutputCount + 1)];
         }
 
-        IPredictor predictor = new NetworkScores(schema, Collect, mixesRows: false).Open(path, options, kept: []);
+        IPredictor predictor = open(new NetworkScores(schema, Collect, mixesRows: false));
         List<string> warnings = [];
         foreach (Prediction example in predictor.Run())
         {

@@ -11,13 +11,6 @@ internal sealed class TextPredictor(TextOptions options, string path, Action<flo
 
     public ModelMetrics? Metrics => null;
 
-    /// <summary>Returns the inputs and classes of a model that was trained on text.</summary>
-    public static Schema SchemaOf(TextOptions options) => new()
-    {
-        Columns = [.. Enumerable.Range(1, options.Length).Select(at => new SchemaColumn($"character {at}", ColumnKind.Number))],
-        Label = new SchemaLabel("next character") { Classes = new Alphabet(options.Characters).Names },
-    };
-
     public IEnumerable<Prediction> Run()
     {
         var alphabet = new Alphabet(options.Characters);

@@ -105,7 +105,7 @@ internal static class Drill
         (string Name, long Rows)[] sites =
         [
             .. from site in Enumerable.Range(0, task.Centres)
-               let name = scenario.NameOf(site) ?? task.Table?.Examples.Names?[site] ?? $"site-{site}"
+               let name = scenario.NameOf(site) ?? task.SiteNames?[site] ?? $"site-{site}"
                select (name, task.ExpectedExamplesOf(new ClientId(site))),
         ];
         string[] accepting = [.. sites.Select(site => site.Name).Except(task.Declining)];

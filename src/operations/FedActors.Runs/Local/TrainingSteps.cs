@@ -123,7 +123,8 @@ internal sealed class TrainingSteps : IDisposable
 
     private LocalSiteModels? PrepareCombinedModels(RunSummary summary)
     {
-        if (Backend.Task is not { Table.Examples.OwnRows: [_, ..] rows, Processes: null, Strategy.HasGlobalModel: true }
+        if (Backend.Task is not { Processes: null, Strategy.HasGlobalModel: true }
+            || Backend.Task.Inputs?.Examples is not TableExamples { OwnRows: [_, ..] rows }
             || summary.CommittedRounds == 0 || AssembleModel(summary) is not { } model)
         {
             return null;

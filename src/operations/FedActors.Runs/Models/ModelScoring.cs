@@ -36,7 +36,7 @@ internal static class ModelScoring
             + "AdaptTo. In PyTorch, call torch.optim.swa_utils.update_bn(loader, model).");
         FederationOptions? trainer = FindTrainer(model, training, messages);
         var examples = new ModelAdaptation(schema);
-        messages.WarnAll(examples.AddAll(request.Data, request.Table));
+        messages.WarnAll(examples.AddAll(scores => NetworkInputs.Open(scores, request.Data, request.Table)));
         if (trainer is null)
         {
             return (examples.ApplyDense(weights, model.ReadDense()), examples.Rows);
@@ -104,7 +104,7 @@ internal static class ModelScoring
         {
             IPredictor predictor = input == InputKind.Line
                 ? new TextPredictor(run.Data.Text, InputFile.Require("--data", request.Data), network.Scores.Score)
-                : network.Scores.Open(request.Data, request.Table, [.. request.KeptColumns]);
+                : NetworkInputs.Open(network.Scores, request.Data, request.Table, [.. request.KeptColumns]);
             return new Scoring(predictor, model.Card with { Schema = schema }, input, request, network);
         }
         catch
@@ -119,7 +119,7 @@ internal static class ModelScoring
         bool isText = run.Model.Kind == ModelKind.Lstm || run.Data.Source == DataSource.Text;
         if (card.Schema is null && isText)
         {
-            return (TextPredictor.SchemaOf(run.Data.Text), InputKind.Line);
+            return (NetworkInputs.DescribeText(run.Data.Text), InputKind.Line);
         }
 
         Schema schema = card.Schema ?? NetworkScorer.ImageSchemaOf(run) ?? throw new UsageException(

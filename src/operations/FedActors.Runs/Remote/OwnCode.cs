@@ -122,7 +122,7 @@ internal static class OwnCode
 
     private static InputShape MeasureGeneratedShape(FederationOptions run)
     {
-        ExampleSet like = ExampleLoader.Load(run, null).Train[0];
+        ExampleSet like = ExampleSources.Require(run).Train[0];
         return new(like.FeatureCount, like.ClassCount, like.TargetCount, like.Picture?.ToArray());
     }
 

@@ -5,7 +5,7 @@ internal static class JoinedExamples
 {
     /// <param name="read">Null for a site that declines. It keeps its number, and has no examples.</param>
     /// <exception cref="AgreementException">The sites' examples have different shapes.</exception>
-    public static SiteExamples Join(string[] names, SiteExamples?[] read)
+    public static TableExamples Join(string[] names, SiteExamples?[] read)
     {
         SiteExamples first = read.OfType<SiteExamples>().First();
         ExampleSet none = first.Test.Subset([]);
@@ -22,14 +22,16 @@ internal static class JoinedExamples
         bool hasGroups = sites.Any(site => site.Groups is not null);
         int[][] testGroups = [.. sites.Select(site => site.HeldOutGroups?.Pooled ?? Number(site.Test))];
         int[] pooledGroups = [.. testGroups.SelectMany((groups, site) => groups.Select(group => (group * sites.Length) + site))];
-        return new SiteExamples(train, SiteSets.Pool(test), test, first.ClassNames)
+        (string Name, TableExamples Rows)[] tables =
+            [.. from site in names.Zip(sites) where site.Second is TableExamples select (site.First, (TableExamples)site.Second)];
+        return new TableExamples(train, SiteSets.Pool(test), test, first.ClassNames)
         {
             Schema = first.Schema,
             Names = names,
-            OwnRows = [.. sites.SelectMany((site, number) => site.OwnRows.Select(rows => rows with { Site = names[number] }))],
-            CopiedTables = [.. names.Where((_, site) => sites[site].CopiedTables.Count > 0)],
-            SeriesColumn = sites.Select(site => site.SeriesColumn).FirstOrDefault(column => column is not null),
-            Warnings = RowWarnings.Join(sites.Select(site => site.Warnings)),
+            OwnRows = [.. tables.SelectMany(site => site.Rows.OwnRows.Select(rows => rows with { Site = site.Name }))],
+            CopiedTables = [.. tables.Where(site => site.Rows.CopiedTables.Count > 0).Select(site => site.Name)],
+            SeriesColumn = tables.Select(site => site.Rows.SeriesColumn).FirstOrDefault(column => column is not null),
+            Warnings = RowWarnings.Join(tables.Select(site => site.Rows.Warnings)),
             FileWarnings = [.. sites.SelectMany((site, number) => site.FileWarnings.Select(text => $"{names[number]}: {text}"))],
             TestKeys = [.. test.SelectMany((rows, site) => Enumerable.Repeat(names[site], rows.Count))],
             Groups = hasGroups ? [.. sites.Select(site => site.Groups?[0] ?? Number(site.Train[0]))] : null,

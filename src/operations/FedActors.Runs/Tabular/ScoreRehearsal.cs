@@ -41,7 +41,8 @@ internal sealed class ScoreRehearsal(FederationOptions run, SiteRun[] parts, Sit
 
         // Only an evaluation counts the examples that a user's code has loaded.
         long CountRows(IEvaluator test, int site) =>
-            task.Table?.Examples.LocalTest[site].Count ?? test.Evaluate(task.InitialModel.Memory).Examples;
+            TableFolds.Find(task.Inputs)?.Examples.LocalTest[site].Count
+            ?? test.Evaluate(task.InitialModel.Memory).Examples;
         CentreReport?[] perfect = [.. tests.Select((test, site) => test is null ? null : ReportNoErrors(CountRows(test, site)))];
         Released released = Release(task, perfect, round: 0);
         IEvaluator[] scored = [.. released.Reports.Keys.Union(released.Summed).Order().Select(site => tests[site.Value]!)];

@@ -28,7 +28,7 @@ internal sealed class TrainingRehearsal
         SiteRun Open(RehearsedSite site) => new OpenSite(site.Name, site.Own, site.Rules).JoinScoring(description);
         if (!run.ReadsSiteData || run.DrawsUpdates)
         {
-            FederatedTask generated = FederatedTaskFactory.Create(run, overrides.DataDirectory, secrets);
+            FederatedTask generated = FederatedTask.Create(run, overrides.DataDirectory, secrets);
             return new ScoreRehearsal(run, [.. run.Rehearsed.Select(Open)], checks: null).Apply(generated);
         }
 
@@ -36,7 +36,7 @@ internal sealed class TrainingRehearsal
         using var kits = new SiteKits(overrides.Ledgers, new MessageSink((_, text) => warnings.Add(text)));
         var rehearsal = new TrainingRehearsal(run, description, kits, warnings);
         (SiteExamples examples, SiteChecks? checks) = rehearsal.ReadExamples();
-        FederatedTask task = FederatedTaskFactory.FromSites(run, examples, secrets) with
+        FederatedTask task = FederatedTask.FromSites(run, examples, secrets) with
         {
             Declining = [.. rehearsal._parts.Except(rehearsal.Accepting).Select(Name)],
         };
@@ -71,7 +71,7 @@ internal sealed class TrainingRehearsal
                 Array.ForEach(Accepting, part => part.PrepareUpdate());
                 IReadOnlyList<string> remarks = agreement?.Draft.Remarks ?? [];
                 _warnings.AddRange([.. agreement?.Draft.Notes.Except(remarks) ?? [], .. DeclinedSites.Describe(_parts)]);
-                SiteExamples joined = JoinedExamples.Join([.. _parts.Select(Name)], sites);
+                TableExamples joined = JoinedExamples.Join([.. _parts.Select(Name)], sites);
                 Schema? schema = brief.IsUnscaled ? brief.Schema : joined.Schema;
                 return (joined with
                 {
@@ -177,7 +177,7 @@ internal sealed class TrainingRehearsal
     private SiteExamples Read(SiteRun part, RunBrief brief) => Ask(part, brief.Schema, () =>
     {
         NodeOptions own = LocalSchema.ForTraining(brief, part, _kits.OpenLog(Name(part)));
-        SiteExamples examples = ExampleLoader.Load(own.Federation, dataDirectory: null);
+        SiteExamples examples = ExampleSources.Require(own.Federation);
         return examples with { Notes = [.. examples.Notes, .. part.Data?.Rows?.Notes ?? []] };
     });
 

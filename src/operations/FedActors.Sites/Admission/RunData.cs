@@ -87,7 +87,7 @@ internal sealed class RunData : IDisposable
             return new RunData();
         }
 
-        (string directory, ImageOptions wanted) = (ImageLoader.DirectoryOf(data), ImageLoader.OptionsOf(data));
+        (string directory, ImageOptions wanted) = (ImageSource.DirectoryOf(data), ImageSource.OptionsOf(data));
         return new RunData
         {
             Pictures = LabelledImages.Look(directory, wanted),

@@ -26,7 +26,8 @@ internal sealed class SessionResults(RunGuard run, SessionPlan plan, RunGate gat
     /// <summary>Notes that the session has joined a run or sub-run.</summary>
     public void Enter(string step)
     {
-        bool compares = plan is { Trains: true, Task.Compare: not null } && gate.Part is not { IsCombinable: true }
+        bool compares = plan.Trains && NetworkComparisons.Find(plan.Task?.Inputs) is not null
+            && gate.Part is not { IsCombinable: true }
             && gate.Part?.Description is null or { Validation: null, Method.IsEvaluation: false };
         _comparedRun = compares ? step : null;
         if (_expected is [var known, ..] && known.Record.Run == step)
@@ -78,7 +79,8 @@ internal sealed class SessionResults(RunGuard run, SessionPlan plan, RunGate gat
     {
         if (_comparedRun is not null)
         {
-            _node.Comparisons.Add(name, plan.Task!.Compare!(strategy, exported, last));
+            NetworkComparisons own = NetworkComparisons.Find(plan.Task!.Inputs)!;
+            _node.Comparisons.Add(name, own.Of(plan.Task.Part, strategy, exported, last.RunSeed, last.Local.ClassWeights));
         }
     }
 }

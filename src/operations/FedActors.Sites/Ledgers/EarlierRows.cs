@@ -21,7 +21,7 @@ internal sealed class EarlierRows
         Table table = source.Table;
         (int Index, string Item)[] names = [.. table.Layout.Names.Index().Where(name => first.Contains(Wording.Key(name.Item)))];
         _ofHoldOut = names.Length == first.Length && first.Length > 0 && first.Length < table.Profile.Columns.Count
-            ? RowFingerprints.Number(RowFingerprints.HashContents(names, table.Options, table.EachRow()))
+            ? ContentHash.Number(RowFingerprints.HashContents(names, table.Options, table.EachRow()))
             : source.Fingerprints;
     }
 

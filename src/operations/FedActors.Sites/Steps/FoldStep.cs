@@ -22,7 +22,7 @@ internal sealed class FoldStep(RunGuard run) : BriefStep(run)
         own = own with { ExitWhenRunEnds = false, Rules = own.Rules with { Policy = policy } };
         NodeTask task = await Node.Tasks.CreateAsync(own);
         int heldOutMin = description.Protection.IsMasked ? 1 : own.Rules.CellMin;
-        TrainedFolds folds = task.Table!.FoldsOf(0, validation, heldOutMin);
+        TrainedFolds folds = TableFolds.Find(task.Inputs)!.FoldsOf(0, validation, heldOutMin);
         bool hasSameRows = HasSameRows(own, $"{Part.Run} {tag}", Part);
         var plan = new SessionPlan(brief.Run, own, new SessionWork.Training(task))
         {
@@ -37,7 +37,7 @@ internal sealed class FoldStep(RunGuard run) : BriefStep(run)
         Log.Event(LogLevel.Information, "validation", $"run {Part.Run}: training without fold {heldOut + 1}", ("run", Part.Run));
         NodeTask task = plan.Task! with
         {
-            Trainer = plan.Task.Table!.Without(heldOut, folds).TrainerOf(new ClientId(0)),
+            Trainer = TableFolds.Find(plan.Task.Inputs)!.Without(heldOut, folds).TrainerOf(new ClientId(0)),
             ExamplesPerClass = null, DataLines = [],
         };
         await RunSessionAsync(plan with { Work = new SessionWork.Training(task) });

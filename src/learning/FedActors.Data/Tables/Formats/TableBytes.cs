@@ -117,7 +117,7 @@ internal sealed class TableBytes
         var archive = new ZipArchive(bytes, ZipArchiveMode.Read);
         foreach (ZipArchiveEntry entry in archive.Entries)
         {
-            TableLimits.RequireExpansion(_path, entry.CompressedLength, entry.Length);
+            ExpansionLimit.Require(_path, entry.CompressedLength, entry.Length);
         }
 
         return archive;

@@ -1,0 +1,33 @@
+namespace FedActors.Configuration.Sources;
+
+/// <summary>Reads images from one folder for each class, or from the files of CIFAR.</summary>
+internal sealed class ImageSource : IExampleSource
+{
+    public IReadOnlyList<DataSource> Kinds { get; } = [DataSource.Pictures];
+
+    /// <summary>
+    /// Returns the image options. If the sites have agreed on a schema, the classes and the image size are taken from that
+    /// schema.
+    /// </summary>
+    public static ImageOptions OptionsOf(SourceOptions data) =>
+        data.SchemaInForce is { Picture: { } shape, Label.Classes: var classes }
+            ? data.Pictures with { Classes = classes, Size = [shape.Height, shape.Width], Grey = shape.Channels == 1 }
+            : data.Pictures;
+
+    /// <exception cref="MalformedInputException">No directory is configured or passed as an argument.</exception>
+    public static string DirectoryOf(SourceOptions data, string? given = null) => given ?? data.Pictures.Directory
+        ?? throw new MalformedInputException("data.pictures.directory", "the setting is missing. Specify the image folder, "
+            + "which has one subfolder per class, or pass it with --data.");
+
+    public SiteExamples Load(FederationOptions run, string? dataDirectory)
+    {
+        ImageOptions said = OptionsOf(run.Data);
+        LabelledImages data = LabelledImages.Read(DirectoryOf(run.Data, dataDirectory), said, run.ThreadCount);
+        SiteExamples divided = ExampleDivision.HoldOutAndDeal(run, data.Train, data.Test is null ? run.Data.TestShare : 0);
+        return divided with
+        {
+            Test = data.Test ?? divided.Test, ClassNames = data.Classes, Schema = data.Schema, Notes = data.Notes,
+            FileWarnings = data.Warnings,
+        };
+    }
+}
