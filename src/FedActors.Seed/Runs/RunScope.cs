@@ -230,7 +230,7 @@ internal sealed class RunScope
         }
 
         Progress.End(end);
-        Progress.Exports.End(end, trees?.Measured);
+        Progress.Exports.End(end with { Model = trees?.Model ?? end.Model }, trees?.Measured);
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
         string made = end.Model == default ? ""
             : Options is TrainingOptions ? $"; {rounds}model {end.Model}"

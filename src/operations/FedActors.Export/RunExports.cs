@@ -186,7 +186,7 @@ internal sealed class RunExports : IDisposable
             RunOutcome.Stopped => ExportOutcome.Stopped,
             _ => ExportOutcome.Failed,
         };
-        End(outcome, $"{trees?.Model ?? end.Model}");
+        End(outcome, $"{end.Model}");
     }
 
     /// <summary>Returns a task's W3C trace context, or null if the task is not traced.</summary>

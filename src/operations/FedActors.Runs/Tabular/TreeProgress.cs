@@ -68,8 +68,11 @@ internal sealed class TreeProgress(ExportedRun run, ProgressFile? file, MessageS
         messages.ReportProgress($"{outlook.Stage}{IterationText.Metrics(_report)}{(left is null ? "" : $"  {left}")}");
     }
 
-    public void End(QueryOutcome outcome) =>
-        _exports.End(outcome.End, outcome.Result is { } json ? TreeSummary.Of(json)?.Measured : null);
+    public void End(QueryOutcome outcome)
+    {
+        TreeSummary? trees = outcome.Result is { } json ? TreeSummary.Of(json) : null;
+        _exports.End(outcome.End with { Model = trees?.Model ?? outcome.End.Model }, trees?.Measured);
+    }
 
     public void Dispose()
     {

@@ -1,7 +1,7 @@
 namespace FedActors.Core.Lifecycle;
 
 /// <summary>What the general runtime needs to know about a kind of run. Only this class tells the kinds apart.</summary>
-internal static class RunKinds
+internal static class RunKindTraits
 {
     extension(RunKind kind)
     {
