@@ -26,7 +26,9 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         using CancellationTokenRegistration start = cancellation.Register(Failure.Reading.Cancel);
         NamedCue[] cues = ListCues();
         (string name, RunJob complete) = Compose([.. cues.Select(each => each.Cue)]);
-        Runner runner = IsSimulated ? new SimulationRunner(_messages) : new InProcessRunner(output: null, _messages);
+        Runner runner = IsSimulated
+            ? new SimulationRunner(LocalStudies.AndTraining, _messages)
+            : new InProcessRunner(LocalStudies.AndTraining, output: null, _messages);
         var handle = (LocalRunHandle)runner.Start(complete, cancellation);
         handle.ComparesSites = false;
         handle.KeepsPersonalModels = true;

@@ -7,6 +7,7 @@ using FedActors.Runs.Jobs;
 using FedActors.Runs.Local;
 using FedActors.Runs.Messages;
 using FedActors.Runs.Runners;
+using FedActors.Runs.Tabular;
 
 namespace FedActors.Cli.Tests;
 
@@ -55,10 +56,17 @@ public abstract class LocalRunnerContract : RunnerContract
 public sealed class InProcessRunnerTests : LocalRunnerContract
 {
     private protected override Runner CreateRunner() =>
-        new InProcessRunner(new() { OutputDirectory = PathTo("out") }, MessageSink.None);
+        new InProcessRunner(LocalStudies.AndTraining, new() { OutputDirectory = PathTo("out") }, MessageSink.None);
 }
 
 public sealed class SimulationRunnerTests : LocalRunnerContract
 {
-    private protected override Runner CreateRunner() => new SimulationRunner(MessageSink.None);
+    private protected override Runner CreateRunner() => new SimulationRunner(LocalStudies.AndTraining, MessageSink.None);
+}
+
+/// <summary>The contract compares its model with that of a runner which has the module.</summary>
+public sealed class RunnerWithoutModuleTests : RunnerContract
+{
+    private protected override Runner CreateRunner() =>
+        new SimulationRunner(new LocalKinds(new LocalRounds()), MessageSink.None);
 }

@@ -5,6 +5,7 @@ using FedActors.Runs.Jobs;
 using FedActors.Runs.Local;
 using FedActors.Runs.Messages;
 using FedActors.Runs.Runners;
+using FedActors.Runs.Tabular;
 
 namespace FedActors.Cli.Tests;
 
@@ -59,7 +60,8 @@ public abstract class RunnerContract : IDisposable
 
     private string TrainInProcess(RunJob job)
     {
-        using RunHandle run = new InProcessRunner(new() { OutputDirectory = PathTo("reference") }, MessageSink.None).Start(job);
+        using RunHandle run = new InProcessRunner(
+            LocalStudies.AndTraining, new() { OutputDirectory = PathTo("reference") }, MessageSink.None).Start(job);
         return ((LocalTrainingResult)run.Wait()).Summary.ModelDigest;
     }
 }

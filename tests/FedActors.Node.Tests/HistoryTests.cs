@@ -1,3 +1,4 @@
+using FedActors.Daemon.Nodes;
 using Contracts;
 
 namespace FedActors.Node.Tests;

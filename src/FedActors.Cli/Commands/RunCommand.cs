@@ -53,7 +53,7 @@ internal static class RunCommand
         }
 
         var terminal = new Terminal(parsed.WantsJson);
-        using LocalRunHandle run = new InProcessRunner(options, terminal.Messages).Start(job);
+        using LocalRunHandle run = new InProcessRunner(LocalStudies.AndTraining, options, terminal.Messages).Start(job);
         run.KeepsPersonalModels = siteModels is not null;
         int code = Follow(parsed, terminal, run, job, options);
         return code == ExitCode.Done && siteModels is not null ? new SiteModelSession(parsed).Execute(run, siteModels) : code;

@@ -51,7 +51,7 @@ internal static class SimulateCommand
             try
             {
                 ScenarioOverrides played = parsed.GetValue(RunsDrill)
-                    ? Drill.AddTo(path, overrides, new Terminal(parsed.WantsJson).Messages) : overrides;
+                    ? Drill.AddTo(LocalStudies.AndTraining, path, overrides, new Terminal(parsed.WantsJson).Messages) : overrides;
                 return (isLive ? playLive : Execute)(parsed, path, played, parsed.GetValue(output));
             }
             catch (HoconException error)
@@ -83,7 +83,10 @@ internal static class SimulateCommand
         }
 
         var terminal = new Terminal(parsed.WantsJson);
-        var runner = new SimulationRunner(terminal.Messages) { MeasuresContributions = parsed.GetValue(Options.Contributions) };
+        var runner = new SimulationRunner(LocalStudies.AndTraining, terminal.Messages)
+        {
+            MeasuresContributions = parsed.GetValue(Options.Contributions),
+        };
         using LocalRunHandle run = runner.Start(new RunJob { File = path, Overrides = overrides });
         if (run is SimulatedStudy study)
         {

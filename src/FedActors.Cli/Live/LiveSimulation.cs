@@ -30,7 +30,7 @@ internal static class LiveSimulation
         LiveTraining Load() => new(
             SimulationRunner.LoadScenario(path, overrides, Terminal.Errors), path, overrides, output,
             parsed.GetValue(SimulateCommand.Port), plan => Prepare(parsed, plan));
-        using var training = new LocalTrainingRun(Load, terminal.Messages);
+        using var training = new LocalTrainingRun(Load, new SiteReview(), terminal.Messages);
         return new TrainingSession(parsed, terminal)
             .Execute(training, backend => Describe(backend, parsed, path, overrides, output));
     }

@@ -9,7 +9,7 @@ internal sealed class SiteModelSession(ParseResult parsed) : Session(parsed)
     /// <exception cref="UsageException">The run has no model that sites can adapt.</exception>
     public int Execute(LocalRunHandle run, string directory) => Interruptible(stop =>
     {
-        LocalSiteModels models = run.SiteModels ?? throw new UsageException(
+        LocalSiteModels models = SiteReview.FindModels(run) ?? throw new UsageException(
             "--site-models needs a run that trains one model. The result above is complete.");
         Directory.CreateDirectory(directory);
         Say("");

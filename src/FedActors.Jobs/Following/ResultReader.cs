@@ -38,7 +38,7 @@ internal sealed class ResultReader(RunHandle handle, Round[] rounds, IReadOnlyLi
             Findings = [.. listed, .. missing, .. FindUnreachedCues(found)],
             Sites = [.. DescribeSites(found)],
             Analyses = found.Analyses,
-            SiteModels = (handle as LocalRunHandle)?.SiteModels,
+            SiteModels = SiteReview.FindModels(handle),
             ListReportFiles = stop => ListReportFiles(ended, stop),
         };
     }

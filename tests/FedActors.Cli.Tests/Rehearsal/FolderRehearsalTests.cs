@@ -153,7 +153,8 @@ public sealed class FolderRehearsalTests : IDisposable
         Init(Trees);
         Run("run study --out whole");
         (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(_directory["study"], new());
-        var runner = new InProcessRunner(new() { OutputDirectory = _directory["resumed"] }, MessageSink.None);
+        var runner = new InProcessRunner(
+            LocalStudies.AndTraining, new() { OutputDirectory = _directory["resumed"] }, MessageSink.None);
         using (LocalRunHandle run = runner.Start(new RunJob { File = path, Overrides = overrides }, Cancellation))
         {
             Assert.Null(((LocalStudyResult)run.Wait(round => StopAt(run, round.Round == 4), Cancellation)).Study);
@@ -242,6 +243,7 @@ public sealed class FolderRehearsalTests : IDisposable
             Settings = [$"name={name}", .. settings], Ledgers = ledgers is null ? null : _directory[ledgers],
         });
         var runner = new SimulationRunner(
+            LocalStudies.AndTraining,
             new MessageSink((kind, text) => _warnings.AddRange(kind == MessageKind.Warning ? [text] : [])));
         using LocalRunHandle run = runner.Start(new RunJob { File = path, Overrides = overrides }, Cancellation);
         run.ComparesSites = false;

@@ -1,6 +1,6 @@
 using Contracts;
 using FedActors.Core.Identity;
-using FedActors.Sites.State;
+using FedActors.Daemon.Nodes;
 
 namespace FedActors.Federation.Tests.Stores;
 

@@ -3,6 +3,7 @@ using FedActors.Jobs;
 using FedActors.Runs.Jobs;
 using FedActors.Runs.Local;
 using FedActors.Runs.Messages;
+using FedActors.Runs.Tabular;
 using FedActors.Simulation.Scenarios;
 using Cue = FedActors.Simulation.Faults.Cue;
 using CueKind = FedActors.Simulation.Faults.CueKind;
@@ -42,7 +43,8 @@ internal static class FolderTrial
                 .. plan.ListLeaderDeaths().Select(round => new Cue(CueKind.KillLeader).InRound(round)),
             ],
         };
-        LocalRunHandle handle = new SimulationRunner(MessageSink.None).Start(new RunJob { File = file, Overrides = overrides });
+        LocalRunHandle handle = new SimulationRunner(LocalStudies.AndTraining, MessageSink.None)
+            .Start(new RunJob { File = file, Overrides = overrides });
         handle.ComparesSites = false;
         return new Run(Folder.RunName, handle, new UserFailure(), cues: []);
     });

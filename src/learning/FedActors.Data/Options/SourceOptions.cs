@@ -64,6 +64,16 @@ internal abstract record SourceOptions
     /// <summary>Whether the latest examples are held out, and each site's training examples are in time order.</summary>
     public abstract bool IsInTimeOrder { get; }
 
+    /// <summary>Returns the options of a resumed run, which keeps the inputs with which it began.</summary>
+    /// <param name="begun">Null if the release that began the run stored no schema.</param>
+    public virtual SourceOptions Resume(Schema? begun) => this with
+    {
+        AgreedSchema = begun ?? AgreedSchema,
+
+        // Earlier releases stored no schema of images, and read three channels by default.
+        Pictures = Pictures with { Grey = Pictures.Grey ?? false },
+    };
+
     /// <summary>Checks that <see cref="SchemaInForce"/> has its features in the order that the run states.</summary>
     /// <exception cref="MalformedInputException">The orders differ.</exception>
     public abstract void RequireOrder();

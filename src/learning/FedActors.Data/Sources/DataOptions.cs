@@ -65,6 +65,9 @@ internal sealed record DataOptions : SourceOptions
 
     public override bool IsInTimeOrder => TimeColumn is not null;
 
+    public override DataOptions Resume(Schema? begun) =>
+        (DataOptions)base.Resume(begun) with { Csv = Csv with { KeepsOrder = true } };
+
     public override void RequireOrder() => SchemaInForce?.RequireOrder(ColumnOrder);
 
     private DataRequest CompleteRequest()

@@ -6,7 +6,7 @@ internal static class DownloadedImages
     /// <summary>Downloads the images into <c>data/</c> if the run needs them and they are not already present.</summary>
     /// <param name="given">The directory given with <c>--data</c>, or null.</param>
     /// <exception cref="MalformedInputException">The download failed.</exception>
-    public static void Require(DataOptions data, string? given, MessageSink messages)
+    public static void Require(SourceOptions data, string? given, MessageSink messages)
     {
         if (data.Source != DataSource.Idx || data.Idx.DrawnIfAbsent || data.Idx.Find(given) is not null)
         {

@@ -128,15 +128,11 @@ internal sealed class InProcessTraining : TrainingBackend
     /// <summary>A resumed run keeps the columns, the test rows and the tensors with which it began.</summary>
     private static FederationOptions KeepEarlierLayout(FederationOptions options, EarlierStart? earlier)
     {
-        DataOptions data = options.Data with { Split = earlier?.Split ?? options.Data.Split };
-        if (earlier is not null && HasColumns(options))
+        options = options with
         {
-            data = data with { AgreedSchema = earlier.Columns ?? data.AgreedSchema, Csv = data.Csv with { KeepsOrder = true } };
-
-            // Earlier releases stored no schema of images, and read three channels by default.
-            data = data with { Pictures = data.Pictures with { Grey = data.Pictures.Grey ?? false } };
-        }
-
-        return options with { Data = data, Model = options.Model with { Layout = earlier?.Layout } };
+            Data = options.Data with { Split = earlier?.Split ?? options.Data.Split },
+            Model = options.Model with { Layout = earlier?.Layout },
+        };
+        return earlier is null || !HasColumns(options) ? options : options with { Data = options.Data.Resume(earlier.Columns) };
     }
 }

@@ -17,9 +17,6 @@ internal abstract class LocalRunHandle : RunHandle
     /// <summary>Whether a run in rounds computes the sites' personalised models before its trainers end.</summary>
     public bool KeepsPersonalModels { get; set; }
 
-    /// <summary>Null until the run has ended, and unless it keeps personalised models or has a table's built-in model.</summary>
-    public LocalSiteModels? SiteModels { get; protected set; }
-
     /// <summary>The order in which a round lists its sites; null for that of their numbers.</summary>
     protected Func<ClientId, int>? RankSite { get; set; }
 

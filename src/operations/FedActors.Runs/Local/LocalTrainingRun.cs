@@ -17,12 +17,16 @@ internal sealed class LocalTrainingRun : LocalRunHandle
     private LocalTrainingResult? _result;
 
     /// <param name="load">Reads the run's settings and data.</param>
-    public LocalTrainingRun(Func<TrainingBackend> load, MessageSink messages)
+    public LocalTrainingRun(Func<TrainingBackend> load, ITrainingReview? review, MessageSink messages)
     {
         _load = load;
+        Review = review;
         _messages = messages;
         Log = new RunLog(() => _watch.Elapsed.TotalSeconds);
     }
+
+    /// <summary>Null without a module.</summary>
+    public ITrainingReview? Review { get; }
 
     /// <summary>The path of a <see cref="ProgressFile"/>, or null.</summary>
     public string? ProgressPath { get; init; }
@@ -62,7 +66,6 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         steps.Backend.Task.Processes?.ValidationFailed = _messages.Warn;
 
         RunSummary summary = export.Record(options, isSimulated, Log, () => steps.TrainAndScore(stop.Token));
-        SiteModels = steps.SiteModels;
         _result = new LocalTrainingResult(summary);
         return _result;
     }
@@ -126,7 +129,7 @@ internal sealed class LocalTrainingRun : LocalRunHandle
         TrainingBackend backend = _load();
         backend.Task.DataLines.ToList().ForEach(_messages.Inform);
         backend.FleetLines.ToList().ForEach(_messages.ReportProgress);
-        return new TrainingSteps(backend, Log, _messages)
+        return new TrainingSteps(backend, Review, Log, _messages)
         {
             ComparesSites = ComparesSites, KeepsPersonalModels = KeepsPersonalModels,
         };

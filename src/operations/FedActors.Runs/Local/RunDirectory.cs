@@ -57,15 +57,9 @@ internal sealed class RunDirectory
 
     public bool IsEmpty() => !ListEntries().Except([LedgersName]).Any();
 
-    /// <summary>Deletes the sites' ledgers, and the directory too if they were all that it held.</summary>
-    public void DiscardLedgers()
+    /// <summary>Deletes the directory if it holds nothing, not even ledgers.</summary>
+    public void DeleteIfBare()
     {
-        if (!Directory.Exists(LedgersPath))
-        {
-            return;
-        }
-
-        SiteKits.Discard(LedgersPath);
         if (!ListEntries().Any())
         {
             Directory.Delete(Path);
@@ -159,7 +153,7 @@ internal sealed class RunDirectory
             return SchemaJson.Read(File.ReadAllText(ColumnsPath), ColumnsPath);
         }
 
-        return File.Exists(ModelPath) ? SavedModel.Open(ModelPath).Card.Schema : null;
+        return File.Exists(ModelPath) ? ModelCard.Read(new WeightsFile(ModelPath).Notes, ModelPath).Schema : null;
     }
 
     private IEnumerable<string> ListEntries() => Directory.Exists(Path)

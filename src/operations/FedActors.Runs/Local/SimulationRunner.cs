@@ -1,7 +1,7 @@
 namespace FedActors.Runs.Local;
 
 /// <summary>Executes runs in virtual time. The same job and random seed give a bit-identical result.</summary>
-internal sealed class SimulationRunner(MessageSink messages) : Runner
+internal sealed class SimulationRunner(LocalKinds kinds, MessageSink messages) : Runner
 {
     public bool MeasuresContributions { get; init; }
 
@@ -10,24 +10,7 @@ internal sealed class SimulationRunner(MessageSink messages) : Runner
         cancellation.ThrowIfCancellationRequested();
         LocalJob local = LocalJob.From(job);
         ConfigSection root = local.LoadForSimulator();
-        if (StudyRun.IsIn(root))
-        {
-            LocalStudyRun.RefuseContributions(MeasuresContributions);
-            RefuseSeveralStudies(root);
-            return new SimulatedStudy(local, root, messages);
-        }
-
-        if (HasConcurrentRuns(root) || ScenarioTable.Find(local.File, local.Overrides) is not null)
-        {
-            throw new UnsupportedByRunnerException(
-                $"{local.File ?? "the job"} describes several runs, but a job is one run. Remove table and concurrent.runs.");
-        }
-
-        return new LocalTrainingRun(
-            () => new SimulatedTraining(LoadScenario(local.File, local.Overrides, messages), MeasuresContributions), messages)
-        {
-            NameSite = local.NameSite,
-        };
+        return kinds.Find(root).StartSimulated(local, root, MeasuresContributions, messages);
     }
 
     public static bool HasConcurrentRuns(ConfigSection root) => root.SectionList("concurrent.runs").Count > 0;
@@ -42,14 +25,5 @@ internal sealed class SimulationRunner(MessageSink messages) : Runner
         }
 
         return Scenario.Load(path, overrides);
-    }
-
-    private static void RefuseSeveralStudies(ConfigSection root)
-    {
-        if (Array.Find(["concurrent.runs", "table"], root.HasValue) is { } setting)
-        {
-            throw root.Error(setting, "this setting compares or schedules training runs, but an analysis or tree run is "
-                + "simulated on its own; remove the setting.");
-        }
     }
 }

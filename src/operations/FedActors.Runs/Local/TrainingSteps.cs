@@ -3,22 +3,23 @@ namespace FedActors.Runs.Local;
 /// <summary>Performs the steps of a loaded training run when its life cycle asks for them: validate, train and score.</summary>
 internal sealed class TrainingSteps : IDisposable
 {
+    private readonly ITrainingReview? _review;
     private readonly RunLog _log;
     private readonly MessageSink _messages;
     private readonly LocalLifecycle _lifecycle;
     private Stage _stage = Stage.Loaded;
 
     // What each step leaves for the later ones.
-    private Func<RunSummary, RunSummary> _addFoldScores = summary => summary;
     private UnscoredRun? _trained;
     private RunSummary? _scored;
 
-    public TrainingSteps(TrainingBackend backend, RunLog log, MessageSink messages)
+    public TrainingSteps(TrainingBackend backend, ITrainingReview? review, RunLog log, MessageSink messages)
     {
         Backend = backend;
+        _review = review;
         _log = log;
         _messages = messages;
-        bool validates = backend.Options.Validation is not null;
+        bool validates = review?.Validates(backend.Options) == true;
         var plan = new RunPlan(RunPlan.OfTraining(agreesOnColumns: false, validates, scores: true));
         _lifecycle = new LocalLifecycle(backend.Options.Name, RunKind.Training, plan);
     }
@@ -39,9 +40,6 @@ internal sealed class TrainingSteps : IDisposable
 
     /// <inheritdoc cref="LocalRunHandle.KeepsPersonalModels"/>
     public required bool KeepsPersonalModels { get; init; }
-
-    /// <inheritdoc cref="LocalRunHandle.SiteModels"/>
-    public LocalSiteModels? SiteModels { get; private set; }
 
     /// <summary>Returns the final model's file; null until the run has trained, and if it was interrupted.</summary>
     public TensorFile? AssembleModel(RunSummary summary)
@@ -71,7 +69,7 @@ internal sealed class TrainingSteps : IDisposable
                 Backend.Finish();
             }
 
-            return _addFoldScores(_scored!) with { Outcome = _lifecycle.Outcome };
+            return _scored! with { Outcome = _lifecycle.Outcome };
         }
         finally
         {
@@ -94,56 +92,32 @@ internal sealed class TrainingSteps : IDisposable
         switch (step)
         {
             case RunStep.Validate:
-                _addFoldScores = FoldValidation.Run(
-                    Backend.Options, Backend.Task, (fold, log) => Backend.TrainFold(fold, log, stop), _messages.Inform, stop);
+                _review!.Validate(Backend, _messages, stop);
                 break;
             case RunStep.Train:
                 _trained = Backend.Train(_log, stop);
                 break;
             case RunStep.Score:
-                RunSummary scored = _trained!.Score();
-                LocalSiteModels? combined = PrepareCombinedModels(scored);
-                SiteModels = KeepsPersonalModels ? AddPersonalModels(scored, combined) : combined;
-                _scored = ComparesSites ? LocalComparisons.AddTo(scored, _trained, combined, Backend.Options, stop) : scored;
-                _scored = _scored with { Comparisons = _scored.Comparisons?.Where(each => !IsDead(each.Site, scored)).ToArray() };
+                _scored = Score(_trained!, stop);
                 break;
         }
 
         return _trained?.End;
     }
 
-    private bool IsDead(string site, RunSummary run) =>
-        DeadSites.Contains(Backend.Fleet, site, TimeSpan.FromSeconds(run.VirtualSeconds));
+    private RunSummary Score(UnscoredRun trained, CancellationToken stop)
+    {
+        RunSummary summary = trained.Score();
+        var scored = new ScoredTraining(Backend, trained, summary, DescribeModel(summary), () => AssembleModel(summary))
+        {
+            ComparesSites = ComparesSites, KeepsPersonalModels = KeepsPersonalModels,
+        };
+        return _review?.Complete(scored, stop) ?? summary;
+    }
 
     private ModelCard DescribeModel(RunSummary summary) => Backend.Task.Card with
     {
         Round = summary.Best?.Round ?? summary.CommittedRounds, Partial = summary.Partial,
         NeedsSiteStatistics = _log.NeedsSiteStatistics == true,
     };
-
-    private LocalSiteModels? PrepareCombinedModels(RunSummary summary)
-    {
-        if (Backend.Task is not { Processes: null, Strategy.HasGlobalModel: true }
-            || Backend.Task.Inputs?.Examples is not TableExamples { OwnRows: [_, ..] rows }
-            || summary.CommittedRounds == 0 || AssembleModel(summary) is not { } model)
-        {
-            return null;
-        }
-
-        return LocalSiteModels.Combine(
-            Backend.Options, model.ToBytes(),
-            [.. rows.Select((own, site) => own with { Site = _trained!.NameOf?.Invoke(site) ?? own.Site })]);
-    }
-
-    private LocalSiteModels? AddPersonalModels(RunSummary summary, LocalSiteModels? combined)
-    {
-        if (summary.CommittedRounds == 0 || _trained?.Model is not { } model)
-        {
-            return null;
-        }
-
-        var digest = Sha256Digest.Parse(summary.Best?.ModelDigest ?? summary.ModelDigest);
-        return new NetworkSiteModels(_trained, model, DescribeModel(summary), digest)
-            .Collect(new Lazy<byte[]>(() => AssembleModel(summary)!.ToBytes()), combined);
-    }
 }

@@ -96,9 +96,10 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
 
     private void DiscardIdleLedgers()
     {
-        if (!_canResume)
+        if (!_canResume && _directory is not null && Path.Exists(_directory.LedgersPath))
         {
-            _directory?.DiscardLedgers();
+            SiteKits.Discard(_directory.LedgersPath);
+            _directory.DeleteIfBare();
         }
     }
 

@@ -8,6 +8,9 @@ internal abstract class LocalStudyRun(MessageSink messages) : LocalRunHandle
 {
     private LocalStudyResult? _result;
 
+    /// <summary>Null until the run has ended, and unless it has a model.</summary>
+    public LocalSiteModels? SiteModels { get; private set; }
+
     protected MessageSink Messages => messages;
 
     protected abstract StudyHost Host { get; }

@@ -1,4 +1,4 @@
-namespace FedActors.Sites.State;
+namespace FedActors.Daemon.Nodes;
 
 /// <summary>
 /// Stores a site's strategy state between rounds as <c>NAME.ROUND.safetensors</c> files, with the extension <c>.provisional</c>

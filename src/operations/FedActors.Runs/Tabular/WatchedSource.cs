@@ -1,4 +1,4 @@
-namespace FedActors.Runs.Local;
+namespace FedActors.Runs.Tabular;
 
 /// <summary>Keeps the failure of an analysis as an object, because the end of a run has it only as a sentence.</summary>
 internal sealed class WatchedSource(IQuerySource source) : IQuerySource

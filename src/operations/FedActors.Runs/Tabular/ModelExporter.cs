@@ -6,57 +6,24 @@ using FedActors.Analyses.SavedModels.Planned;
 using FedActors.Analyses.SavedModels.TreeExports;
 using FedActors.Analyses.SavedModels.TreeFiles;
 
-namespace FedActors.Runs.Models;
+namespace FedActors.Runs.Tabular;
 
-/// <summary>Writes a model from a file or from a cluster in a given format.</summary>
-/// <param name="destination">The output file, or the output folder for <see cref="ModelFormat.Peft"/>.</param>
-/// <param name="stated">The format; null to infer it from the destination's extension.</param>
+/// <summary>Writes a model of any kind, from a file or from a cluster, in a given format.</summary>
+/// <inheritdoc cref="NetworkExporter"/>
 internal sealed class ModelExporter(string destination, ModelFormat? stated, MessageSink messages)
+    : NetworkExporter(destination, stated, messages)
 {
-    private readonly string _extension = Path.GetExtension(destination).ToLowerInvariant();
-
-    /// <summary>The format of a model other than trees.</summary>
-    private ModelFormat Format => stated ?? _extension switch
-    {
-        ".onnx" => ModelFormat.Onnx,
-        ".xgboost" => ModelFormat.XGBoost,
-        _ => ModelFormat.Safetensors,
-    };
-
-    /// <summary>Checks that the destination can be written, before anything is read or downloaded.</summary>
-    public void RequireDestination()
-    {
-        if (Format == ModelFormat.Peft)
-        {
-            OutputPlace.RequireDirectory("--to", destination);
-            return;
-        }
-
-        OutputPlace.RequireFile("--to", destination);
-    }
-
-    /// <summary>Trees belong to no round, so the model of a given round is never written in their format.</summary>
-    public void RequireFormatFor(int? round)
-    {
-        if (stated == ModelFormat.XGBoost && round is not null)
-        {
-            throw RefuseXGBoost();
-        }
-    }
-
     /// <exception cref="UsageException">The model cannot be written in this format.</exception>
     public ExportedModel Export(SavedModel model)
     {
         if (Format == ModelFormat.Peft)
         {
-            var adapted = new WeightsFile(model.Path);
-            string file = PeftExport.Write(adapted, destination, model.Path, messages);
-            return new ExportedModel(Identify(adapted), file, Format);
+            return WriteAdapter(model.Path);
         }
 
         if (model.ReadSite() is { } site)
         {
-            messages.Warn($"{site.Notice}.");
+            Messages.Warn($"{site.Notice}.");
             return WriteSite(model);
         }
 
@@ -70,7 +37,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             return WriteAuto(auto, facts: null);
         }
 
-        if (stated == ModelFormat.XGBoost)
+        if (Stated == ModelFormat.XGBoost)
         {
             throw RefuseXGBoost();
         }
@@ -82,14 +49,12 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
 
         if (Format != ModelFormat.Onnx && new WeightsFile(model.Path) is { Roles: not null } own)
         {
-            // FedActors cannot evaluate a script's model, so its tensors are copied unchanged.
-            (own.Stored with { Notes = own.Notes }).Save(destination);
-            return new ExportedModel(Identify(own), destination, ModelFormat.Safetensors);
+            return CopyTensors(own);
         }
 
         TrainedModel dense = model.ReadDense();
         ModelFormat written = WriteDense(dense);
-        return new ExportedModel(Identify(dense.Card, dense.Digest), destination, written);
+        return new ExportedModel(Identify(dense.Card, dense.Digest), Destination, written);
     }
 
     /// <param name="round">Null for the run's final model.</param>
@@ -129,21 +94,9 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             : WriteFitted(StudyFiles.RequireOneModel(study));
     }
 
-    /// <param name="cause">Why the model is a partial result; null if it is not.</param>
-    public static void WarnIfPartial(string? run, string? cause, MessageSink messages)
-    {
-        if (cause is not null)
-        {
-            messages.Warn($"the model of run {run} is a partial result ({cause}).");
-        }
-    }
-
     private static UsageException RefuseExtras(AutoModelFile auto) => new(
         $"an XGBoost file cannot hold this model's {string.Join(", ", auto.ListExtras())}. Export it to ONNX, serve "
         + "its safetensors file with `fedactors predict` or the package FedActors.Prediction, or train with --model trees.");
-
-    private static UsageException RefuseXGBoost() =>
-        new("--format xgboost needs the final model of a run with model.kind = trees. Use --format onnx or safetensors.");
 
     private ExportedModel WriteNetwork(ModelPlace network, ModelFetcher fetcher)
     {
@@ -156,26 +109,16 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         {
             // The fetched model is only converted, and never committed.
             using var scratch = new ResultFiles();
-            using FileStream fetched = File.OpenRead(fetcher.AddNetwork(scratch, network, destination));
+            using FileStream fetched = File.OpenRead(fetcher.AddNetwork(scratch, network, Destination));
             WriteDense(TrainedModel.Read(fetched, $"the model of run {network.RunId}"));
         }
         else
         {
-            fetcher.SaveNetwork(network, destination);
+            fetcher.SaveNetwork(network, Destination);
         }
 
-        WarnIfPartial(network.RunId, network.Partial, messages);
-        return new ExportedModel(network, destination, Format);
-    }
-
-    private ExportedModel WriteAdapter(ModelPlace network, ModelFetcher fetcher)
-    {
-        using var scratch = new ResultFiles();
-        scratch.CreateFolder(destination);
-        var whole = new WeightsFile(fetcher.AddNetwork(scratch, network, Path.Combine(destination, "whole.safetensors")));
-        WarnIfPartial(network.RunId, network.Partial, messages);
-        string file = PeftExport.Write(whole, destination, $"the model of run {network.RunId}", messages);
-        return new ExportedModel(network, file, Format);
+        WarnIfPartial(network.RunId, network.Partial, Messages);
+        return new ExportedModel(network, Destination, Format);
     }
 
     /// <returns>The format that was written.</returns>
@@ -183,29 +126,29 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
     {
         if (Format != ModelFormat.Onnx)
         {
-            ResultFiles.Write(destination, model.Write);
+            ResultFiles.Write(Destination, model.Write);
             return ModelFormat.Safetensors;
         }
 
-        ResultFiles.Write(destination, OnnxExport.Write(model));
+        ResultFiles.Write(Destination, OnnxExport.Write(model));
         WarnOfDerivedColumns(model.Card.Schema);
         return ModelFormat.Onnx;
     }
 
     private ExportedModel WritePrivate(PrivateModelFile model, StudyFacts facts)
     {
-        WarnIfPartial(facts.Run, model.Card.Partial, messages);
+        WarnIfPartial(facts.Run, model.Card.Partial, Messages);
         if (Format == ModelFormat.Onnx)
         {
             WriteDense(TrainedModel.Of(model.Tensors, model.Card, $"the model of run {facts.Run}"));
         }
         else
         {
-            ResultFiles.Write(destination, model.ToBytes());
+            ResultFiles.Write(Destination, model.ToBytes());
         }
 
         var place = new ModelPlace(facts.Run, 0, $"{model.Digest}", "") { Partial = facts.Partial };
-        return new ExportedModel(place, destination, Format) { IsOfStudy = true };
+        return new ExportedModel(place, Destination, Format) { IsOfStudy = true };
     }
 
     private ExportedModel WriteFitted(FittedModel model)
@@ -213,17 +156,17 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         var place = new ModelPlace(model.Card.RunId ?? "", 0, $"{ModelFile.Digest(FittedModelFile.TensorOf(model))}", "");
         if (Format != ModelFormat.Onnx)
         {
-            ResultFiles.Write(destination, FittedModelFile.Write(model));
-            return new ExportedModel(place, destination, ModelFormat.Safetensors) { IsOfStudy = true };
+            ResultFiles.Write(Destination, FittedModelFile.Write(model));
+            return new ExportedModel(place, Destination, ModelFormat.Safetensors) { IsOfStudy = true };
         }
 
         WriteOnnx(FittedModels.Load(model));
-        return new ExportedModel(place, destination, Format) { IsOfStudy = true };
+        return new ExportedModel(place, Destination, Format) { IsOfStudy = true };
     }
 
     private ExportedModel WriteSite(SavedModel model)
     {
-        if (Format == ModelFormat.XGBoost || (stated is null && _extension == ".json"))
+        if (Format == ModelFormat.XGBoost || IsJsonFile)
         {
             throw RefuseXGBoost();
         }
@@ -235,33 +178,33 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         }
         else
         {
-            ResultFiles.Copy(model.Path, destination);
+            ResultFiles.Copy(model.Path, Destination);
         }
 
-        return new ExportedModel(Identify(model.ReadWeights()), destination, Format) { IsOfStudy = true };
+        return new ExportedModel(Identify(model.ReadWeights()), Destination, Format) { IsOfStudy = true };
     }
 
     private void WriteOnnx(TableModel model)
     {
-        ResultFiles.Write(destination, OnnxExport.Write(model));
+        ResultFiles.Write(Destination, OnnxExport.Write(model));
         WarnOfDerivedColumns(model.Schema);
         if (string.Join(", ", model.Features.WideColumns) is { Length: > 0 } wide)
         {
-            messages.ReportStatus($"note: these inputs are float64, because float32 is not precise enough for them: {wide}");
+            Messages.ReportStatus($"note: these inputs are float64, because float32 is not precise enough for them: {wide}");
         }
     }
 
     /// <exception cref="UsageException">The format cannot hold the model.</exception>
     private ExportedModel WriteAuto(AutoModelFile auto, StudyFacts? facts)
     {
-        if (Format == ModelFormat.XGBoost || (stated is null && _extension == ".json"))
+        if (Format == ModelFormat.XGBoost || IsJsonFile)
         {
             return WriteTrees(auto.ToPlainTrees() ?? throw RefuseExtras(auto), facts);
         }
 
         if (auto.IsPartial)
         {
-            messages.ReportStatus(PartialTrees.OfContest.Notice());
+            Messages.ReportStatus(PartialTrees.OfContest.Notice());
         }
 
         if (Format == ModelFormat.Onnx)
@@ -270,11 +213,11 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         }
         else
         {
-            ResultFiles.Write(destination, auto.ToBytes());
+            ResultFiles.Write(Destination, auto.ToBytes());
         }
 
         var place = new ModelPlace(facts?.Run ?? "", 0, $"{auto.Digest}", "") { Partial = facts?.Partial };
-        return new ExportedModel(place, destination, Format) { IsOfStudy = true };
+        return new ExportedModel(place, Destination, Format) { IsOfStudy = true };
     }
 
     /// <param name="facts">The facts of the run on a cluster, or null if the trees come from a file.</param>
@@ -282,13 +225,13 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
     {
         if (trees.Partial is { } partial)
         {
-            messages.ReportStatus(partial.Notice());
+            Messages.ReportStatus(partial.Notice());
         }
 
-        ModelFormat format = stated is null && _extension == ".json" ? ModelFormat.XGBoost : Format;
+        ModelFormat format = IsJsonFile ? ModelFormat.XGBoost : Format;
         using var files = new ResultFiles();
         string? module = format == ModelFormat.XGBoost ? AddXGBoostModule(files, trees) : null;
-        files.Add(destination, format switch
+        files.Add(Destination, format switch
         {
             ModelFormat.XGBoost => XGBoostJson.Write(trees),
             ModelFormat.Onnx => OnnxExport.Write(PlannedModels.Load(trees)),
@@ -301,12 +244,12 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         }
 
         var place = new ModelPlace(facts?.Run ?? "", 0, $"{trees.Digest}", "") { Partial = facts?.Partial };
-        return new ExportedModel(place, destination, format) { IsOfStudy = true, ReaderModule = module };
+        return new ExportedModel(place, Destination, format) { IsOfStudy = true, ReaderModule = module };
     }
 
     private string AddXGBoostModule(ResultFiles files, TreeModelFile trees)
     {
-        string module = Path.Combine(Path.GetDirectoryName(destination) ?? "", XGBoostJson.ModuleName);
+        string module = Path.Combine(Path.GetDirectoryName(Destination) ?? "", XGBoostJson.ModuleName);
         files.Add(module, XGBoostJson.WriteModule);
         string[] renamed =
         [
@@ -316,12 +259,12 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
         ];
         if (trees.Model.IsNonNegative)
         {
-            messages.ReportStatus("note: XGBoost has no lower bound, so raise its negative predictions to 0, as this model does");
+            Messages.ReportStatus("note: XGBoost has no lower bound, so raise its negative predictions to 0, as this model does");
         }
 
         if (renamed is not [])
         {
-            messages.ReportStatus("note: XGBoost does not allow '[', ']' or '<' in feature names, so the export renames "
+            Messages.ReportStatus("note: XGBoost does not allow '[', ']' or '<' in feature names, so the export renames "
                 + string.Join(", ", renamed));
         }
 
@@ -335,42 +278,8 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             .ToDictionary(derived => derived.Name, derived => $"{derived.Expression}");
         if (features.Count > 0)
         {
-            messages.Warn("this format cannot carry data.derive, so compute these columns before you call the model: "
+            Messages.Warn("this format cannot carry data.derive, so compute these columns before you call the model: "
                 + DerivedColumn.Describe(features));
         }
     }
-
-    private ModelPlace Identify(WeightsFile model) =>
-        Identify(ModelCard.Read(model.Notes, model.Path), new TensorFile(model.Stored.Tensors).Digest());
-
-    private ModelPlace Identify(ModelCard card, Sha256Digest digest)
-    {
-        WarnIfPartial(card.RunId, card.Partial, messages);
-        return new ModelPlace(card.RunId ?? "", card.Round ?? 0, $"{digest}", "") { Partial = card.Partial };
-    }
-}
-
-internal enum ModelFormat
-{
-    Safetensors,
-
-    /// <summary>Takes a table's raw columns as inputs.</summary>
-    Onnx,
-
-    /// <summary>XGBoost's JSON, for boosted trees.</summary>
-    XGBoost,
-
-    /// <summary>The adapter of a peft model, as a folder.</summary>
-    Peft,
-}
-
-/// <param name="Place">The model's run, round and digest. The run is empty if it is unknown.</param>
-/// <param name="File">The file with the model's numbers.</param>
-internal sealed record ExportedModel(ModelPlace Place, string File, ModelFormat Format)
-{
-    /// <summary>Whether the model is the result of an analysis or tree run, and so belongs to no round.</summary>
-    public bool IsOfStudy { get; init; }
-
-    /// <summary>The Python module that reads tables for an XGBoost model; otherwise null.</summary>
-    public string? ReaderModule { get; init; }
 }

@@ -1,4 +1,4 @@
-namespace FedActors.Runs.Models;
+namespace FedActors.Runs.Tabular;
 
 /// <summary>
 /// Applies a model of any kind. A network that FedActors cannot evaluate itself gets a trainer process; all other models need
@@ -51,8 +51,7 @@ internal static class ModelScoring
     {
         if (training is not null && ReadRun(training) is { Model.IsOfProcess: true } run)
         {
-            WarnOfOtherCode(model.Card, run, messages);
-            return UseTrainedSettings(model.Card, run, messages);
+            return TrainedCode.Match(model.Card, run, messages);
         }
 
         if (model.NeedsOwnCode())
@@ -66,34 +65,6 @@ internal static class ModelScoring
 
     private static FederationOptions ReadRun(ConfigSection root) =>
         root.HasValue("node") ? NodeReader.Read(root).Federation : FederationReader.ReadForCluster(root);
-
-    private static void WarnOfOtherCode(ModelCard card, FederationOptions run, MessageSink messages)
-    {
-        if (card.Code is not { } digest || run.Model is not { IsAdapted: false, CodeFile: { } file })
-        {
-            return;
-        }
-
-        if (!CodePacker.HasDigest(run.Model, digest))
-        {
-            string export = CommandText.Of("model", "export", "--run", card.RunId ?? "NAME", "--format", "code", "--to", "DIR");
-            messages.Warn($"{file} with its modules, model.files and model.class is not the code that trained this model "
-                + $"({ShownText.Shorten(digest, 12, "")}), so the predictions may be wrong. To get that code: {export}");
-        }
-    }
-
-    /// <summary>The weights fit only the settings of their training. A value can name a file, so they are shown.</summary>
-    private static FederationOptions UseTrainedSettings(ModelCard card, FederationOptions run, MessageSink messages)
-    {
-        if (card.Settings is not { } trained || trained == run.Model.Settings)
-        {
-            return run;
-        }
-
-        messages.Warn($"the code gets the model.settings that the model file records: {trained}. To override one, set it in "
-            + "trainer.settings.");
-        return run with { Model = run.Model with { Settings = trained } };
-    }
 
     private static Scoring OpenInTrainer(SavedModel model, FederationOptions run, PredictionRequest request, MessageSink messages)
     {
