@@ -8,6 +8,7 @@ global using FedActors.Seed.Leadership;
 global using FedActors.Seed.Membership;
 global using FedActors.Seed.Operations;
 global using FedActors.Seed.Tabular.Results;
+global using FedActors.Seed.Tabular.Routes;
 global using FedActors.Seed.Page;
 global using FedActors.Seed.Regions;
 global using FedActors.Seed.Registration;

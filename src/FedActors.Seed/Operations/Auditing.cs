@@ -1,5 +1,3 @@
-using FedActors.Core.Projects;
-
 namespace FedActors.Seed.Operations;
 
 /// <summary>Adds people's requests to the audit log.</summary>
@@ -23,12 +21,6 @@ internal sealed class Auditing(RunCatalog runs, ILogger log)
     public void Command(string run, string by, string command) =>
         Write(SeedAudit.Entry(SiteLogEvent.Request, "command", runs.RecordOf(run), by, command) with { Run = run });
 
-    public void Save(Project project, string by) =>
-        Write(SeedAudit.Entry(SiteLogEvent.Request, "project", null, by, "save the project") with
-        {
-            Project = project.Name, Digest = $"{project.Digest()}", Values = JsonElement.Parse(project.ToJson()),
-        });
-
     /// <exception cref="IOException">The entry of a project's run was not written, so the answer must not be sent.</exception>
     public void Fetch(string run, string by, string kind, string? digest = null) =>
         Write(SeedAudit.Entry(SiteLogEvent.Release, kind, runs.RecordOf(run), by, $"fetch the {kind}") with
@@ -36,7 +28,7 @@ internal sealed class Auditing(RunCatalog runs, ILogger log)
             Run = run, Digest = digest,
         });
 
-    private void Write(SiteLogEntry entry)
+    public void Write(SiteLogEntry entry)
     {
         try
         {

@@ -39,7 +39,7 @@ internal sealed class FailureEndpoint(SeedView view)
             return new Problem(400, Reasons.Malformed, "The body must be an object with a list of lines.", Retryable: false);
         }
 
-        var failure = new ReleasedFailure(CodeFailures.Printable(lines), Peer.Of(context).Identity.Name);
+        var failure = new ReleasedFailure(FailureText.MakePrintable(lines), Peer.Of(context).Identity.Name);
         return await Answer(context, run => (failure, Save(run, failure)), One);
     }
 

@@ -5,8 +5,13 @@ namespace FedActors.Seed.Operations;
 /// </summary>
 internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirectory directory)
 {
-    /// <param name="attendance">Null unless the run is a study with a result.</param>
-    public IReadOnlyList<SiteShare>? Shares(string run, StudyAttendance? attendance = null)
+    /// <summary>Adds the sites' shares, the sites that are missing, and where the time went.</summary>
+    /// <inheritdoc cref="Shares"/>
+    public CentresSummary AddAccount(string run, CentresSummary sites, Func<string, double?>? findWork = null) =>
+        sites.WithAccount(Shares(run, findWork)) with { Missing = FindMissing(run), Time = AddUpTime(run) };
+
+    /// <param name="findWork">Returns a site's work per step in the run's result; null if the result does not state it.</param>
+    public IReadOnlyList<SiteShare>? Shares(string run, Func<string, double?>? findWork = null)
     {
         if (FleetOf(run) is not { } fleet || (state.Find(run)?.Run ?? OptionsOf(run)?.Run) is not { } options)
         {
@@ -25,11 +30,12 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
         {
             SteerCommand = command, Excluded = excluded, AsksQueries = OptionsOf(run) is { Kind.TrainsInRounds: false },
-            FindWork = site => attendance?.MeasureWork(site), Failures = record?.Failures,
+            FindWork = site => findWork?.Invoke(site), Failures = record?.Failures,
         };
 
         // A newcomer that the run has refused is not absent, and has a finding of its own.
-        HashSet<string> barred = [.. directory.Revoked, .. Newcomer.ListRefusals(runs.Store, run).Select(each => each.Site)];
+        IEnumerable<string> refused = runs.ListRefusals(run).OfType<Finding.NewcomerRefused>().Select(each => each.Site);
+        HashSet<string> barred = [.. directory.Revoked, .. refused];
         SiteShare[]? shares = report.Shares(sites.Where(site => site.FirstSeen <= until && !barred.Contains(site.Site.Name))
             .Select(site => (site.Site.Client.Value, 0L)).Concat(unnumbered.Select((_, index) => (~index, 0L))));
         return shares?.Select(site => site is { Counted: 0, Missed: 0 } && barred.Contains(site.Name)
@@ -63,10 +69,6 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         return TimeReport.AddUp(timeline ?? RunTimeline.Empty) is { } time ? TimeReport.AddBytes(time, fleet, options.Run) : null;
     }
 
-    /// <summary>Returns null for a study with fixed sites, which is not measured.</summary>
-    public StudyCourse? FindCourse(string run, StudyAttendance? attendance) =>
-        Shares(run, attendance) is { } shares ? StudyCourse.Create(shares, FindTimeline(run)) : null;
-
     public ClusterHistory ReadHistory(string run)
     {
         IReadOnlyList<RoundRecord> records = runs.Journal().Read(run);
@@ -79,7 +81,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
     public RunOrder? Scenario(string run, out Problem? problem)
     {
         (FederationOptions? options, FleetEstimate? fleet) = (OptionsOf(run), FleetOf(run));
-        problem = options is null || (options is TrainingOptions && fleet?.Opportunities > 0) ? null : Problems.BadSettings(
+        problem = options is null || (options.Kind.TrainsInRounds && fleet?.Opportunities > 0) ? null : Problems.BadSettings(
             $"Run {run} has no measurements of its sites. Only training runs have them, after their first round, and not if "
             + "privacy.mechanism = central keeps the selection secret.");
         return options is null || problem is not null
@@ -92,7 +94,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         return site => names.GetValueOrDefault(site) ?? $"site-{site}";
     }
 
-    private RunTimeline? FindTimeline(string run) =>
+    public RunTimeline? FindTimeline(string run) =>
         state.Find(run)?.Timeline?.Snapshot() ?? TimelineCodec.Read(runs.Store.Timelines.Find(run));
 
     private FleetEstimate? FleetOf(string run) => state.Find(run)?.Meter?.Fleet ?? runs.Store.Steering.FleetOf(run);

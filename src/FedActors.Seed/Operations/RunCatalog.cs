@@ -1,8 +1,14 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>Lists the runs in the store, with each run's state as known to this seed node.</summary>
-internal sealed class RunCatalog(SeedState state, StoreConnection connection, string seed)
+/// <param name="registered">The operations that the module has registered for its kinds of run.</param>
+internal sealed class RunCatalog(
+    SeedState state, StoreConnection connection, string seed, IEnumerable<IRunOperations> registered)
 {
+    private static readonly IRunOperations Defaults = new DefaultOperations();
+
+    private readonly IRunOperations[] _operations = [new NetworkOperations(), .. registered];
+
     /// <summary>The run in this seed node's configuration file, or null.</summary>
     public FederationOptions? OwnRun { get; set; }
 
@@ -49,7 +55,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
             return null;
         }
 
-        FederationOptions options = (OwnRun?.Name == run ? TableTraining.AsBegun(OwnRun, known) : StoredColumns.OptionsOf(known))
+        FederationOptions options = (OwnRun?.Name == run ? TableTraining.AsBegun(OwnRun, known) : FindOptions(known))
             ?? StartedRuns.Unreadable(run);
         var progress = new RunProgress(() => state.Now, state.Time, options, state.Idle.Exports) { Record = RecordOf(run) };
         progress.Lead(default);
@@ -107,6 +113,35 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     public FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun
         : Find(run) is { } known ? StartedRuns.OptionsOf(Store, known) : null;
 
+    /// <summary>Returns null if there is no such run, or if this release cannot read its settings.</summary>
+    public FederationOptions? FindOptions(string run)
+    {
+        if (OwnRun?.Name == run)
+        {
+            return OwnRun;
+        }
+
+        return Find(run) is { } known ? FindOptions(known) : null;
+    }
+
+    /// <summary>Returns null if this release cannot read the run's settings.</summary>
+    public FederationOptions? FindOptions(RegisteredRun run) => StoredColumns.OptionsOf(run);
+
+    /// <summary>The operations that were registered last take a run that several handle.</summary>
+    public IRunOperations FindOperations(FederationOptions run) =>
+        Array.FindLast(_operations, each => each.Handles(run)) ?? Defaults;
+
+    /// <summary>A network keeps its models even if this release cannot read its settings.</summary>
+    public IRunOperations FindOperations(string run)
+    {
+        if (FindOptions(run) is { } options)
+        {
+            return FindOperations(options);
+        }
+
+        return RecordOf(run) is { Kind.TrainsInRounds: false } ? Defaults : FindOperations(StartedRuns.Unreadable(run));
+    }
+
     private static RunPhase ChoosePhase(RunRecord active, RunStatus? status)
     {
         if (active is { IsConcurrent: false, Address: RunAddress.None })
@@ -128,7 +163,11 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         return record?.ShortStart is { } start ? others.Prepend(new Finding.BeganWithout(start.Missing)) : others;
     }
 
-    /// <summary>Returns the findings on newcomers whose tables or words the run has refused.</summary>
-    public IEnumerable<Finding> ListRefusals(string run) =>
-        [.. Newcomer.ListRefusals(Store, run), .. RefusedWords.Load(Store, run).Select(site => site.Refusal!)];
+    /// <inheritdoc cref="IRunOperations.ListRefusals"/>
+    public IEnumerable<Finding> ListRefusals(string run) => FindOperations(run).ListRefusals(Store, run);
+
+    private sealed class DefaultOperations : IRunOperations
+    {
+        public bool Handles(FederationOptions run) => true;
+    }
 }

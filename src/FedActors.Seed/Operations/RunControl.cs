@@ -7,12 +7,12 @@ namespace FedActors.Seed.Operations;
 /// <param name="parent">The address of the parent federation if this federation is a region; otherwise null.</param>
 /// <param name="leader">Null unless this seed node is the leader.</param>
 internal sealed class RunControl(
-    SeedState state, RunCatalog runs, RunStarter starter, SiteDirectory sites, string? parent, IRunKeeper? leader, ILogger log)
+    SeedState state, RunCatalog runs, RunStarter starter, SeedView view, string? parent, IRunKeeper? leader, ILogger log)
 {
     /// <summary>The run registry to which runs' desired states are written. Defaults to the store's registry.</summary>
     public IRunRegistry? Registry { get; init; }
 
-    public required Caller Caller { get; init; }
+    private Caller Caller { get; } = view.Caller;
 
     private Auditing Audit => new(runs, log);
 
@@ -26,7 +26,7 @@ internal sealed class RunControl(
             return null;
         }
 
-        RunRow? started = Caller.Filter(starter.Start(settings, by, Caller, isConcurrent, out problem, isRestart));
+        RunRow? started = Caller.Filter(starter.Start(settings, by, view, isConcurrent, out problem, isRestart));
         leader?.PollNow();
         return started;
     }
@@ -57,7 +57,8 @@ internal sealed class RunControl(
         }
 
         problem = null;
-        return runs.RowOf(run) with { Next = ended.Next, Warnings = ended.IsStudy ? [refusal.Detail] : null };
+        bool needsRestart = runs.FindOptions(run)?.Restart is not null;
+        return runs.RowOf(run) with { Next = ended.Next, Warnings = needsRestart ? [refusal.Detail] : null };
     }
 
     private RunRow? StartAgain(RegisteredRun known, RestartOrder order, string by, out Problem? problem)
@@ -66,10 +67,7 @@ internal sealed class RunControl(
         try
         {
             IReadOnlyList<string> without = order.Without;
-            var statements = new StoredStatements(runs.Store, sites);
-            string settings = order.With is { } added
-                ? new RestartWith(runs, sites.Roster(), statements).DeriveSettings(known, added, state.Find(run))
-                : new StudyStart(runs, sites.Roster()).Without(known, without, state.Find(run), statements);
+            string settings = RunRestart.DeriveSettings(view, known, order, state.Find(run));
 
             // Stop the current run only after the new run is accepted.
             RunRecord? record = runs.RecordOf(run);
@@ -136,9 +134,8 @@ internal sealed class RunControl(
         }
 
         change = change with { Pacing = (change.Pacing ?? new()) with { By = by } };
-        FederationOptions Begun() => FederationReader.ReadStored(known);
         string? error = parent is not null ? $"This federation is a region, so its parent paces the run: steer it at {parent}."
-            : SteeringCheck.Refusal(Begun(), runs.Store.Steering.Of(run), change, state.Find(run), FindStudy(known));
+            : FindSteeringRefusal(known, change);
         problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
@@ -151,7 +148,7 @@ internal sealed class RunControl(
         log.Event(
             LogLevel.Information, "wish", $"{by} set {change} for run {run}", ("run", run), ("wish", $"{change}"), ("by", by));
         leader?.PollNow();
-        return runs.Store.Steering.Of(run) with { Note = SteeringCheck.Note(Begun(), change) };
+        return runs.Store.Steering.Of(run) with { Note = SteeringCheck.Note(FederationReader.ReadStored(known), change) };
     }
 
     /// <inheritdoc cref="ISeedView.SetWish"/>
@@ -226,14 +223,15 @@ internal sealed class RunControl(
                 + "individual sites.";
         }
 
-        (FederationOptions options, Study? study) = (FederationReader.ReadStored(known), FindStudy(known));
-        return SteeringCheck.HasFixedSites(options, study)
-            ? new StudyStart(runs, sites.Roster()).QuorumRefusal(known, options, change)
-            : SteeringCheck.FindStudyRefusal(options, study, change)
-                ?? FewerSites.FindRefusal(options.SteeredRun, runs.Store.Steering.Of(known.RunId), change);
+        return FindSteeringRefusal(known, change);
     }
 
-    private Study? FindStudy(RegisteredRun known) => FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study;
+    private string? FindSteeringRefusal(RegisteredRun known, Steering change)
+    {
+        FederationOptions options = FederationReader.ReadStored(known);
+        var check = new SteeringCheck(known, options, runs.Store.Steering.Of(known.RunId), change, state.Find(known.RunId));
+        return runs.FindOperations(options).FindRefusal(view, check);
+    }
 
     private RegisteredRun? Find(string run)
     {

@@ -36,11 +36,10 @@ internal sealed class RunModels(RunCatalog runs)
             return null;
         }
 
-        if (StoredColumns.OptionsOf(known) is StudyOptions)
+        if (runs.FindOptions(known) is { Kind.TrainsInRounds: false })
         {
             problem = new Problem(409, Reasons.NoResult,
-                $"Run {run} computes analyses, so its rounds produce no models. `fedactors results --to DIR` writes the fitted "
-                + "models.",
+                $"The rounds of run {run} produce no models. `fedactors results --to DIR` writes what it has fitted.",
                 Retryable: false);
             return null;
         }

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>The results of runs: their rounds, their columns, and the sites' evaluations of their models.</summary>
+/// <summary>The results of runs: their rounds, and the sites' evaluations of their models.</summary>
 internal sealed class RunResults(SeedState state, RunCatalog runs, ParticipationBooks participation, ILogger log)
 {
     // Sites usually finish evaluating a run's last model within this interval of one another.
@@ -59,29 +59,14 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         RunProgress? led = state.Find(run);
         RunRecord? record = led?.Record ?? runs.RecordOf(run);
         ScoreExpectation wait = led?.Scores.Expect(hasSessions: led.Sessions is not null) ?? ScoreExpectation.Nothing;
-        CentresSummary sites = new StoredResult(runs, known).Summarise(ReadParticipation(run), record, wait, _leaks);
+        var result = new StoredResult(runs, known, record, wait);
+        CentresSummary sites = runs.FindOperations(result.Options ?? StartedRuns.Unreadable(run))
+            .AddScores(result, ReadParticipation(run));
         return sites.Rows.Count > CentresSummary.RowsMax ? sites with { Rows = [] } : sites;
     }
 
     /// <summary>Returns each site's latest evaluation of the run's models.</summary>
     public IReadOnlyList<(ClientId Client, CentreReport Report)> Reports(string run) => runs.Store.Reports.Of(run);
-
-    public JsonDocument? Schema(string run)
-    {
-        if (runs.Find(run) is not { } known
-            || StoredColumns.SchemaOf(known, StoredChecks.Load(runs.Store, run).HasGroups) is not { Model: not null } begun)
-        {
-            return null;
-        }
-
-        IReadOnlyList<AddedWord>? added = StoredEnds.LastOf(runs.Store, run)?.Added;
-        begun = begun with { Table = StoredTables.LoadAgreed(runs.Store, run) };
-        return JsonSerializer.SerializeToDocument(
-            begun with { Schema = begun.Schema?.Append(added), Added = added }, AgreementJson.Default.RunColumns);
-    }
-
-    public JsonDocument? Statistics(string run) => StoredColumns.StatisticsOf(run, runs.Store) is { } found
-        ? JsonSerializer.SerializeToDocument(found, AgreementJson.Default.FederationStatistics) : null;
 
     /// <inheritdoc cref="ISeedView.Report"/>
     public bool Report(string run, ClientId client, CentreReport report, out Problem? problem)

@@ -11,30 +11,24 @@ internal sealed class RunStarter(
     private readonly Lock _gate = new();
 
     /// <summary>Registers a run, or returns null if it is rejected.</summary>
+    /// <param name="view">The view of the caller.</param>
     /// <param name="isConcurrent">True to start the run immediately, alongside other runs; false to queue it.</param>
     /// <param name="isRestart">Whether the seed node has derived the settings from a run that the caller controls.</param>
-    public RunRow? Start(string settings, string by, Caller caller, bool isConcurrent, out Problem? problem, bool isRestart)
+    public RunRow? Start(string settings, string by, SeedView view, bool isConcurrent, out Problem? problem, bool isRestart)
     {
         if (!state.IsLoaded)
         {
             sites.Load(runs.Store);
         }
 
-        FederationOptions run;
-        SiteRoster roster = sites.Roster();
-        var changes = new ChangeForecast(runs.Store, sites);
+        (Caller caller, SiteRoster roster) = (view.Caller, sites.Roster());
+        AdmittedRun admitted;
         try
         {
-            run = StartedRuns.Check(
+            admitted = Admit(view, StartedRuns.Check(
                 runs.Store.Blobs, settings, by, log,
-                study => changes.LeaveOutNewcomers(
-                    study, new StudyStart(runs, roster).Complete(study with { Methods = installed.Methods })),
                 caller.SeesAll ? null : digest => isRestart || uploads.MayStartFrom(digest, caller.Identity),
-                installed.Strategy.Catalogue);
-            if (caller.MayStartIn(run.Project))
-            {
-                StoredProjects.Require(runs.Store, run, state.Time.GetUtcNow());
-            }
+                installed.Strategy.Catalogue));
         }
         catch (MalformedInputException error)
         {
@@ -42,6 +36,7 @@ internal sealed class RunStarter(
             return null;
         }
 
+        FederationOptions run = admitted.Options;
         if (!caller.MayStartIn(run.Project))
         {
             problem = new Problem(
@@ -57,8 +52,7 @@ internal sealed class RunStarter(
             return null;
         }
 
-        // The forecast comes first, because the run replaces the earlier cohort once it has begun.
-        string[] warnings = [.. StartWarnings.Of(run, sites, caller.SeesAll), .. changes.ListWarnings(run)];
+        string[] warnings = [.. StartWarnings.Of(run, sites), .. admitted.Warnings];
         lock (_gate)
         {
             SubmitOwn();
@@ -100,6 +94,19 @@ internal sealed class RunStarter(
         {
             TryAdd(own, sites.Roster(), isConcurrent: false);
         }
+    }
+
+    /// <exception cref="MalformedInputException">The run cannot be started.</exception>
+    private AdmittedRun Admit(SeedView view, FederationOptions submitted)
+    {
+        IRunOperations kind = runs.FindOperations(submitted);
+        AdmittedRun admitted = kind.Admit(view, submitted);
+        if (submitted is not { Project: null, SignedRequest: null } && view.Caller.MayStartIn(submitted.Project))
+        {
+            kind.RequireProject(view, admitted.Options);
+        }
+
+        return admitted;
     }
 
     private bool TryAdd(FederationOptions run, SiteRoster roster, bool isConcurrent) =>

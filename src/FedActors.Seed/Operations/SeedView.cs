@@ -1,5 +1,3 @@
-using FedActors.Core.Projects;
-
 namespace FedActors.Seed.Operations;
 
 /// <summary>
@@ -18,19 +16,20 @@ internal sealed class SeedView : ISeedView, IRunResults
     private readonly RunUploads _uploads;
     private PeerIdentity? _caller;
 
+    /// <param name="operations">The operations that the module has registered for its kinds of run.</param>
     public SeedView(
         SeedOptions options, SeedState state, StoreConnection store, SiteKit kit, ILogger log, TimeProvider time,
-        RunAbove? above = null, RecentNews? news = null)
+        IEnumerable<IRunOperations> operations, RunAbove? above = null, RecentNews? news = null)
     {
         (Above, News) = (above, news);
         (State, _store, _kit, _log, _time, _startedAt) = (state, store, kit, log, time, time.GetUtcNow());
-        Catalog = new RunCatalog(state, store, kit.Identity.Name);
+        Catalog = new RunCatalog(state, store, kit.Identity.Name, operations);
+        Installed = options.Federation;
         var participation = new ParticipationBooks(state, Catalog);
         Results = new RunResults(state, Catalog, participation, log);
         _models = new RunModels(Catalog);
         Blobs = new BlobAccess(state, Catalog, options.ModelsKept);
         Sites = new SiteDirectory(new SitePresence(time), kit.Anchors, options.Sites);
-        Studies = new StudyResults(Catalog, Measured, kit.Identity.Federation);
         _members = new MemberList(state, Catalog, participation, Sites.Presence);
         Expiries = new ExpiryWatch(kit);
         _uploads = new RunUploads(Catalog, Blobs);
@@ -45,7 +44,10 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public RunResults Results { get; }
 
-    public StudyResults Studies { get; }
+    public PeerIdentity Identity => _kit.Identity;
+
+    /// <summary>The seed node's own options, which have its strategies and methods.</summary>
+    public FederationOptions Installed { get; }
 
     public BlobAccess Blobs { get; }
 
@@ -86,14 +88,14 @@ internal sealed class SeedView : ISeedView, IRunResults
     public Auditing Auditing => new(Catalog, _log);
 
     /// <summary>The seed node itself, which sees everything, unless this view comes from <see cref="For"/>.</summary>
-    private Caller Caller => CallerOf(_caller ?? _kit.Identity);
+    public Caller Caller => CallerOf(_caller ?? _kit.Identity);
 
-    private SuccessorLines Lines => new(Catalog, Studies, Centres);
+    public RunControl Control => new(State, Catalog, _starter, this, Above?.Address, Leader, _log) { Registry = Registry };
 
-    private RunControl Control =>
-        new(State, Catalog, _starter, Sites, Above?.Address, Leader, _log) { Registry = Registry, Caller = Caller };
+    ISeedView ISeedView.For(PeerIdentity caller) => For(caller);
 
-    public ISeedView For(PeerIdentity caller)
+    /// <inheritdoc cref="ISeedView.For"/>
+    public SeedView For(PeerIdentity caller)
     {
         // The copy shares all services, and lasts for one request.
         var view = (SeedView)MemberwiseClone();
@@ -131,10 +133,7 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public RunStatus? Status(string run, out Problem? problem) =>
         (problem = Problems.NotLeading(State)) is null && Caller.Filter(Catalog.StatusOf(run)) is { } status
-            ? Lines.AddVerdict(status, run) : null;
-
-    public RunLine? Line(string run, out Problem? problem) =>
-        (problem = Problems.NotLeading(State)) is null ? Lines.Describe(run, Sites.Roster(), out problem) : null;
+            ? AddVerdict(status, run) : null;
 
     /// <summary>Returns the conditions that need an operator's attention.</summary>
     public IReadOnlyList<Alarm> Alarms() => [.. State.Alarms, .. OtherAlarms()];
@@ -163,7 +162,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         IEnumerable<RunRow> rows = caller.SeesAll ? Catalog.Rows(filter)
             : caller.Newest(filter).Take(filter.Limit ?? int.MaxValue).Reverse()
                 .Select(run => caller.Filter(Catalog.RowOf(run))!);
-        return [.. rows.Select(row => Lines.AddVerdict(row, row.RunId))];
+        return [.. rows.Select(row => AddVerdict(row, row.RunId))];
     }
 
     public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem)
@@ -172,61 +171,15 @@ internal sealed class SeedView : ISeedView, IRunResults
         ModelPlace? place = _models.Model(run, round, site, out problem);
         return problem is null
             && (_caller?.Role != PeerRole.Node || Caller.SubjectOf(run) is { IsBinding: true, HasAccepted: false })
-            ? Fetched(place, run, "model", place?.Digest) : place;
-    }
-
-    public IReadOnlyList<Project> Projects() => StoredProjects.All(Catalog.Store);
-
-    public Problem? Save(Project project, string by)
-    {
-        if (Above is not null)
-        {
-            return Problems.BadSettings("This federation is a region. It follows its parent's runs, and has no projects.");
-        }
-
-        if (!StoredProjects.TrySave(Catalog.Store, project))
-        {
-            return Problems.BadSettings($"Another operator has just changed project {project.Name}; check it first.");
-        }
-
-        Auditing.Save(project, by);
-        ProjectsChanged?.Invoke();
-        return null;
+            ? AuditFetch(place, run, "model", place?.Digest) : place;
     }
 
     public RunRow? Delete(string run, string by, out Problem? problem) => Control.Delete(run, by, out problem);
 
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => Results.Rounds(run, from, countMax);
 
-    public CentresSummary? Centres(string run)
-    {
-        if (Results.Centres(run) is not { } sites)
-        {
-            return null;
-        }
-
-        StudyResult? study = Studies.FindModel(run);
-        sites = sites.WithAccount(Measured.Shares(run, study?.Attendance)) with
-        {
-            Missing = Measured.FindMissing(run), Time = Measured.AddUpTime(run),
-        };
-        return study is { Analyses: [var model] } ? StudyEvidence.AddScores(sites, model) : sites;
-    }
-
-    public JsonDocument? Schema(string run) => Results.Schema(run);
-
-    public JsonDocument? Statistics(string run) => Fetched(Results.Statistics(run), run, "statistics");
-
-    public JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false)
-    {
-        run ??= Studies.Newest(Caller);
-        JsonDocument? result = Studies.Document(run, Caller, out problem, allowsPartial);
-
-        // The reason names other sites and their decisions, which a site does not see.
-        problem = problem is not null && _caller?.Role == PeerRole.Node
-            ? problem with { Detail = $"Run {run} has no result of analyses at present." } : problem;
-        return Fetched(result, run!, "result");
-    }
+    public CentresSummary? Centres(string run) =>
+        Results.Centres(run) is { } sites ? Catalog.FindOperations(run).AddAccount(this, run, sites) : null;
 
     public Steering? Steer(string run, Steering change, string by, out Problem? problem) =>
         Control.Steer(run, change, by, out problem);
@@ -234,7 +187,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     public RunOrder? Scenario(string run, out Problem? problem) => Measured.Scenario(run, out problem);
 
     public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run) =>
-        new CutShortStudies(Catalog, Sites, Control, _kit.Identity.Name).Conclude(record, run);
+        Catalog.FindOperations(run).Conclude(this, record, run);
 
     public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem) =>
         Control.Restart(run, order, by, out problem);
@@ -255,20 +208,13 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public Problem? KeepCode(Sha256Digest digest, Stream file, string by) => _uploads.KeepCode(digest, file, by);
 
-    public JsonDocument? Shape(Sha256Digest request, string? project)
-    {
-        // The seed node's own run has neither owner nor project, and was open to all sites.
-        bool seesOwnRun = Caller.SeesAll && (project is null || StoredProjects.Find(Catalog.Store, project) is { Sites: null });
-        return !Caller.MayStartIn(project) ? null : AgreedShapes.Find(Catalog.Store, request, Caller.Identity.Name, project)
-            ?? (seesOwnRun ? AgreedShapes.Find(Catalog.Store, request, owner: null, project: null) : null);
-    }
-
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem) => Control.SetWish(run, wish, by, out problem);
 
     public bool Resume(string run, Steering change, string by, out Problem? problem) =>
         Control.Resume(run, change, by, out problem);
 
-    private T? Fetched<T>(T? answer, string run, string kind, string? digest = null)
+    /// <summary>Adds an answer that a caller gets to the audit log, and returns it.</summary>
+    public T? AuditFetch<T>(T? answer, string run, string kind, string? digest = null)
     {
         if (answer is not null && _caller is not null)
         {
@@ -277,6 +223,10 @@ internal sealed class SeedView : ISeedView, IRunResults
 
         return answer;
     }
+
+    private T AddVerdict<T>(T shown, string run)
+        where T : RunLife =>
+        shown.Predecessor is null ? shown : shown with { Verdict = Catalog.FindOperations(run).FindVerdict(this, run) };
 
     private IEnumerable<Alarm> OtherAlarms()
     {

@@ -1,42 +1,29 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Finds the reasons why <c>fedactors steer</c> must not change a run. Nothing is stored before this check.</summary>
-internal static class SteeringCheck
+/// <summary>An operator's change of a run's quorum or pacing. Nothing is stored before it has been checked.</summary>
+/// <param name="Options">The options with which the run began.</param>
+/// <param name="Earlier">The changes that are already in effect.</param>
+/// <param name="Led">The run's progress; null if it is not offered to sites.</param>
+internal sealed record SteeringCheck(
+    RegisteredRun Run, FederationOptions Options, Steering Earlier, Steering Change, RunProgress? Led)
 {
-    /// <param name="earlier">The changes that are already in effect.</param>
-    /// <param name="led">The run's progress; null if it is not offered to sites.</param>
-    /// <param name="study">Null unless the run is a study that has chosen its first sites.</param>
-    public static string? Refusal(
-        FederationOptions options, Steering earlier, Steering change, RunProgress? led, Study? study = null)
+    /// <summary>True for <c>fedactors resume</c>, which changes only the quorum; false for <c>fedactors steer</c>.</summary>
+    public bool IsResuming => Change.Pacing is null;
+
+    /// <summary>Returns why the rules of rounds forbid the change, or null.</summary>
+    public string? FindRefusal()
     {
-        if (HasFixedSites(options, study))
+        if (Change.Pacing is not { } pacing)
         {
-            return "The run was not changed: analyses and trees wait for every site if their sites are fixed. "
-                + $"`{new NextStep.ResumeWithout(["SITE"]).Render(options.Name)}` continues without one.";
+            return FewerSites.FindRefusal(Options.SteeredRun, Earlier, Change);
         }
 
         SettingRules rules = SteeringRules.AddEffects(
-            new(), change.ApplyTo(earlier.ApplyTo(options.SteeredRun)), change, led?.HasRounds == true,
-            led?.SitesWith(site => site.UploadsMin > change.UploadsMin) ?? []);
-        Steering total = change with { Pacing = change.Pacing!.After(earlier.Pacing) };
-        return FindStudyRefusal(options, study, change) ?? FewerSites.FindRefusal(options.SteeredRun, earlier, total, rules);
+            new(), Change.ApplyTo(Earlier.ApplyTo(Options.SteeredRun)), Change, Led?.HasRounds == true,
+            Led?.SitesWith(site => site.UploadsMin > Change.UploadsMin) ?? []);
+        Steering total = Change with { Pacing = pacing.After(Earlier.Pacing) };
+        return FewerSites.FindRefusal(Options.SteeredRun, Earlier, total, rules);
     }
-
-    public static bool HasFixedSites(FederationOptions options, Study? study) =>
-        options.HasFixedSites || study is { Core: null };
-
-    /// <summary>Returns why a change that training would accept can have no effect on a study, or null.</summary>
-    public static string? FindStudyRefusal(FederationOptions options, Study? study, Steering change) => study switch
-    {
-        _ when options is StudyOptions && change.Pacing?.SizesTasks == true =>
-            "The run was not changed: this model takes no local steps. --deadline auto gives slow sites less work.",
-        { Core: [_, ..] core } when change.UploadsMin < core.Count || change.MembersMin < core.Count =>
-            $"The quorum was not changed: {string.Join(", ", core)} must be in every sum. "
-            + $"`{new NextStep.ResumeWithout(["SITE"]).Render(options.Name)}` restarts the run without one of them.",
-        { IsMasked: true } when change.UploadsMin < SecAggSetting.ConsentingCohortMin =>
-            "The quorum was not changed: a site cannot mask its sums alone.",
-        _ => null,
-    };
 
     /// <summary>Says how the steered run differs from one that began with the same deadline; null if it does not.</summary>
     public static string? Note(FederationOptions options, Steering change) =>

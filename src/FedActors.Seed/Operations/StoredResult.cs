@@ -3,30 +3,20 @@ using FedActors.Learning.Models;
 namespace FedActors.Seed.Operations;
 
 /// <summary>Reads from the store what is known about one run's model, and returns its view as the sites' summary.</summary>
-internal sealed class StoredResult
+/// <param name="record">The run's record, as it was before this object read the store.</param>
+/// <param name="wait">The run's wait for scores, as it was before this object read the store.</param>
+internal sealed class StoredResult(RunCatalog runs, RegisteredRun run, RunRecord? record, ScoreExpectation wait)
 {
-    private readonly RunCatalog _runs;
-    private readonly string _run;
-    private readonly RoundRecord? _last;
+    public string Run => run.RunId;
 
-    // Null if the run's settings cannot be read. The options include the classes and categories that the model has gained.
-    private readonly FederationOptions? _options;
-    private readonly ModelCard _card;
+    public FederationStore Store => runs.Store;
 
-    public StoredResult(RunCatalog runs, RegisteredRun run)
-    {
-        _runs = runs;
-        _run = run.RunId;
-        _last = runs.Journal().Last(_run);
-        _options = StoredColumns.OptionsOf(run) is { } begun ? StoredColumns.Grow(begun, _last?.Added) : null;
-        _card = _options is null ? new ModelCard() : RunCard.Describe(_options);
-    }
+    public RoundRecord? Last { get; } = runs.Journal().Last(run.RunId);
 
-    private FederationStore Store => _runs.Store;
+    /// <summary>The options with which the run began; null if this release cannot read them.</summary>
+    public FederationOptions? Options { get; } = runs.FindOptions(run);
 
-    private int? ExportedRound => (_last?.Best?.Round ?? _last?.Round)?.Value;
-
-    private IReadOnlyList<string>? Classes => _card.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
+    private int? ExportedRound => (Last?.Best?.Round ?? Last?.Round)?.Value;
 
     /// <summary>Returns the scripts' test metrics of the exported model, or their latest ones if it has none yet.</summary>
     public static PooledMetrics? ReadNamedMetrics(RunCatalog runs, RoundRecord last)
@@ -49,45 +39,54 @@ internal sealed class StoredResult
 
     /// <summary>Reads the scores, applies disclosure control, and adds the result of the run's view.</summary>
     /// <param name="participation">The sites with their participation, and without scores.</param>
-    /// <param name="wait">The run's wait for scores, as it was before this object read the store.</param>
-    public CentresSummary Summarise(CentresSummary participation, RunRecord? record, ScoreExpectation wait, LeakWatch leaks)
+    /// <param name="options">The options that describe the exported model; null if they are unknown.</param>
+    /// <param name="complete">Adds what the kind of run knows about the model.</param>
+    public CentresSummary AddScores(
+        CentresSummary participation, FederationOptions? options, Func<ModelFacts, ModelFacts>? complete = null)
     {
+        ModelCard card = options is null ? new ModelCard() : RunCard.Describe(options);
+        IReadOnlyList<string>? classes = ListClasses(card);
         var scores = new DisclosedScores(
-            Store.Reports.Of(_run).ToDictionary(site => site.Client, site => site.Report),
-            StoredScores.Of(_run, _last?.Round.Value ?? 0, Store, Classes), ExportedRound ?? 0, Classes);
-        CentresSummary sites = scores.AddTo(participation).With(_last is null ? null : ReadNamedMetrics(_runs, _last));
+            Store.Reports.Of(Run).ToDictionary(site => site.Client, site => site.Report),
+            StoredScores.Of(Run, Last?.Round.Value ?? 0, Store, classes), ExportedRound ?? 0, classes);
+        CentresSummary sites = scores.AddTo(participation).With(Last is null ? null : ReadNamedMetrics(runs, Last));
         bool hasEnded = record?.End is { Delivers: true };
         sites = sites with
         {
             ExportedRound = ExportedRound,
-            IsScoring = hasEnded && AwaitsScores(wait, scores, sites.TookPart),
-            SeriesWarning = SeriesWarnings.Load(Store, _run),
+            IsScoring = hasEnded && AwaitsScores(scores, sites.TookPart),
         };
-        if (_options is null)
+        if (options is null)
         {
             return sites;
         }
 
-        bool isFinal = hasEnded && !sites.IsScoring && _last is not null && _options is TrainingOptions;
+        bool isFinal = hasEnded && !sites.IsScoring && Last is not null && options.Kind.TrainsInRounds;
         sites = isFinal ? sites.KeepFinalScores() : sites;
-        var evidence = new ModelEvidence(_options.Run) { Last = _last };
-        var model = new ModelFacts(isFinal ? AddFinalEvidence(evidence, scores, sites) : evidence, _card, isFinal)
+        var evidence = new ModelEvidence(options.Run) { Last = Last };
+        evidence = isFinal ? AddFinalEvidence(evidence with { Classes = classes }, options, scores, sites) : evidence;
+        var model = new ModelFacts(evidence, card, isFinal)
         {
             Measured = sites.Metrics is { } metrics ? new Measurement(metrics, "test", sites.MetricsRound ?? 0) : null,
         };
-        model = new NetworkFit(model, () => _last is null ? null : leaks.MeasureReliance(_last, _card, Store)).Complete();
-        var facts = new RunFacts(new RunActivity { Committed = _last?.Round.Value }) { Record = record, Model = model };
+        var facts = new RunFacts(new RunActivity { Committed = Last?.Round.Value })
+        {
+            Record = record, Model = complete?.Invoke(model) ?? model,
+        };
         ModelResult result = RunView.Build(facts).Result!;
         return sites with
         {
             Summary = result.RenderSummary(),
             Leak = result.Leak,
             Approximate = result.Approximate,
-            CodeWarning = SiteCodes.Load(Store, _run).WarningFor(_options.Model),
+            CodeWarning = SiteCodes.Load(Store, Run).WarningFor(options.Model),
         };
     }
 
-    private static bool AwaitsScores(ScoreExpectation wait, DisclosedScores scores, int sites) => wait switch
+    private static IReadOnlyList<string>? ListClasses(ModelCard card) =>
+        card.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
+
+    private bool AwaitsScores(DisclosedScores scores, int sites) => wait switch
     {
         _ when scores.HasMaskedSum => false,
         ScoreExpectation.MaskedSum => true,
@@ -95,27 +94,20 @@ internal sealed class StoredResult
         _ => false,
     };
 
-    private ModelEvidence AddFinalEvidence(ModelEvidence evidence, DisclosedScores scores, CentresSummary sites)
+    private ModelEvidence AddFinalEvidence(
+        ModelEvidence evidence, FederationOptions options, DisclosedScores scores, CentresSummary sites)
     {
-        SiteChecks checks = StoredChecks.Load(Store, _run);
-        Strategy strategy = _options!.Strategy.Create(_options.Run.Local);
+        Strategy strategy = options.Strategy.Create(options.Run.Local);
         evidence = evidence with { PartlyLocalStrategy = strategy.HasGlobalModel ? null : strategy.Name };
         return evidence with
         {
-            ReadRounds = (first, count) => _runs.Journal().Read(_run, first, count).Select(round => round.Metrics),
-            ListFitted = () => _runs.Journal().Read(_run, 1, evidence.ExportedRound)
+            ReadRounds = (first, count) => runs.Journal().Read(Run, first, count).Select(round => round.Metrics),
+            ListFitted = () => runs.Journal().Read(Run, 1, evidence.ExportedRound)
                 .SelectMany(round => round.Accepted, (_, update) => update.Client.Value),
-            Summary = scores.Summarise(_options!, sites),
+            Summary = scores.Summarise(options, sites),
             Sites = sites,
-            ReversedSites = checks.Reversed,
-            GroupSize = checks.GroupSize ?? 1,
-            IsInTimeOrder = _options!.Data.TimeColumn is not null,
-            Classes = Classes,
-            OnData =
-            [
-                .. _runs.ListAbsences(_run), .. checks.ListFindings(_card.Schema),
-                .. RunSplit.ForRounds(_options, checks.HasGroups).FindSeenRows(),
-            ],
+            IsInTimeOrder = options.Data.IsInTimeOrder,
+            OnData = [.. runs.ListAbsences(Run)],
             NameSite = site => sites.Rows.FirstOrDefault(row => row.Centre == site)?.Name ?? $"site {site}",
         };
     }

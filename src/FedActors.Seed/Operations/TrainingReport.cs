@@ -5,16 +5,36 @@ namespace FedActors.Seed.Operations;
 
 /// <summary>Collects the report of a network from the store, so that any seed node can serve it.</summary>
 /// <param name="sites">The sites' final scores, which have passed disclosure control.</param>
-internal sealed class TrainingReport(SeedView view, TrainingOptions options, RunRecord record, CentresSummary sites)
+internal sealed class TrainingReport(SeedView view, FederationOptions options, RunRecord record, CentresSummary sites)
 {
     private readonly ClusterHistory _history = view.Measured.ReadHistory(record.Name);
     private readonly Func<int, string> _nameSite = MeasuredSites.NamesOf(view.Catalog.Store.Sites.All());
 
-    public IEnumerable<(string Name, string Text)> ListFiles()
+    /// <summary>Returns null unless the run has ended with a model.</summary>
+    /// <param name="complete">Adds what the kind of run knows to the summary.</param>
+    public static RunReport? Find(SeedView view, FederationOptions options, Func<RunSummary, RunSummary> complete)
+    {
+        string run = options.Name;
+        if (view.Catalog.RecordOf(run) is not { End: not null } record || view.Catalog.Store.LastEntry(run) is null)
+        {
+            return null;
+        }
+
+        CentresSummary sites = view.Centres(run)!;
+        if (sites.IsScoring)
+        {
+            return new RunReport(Files: null);
+        }
+
+        var report = new TrainingReport(view, options, record, sites);
+        return new RunReport(report.ListFiles(complete).ToDictionary()) { HasModel = true };
+    }
+
+    private IEnumerable<(string Name, string Text)> ListFiles(Func<RunSummary, RunSummary> complete)
     {
         RunLog log = _history.Replay(new RunLog(() => 0));
         ReportedRound[] rounds = [.. log.Rows.Select(AddNamedMetrics)];
-        RunSummary summary = Summarise(log, rounds);
+        RunSummary summary = complete(Summarise(log, rounds));
         var contents = ReportContents.Of(
             options.Run, log, summary, options.Description, command: null, isVirtualTime: false, partitionSvg: null);
         contents = contents with
@@ -57,7 +77,6 @@ internal sealed class TrainingReport(SeedView view, TrainingOptions options, Run
             Leak = sites.Leak,
             Approximate = sites.Approximate,
             Basis = RunView.Build(new RunFacts(new RunActivity().Finish(end)) { Model = model }).Basis,
-            Validation = view.Studies.Find(record.Name)?.Result.Analyses[0].Validation,
         };
     }
 }

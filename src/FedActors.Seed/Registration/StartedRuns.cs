@@ -5,12 +5,10 @@ internal static class StartedRuns
 {
     /// <summary>Validates the settings of a run that an operator starts, and returns its completed options.</summary>
     /// <exception cref="MalformedInputException">The settings are invalid.</exception>
-    /// <param name="completeStudy">Validates and completes a run of analyses.</param>
     /// <param name="mayStartFrom">Limits <c>model.from</c> to some stored models; null to allow any.</param>
     /// <param name="strategies">The strategies that this seed node has installed; null for the built-in ones.</param>
     public static FederationOptions Check(
-        IBlobStore blobs, string settings, string by, ILogger? log = null,
-        Func<StudyOptions, StudyOptions>? completeStudy = null, Func<Sha256Digest, bool>? mayStartFrom = null,
+        IBlobStore blobs, string settings, string by, ILogger? log = null, Func<Sha256Digest, bool>? mayStartFrom = null,
         StrategyCatalogue? strategies = null)
     {
         FederationOptions options = WithWeights(blobs, () => ReadSubmitted(settings, log, mayStartFrom, strategies));
@@ -40,9 +38,9 @@ internal static class StartedRuns
                 "model.named-code", "none of your runs or uploads has this code. Submit the run with `fedactors start`.");
         }
 
-        if (options is StudyOptions study)
+        if (!options.Kind.TrainsInRounds)
         {
-            return completeStudy?.Invoke(study) ?? study;
+            return options;
         }
 
         if (options.Model.IsShapeOnly)

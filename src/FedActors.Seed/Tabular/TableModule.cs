@@ -6,6 +6,10 @@ namespace FedActors.Seed.Tabular;
 internal static class TableModule
 {
     public static IServiceCollection AddTables(this IServiceCollection services) => services
+        .AddSingleton<IRunOperations, StudyOperations>()
+        .AddSingleton<IRunOperations, TableTrainingOperations>()
+        .AddSingleton<ISeedEndpoint, ResultEndpoint>()
+        .AddSingleton<ISeedEndpoint, ProjectEndpoint>()
         .AddSingleton<ISeedEndpoint, CatalogueEndpoint>()
         .AddSingleton<ISeedEndpoint, StatementEndpoint>();
 }

@@ -37,13 +37,10 @@ public sealed class AnswerTests
         hospital-a POST /v1/runs: 403 wrong-role
         olga POST /v1/runs: 400 malformed
         hospital-a GET /v1/runs/run-1/model: 200
-        hospital-a GET /v1/runs/run-1/schema: 200
         hospital-a GET /v1/runs/run-1/rounds: 403 wrong-role
         hospital-a GET /v1/runs/run-1/centres: 403 wrong-role
         hospital-a PUT /v1/runs/run-1/centres: 400 malformed
         hospital-a POST /v1/runs/run-1/wish: 403 wrong-role
-        hospital-a GET /v1/runs/run-1/statistics: 403 wrong-role
-        olga GET /v1/runs/run-1/statistics: 404 not-found
         olga GET /v1/runs/run-1/centres: 200
         olga PUT /v1/runs/run-1/centres: 405 method-not-allowed
         olga POST /v1/runs/run-1/model: 405 method-not-allowed

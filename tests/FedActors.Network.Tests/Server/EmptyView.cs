@@ -1,4 +1,3 @@
-using System.Text.Json;
 using FedActors.Core.Findings;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
@@ -23,12 +22,6 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
     public Refusal? RefusalOfOutsider(PeerIdentity node) => null;
 
     public Refusal? RefusalOfOlder(PeerIdentity node, int version) => version < ProtocolVersion.Queries ? ToOlder : null;
-
-    public JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false)
-    {
-        problem = null;
-        return null;
-    }
 
     public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem)
     {
@@ -82,10 +75,6 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public AuditPage Audit(int after) => new([], after);
 
-    public IReadOnlyList<Core.Projects.Project> Projects() => [];
-
-    public Problem? Save(Core.Projects.Project project, string by) => null;
-
     public RunRow? Delete(string run, string by, out Problem? problem)
     {
         problem = null;
@@ -101,10 +90,6 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
     }
 
     public CentresSummary? Centres(string run) => run == "run-1" ? CentresSummary.Of(1, new ParticipationBook()) : null;
-
-    public JsonDocument? Schema(string run) => run == "run-1" ? JsonDocument.Parse("""{"schema":{}}""") : null;
-
-    public JsonDocument? Statistics(string run) => null;
 
     public bool Report(string run, ClientId client, CentreReport report, out Problem? problem)
     {
@@ -123,8 +108,6 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public Problem? KeepCode(Sha256Digest digest, Stream file, string by) => null;
 
-    public JsonDocument? Shape(Sha256Digest request, string? project) => null;
-
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem)
     {
         problem = HasEnded ? new Problem(409, Reasons.RunEnded, "the run was stopped.", Retryable: false) : null;
@@ -139,12 +122,6 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
     }
 
     public RunOrder? Scenario(string run, out Problem? problem)
-    {
-        problem = null;
-        return null;
-    }
-
-    public RunLine? Line(string run, out Problem? problem)
     {
         problem = null;
         return null;

@@ -14,6 +14,7 @@ using FedActors.Seed.Hosting;
 using FedActors.Seed.Registration;
 using FedActors.Seed.Operations;
 using FedActors.Seed.State;
+using FedActors.Seed.Tabular.Results;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;
@@ -135,7 +136,8 @@ public sealed class FewerSitesTests : IDisposable
         $"name = \"{Records.Run}\", data.source = declared, run {{ cohort = 6, members-min = 6 }}\n{settings}", "seed.conf")));
 
     private SeedView View(SeedOptions options) => new(
-        options, new SeedState(() => new Instant(0), options.Federation), _store, _federation.Load("seed-1"), _log, TimeProvider.System)
+        options, new SeedState(() => new Instant(0), options.Federation), _store, _federation.Load("seed-1"), _log,
+        TimeProvider.System, [new StudyOperations(), new TableTrainingOperations()])
     {
         OwnRun = options.Federation,
     };

@@ -16,6 +16,7 @@ using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Operations;
 using FedActors.Seed.State;
+using FedActors.Seed.Tabular.Results;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;
@@ -25,6 +26,8 @@ namespace FedActors.Seed.Tests.Hosting;
 public sealed class SeedViewTests : IDisposable
 {
     private static readonly SeedOptions NoRun = SeedSettings.Defaults with { HasRun = false };
+
+    private static readonly IRunOperations[] Tables = [new StudyOperations(), new TableTrainingOperations()];
 
     private readonly TestFederation _federation = new();
     private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
@@ -37,7 +40,7 @@ public sealed class SeedViewTests : IDisposable
         _federation.Seed();
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
         _door = new StoreConnection($"{address}", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
-        _view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System);
+        _view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System, Tables);
     }
 
     public void Dispose()
@@ -55,7 +58,7 @@ public sealed class SeedViewTests : IDisposable
         _view.OwnRun = FederationReader.ReadText("name = early, model.kind = softmax", "run.conf");
 
         Assert.Null(_view.Catalog.StatusOf("early"));
-        Assert.Null(_view.Result("early", out Problem? problem));
+        Assert.Null(new StudyResults(_view).Fetch("early", out Problem? problem));
         Assert.Equal(Reasons.NoResult, problem!.Reason);
     }
 
@@ -146,7 +149,7 @@ public sealed class SeedViewTests : IDisposable
     public void A_wish_that_comes_just_after_a_stop_is_not_answered_as_done(RunWish wish)
     {
         Open();
-        var view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System)
+        var view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System, Tables)
         {
             Registry = new StoppedMeanwhile(_door.Store.Runs),
         };
@@ -245,7 +248,7 @@ public sealed class SeedViewTests : IDisposable
         secret.Add(
             NoRun.Federation with { Run = NoRun.Federation.Run with { RunId = "trial", Privacy = privacy } }, record: null);
         Assert.Equal([(1, null, null), (4, null, null), (5, null, null)],
-            Told(new SeedView(NoRun, secret, _door, _federation.Load("seed-1"), _log, TimeProvider.System)));
+            Told(new SeedView(NoRun, secret, _door, _federation.Load("seed-1"), _log, TimeProvider.System, Tables)));
     }
 
     [Fact]

@@ -1,9 +1,10 @@
 namespace FedActors.Seed.Tabular.Results;
 
 /// <summary>Decides what follows if an analysis or tree run is cut short: its trees so far, a refit, or no result.</summary>
-/// <param name="seed">The seed node's name. It owns the refit of a run that has no owner.</param>
-internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunControl control, string seed)
+internal sealed class CutShortStudies(SeedView view)
 {
+    private FederationStore Store => view.Catalog.Store;
+
     /// <summary>Returns why an analysis may not be repeated by itself without the absent sites, or null if it may.</summary>
     /// <param name="consenting">The sites that permitted a change of sites when they were last connected.</param>
     public static string? FindObstacle(
@@ -35,9 +36,9 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunC
     public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run)
     {
         LifecycleState.Ended end = record.End!;
-        if (run is StudyOptions && (end.Wait is { For: WaitReason.Sites } wait ? wait.Parties : end.ListRevoked()) is { } gone)
+        if ((end.Wait is { For: WaitReason.Sites } wait ? wait.Parties : end.ListRevoked()) is { } gone)
         {
-            end = end with { MissingDecision = new ChangeForecast(runs.Store, sites).ExplainAbsence(run, gone) };
+            end = end with { MissingDecision = new ChangeForecast(Store, view.Sites).ExplainAbsence(run, gone) };
         }
 
         if (!end.Reason.IsCutShort())
@@ -52,13 +53,13 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunC
 
         // An end has a detail if an operator has ended the wait, after a restart was refused.
         if (record.Kind != RunKind.Analysis || end is not { Wait: { For: WaitReason.Sites, Parties: var absent }, Detail: null }
-            || FixedCohort.Find(runs.Store, run.Name, run.Configuration) is not { } cohort)
+            || FixedCohort.Find(Store, run.Name, run.Configuration) is not { } cohort)
         {
             return end;
         }
 
         // The absent sites' own consent makes the permission of the others unnecessary.
-        ChangeDecisions decisions = new StoredStatements(runs.Store, sites).ReadDecisions(run);
+        ChangeDecisions decisions = new StoredStatements(Store, view.Sites).ReadDecisions(run);
         IEnumerable<string> consenting = absent.All(site => decisions.FindAnswer(site) == true)
             ? cohort.Study.Sites : (record.Consenting ?? []).Except(record.Excluded);
         string? obstacle = FindObstacle(run, cohort.Study, absent, consenting);
@@ -69,7 +70,7 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunC
     {
         try
         {
-            return GrownTrees.ResultOf(runs.Store, run) is not null;
+            return GrownTrees.ResultOf(Store, run) is not null;
         }
         catch (Exception error) when (error is (IOException or MalformedInputException or JsonException) and not StoreException)
         {
@@ -82,9 +83,11 @@ internal sealed class CutShortStudies(RunCatalog runs, SiteDirectory sites, RunC
     {
         try
         {
-            string settings = new StudyStart(runs, sites.Roster())
-                .Without(runs.Find(record.Name)!, absent, led: null, new StoredStatements(runs.Store, sites));
-            RunRow? next = control.Start(settings, record.Owner ?? seed, record.IsConcurrent, out var problem, isRestart: true);
+            string settings = RunRestart.DeriveSettings(view, view.Catalog.Find(record.Name)!, new(absent), led: null);
+
+            // The seed node owns the refit of a run that has no owner.
+            RunRow? next = view.Control.Start(
+                settings, record.Owner ?? view.Identity.Name, record.IsConcurrent, out Problem? problem, isRestart: true);
             return record.End! with { RefittedAs = next?.RunId, RefitObstacle = problem?.Detail };
         }
         catch (MalformedInputException error)

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Tabular.Results;
 
-/// <summary>Determines the sites of an analysis run when an operator starts or restarts it.</summary>
+/// <summary>Determines the sites of an analysis run when an operator starts, steers or restarts it.</summary>
 internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
 {
     /// <summary>
@@ -26,16 +26,12 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
                 + $"{string.Join(", ", run.Run.Sites)}. Add a site, or start a run with aggregation.encryption = none.") : run;
     }
 
-    /// <summary>Returns the settings of a new run that computes the same analyses without the given sites.</summary>
+    /// <summary>Returns the options of a new run that computes the same analyses without the order's sites.</summary>
     /// <exception cref="MalformedInputException">The run cannot be restarted without these sites.</exception>
-    public string Without(RegisteredRun known, IReadOnlyList<string> without, RunProgress? led, StoredStatements statements)
+    public StudyOptions Without(StudyOptions run, RunRestart restart, StoredStatements statements)
     {
-        if (StartedRuns.OptionsOf(runs.Store, known) is not StudyOptions run)
-        {
-            throw new MalformedInputException($"run {known.RunId}", "it trains a model, so --without only ends a wait for that "
-                + "site after the first round. To continue with fewer sites, use `fedactors resume --members-min N`.");
-        }
-
+        (RegisteredRun known, IReadOnlyList<string> without, RunProgress? led) =
+            (restart.Run, restart.Order.Without, restart.Led);
         Study? study = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study;
         if (led is { HasEnded: false } && study?.Core?.Intersect(without).Any() == false)
         {
@@ -51,13 +47,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
             throw new MalformedInputException($"run {known.RunId}", error);
         }
 
-        string name = NextRun.NameAfter(known.RunId, next => runs.Find(next) is not null);
-        return EffectiveConfiguration.Json(run with
-        {
-            Name = name,
-            Model = GrownTrees.Continued(runs.Store, run), Export = new ExportOptions(),
-            Run = FixSites(run.Run, left) with { StartedBy = null },
-        });
+        return run with { Model = GrownTrees.Continued(runs.Store, run), Run = FixSites(run.Run, left) };
     }
 
     /// <summary>Returns the sites that a study has admitted, or those of its settings if it has not begun.</summary>
@@ -68,8 +58,31 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
     public static RunOptions FixSites(RunOptions run, IReadOnlyList<string> sites) =>
         run with { Sites = sites, MembersMin = 1, UploadsMin = 1, MembersExpected = null, SelectsAll = false, ShiftMin = null };
 
+    /// <inheritdoc cref="IRunOperations.FindRefusal"/>
+    public string? FindRefusal(SteeringCheck check)
+    {
+        (FederationOptions run, Steering change) = (check.Options, check.Change);
+        Study? study = FixedCohort.Find(runs.Store, check.Run.RunId, check.Run.Configuration)?.Study;
+        string restart = new NextStep.ResumeWithout(["SITE"]).Render(run.Name);
+        bool hasFixedSites = run.HasFixedSites || study is { Core: null };
+        return study switch
+        {
+            _ when hasFixedSites && check.IsResuming => QuorumRefusal(check.Run, run, change),
+            _ when hasFixedSites => "The run was not changed: analyses and trees wait for every site if their sites are fixed. "
+                + $"`{restart}` continues without one.",
+            _ when change.Pacing?.SizesTasks == true =>
+                "The run was not changed: this model takes no local steps. --deadline auto gives slow sites less work.",
+            { Core: [_, ..] core } when change.UploadsMin < core.Count || change.MembersMin < core.Count =>
+                $"The quorum was not changed: {string.Join(", ", core)} must be in every sum. "
+                + $"`{restart}` restarts the run without one of them.",
+            { IsMasked: true } when change.UploadsMin < SecAggSetting.ConsentingCohortMin =>
+                "The quorum was not changed: a site cannot mask its sums alone.",
+            _ => check.FindRefusal(),
+        };
+    }
+
     /// <summary>Returns the reason why the quorum change cannot apply to this run, or null if it can.</summary>
-    public string? QuorumRefusal(RegisteredRun known, FederationOptions run, Steering change) =>
+    private string? QuorumRefusal(RegisteredRun known, FederationOptions run, Steering change) =>
         run.Run.Sites.Count > 0 || FixedCohort.Find(runs.Store, known.RunId, known.Configuration) is not null
             ? $"Run {known.RunId} computes analyses over a fixed set of sites, all of which must answer every query. `fedactors "
                 + "resume --without SITE` restarts the run without that site."

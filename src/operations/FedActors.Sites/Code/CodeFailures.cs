@@ -4,7 +4,6 @@ namespace FedActors.Sites.Code;
 internal sealed class CodeFailures(string state)
 {
     public const string LogKind = "failure";
-    public const int LinesMax = 50, LineLengthMax = 400;
     private const int RunsMax = 200;
 
     private readonly Lock _gate = new();
@@ -22,11 +21,9 @@ internal sealed class CodeFailures(string state)
             old.Delete();
         }
 
-        DurableFile.Write(PathOf(run), string.Join('\n', Printable(details.TrimEnd().ReplaceLineEndings("\n").Split('\n'))));
+        string[] lines = FailureText.MakePrintable(details.TrimEnd().ReplaceLineEndings("\n").Split('\n'));
+        DurableFile.Write(PathOf(run), string.Join('\n', lines));
     }
-
-    public static string[] Printable(IEnumerable<string?> lines) =>
-        [.. lines.TakeLast(LinesMax).Select(line => ShownText.Shorten(SafeText.Visible(line ?? ""), LineLengthMax, ""))];
 
     private string PathOf(string run) => Path.Combine(_directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(run))}.txt");
 }

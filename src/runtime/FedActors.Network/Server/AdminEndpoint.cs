@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization.Metadata;
-using FedActors.Core.Projects;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
@@ -19,7 +18,7 @@ internal sealed class AdminEndpoint(ISeedView view)
     private const double StoredBytesPerSecondMin = 1 << 22;
 
     // The maximum wait for a run's result. A standby is not notified when a run ends, so it checks again after this time.
-    private static readonly TimeSpan ResultWaitMax = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan ResultWaitMax = TimeSpan.FromSeconds(1);
 
     private readonly StoreQuestions _store = new(view);
 
@@ -92,19 +91,6 @@ internal sealed class AdminEndpoint(ISeedView view)
                 AdminJson.Default.IReadOnlyListRunRow);
     }
 
-    internal Task<Problem?> Projects(HttpContext context)
-    {
-        PeerIdentity who = Peer.Of(context).Identity;
-        bool Sees(Project project) => who.May(Operation.SeeProject, new Subject(HasProject: true, project));
-        return Ask<IReadOnlyList<Project>>(
-            context, () => view.Projects().Where(Sees).ToArray(), ProjectJson.Default.IReadOnlyListProject);
-    }
-
-    internal async Task<Problem?> SaveProject(HttpContext context) =>
-        await Read(context, ProjectJson.Default.Project) is { Name.Length: > 0 } project && !project.People.Contains(null)
-            ? await Ask(context, () => (project, view.Save(project, NameOf(context))), ProjectJson.Default.Project)
-            : Malformed("The request body must be a project with a name, purpose, people and end date, and no unknown field.");
-
     internal Task<Problem?> Delete(HttpContext context) => Ask(
         context,
         () => For(context).Delete(RunOf(context), NameOf(context), out Problem? problem) is { } row
@@ -145,30 +131,7 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     private ISeedView For(HttpContext context) => view.For(Peer.Of(context).Identity);
 
-    internal Task<Problem?> Schema(HttpContext context) => Ask(context, () => view.Schema(RunOf(context)), AdminJson.Default.JsonDocument);
-
     internal Task<Problem?> Centres(HttpContext context) => Ask(context, () => view.Centres(RunOf(context)), AdminJson.Default.CentresSummary);
-
-    internal Task<Problem?> Statistics(HttpContext context) => Ask(context, () => For(context).Statistics(RunOf(context)),
-        AdminJson.Default.JsonDocument);
-
-    internal async Task<Problem?> Results(HttpContext context)
-    {
-        string? run = context.Request.Query[WirePaths.RunQuery];
-        Task<Problem?> Answer() => Ask(
-            context, () => For(context).Result(run, out Problem? problem, context.Request.Query["partial"] == "true")
-                is { } result ? (result, null) : (null, problem ?? NoSuchRun(run)),
-            AdminJson.Default.JsonDocument);
-        Task changed = view.RunsChanged;
-        Problem? first = await Answer();
-        if (first?.Reason != Reasons.NoResult || context.Request.Query["wait"] != "true")
-        {
-            return first;
-        }
-
-        await changed.WaitAsync(ResultWaitMax, context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return await Answer();
-    }
 
     internal async Task<Problem?> Restart(HttpContext context) =>
         await Read(context, AdminJson.Default.RestartOrder) is { } order
@@ -226,12 +189,6 @@ internal sealed class AdminEndpoint(ISeedView view)
             : Malformed(report?.Validate() ?? "A report must be an object such as {\"round\": 12, \"accuracy\": 0.75}.");
     }
 
-    internal Task<Problem?> Shape(HttpContext context) => Ask(
-        context,
-        () => Sha256Digest.ReadName($"{context.GetRouteValue("digest")}") is { } request
-            ? For(context).Shape(request, context.Request.Query["project"]) ?? JsonDocument.Parse("{}") : null,
-        AdminJson.Default.JsonDocument);
-
     internal Task<Problem?> FirstModel(HttpContext context) =>
         Upload(context, AdminPaths.FirstModels, FirstModelBytesMax, view.Keep);
 
@@ -268,9 +225,6 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     internal Task<Problem?> Scenario(HttpContext context) =>
         Ask(context, () => (view.Scenario(RunOf(context), out Problem? problem), problem), AdminJson.Default.RunOrder);
-
-    internal Task<Problem?> Line(HttpContext context) =>
-        Ask(context, () => (view.Line(RunOf(context), out Problem? problem), problem), AdminJson.Default.RunLine);
 
     internal async Task<Problem?> Wish(HttpContext context)
     {
@@ -348,14 +302,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     private Task<Problem?> Ask<TAnswer>(HttpContext context, Func<TAnswer?> ask, JsonTypeInfo<TAnswer> type)
         where TAnswer : class => Ask(context, () => (ask(), (Problem?)null), type);
 
-    private async Task<Problem?> Ask<TAnswer>(HttpContext context, Func<(TAnswer? Answer, Problem? Problem)> ask, JsonTypeInfo<TAnswer> type)
-        where TAnswer : class
-    {
-        (TAnswer? answer, Problem? problem) = await _store.Ask(ask, context.RequestAborted);
-        return problem ?? (answer is not null ? await Tell(context, answer, type)
-            : new Problem(404, Reasons.NotFound, "There is no such run, round or resource; `fedactors runs` (/v1/runs) lists "
-                + "the runs.", Retryable: false));
-    }
+    private Task<Problem?> Ask<TAnswer>(HttpContext context, Func<(TAnswer? Answer, Problem? Problem)> ask, JsonTypeInfo<TAnswer> type)
+        where TAnswer : class => _store.Answer(context, ask, type);
 
     internal static Task<Problem?> Tell<TAnswer>(HttpContext context, TAnswer answer, JsonTypeInfo<TAnswer> type) =>
         TellBytes(context, JsonSerializer.SerializeToUtf8Bytes(answer, type), "application/json");

@@ -1,5 +1,3 @@
-using FedActors.Core.Projects;
-
 namespace FedActors.Network.Server;
 
 /// <summary>
@@ -26,11 +24,6 @@ internal interface ISeedView
     /// <summary>Returns the matching runs, or null if <see cref="RunFilter.Before"/> names no run.</summary>
     IReadOnlyList<RunRow>? Runs(RunFilter filter);
 
-    IReadOnlyList<Project> Projects();
-
-    /// <summary>Creates or replaces a project. Returns the reason for a refusal, or null.</summary>
-    Problem? Save(Project project, string by);
-
     /// <summary>Deletes an ended run's models and results. Returns null if the run does not exist.</summary>
     RunRow? Delete(string run, string by, out Problem? problem);
 
@@ -55,18 +48,6 @@ internal interface ISeedView
     /// Returns the sites' participation in a run and their evaluation reports, or null if there is no such run.
     /// </summary>
     CentresSummary? Centres(string run);
-
-    /// <summary>Returns a run's schema and model section as JSON, or null if there is no such run or it has no schema.</summary>
-    JsonDocument? Schema(string run);
-
-    /// <summary>Returns the column statistics over all of a run's sites as JSON, or null if none were computed.</summary>
-    JsonDocument? Statistics(string run);
-
-    /// <summary>Returns the result of an analysis run as JSON, or null if the run does not exist.</summary>
-    /// <param name="run">The run's name; null for the newest analysis run.</param>
-    /// <param name="problem">The reason why no result is available, temporarily or permanently; otherwise null.</param>
-    /// <param name="allowsPartial">Whether the trees that an active run has grown so far count as a result.</param>
-    JsonDocument? Result(string? run, out Problem? problem, bool allowsPartial = false);
 
     /// <summary>Completes when a run led by this seed node may have ended, so that callers can check the run again.</summary>
     Task RunsChanged { get; }
@@ -94,9 +75,6 @@ internal interface ISeedView
     /// <summary>Stores the archive with a run's code. Returns the reason for a refusal, or null.</summary>
     Problem? KeepCode(Sha256Digest digest, Stream file, string by);
 
-    /// <summary>Returns the shape that the caller's last run with this request found, or null if there was none.</summary>
-    JsonDocument? Shape(Sha256Digest request, string? project);
-
     /// <summary>Records a run's desired state. Returns false if there is no such run.</summary>
     /// <param name="by">The operator's name, for the log.</param>
     /// <param name="problem">The reason why the run cannot enter the desired state; otherwise null.</param>
@@ -113,10 +91,6 @@ internal interface ISeedView
     /// Returns a scenario with the speeds and outages that a run has measured, or null if there is no such run.
     /// </summary>
     RunOrder? Scenario(string run, out Problem? problem);
-
-    /// <summary>Returns what comes next in the line of a run, or null if there is no such run.</summary>
-    /// <param name="problem">The reason why the run cannot be repeated; otherwise null.</param>
-    RunLine? Line(string run, out Problem? problem);
 }
 
 /// <summary>

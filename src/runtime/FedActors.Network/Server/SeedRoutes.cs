@@ -1,4 +1,3 @@
-using FedActors.Core.Projects;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -8,7 +7,7 @@ using static FedActors.Network.Server.ProblemAnswers;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// All routes of a seed node with their authorisation policies. A new route needs a line here and a row in
+/// The general routes of a seed node with their authorisation policies. A new route needs a line here and a row in
 /// docs/reference/http-api.md.
 /// </summary>
 internal static class SeedRoutes
@@ -69,8 +68,6 @@ internal static class SeedRoutes
         Get<AuditPage>(AdminPaths.Audit, Operation.Audit, admin.Audit, "after");
         Get<SeedStatus>(AdminPaths.Status, Operation.Read, admin.Status);
         Get<IReadOnlyList<MemberRow>>(AdminPaths.Members, Operation.Read, admin.Members, "run");
-        Get<IReadOnlyList<Project>>(AdminPaths.Projects, Operation.SeeProject, admin.Projects);
-        Post<Project, Project>(AdminPaths.Projects, Operation.Administer, admin.SaveProject);
         Get<IReadOnlyList<RunRow>>(
             AdminPaths.Runs, Operation.Read, admin.Runs, "state", "kind", "owner", "project", "prefix", "before", "limit",
             "sub-runs");
@@ -79,18 +76,13 @@ internal static class SeedRoutes
         Add("PUT", $"{AdminPaths.FirstModels}/{{**digest}}", Operation.Start, admin.FirstModel,
             new(Json<KeptModel>(), RouteBody.Bytes));
         Add("PUT", $"{AdminPaths.Code}/{{digest}}", Operation.Start, admin.Code, new(Json<KeptModel>(), RouteBody.Bytes));
-        Get<JsonDocument>($"{AdminPaths.Shapes}/{{digest}}", Operation.Start, admin.Shape, "project");
         Get<ModelPlace>($"{Run}model", Operation.FetchModel, admin.Model, "round", "counted");
-        Get<JsonDocument>($"{Run}schema", Operation.FetchModel, admin.Schema);
         Get<RunStatus>($"{Run}status", Operation.Read, admin.RunStatus, "wait");
         Get<IReadOnlyList<RoundRow>>($"{Run}rounds", Operation.Read, admin.Rounds, "from", "count");
-        Get<JsonDocument>($"{Run}statistics", Operation.Read, admin.Statistics);
-        Get<JsonDocument>(AdminPaths.Results, Operation.FetchResult, admin.Results, "run", "wait", "partial");
         Post<RestartOrder, RunRow>($"{Run}restart", Operation.Control, admin.Restart);
         Add("POST", $"{Run}delete", Operation.Control, admin.Delete, new(Json<RunRow>()));
         Post<Steering, Steering>($"{Run}steering", Operation.Control, admin.Steer);
         Get<RunOrder>($"{Run}scenario", Operation.Read, admin.Scenario);
-        Get<RunLine>($"{Run}line", Operation.Control, admin.Line);
         Post<WishOrder, WishOrder>($"{Run}wish", Operation.Control, admin.Wish);
         Get<CentresSummary>($"{Run}centres", Operation.Read, admin.Centres);
         Add("PUT", $"{Run}centres", Operation.Report, admin.Report, new(Json<CentreReport>(), Json<CentreReport>()));
@@ -105,7 +97,7 @@ internal static class SeedRoutes
             app.MapMethods(path, [method], Handler(answer)).RequireAuthorization(Access.To(operation)).WithMetadata(shape);
     }
 
-    private static RouteBody Json<T>() => AdminJson.Default.GetTypeInfo(typeof(T)) ?? ProjectJson.Default.GetTypeInfo(typeof(T))!;
+    private static RouteBody Json<T>() => AdminJson.Default.GetTypeInfo(typeof(T))!;
 
     /// <summary>
     /// Maps a handler that refuses each route's unsupported methods. ASP.NET Core's own 405 response has no body and skips the

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.AspNetCore.Http;
 
 namespace FedActors.Network.Server;
 
@@ -44,6 +46,17 @@ internal sealed class StoreQuestions(ISeedView view)
         }
 
         return await asked;
+    }
+
+    /// <summary>Runs one query and sends its answer. Returns the problem if there is no answer.</summary>
+    public async Task<Problem?> Answer<TAnswer>(
+        HttpContext context, Func<(TAnswer? Answer, Problem? Problem)> ask, JsonTypeInfo<TAnswer> type)
+        where TAnswer : class
+    {
+        (TAnswer? answer, Problem? problem) = await Ask(ask, context.RequestAborted);
+        return problem ?? (answer is not null ? await AdminEndpoint.Tell(context, answer, type)
+            : new Problem(404, Reasons.NotFound, "There is no such run, round or resource; `fedactors runs` (/v1/runs) lists "
+                + "the runs.", Retryable: false));
     }
 
     /// <summary>Returns the opening clause of an error message, which states when the store stopped responding.</summary>

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operations;
+namespace FedActors.Seed.Tabular.Results;
 
 /// <summary>What a run's result says about its model and its rows.</summary>
 /// <param name="Rows">The number of rows of each site that discloses it.</param>

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operations;
+namespace FedActors.Seed.Tabular.Results;
 
 /// <summary>
 /// Reads lines of runs from the store. A verdict follows from stored results, so it does not depend on the command that waits
@@ -12,7 +12,13 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
     // The names of a successor and its comparison are longer than that of the first run, and are limited to 200 characters.
     private const int StemMax = 170;
 
-    /// <inheritdoc cref="ISeedView.Line"/>
+    public SuccessorLines(SeedView view)
+        : this(view.Catalog, new StudyResults(view), view.Centres)
+    {
+    }
+
+    /// <summary>Returns what comes next in the line of a run, or null if there is no such run.</summary>
+    /// <param name="problem">The reason why the run cannot be repeated; otherwise null.</param>
     public RunLine? Describe(string run, SiteRoster roster, out Problem? problem)
     {
         problem = null;
@@ -48,12 +54,8 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
         }
     }
 
-    /// <summary>Adds the verdict to the row or status of a successor.</summary>
-    public T AddVerdict<T>(T view, string run)
-        where T : RunLife => view.Predecessor is null ? view : view with { Verdict = FindVerdict(run) };
-
     /// <summary>Returns null while the verdict is open, and for a successor without a model.</summary>
-    private RunVerdict? FindVerdict(string run)
+    public RunVerdict? FindVerdict(string run)
     {
         if (runs.Store.Documents.Find(Kind, run) is { } json)
         {

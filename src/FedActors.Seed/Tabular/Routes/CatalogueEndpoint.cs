@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 
-namespace FedActors.Seed.Tabular.Results;
+namespace FedActors.Seed.Tabular.Routes;
 
 /// <summary>Keeps what stewards publish, as one document per site. The certificate decides whose document is changed.</summary>
 internal sealed class CatalogueEndpoint(SeedView view, TimeProvider time) : ISeedEndpoint

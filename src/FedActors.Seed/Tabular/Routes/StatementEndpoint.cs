@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 
-namespace FedActors.Seed.Tabular.Results;
+namespace FedActors.Seed.Tabular.Routes;
 
 /// <summary>Takes a site's decisions on changes of sites. The certificate decides whose statement is replaced.</summary>
 internal sealed class StatementEndpoint(SeedView view) : ISeedEndpoint

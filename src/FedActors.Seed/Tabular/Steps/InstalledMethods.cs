@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Registration;
+namespace FedActors.Seed.Tabular.Steps;
 
 /// <summary>Validates a run's analyses against the methods installed on this seed node.</summary>
 internal static class InstalledMethods

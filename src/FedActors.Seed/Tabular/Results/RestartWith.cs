@@ -1,28 +1,11 @@
-namespace FedActors.Seed.Operations;
+namespace FedActors.Seed.Tabular.Results;
 
 /// <summary>Derives the run that <c>resume --with</c> starts: the same settings, with sites that came too late.</summary>
-internal sealed class RestartWith(RunCatalog runs, SiteRoster roster, StoredStatements statements)
+internal sealed class RestartWith(RunCatalog runs, StoredStatements statements)
 {
+    /// <summary>Adds the words of the added sites to the run's schema.</summary>
     /// <exception cref="MalformedInputException">The run cannot be restarted with these sites.</exception>
-    public string DeriveSettings(RegisteredRun known, IReadOnlyList<string> added, RunProgress? led)
-    {
-        FederationOptions run = StartedRuns.OptionsOf(runs.Store, known);
-        if (added.Except(roster.Connected.Except(roster.Revoked)).ToArray() is [var absent, ..])
-        {
-            throw Refuse(run, $"no site named {absent} is connected. `fedactors members` lists the sites.");
-        }
-
-        run = run is StudyOptions study ? WidenStudy(study, known, added, led) : WidenTraining(run, added);
-        return EffectiveConfiguration.Json(run with
-        {
-            Name = NextRun.NameAfter(known.RunId, next => runs.Find(next) is not null),
-            Export = new ExportOptions(), Run = run.Run with { StartedBy = null },
-        });
-    }
-
-    private static MalformedInputException Refuse(FederationOptions run, string reason) => new($"run {run.Name}", reason);
-
-    private FederationOptions WidenTraining(FederationOptions run, IReadOnlyList<string> added)
+    public FederationOptions WidenTraining(FederationOptions run, IReadOnlyList<string> added)
     {
         if (run.Model is not { IsKnownToSites: false, From: null })
         {
@@ -35,19 +18,15 @@ internal sealed class RestartWith(RunCatalog runs, SiteRoster roster, StoredStat
         AddedWord[] words = [.. (StoredEnds.LastOf(runs.Store, run.Name)?.Added ?? []).Concat(refused)
             .DistinctBy(word => (word.Column, CategoryKey.Of(word.Word)))];
         bool needsSoftmax = run.Model.Kind == ModelKind.Logistic && words.Any(word => word.Column is null);
-
-        // The new run must not begin before the added sites have described their tables, or wait for a site that has gone.
-        int sites = roster.Connected.Except(roster.Revoked).Except(runs.RecordOf(run.Name)?.Excluded ?? []).Union(added).Count();
         return run with
         {
-            Model = run.Model with { Kind = needsSoftmax ? ModelKind.Softmax : run.Model.Kind, Whole = null },
+            Model = run.Model with { Kind = needsSoftmax ? ModelKind.Softmax : run.Model.Kind },
             Data = run.Data with { AgreedSchema = null, Schema = run.Data.Schema?.Append(words) },
-            Run = run.Run with { MembersMin = Math.Max(sites, run.Run.UploadsMin) },
         };
     }
 
-    private StudyOptions WidenStudy(
-        StudyOptions run, RegisteredRun known, IReadOnlyList<string> added, RunProgress? led)
+    /// <exception cref="MalformedInputException">The run cannot be restarted with these sites.</exception>
+    public StudyOptions WidenStudy(StudyOptions run, RegisteredRun known, IReadOnlyList<string> added, RunProgress? led)
     {
         if (run.Plan.Privacy is not null)
         {
@@ -75,4 +54,6 @@ internal sealed class RestartWith(RunCatalog runs, SiteRoster roster, StoredStat
 
         return run with { Run = StudyStart.FixSites(run.Run, [.. sites.Union(added)]) };
     }
+
+    private static MalformedInputException Refuse(FederationOptions run, string reason) => new($"run {run.Name}", reason);
 }

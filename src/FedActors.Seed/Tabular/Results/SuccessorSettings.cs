@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operations;
+namespace FedActors.Seed.Tabular.Results;
 
 /// <summary>Derives the settings of a successor from those of the last accepted run, for today's sites.</summary>
 internal sealed class SuccessorSettings(FederationStore store, SiteRoster roster)
