@@ -88,7 +88,7 @@ public sealed class PlainOperationsTests : IDisposable
         Assert.Equal((true, 1 + 1), (report.HasModel, report.Files!["rounds.csv"].Count('\n')));
         Assert.Null(problem);
         IReadOnlyDictionary<string, string> notes = ReadNotes(model!);
-        Assert.Equal(("plain", "1"), (notes["fedactors.run"], notes["fedactors.round"]));
+        Assert.Equal(("plain", "1"), (notes["run"], notes["round"]));
         Assert.Contains("softmax", notes["fedactors.model"], StringComparison.Ordinal);
     }
 
