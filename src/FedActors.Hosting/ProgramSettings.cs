@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
+using FedActors.Configuration.Tabular;
 using Microsoft.Extensions.Configuration;
 
 namespace FedActors.Hosting;
@@ -23,7 +24,7 @@ internal static partial class ProgramSettings
     /// <summary>Returns all settings other than the kit.</summary>
     public static IEnumerable<ProgramSetting> Read(IConfiguration? program) =>
         program?.GetSection(Section).GetChildren().Where(setting => !setting.Key.Equals("Kit", StringComparison.OrdinalIgnoreCase))
-            .SelectMany(setting => Read(setting, "", [.. ReferenceConfiguration.Run.Entries, .. ReferenceConfiguration.Node.Entries, .. ReferenceConfiguration.Seed.Entries])) ?? [];
+            .SelectMany(setting => Read(setting, "", [.. TabularSettings.Reader.RunReference.Entries, .. TabularSettings.Reader.NodeReference.Entries, .. ReferenceConfiguration.Seed.Entries])) ?? [];
 
     private static IEnumerable<ProgramSetting> Read(IConfigurationSection setting, string before, IReadOnlyList<SettingEntry> known)
     {

@@ -154,7 +154,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         group (Site: site.Name, vector.Names) by vector.Vector into all
         let first = all.First()
         from other in all.Where(each => !each.Names.SequenceEqual(first.Names)).Take(1)
-        select $"The vector {all.Key} has the slots {Cells.List(first.Names)} at {first.Site}, but {Cells.List(other.Names)} at "
+        select $"The vector {all.Key} has the slots {Quote.List(first.Names)} at {first.Site}, but {Quote.List(other.Names)} at "
             + $"{other.Site}. Pass the columns that it was made from instead, or use one fitted transformer for all sites.";
 
     /// <summary>Returns what the job needs if the sites have something else; otherwise null.</summary>
@@ -226,7 +226,8 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
         int quorumMin = nodes.Select(node => node.Rules.Policy?.CohortMin ?? 1).DefaultIfEmpty(1).Max();
         string[] names = [.. sites.Select(site => site.Name)];
         IEnumerable<string> settings =
-            RunDefaults.ChooseForSites(plan.Stated, names, Math.Max(1, CountPresent()), quorumMin, usesSiteData: true);
+            RunDefaults.ChooseForSites(
+                TabularSettings.Reader, plan.Stated, names, Math.Max(1, CountPresent()), quorumMin, usesSiteData: true);
         if (IsSimulated)
         {
             return settings;
@@ -240,7 +241,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
     private string ReadName(RunJob complete)
     {
         ConfigSection root = ConfigurationLoader.Load(complete.File, Scenario.SettingsOf(complete.Overrides));
-        FederationOptions run = FederationReader.ReadAlone(root, complete.Overrides.Installed);
+        FederationOptions run = TabularSettings.Reader.ReadAlone(root, complete.Overrides.Installed);
         RunOptions rounds = run.Run;
         int needed = complete.Overrides.Sites.Select(site => site.Rules.Policy?.CohortMin ?? 1).DefaultIfEmpty(1).Max();
         if (run is TrainingOptions && rounds.UploadsMin < needed)

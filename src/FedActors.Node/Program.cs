@@ -63,7 +63,7 @@ internal static class NodeProgram
     {
         ConfigSection Load() => ConfigurationLoader.LoadWithData(
             file, settings, "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true);
-        var origin = new NodeOrigin(Load(), Load, root => NodeReader.Read(root, hasTrainer, installed));
+        var origin = new NodeOrigin(Load(), Load, root => TabularSettings.Reader.ReadNode(root, hasTrainer, installed));
         return origin.Read(origin.First) with { Origin = origin };
     }
 

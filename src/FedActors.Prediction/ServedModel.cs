@@ -145,7 +145,7 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
         if (RowDescriber<TRow>.Declared is null
             && next.Columns.ExceptBy(served.Columns.Select(Wording.Key), Wording.Key).ToArray() is [_, ..] added)
         {
-            throw new InvalidModelException($"it also needs {Cells.List(added)}, which the application's rows may lack. "
+            throw new InvalidModelException($"it also needs {Quote.List(added)}, which the application's rows may lack. "
                 + "Restart the application if they have them.");
         }
 
@@ -159,7 +159,7 @@ internal sealed class ServedModel<TRow> : IFederatedModel<TRow>, IDisposable
     }
 
     private static string Describe(FederatedModel model) =>
-        $"{model.Label ?? "no label"} ({(model.Classes.Count == 0 ? "a number" : Cells.List(model.Classes))})";
+        $"{model.Label ?? "no label"} ({(model.Classes.Count == 0 ? "a number" : Quote.List(model.Classes))})";
 
     private sealed record FileStamp(string Target, long Length, DateTime Written)
     {

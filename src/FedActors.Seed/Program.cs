@@ -56,13 +56,8 @@ internal static class SeedProgram
         .AddTables()
         .AddSingleton(new TakeoverRehearsal(file => Read(file, []), RunAsync)));
 
-    public static SeedOptions Read(string file, IReadOnlyList<string> settings, StrategyCatalogue? installed = null)
-    {
-        ConfigSection root = ConfigurationLoader.Load(file, settings);
-        return SeedReader.Read(SeedReader.DescribesRun(root)
-            ? ConfigurationLoader.RequireData(root, "source = declared, declared { features = 12, classes = 2 }") : root,
-            installed);
-    }
+    public static SeedOptions Read(string file, IReadOnlyList<string> settings, StrategyCatalogue? installed = null) =>
+        TabularSettings.Reader.ReadSeedWithData(ConfigurationLoader.Load(file, settings), installed);
 
     private static HostExit Run(string[] arguments)
     {

@@ -2,6 +2,7 @@ using FedActors.Cli.Failures;
 using FedActors.Cli.Local;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Runs.Jobs;
 using FedActors.Runs.Tabular;
@@ -74,8 +75,8 @@ public sealed class InitHostTests : IDisposable
     [InlineData(2, "run.uploads-min=1", 2, 1)]
     public void A_run_begins_with_all_sites_and_no_site_trains_alone_unless_told_to(int known, string set, int first, int quorum)
     {
-        string[] settings = new RemoteRun(["model.kind=mlp", "data.label=y", set]).Complete("first", known);
-        FederationOptions run = FederationReader.ReadAlone(RemoteRun.Parse(settings));
+        string[] settings = new RemoteRun(TabularSettings.Reader, ["model.kind=mlp", "data.label=y", set]).Complete("first", known);
+        FederationOptions run = TabularSettings.Reader.ReadAlone(RemoteRun.Parse(settings));
 
         Assert.Equal(
             (first, quorum, true, true), (run.Run.FirstMembers, run.Run.UploadsMin, run.Run.SelectsAll, run.IsAutomatic));
@@ -87,10 +88,10 @@ public sealed class InitHostTests : IDisposable
     [InlineData(3, false)]
     public void Trees_ask_for_a_permission_only_without_masks(int sites, bool asks)
     {
-        string[] settings = new RemoteRun(["model.kind=trees", "data.label=y"]).Complete("first", sites);
+        string[] settings = new RemoteRun(TabularSettings.Reader, ["model.kind=trees", "data.label=y"]).Complete("first", sites);
 
         Assert.Contains("training.automatic=true", settings);
-        Assert.Equal(asks, PermissionNotice.DescribeRun(FederationReader.ReadAlone(RemoteRun.Parse(settings)), sites).Any());
+        Assert.Equal(asks, PermissionNotice.DescribeRun(TabularSettings.Reader.ReadAlone(RemoteRun.Parse(settings)), sites).Any());
         Assert.Equal(
             asks, PermissionNotice.DescribeSite(default, sites).Any(line => line.Contains("trees", StringComparison.Ordinal)));
     }

@@ -4,6 +4,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Network.Identity;
 using FedActors.Network.Wire;
 
@@ -41,8 +42,8 @@ public sealed class ProvisionCommandTests : IDisposable
         _directory.Configuration(2);
         Done("issue --ca ca --role seed --name seed-1 --host localhost --seed https://seed-2:7443 --run try.conf --to kits/seed-1");
         Done("issue --ca ca --role node --name hospital-a --seed https://localhost:7443/ --run try.conf --partition 2/5 --to kits/hospital-a");
-        NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(_directory["kits/hospital-a/node.conf"], []));
-        SeedOptions seed = SeedReader.Read(ConfigurationLoader.Load(_directory["kits/seed-1/seed.conf"], []));
+        NodeOptions node = TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(_directory["kits/hospital-a/node.conf"], []));
+        SeedOptions seed = TabularSettings.Reader.ReadSeed(ConfigurationLoader.Load(_directory["kits/seed-1/seed.conf"], []));
         Assert.Equal((1, 5), (node.Centre, node.Federation.Data.Centres));
         Assert.Equal(["https://localhost:7443"], node.Seeds);
         Assert.Equal(["https://seed-2:7443"], seed.Seeds);
@@ -62,13 +63,13 @@ public sealed class ProvisionCommandTests : IDisposable
         Assert.DoesNotContain(_directory.Path, File.ReadAllText(_directory["kits/seed-1/seed.conf"]) + File.ReadAllText(_directory["kits/hospital-a/node.conf"]), StringComparison.Ordinal);
         Directory.Move(_directory["kits/seed-1"], _directory["carried"]);
         File.Delete(_directory["try.conf"]);
-        SeedOptions seed = SeedReader.Read(ConfigurationLoader.Load(_directory["carried/seed.conf"], []));
+        SeedOptions seed = TabularSettings.Reader.ReadSeed(ConfigurationLoader.Load(_directory["carried/seed.conf"], []));
         Assert.Equal(("postgres://fed@db/fed", "[::1]:7444", "https://[::1]:7444", "try"), (seed.Store, seed.Listen, seed.Advertise, seed.Federation.Name));
         Assert.Equal("seed-1", SiteKit.Load(seed.Kit).Identity.Name);
 
         // A configuration that refers to other files is not copied. The kit refers to it by a relative path.
         _directory.Configuration(2);
-        Assert.Equal(7, NodeReader.Read(ConfigurationLoader.Load(_directory["kits/hospital-a/node.conf"], [])).Federation.Run.RoundsMax);
+        Assert.Equal(7, TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(_directory["kits/hospital-a/node.conf"], [])).Federation.Run.RoundsMax);
         File.Delete(_directory["more.conf"]);
         Assert.Contains("more.conf", Assert.ThrowsAny<Exception>(() => ConfigurationLoader.Load(_directory["kits/hospital-a/node.conf"], [])).Message, StringComparison.Ordinal);
     }

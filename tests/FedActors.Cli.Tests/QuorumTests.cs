@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using FedActors.Configuration;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Rounds;
 
 namespace FedActors.Cli.Tests;
@@ -36,7 +37,7 @@ public sealed class QuorumTests : IDisposable
     public void One_death_among_seven_sites_leaves_a_model(int quorum, string settings)
     {
         Assert.DoesNotContain("To survive a dropout", Init(settings));
-        RunOptions run = FederationReader.ReadAlone(ConfigurationLoader.Load(_directory["seven/run.conf"], [])).Run;
+        RunOptions run = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(_directory["seven/run.conf"], [])).Run;
         File.WriteAllText(_directory["fleet.csv"], "name,outages\ng,150ms..\n");
 
         JsonNode result = JsonNode.Parse(Run($"simulate seven --rounds {Rounds} --json --set fleet.file=fleet.csv"))!;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
@@ -68,10 +69,10 @@ public sealed class RunSubmissionTests
     public void A_started_run_has_a_bound_on_waiting_unless_it_states_otherwise(string setting, double? hours)
     {
         string[] stated = ["data.source=declared", "data.label=y", setting];
-        FederationOptions ofOptions = FederationReader.ReadAlone(RemoteRun.Parse(new RemoteRun(stated).Complete("first", 3)));
+        FederationOptions ofOptions = TabularSettings.Reader.ReadAlone(RemoteRun.Parse(new RemoteRun(TabularSettings.Reader, stated).Complete("first", 3)));
 
         Assert.Equal(hours, ofOptions.Run.WaitMax?.TotalHours);
-        Assert.Equal(hours, RunComposer.ReadFile(RemoteRun.Parse(stated), MessageSink.None).Run.WaitMax?.TotalHours);
+        Assert.Equal(hours, RunComposer.ReadFile(TabularSettings.Reader, RemoteRun.Parse(stated), MessageSink.None).Run.WaitMax?.TotalHours);
     }
 
     [Fact]
@@ -91,19 +92,19 @@ public sealed class RunSubmissionTests
     public void An_earlier_seed_waits_for_all_the_sites_that_a_run_expects(string kind, bool selectsAll)
     {
         var refusal = new Problem(400, Reasons.BadSettings, "run.members-expected: found an unknown setting", Retryable: false);
-        string[] settings = new RemoteRun([$"model.kind={kind}", "data.label=y"]).Complete("first", known: 4);
+        string[] settings = new RemoteRun(TabularSettings.Reader, [$"model.kind={kind}", "data.label=y"]).Complete("first", known: 4);
         FederationOptions? sent = null;
 
-        RunSubmission.Send(FederationReader.ReadAlone(RemoteRun.Parse(settings)), MessageSink.None, text =>
+        RunSubmission.Send(TabularSettings.Reader.ReadAlone(RemoteRun.Parse(settings)), MessageSink.None, text =>
         {
-            sent = FederationReader.ReadText(text, "run.conf");
+            sent = TabularSettings.Reader.ReadText(text, "run.conf");
             return sent.Run.MembersExpected is null ? null! : throw new ProblemException(refusal);
         });
 
         Assert.Equal((4, selectsAll), (sent!.Run.MembersMin, sent.Run.SelectsAll));
     }
 
-    private static FederationOptions Run(string text) => FederationReader.ReadText($"data.source = declared, {text}", "run.conf");
+    private static FederationOptions Run(string text) => TabularSettings.Reader.ReadText($"data.source = declared, {text}", "run.conf");
 
     /// <summary>Simulates an older seed node, which rejects newer settings with the configuration reader's message.</summary>
     private RunRow EarlierSeed(string settings)

@@ -3,6 +3,7 @@ using FedActors.Analyses.SavedModels.Inference;
 using FedActors.Cli.Joining;
 using FedActors.Configuration;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 
 namespace FedActors.Cli.Tests;
@@ -107,7 +108,7 @@ public sealed class WithheldListTests : IDisposable
         ConfigSection stated = ConfigurationLoader.Parse("node.seeds = [\"https://localhost:7443\"]\n"
             + "data { source = csv, csv.file = \"../a.csv\", label = ill }", "--set", []);
 
-        JoinedTable table = JoinedTable.Inspect(NodeReader.Read(stated), stated, _directory["kit"]);
+        JoinedTable table = JoinedTable.Inspect(TabularSettings.Reader.ReadNode(stated), stated, _directory["kit"]);
 
         Assert.Single(table.Lines, line => Regex.IsMatch(line, "diagnosis: 24 frequent values, such as .* % of ill"));
         Assert.Single(table.Lines, line => line.Contains("site allow diagnosis --kit", StringComparison.Ordinal));

@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Edges;
 using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
@@ -161,7 +162,7 @@ internal sealed class Cluster : IDisposable
     private RunEnd Play(int? rounds, string[] settings, MemoryJournal journal, MemoryModelStore models, out FederationOptions options, out FederatedTask task)
     {
         string run = string.Join('\n', [_run, .. settings, .. rounds is null ? Array.Empty<string>() : [$"run.rounds = {rounds}"]]);
-        options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText(run, "run.conf")));
+        options = TabularSettings.Reader.ReadAlone(new ConfigSection(HoconDocument.ParseText(run, "run.conf")));
         task = FederatedTask.Create(options);
         return InProcessFederation.Run(options, task, journal, models, new RunLog(() => 0), CancellationToken.None);
     }

@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests;
@@ -10,5 +11,5 @@ internal static class Texts
     public static ConfigSection Section(string text, string source = "run.conf") =>
         new(HoconDocument.ParseText(text, source)) { IsLocal = true };
 
-    public static FederationOptions Options(string text) => FederationReader.ReadAlone(Section(text));
+    public static FederationOptions Options(string text) => TabularSettings.Reader.ReadAlone(Section(text));
 }

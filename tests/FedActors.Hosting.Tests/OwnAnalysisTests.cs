@@ -2,6 +2,7 @@ using System.Text.Json;
 using FedActors.Analyses.Results;
 using FedActors.Analyses.StudyResults;
 using FedActors.Configuration;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Queries;
 using FedActors.Hocon.Values;
 using FedActors.Seed.Tabular.Stored;
@@ -56,8 +57,8 @@ public sealed class OwnAnalysisTests
     {
         string Named(Type type) => $"{Study}analysis-assembly = \"{type.Assembly.Location}\"";
         Assert.Contains("the assembly contains no analysis method", Assert.Throws<HoconException>(
-            () => FederationReader.ReadStored(Named(typeof(FedActorsOptions)), "run.conf")).Message, StringComparison.Ordinal);
+            () => TabularSettings.Reader.ReadStored(Named(typeof(FedActorsOptions)), "run.conf")).Message, StringComparison.Ordinal);
         Assert.DoesNotContain("KMeans", Configuration.Sections.EffectiveConfiguration.Json(
-            FederationReader.ReadStored(Named(typeof(KMeansMethod)), "run.conf")), StringComparison.Ordinal);
+            TabularSettings.Reader.ReadStored(Named(typeof(KMeansMethod)), "run.conf")), StringComparison.Ordinal);
     }
 }

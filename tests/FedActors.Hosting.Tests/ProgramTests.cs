@@ -5,6 +5,7 @@ using Akka.Hosting;
 using FedActors.Cluster.Membership;
 using FedActors.Cluster.Messages;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Payloads;
@@ -58,7 +59,7 @@ public sealed class ProgramTests
         await using var federation = new Federation();
         WebApplication app = await federation.WebAsync("anna", 0, new Constant(), "node.policy.approval = manual");
         var approvals = new Approvals(app.Services.GetRequiredService<MemberPage>().Terms!.Site!.State);
-        var request = new SiteRequest("hospitals", RunDescription.Of(FederationSettings.Defaults) with { Run = "heart" }, "default", 5, default);
+        var request = new SiteRequest("hospitals", RunDescription.Of(TabularSettings.Reader.Defaults) with { Run = "heart" }, "default", 5, default);
         approvals.Submit(request);
         approvals.Decide(request, Verdict.Approved, "weber", null, DateTimeOffset.UtcNow);
         using var browser = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };

@@ -1,6 +1,7 @@
 using System.Text;
 using Contracts;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Metrics;
 using FedActors.Core.Projects;
 using FedActors.Federation.Code;
@@ -219,7 +220,7 @@ public sealed class BroughtCodeTests : IDisposable
     [InlineData("declared", "Csv")]
     public void The_runs_source_decides_whether_its_code_gets_rows(string source, string expected)
     {
-        var options = FederationReader.ReadText($"data.source = {source}, model.kind = python", "run.conf");
+        var options = TabularSettings.Reader.ReadText($"data.source = {source}, model.kind = python", "run.conf");
         var run = RunDescription.Of(options with { Model = options.Model with { Code = Run("1").Method.Code } });
         Assert.Equal(expected, $"{Review(run with { AgreesOnColumns = false }).Options.Federation.Data.Source}");
     }
@@ -256,7 +257,7 @@ public sealed class BroughtCodeTests : IDisposable
     {
         CodeArchive code = Archive(content);
         _served[$"{code.Digest}"] = code.Bytes.ToArray();
-        var run = RunDescription.Of(FederationReader.ReadText(
+        var run = RunDescription.Of(TabularSettings.Reader.ReadText(
             $"name = run-{_runs++}, data.source = declared, model.kind = torchscript\n{settings}", "run.conf"));
         return With(run, _ => new("net.pt") { Digest = content, Archive = $"{code.Digest}" });
     }

@@ -129,7 +129,7 @@ internal sealed class ChangingSites : IDisposable
     }
 
     public static StudyOptions ReadRun(string name, string method) =>
-        ((StudyOptions)FederationReader.ReadText(
+        ((StudyOptions)TabularSettings.Reader.ReadText(
             $"name = {name}, run {{ members-min = 3, uploads-min = 3 }}\n{method}", "run.conf")).ForStudyOf(3);
 
     private static SiteRun Review(SiteContext site, StudyOptions run) =>

@@ -1,5 +1,6 @@
 using Contracts;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Policy;
 using FedActors.Network.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -17,7 +18,7 @@ public sealed class DecisionWatchTests
         var approvals = new Approvals(directory["state"]);
         using var watch = new DecisionWatch(approvals);
         watch.WatchApprovals(NullLogger.Instance);
-        var request = new SiteRequest("hospitals", RunDescription.Of(FederationSettings.Defaults), "default", 5, SiteMetrics.None);
+        var request = new SiteRequest("hospitals", RunDescription.Of(TabularSettings.Reader.Defaults), "default", 5, SiteMetrics.None);
         Task changed = watch.Changed.Next;
         Assert.False(changed.IsCompleted);
 

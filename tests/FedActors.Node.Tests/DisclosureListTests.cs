@@ -32,7 +32,7 @@ public sealed class DisclosureListTests
         "Seasons ErrorsByStep Correlations")]
     public void A_study_sends_only_sums_that_its_request_lists(string settings, string expected)
     {
-        StudyOptions run = ((StudyOptions)FederationReader.ReadText(
+        StudyOptions run = ((StudyOptions)TabularSettings.Reader.ReadText(
             $"name = study, run.sites = [a, b, c]\n{settings}", "run.conf")).ForStudyOf(3);
         using MaskedSites tables = new MaskedSites(permissions: "expressions, free-text")
             .WithPeople(_ => DrawTable(people: run.Plan.Forecasts ? 600 : 120));
@@ -58,7 +58,7 @@ public sealed class DisclosureListTests
     [InlineData("trees")]
     public void A_private_model_sends_only_sums_that_its_request_lists(string kind)
     {
-        var run = (StudyOptions)FederationReader.ReadText($$"""
+        var run = (StudyOptions)TabularSettings.Reader.ReadText($$"""
             model.kind = {{kind}}, data { label = y, test-share = 0.2 }
             person-privacy { epsilon = 8, numbers = [age, sodium, cost], levels { y = [no, yes], ward = [a, b, c] } }
             """, "run.conf");

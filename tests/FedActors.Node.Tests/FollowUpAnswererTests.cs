@@ -30,7 +30,7 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     {
         _log = SiteLog.Open(_state["."]);
         _part = _sites.Review(RunDescription.Of(
-            ((StudyOptions)FederationReader.ReadText("name = trees, run.sites = [a, b, c], model.kind = trees", "run.conf"))
+            ((StudyOptions)TabularSettings.Reader.ReadText("name = trees, run.sites = [a, b, c], model.kind = trees", "run.conf"))
                 .ForStudyOf(3)));
         _exit = new SiteExit(_transport, ["https://localhost:1"], _log, NullLogger.Instance, TimeProvider.System)
             .Open(new() { Seeds = [], Software = "" }, new SingleRunGate(_part), _part.Rules, 100, _sum, _ => { });

@@ -16,7 +16,7 @@ public sealed class FollowUpRecoveryTests : IDisposable
 {
     private const int SiteCount = 3;
 
-    private static readonly StudyOptions Run = ((StudyOptions)FederationReader.ReadText(
+    private static readonly StudyOptions Run = ((StudyOptions)TabularSettings.Reader.ReadText(
         "name = trees, run.sites = [a, b, c], model { kind = trees, trees { count = 40, depth = 4, min-rows = 5 } }", "run.conf"))
         .ForStudyOf(SiteCount);
 

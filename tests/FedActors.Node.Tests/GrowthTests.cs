@@ -1,5 +1,6 @@
 using Contracts;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Payloads;
 using FedActors.Core.Strategies;
 using FedActors.Core.Training;
@@ -166,7 +167,7 @@ public sealed class GrowthTests : IDisposable
             new ModelWidening(narrow, wide, [0, 0, 1]).WidenServerVectors(lead, adam).Values.ToArray());
     }
 
-    private static FederationOptions ReadRun(string settings) => FederationReader.ReadText($$"""
+    private static FederationOptions ReadRun(string settings) => TabularSettings.Reader.ReadText($$"""
         name = parts, training.automatic = true, model.kind = softmax
         run { cohort = 4, uploads-min = 3 }
         data { source = declared, label = defect, test-share = 0.2 }

@@ -104,7 +104,7 @@ internal sealed class MaskedSites : IDisposable
 
     public StudyResult Ask(string? where = null, string analysis = Glm)
     {
-        StudyOptions run = ((StudyOptions)FederationReader.ReadText(
+        StudyOptions run = ((StudyOptions)TabularSettings.Reader.ReadText(
             $"name = run-{_runs++}, run.sites = [a, b, c]\n{analysis}\n{(where is null ? "" : $"data.where = \"{where}\"")}",
             "run.conf")).ForStudyOf(Names.Length);
         (SiteRun Part, StudyAnswerer Answerer)[] Start() => [.. Names.Select(name => Join(name, run))];

@@ -102,7 +102,7 @@ public sealed class PrivateOutcomeTests : IDisposable
     public void A_saved_model_gets_its_own_score_again_for_one_budget(string kind)
     {
         double[][] rows = Draw((x, random) => Math.Max(0, 10 + (10 * x) + (5 * random.NextGaussian())));
-        var run = (StudyOptions)FederationReader.ReadText(
+        var run = (StudyOptions)TabularSettings.Reader.ReadText(
             $"model.kind = {kind}, {Amount}, person-privacy.epsilon = 100", "run");
         StudyResult trained = new PrivateTrial(run).Run(rows, seed: 1);
         var from = new StartingModel(_directory["model"]);

@@ -115,7 +115,7 @@ public sealed class PrivateRunTests : IDisposable
     public void A_site_with_a_budget_allows_either_private_runs_or_free_filters_in_training(string rule, bool filters)
     {
         string[] rules = ["node.policy.analyses=[]", $"node.policy.{rule}"];
-        FederationOptions training = FederationReader.ReadText("""
+        FederationOptions training = TabularSettings.Reader.ReadText("""
             training.example-privacy.noise-multiplier = 9
             data { source = declared, label = died, where = "age > 50" }
             data.schema { label = died, classes = [0, 1], columns = [{ name = age, kind = number }] }
@@ -136,12 +136,12 @@ public sealed class PrivateRunTests : IDisposable
             data { source = declared, label = died }
             data.schema { label = died, classes = [0, 1], columns = [{ name = age, kind = number }] }
             """;
-        FederationOptions run = FederationReader.ReadText(Training, "run.conf");
+        FederationOptions run = TabularSettings.Reader.ReadText(Training, "run.conf");
 
         Assert.True(_sites.Review(run).IsAccepted);
         Assert.Contains(Cause, $"{_sites.Review(run, "a", "data.time-column=days").Refusal}");
         Assert.Contains(Cause, Assert.ThrowsAny<Exception>(
-            () => FederationReader.ReadText($"{Training}\ndata.time-column = days", "run.conf")).Message);
+            () => TabularSettings.Reader.ReadText($"{Training}\ndata.time-column = days", "run.conf")).Message);
     }
 
     [Theory]

@@ -55,7 +55,7 @@ internal sealed class PrivateSites : IDisposable
     public static StudyOptions Run(string text, string name = "run")
     {
         string declared = text.Contains(Measured) ? Declarations : $"{Declarations}\n{Bounds}";
-        return ((StudyOptions)FederationReader.ReadText(
+        return ((StudyOptions)TabularSettings.Reader.ReadText(
             $"name = {name}, run {{ sites = [a, b, c, d], uploads-min = 4 }}\n{declared}\n{text}", "run.conf"))
             .ForStudyOf(Names.Length) with { Methods = Methods };
     }

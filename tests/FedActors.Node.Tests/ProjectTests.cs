@@ -61,7 +61,7 @@ public sealed class ProjectTests : IDisposable
     {
         Project project = Heart with { Columns = null, Methods = null };
         Decide(_sites, project, Verdict.Approved);
-        RunDescription run = RunDescription.Of(((StudyOptions)FederationReader.ReadText(
+        RunDescription run = RunDescription.Of(((StudyOptions)TabularSettings.Reader.ReadText(
             "name = trees, model.kind = trees, data.label = arm, run.members-min = 3", "run.conf")).ForStudyOf(3));
         using SiteRun part = _sites.Review(Sign(run, project), "node.policy.permissions=[own-sums]");
         var history = new SiteLedgers(NullLogger.Instance).Studies(part.Options);
@@ -258,7 +258,7 @@ public sealed class ProjectTests : IDisposable
     {
         Project project = Heart with { Columns = null, Methods = null, RequiresMasks = false };
         Decide(_sites, project, Verdict.Approved);
-        using SiteRun part = _sites.Review(Sign(RunDescription.Of(FederationReader.ReadText(
+        using SiteRun part = _sites.Review(Sign(RunDescription.Of(TabularSettings.Reader.ReadText(
             "name = model, data.source = declared, run.rounds = 3, training { epochs = 1, batch-size = 10 }", "run")), project));
         using var record = new SiteLog(Stream.Null);
         using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(_directory["anna"])));
@@ -314,7 +314,7 @@ public sealed class ProjectTests : IDisposable
     private static void Decide(MaskedSites sites, Project project, Verdict verdict) =>
         Array.ForEach(sites.Stewards, steward => steward.Decide(steward.Offer(project), verdict, "steward", null));
 
-    private RunDescription Describe(string settings = "") => RunDescription.Of(((StudyOptions)FederationReader.ReadText(
+    private RunDescription Describe(string settings = "") => RunDescription.Of(((StudyOptions)TabularSettings.Reader.ReadText(
         $"name = study-{_runs++}, run.sites = [a, b, c]\n{MaskedSites.Glm}\n{settings}", "run.conf")).ForStudyOf(3));
 
     private SiteDecision DecisionOn(RunDescription run, params string[] settings)

@@ -28,7 +28,7 @@ public sealed class SiteAccountTests : IDisposable
 
     public SiteAccountTests() => _sites.Write(Visits);
 
-    private static FederationOptions Training => FederationReader.ReadText("""
+    private static FederationOptions Training => TabularSettings.Reader.ReadText("""
         training.example-privacy.noise-multiplier = 1
         data { source = declared, label = died }
         data.schema { label = died, classes = [0, 1], columns = [{ name = age, kind = number }] }

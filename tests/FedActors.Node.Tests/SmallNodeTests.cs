@@ -122,7 +122,7 @@ public sealed class SmallNodeTests : IDisposable
         NodeOptions options = NodeProgram.Read(_directory["node.conf"], []);
         var site = new SiteContext(options, "", _record, new(NullLogger.Instance), HasTrainer: false) { HeapBytes = heapBytes };
         StudyOptions study =
-            ((StudyOptions)FederationReader.ReadText($"name = run, run.sites = [a, b, c]\n{run}", "run.conf")).ForStudyOf(3);
+            ((StudyOptions)TabularSettings.Reader.ReadText($"name = run, run.sites = [a, b, c]\n{run}", "run.conf")).ForStudyOf(3);
         return new RunReview(site, "", NullLogger.Instance).Examine("run", RunDescription.Of(study));
     }
 }

@@ -89,7 +89,7 @@ public sealed class TableCacheTests : IDisposable
     {
         long before = Reads;
         FederationOptions run =
-            ((StudyOptions)FederationReader.ReadText($"name = run, run.sites = [a, b, c]\n{question}", "run.conf")).ForStudyOf(3);
+            ((StudyOptions)TabularSettings.Reader.ReadText($"name = run, run.sites = [a, b, c]\n{question}", "run.conf")).ForStudyOf(3);
         using SiteRun part = new RunReview(_site, "", NullLogger.Instance).Examine("run", RunDescription.Of(run));
         Assert.True(part.IsAccepted, part.Refusal?.ForSite);
         return Reads - before;

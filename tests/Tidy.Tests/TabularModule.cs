@@ -9,7 +9,7 @@ public static class TabularModule
 {
     public static IReadOnlyList<string> Members { get; } =
     [
-        "Analyses", "Computations", "Sites", "Simulation/Scenarios/LateWords",
+        "Analyses", "Computations", "Sites",
         .. In("Core", "Projects", "Findings/TableFit"),
         .. In("Data", "Expressions", "Requests", "Schemas", "Sources", "Sql", "Streams/Table*", "Tables", "Values"),
     ];

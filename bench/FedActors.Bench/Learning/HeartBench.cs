@@ -2,6 +2,7 @@ using System.Globalization;
 using FedActors.Bench.Harness;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Edges;
 using FedActors.Core.Rounds;
 using FedActors.Data.Examples;
@@ -79,7 +80,7 @@ internal static class HeartBench
 
     private static ReadOnlyMemory<float> Train(SiteSets sets, int seed, string settings)
     {
-        FederationOptions options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText($$"""
+        FederationOptions options = TabularSettings.Reader.ReadAlone(new ConfigSection(HoconDocument.ParseText($$"""
             name = heart, seed = {{seed}}
             run.cohort = {{sets.Train.Count}}
             data { source = declared, centres = {{sets.Train.Count}} }

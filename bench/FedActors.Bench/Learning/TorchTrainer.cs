@@ -2,6 +2,7 @@ using System.Diagnostics;
 using FedActors.Bench.Cluster;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
@@ -30,7 +31,7 @@ internal sealed class TorchTrainer : IDisposable
     /// <param name="settings">The settings for the model and its examples.</param>
     public TorchTrainer(int examples, string settings = Cnn, ExampleSet? given = null)
     {
-        FederationOptions options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText(
+        FederationOptions options = TabularSettings.Reader.ReadAlone(new ConfigSection(HoconDocument.ParseText(
             $"name = torch, seed = 1, threads = 1, run.cohort = 1, data {{ source = blobs, centres = 1, blobs {{ examples = {examples}, test-examples = 10 }} }}, {settings}", "bench")));
         _task = given is null ? FederatedTask.Create(options)
             : ProcessTask.Create(options, new SiteExamples([given], given, [given], null), new(_ => SystemRandomness.Instance));

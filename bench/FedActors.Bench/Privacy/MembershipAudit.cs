@@ -94,7 +94,7 @@ internal sealed class MembershipAudit(string model, double epsilon, AuditFault f
     }
 
     /// <summary>The random seed decides whether the person trains or tests, so the runs cover both.</summary>
-    private StudyOptions ReadRun(int seed) => ((StudyOptions)FederationReader.ReadText($$"""
+    private StudyOptions ReadRun(int seed) => ((StudyOptions)TabularSettings.Reader.ReadText($$"""
         name = audit, seed = {{seed}}, run { sites = [{{string.Join(", ", Sites)}}], uploads-min = {{Sites.Length}} }
         {{model}}
         data { label = died, test-share = 0.2 }

@@ -21,7 +21,7 @@ internal static class TestRows
 
     public static long[] OfNetwork(string runFile)
     {
-        FederationOptions options = FederationReader.ReadAlone(ConfigurationLoader.Load(runFile, []));
+        FederationOptions options = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(runFile, []));
         using SiteRows rows = SiteRows.OpenLocal(options.Data, null);
         bool[] isTest = rows.AreTestRows(rows.Table.Lines, rows.Data.Csv.TestShare, options.Seed);
         return [.. rows.Table.Lines.Where((_, row) => isTest[row]).Select(line => line - FirstLine)];
@@ -29,7 +29,7 @@ internal static class TestRows
 
     public static long[] OfTrees(string runFile, bool isRegression)
     {
-        StudyOptions options = FederationReader.ReadLocalStudy(ConfigurationLoader.Load(runFile, []));
+        StudyOptions options = StudyRun.ReadLocal(ConfigurationLoader.Load(runFile, []));
         AnalysisNeeds needs = StudyNeeds.Of(options.Plan, options.Methods);
         LocalTables tables = LocalTables.Read(options, needs, count: null, directory: null);
         IReadOnlyList<StudyMember> members = StudyMember.FromTables(options, RunDescription.Of(options), tables);

@@ -4,6 +4,7 @@ using FedActors.Bench.Harness;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Export;
@@ -35,7 +36,7 @@ internal static class ExportBench
         DirectoryInfo files = Directory.CreateTempSubdirectory("fedactors-bench-");
         int turns = report.IsQuick ? TurnsQuick : TurnsMost;
         List<string> settings = [$"run.rounds={WarmRounds + (turns * TurnRounds)}"];
-        FederationOptions options = FederationReader.ReadAlone(ConfigurationLoader.Load(Repository.Find(RoundBench.ScenarioFile), settings));
+        FederationOptions options = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(Repository.Find(RoundBench.ScenarioFile), settings));
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT", receiver.Address);
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf");
         var log = new RunLog(() => Stopwatch.GetTimestamp() / (double)Stopwatch.Frequency);

@@ -4,6 +4,7 @@ using FedActors.Bench.Harness;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
@@ -45,7 +46,7 @@ internal static class RoundBench
     {
         using var pictures = new PictureFiles();
         List<string> settings = [$"run.rounds={Rounds(report)}"];
-        FederationOptions options = FederationReader.ReadAlone(ConfigurationLoader.Load(Repository.Find(ScenarioFile), settings));
+        FederationOptions options = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(Repository.Find(ScenarioFile), settings));
         FederatedTask task = FederatedTask.Create(options, pictures.Directory);
         RunLog log = NewLog();
         InProcessFederation.Run(options, task, new MemoryJournal(), new MemoryModelStore(), log, CancellationToken.None);

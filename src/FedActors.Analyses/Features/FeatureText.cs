@@ -50,5 +50,5 @@ internal static class FeatureText
     }
 
     private static string? Name(string what, IEnumerable<string> columns) =>
-        columns.Distinct().ToArray() is [_, ..] names ? $"{what} {Cells.List(names)}" : null;
+        columns.Distinct().ToArray() is [_, ..] names ? $"{what} {Quote.List(names)}" : null;
 }

@@ -77,5 +77,5 @@ internal static class DeclaredColumns
         : StudyNeeds.For(plan.References, name) is not { } reference ? levels
         : new CategoryIndex(levels).Of(reference) is >= 0 and var first ? [levels[first], .. levels.Where((_, i) => i != first)]
         : throw new AnalysisException(
-            $"the reference \"{reference}\" is not a level of \"{name}\". Choose from {Cells.List(levels)}.");
+            $"the reference \"{reference}\" is not a level of \"{name}\". Choose from {Quote.List(levels)}.");
 }

@@ -139,7 +139,7 @@ internal sealed class PrivateStudy
             Warnings =
             [
                 .. result.Warnings ?? [],
-                $"The noise hides the scale of {Cells.List(hidden)}, so the run assumed values from 0 to 1. Such a column may be "
+                $"The noise hides the scale of {Quote.List(hidden)}, so the run assumed values from 0 to 1. Such a column may be "
                 + $"mostly zero, empty or text. If you know its range, declare it in {PersonPrivacy.Name}.bounds.",
             ],
         };

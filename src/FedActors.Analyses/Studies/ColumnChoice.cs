@@ -82,7 +82,7 @@ internal sealed class ColumnChoice(Table table, StudyPlan plan, AnalysisNeeds ne
         string problem = table.Profile.Find(name) is not null
             ? "which is excluded by the \"ignored\", \"columns\", \"key\" or \"group\" data setting. Change that setting to "
                 + "use the column."
-            : $"but there is no such column.{near} The table has {Cells.List(offered)}.{table.Profile.EncodingHint}";
+            : $"but there is no such column.{near} The table has {Quote.List(offered)}.{table.Profile.EncodingHint}";
         return new DataRequestException(
             table.Profile.Source, $"the analysis names \"{name}\", {problem}",
             $"the analysis names \"{name}\", but {DataRequestException.NoSuchColumn}.{near} Correct the name, or ask the site.")

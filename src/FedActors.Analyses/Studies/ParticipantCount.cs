@@ -227,7 +227,7 @@ internal static class ParticipantCount
             ? $"the column \"{column.Name}\" has a level that no site may disclose, because no site has at least "
                 + $"{study.CellMin} {(study.CountsPeople ? "people" : "complete rows")} with that level "
                 + "(node.policy.cell-min). Disclosed levels: "
-                + $"{(levels.Count == 0 ? "none" : Cells.List(levels))}. Declare all levels in the run file, as in "
+                + $"{(levels.Count == 0 ? "none" : Quote.List(levels))}. Declare all levels in the run file, as in "
                 + $"{(study.Label is null ? "analysis" : "model.trees")}.levels {{ \"{column.Name}\" = [...] }}, or use "
                 + "data.where to keep only rows with a disclosed level."
             : $"the column \"{column.Name}\" holds {(column.IsDate ? "dates" : "numbers")}, but at one or more sites it also "

@@ -18,10 +18,10 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
         ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(file), settings);
         if (root.HasValue("node"))
         {
-            NodeOptions node = NodeReader.Read(root);
+            NodeOptions node = TabularSettings.Reader.ReadNode(root);
             SettingWarnings.Report(node.Ineffective, Terminal.Errors);
             FederationOptions? run = runFile is null ? null
-                : FederationReader.ReadAlone(
+                : TabularSettings.Reader.ReadAlone(
                     ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []), node.Federation.Strategy.Catalogue);
             return Of(node, run, dataSet ?? run?.Data.RequestForSites.Set);
         }
@@ -32,7 +32,7 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
                 + "Remove these options.");
         }
 
-        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root, Terminal.Errors);
+        FederationOptions options = SettingWarnings.Read(TabularSettings.Reader, SettingPlace.AnyFile, root, Terminal.Errors);
         return options is { Data.Source: DataSource.Declared, DrawsUpdates: false }
             ? throw new UsageException($"{file} has data.source = declared, so the data is held by the sites. Run the check at "
                 + $"a site: {CommandText.Of("check", "node.conf", "--run", file)}")

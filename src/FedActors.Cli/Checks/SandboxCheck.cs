@@ -28,7 +28,8 @@ internal static class SandboxCheck
 
     public static int Run(string file, ParseResult parsed)
     {
-        CheckedSandbox found = Of(NodeReader.Read(ConfigurationLoader.Load(ConfigurationFile.Require(file), parsed.Settings)));
+        CheckedSandbox found = Of(
+                TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(ConfigurationFile.Require(file), parsed.Settings)));
         if (parsed.WantsJson)
         {
             JsonAnswer.Print(found, CheckJson.Default.CheckedSandbox);

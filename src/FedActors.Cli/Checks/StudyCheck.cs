@@ -15,15 +15,16 @@ internal static class StudyCheck
         ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(file), settings);
         if (!root.HasValue("node"))
         {
-            return runFile is not null || FederationReader.ReadAlone(root) is TrainingOptions ? null : throw new UsageException(
+            return runFile is not null || TabularSettings.Reader.ReadAlone(root) is TrainingOptions ? null
+                : throw new UsageException(
                 $"{file} describes analyses, which must be checked with a site's configuration: "
                 + $"{CommandText.Of("check", "node.conf", "--run", file)}. To compute them here, use "
                 + $"{CommandText.Of("run", file)}.");
         }
 
         FederationOptions? read = runFile is null ? null
-            : FederationReader.ReadForCluster(ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []));
-        return read is not StudyOptions run ? null : (NodeReader.Read(root),
+            : TabularSettings.Reader.ReadForCluster(ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []));
+        return read is not StudyOptions run ? null : (TabularSettings.Reader.ReadNode(root),
             dataSet is null ? run : run with { Data = run.Data with { Request = run.Data.Request with { Set = dataSet } } });
     }
 

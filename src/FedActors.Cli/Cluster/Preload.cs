@@ -8,7 +8,7 @@ internal static class Preload
 {
     public static void ForStart() => Task.Run(() =>
     {
-        FederationReader.ReadText(EffectiveConfiguration.Json(FederationSettings.Defaults), "the defaults");
+        TabularSettings.Reader.ReadText(EffectiveConfiguration.Json(FederationSettings.Defaults), "the defaults");
         _ = (AdminJson.Default.SeedStatus, AdminJson.Default.RunOrder, AdminJson.Default.RunRow);
         _ = (ResultJson.Default.StudyResult, StoredStudyJson.Default.StudyFacts);
     });

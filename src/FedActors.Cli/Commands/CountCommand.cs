@@ -47,7 +47,8 @@ internal static class CountCommand
             Settings.Select(each => parsed.GetValue(each.Value) is { } value
                 ? $"{each.Key} = \"{JsonEncodedText.Encode(value)}\"\n" : ""));
         FederationOptions run = SettingWarnings.Read(
-            SettingPlace.Start, ConfigurationLoader.Parse(text, "the command line", parsed.Settings), Terminal.Errors);
+            TabularSettings.Reader, SettingPlace.Start, ConfigurationLoader.Parse(text, "the command line", parsed.Settings),
+            Terminal.Errors);
         return run is StudyOptions { Plan.CountsPeople: true } count ? count
             : throw new UsageException("--set cannot change the analysis of a count. Use fedactors start.");
     }

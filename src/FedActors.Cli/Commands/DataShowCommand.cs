@@ -109,7 +109,7 @@ internal static class DataShowCommand
                 + $"{section switch { "csv" => "a table", "text" => "text files", _ => "images" }}.");
         }
 
-        return FederationReader.ReadAlone(Parse(settings)).Data;
+        return TabularSettings.Reader.ReadAlone(Parse(settings)).Data;
     }
 
     private static ConfigSection Parse(IReadOnlyList<string> settings) => ConfigurationLoader.Parse("", "(command line)", settings);

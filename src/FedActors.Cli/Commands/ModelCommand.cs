@@ -164,8 +164,8 @@ internal static class ModelFirstCommand
     public static void Write(string configuration, IReadOnlyList<string> settings, string file)
     {
         ConfigSection root = ConfigurationLoader.Load(configuration, settings);
-        FederationOptions options = root.HasValue("node") ? NodeReader.Read(root).Federation
-            : SettingWarnings.Read(SettingPlace.AnyFile, root, Terminal.Errors);
+        FederationOptions options = root.HasValue("node") ? TabularSettings.Reader.ReadNode(root).Federation
+            : SettingWarnings.Read(TabularSettings.Reader, SettingPlace.AnyFile, root, Terminal.Errors);
         if (options.Model.From is { Digest: null } from)
         {
             // Ignore model.from if it names the file that is being written, or a file that exists only on the seed nodes.

@@ -28,8 +28,8 @@ internal static class PartitionCommand
         }
 
         ConfigSection root = ConfigurationLoader.Load(path, settings);
-        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root, Terminal.Errors);
-        StudyRun.RequireTraining(root, options);
+        FederationOptions options = SettingWarnings.Read(TabularSettings.Reader, SettingPlace.AnyFile, root, Terminal.Errors);
+        TrainingReader.Require(root, options);
         bool pretends = options is { SyntheticTraining: true, Data.Source: DataSource.Declared };
         if (pretends || ExampleSources.Find(options).Load(options, data)?.Picture() is not { } picture)
         {

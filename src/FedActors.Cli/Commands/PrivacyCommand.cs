@@ -107,8 +107,8 @@ internal static class PlannedFile
         }
 
         string file = ConfigurationFile.Require(parsed.GetValue(File)!);
-        FederationOptions options =
-            SettingWarnings.Read(SettingPlace.AnyFile, ConfigurationLoader.Load(file, parsed.Settings), Terminal.Errors);
+        FederationOptions options = SettingWarnings.Read(
+            TabularSettings.Reader, SettingPlace.AnyFile, ConfigurationLoader.Load(file, parsed.Settings), Terminal.Errors);
         RunOptions run = options.Run;
         bool hasExamples = run.Local.ExamplePrivacy is not null;
         if (parsed.GetValue(Examples) ? !hasExamples : run.Privacy is null && !hasExamples)

@@ -70,7 +70,7 @@ internal static class PrivacyErrorCommand
         ConfigSection root = parsed.GetValue(File) is { } file
             ? ConfigurationLoader.Load(ConfigurationFile.Require(file), changes)
             : ConfigurationLoader.Parse($"analysis.kind = {StudyPlan.CountKind}", "the command line", changes);
-        if (FederationReader.ReadAlone(root) is not StudyOptions options)
+        if (TabularSettings.Reader.ReadAlone(root) is not StudyOptions options)
         {
             return null;
         }

@@ -40,13 +40,13 @@ internal static class ResultsCommand
             if (network is not null)
             {
                 var trained = new ClusterRun(connection, network.Run.RunId);
-                PrintNetwork(parsed, network, study, SavedRun.SaveNetwork(trained, study, directory, page, stop));
+                PrintNetwork(parsed, network, study, SavedResults.SaveNetwork(trained, study, directory, page, stop));
                 return;
             }
 
             bool mayHaveVerdict = study!.Facts.Predecessor is not null && connection.Site is null;
             RunStatus? successor = mayHaveVerdict ? new ClusterRun(connection, study.Facts.Run).FetchStatus(stop) : null;
-            Print(parsed, study, SavedRun.SaveStudy(study, directory, page).Paths, successor: successor);
+            Print(parsed, study, SavedResults.SaveStudy(study, directory, page).Paths, successor: successor);
         }, isForNodes: true);
     }
 

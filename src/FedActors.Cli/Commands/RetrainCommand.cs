@@ -48,8 +48,8 @@ internal static class RetrainCommand
     }
 
     private static string[] Save(RetrainedRun retrained, string directory) => retrained.Result.Study is { } study
-        ? SavedRun.SaveStudy(study, directory, report: null).Paths
-        : SavedRun.SaveNetwork(retrained.Run, validation: null, directory, report: null).Paths;
+        ? SavedResults.SaveStudy(study, directory, report: null).Paths
+        : SavedResults.SaveNetwork(retrained.Run, validation: null, directory, report: null).Paths;
 
     private static void Print(ParseResult parsed, RetrainedRun retrained, string[] written)
     {

@@ -44,7 +44,7 @@ internal static class SeedSettings
     /// <exception cref="HoconException">The file is not a valid run file.</exception>
     public static bool StandsAlone(string file, PeerRole role)
     {
-        FederationOptions options = FederationReader.Read(ConfigurationLoader.Load(file, []));
+        FederationOptions options = TabularSettings.Reader.Read(ConfigurationLoader.Load(file, []));
         return !options.Data.IsOfFiles && (options.Model.From is null || role == PeerRole.Node)
             && !File.ReadLines(file).Any(line => line.TrimStart(' ', '\t', '{').StartsWith("include", StringComparison.Ordinal));
     }

@@ -99,7 +99,7 @@ internal static class StartCommand
         result.RequireResult();
         if (result.Study is { } study)
         {
-            SavedRun saved = SavedRun.SaveStudy(study, parsed.GetValue(To), report: null);
+            SavedRun saved = SavedResults.SaveStudy(study, parsed.GetValue(To), report: null);
             ResultsCommand.Print(parsed, study, saved.Paths, result.Status.Outcome);
             return;
         }
@@ -132,7 +132,7 @@ internal static class StartCommand
     private static void NoteSkippedColumns(StartedClusterRun run, TextWriter output)
     {
         var notes = new ColumnNotes();
-        foreach (ColumnEntry entry in run.FetchColumns(CancellationToken.None)?.Entries ?? [])
+        foreach (ColumnEntry entry in ClusterResults.FetchColumns(run, CancellationToken.None)?.Entries ?? [])
         {
             if (entry is { Role: ColumnUse.Unused, Stated: null, Guess: ColumnUse.Unused, Reason: { } reason })
             {
@@ -145,7 +145,7 @@ internal static class StartCommand
 
     private static void SaveModel(StartedClusterRun run, RunStatus ended, string directory, TextWriter output)
     {
-        SavedRun saved = SavedRun.SaveNetwork(run, validation: null, directory, report: null);
+        SavedRun saved = SavedResults.SaveNetwork(run, validation: null, directory, report: null);
         ModelPlace place = saved.Network!;
         if (place.Round != ended.Committed)
         {

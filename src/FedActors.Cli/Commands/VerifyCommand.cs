@@ -121,7 +121,7 @@ internal static class VerifyCommand
     {
         try
         {
-            FederationOptions options = FederationReader.ReadStored(run);
+            FederationOptions options = TabularSettings.Reader.ReadStored(run);
             return new StoredSettings(options.Configuration, options.Run);
         }
         catch (HoconException)

@@ -23,7 +23,7 @@ internal static class DemoFederation
     ];
 
     public static FederationOptions OptionsOf(string model) =>
-        FederationReader.ReadText(HoconText.Lines(RunSettings(model)), "the demo's settings");
+        TabularSettings.Reader.ReadText(HoconText.Lines(RunSettings(model)), "the demo's settings");
 
     public static string[] NodeSettings(DemoSite site, DemoFolder folder) =>
     [

@@ -98,7 +98,8 @@ internal static class JoinCommand
 
     private static void Join(Invitation invitation, string kit, string file, string settings, string[] approved, bool? consents)
     {
-        NodeOptions? node = invitation.Role == PeerRole.Node ? NodeReader.Read(Parse(invitation, settings)) : null;
+        NodeOptions? node =
+            invitation.Role == PeerRole.Node ? TabularSettings.Reader.ReadNode(Parse(invitation, settings)) : null;
         JoinedTable table = node is null ? JoinedTable.None : JoinedTable.Inspect(node, Parse(invitation, settings), kit);
         SeedProxy? proxy = SeedProxy.Of(node?.Proxy ?? SeedProxy.Environment, Environment.GetEnvironmentVariable);
         Newcomer newcomer = Newcomer.BeginAsync(invitation, kit, proxy, TimeProvider.System, default, Terminal.Errors.WarnOnce)
@@ -228,7 +229,7 @@ internal static class JoinCommand
             : Path.Exists(data) ? $"data {{ source = {source} = {HoconText.PathFrom(kit, data)} }}\n"
             : throw new UsageException($"--data is {data}, which does not exist.");
         text += HoconText.Lines(changes);
-        NodeReader.Read(Parse(invitation, text));
+        TabularSettings.Reader.ReadNode(Parse(invitation, text));
         return text;
     }
 }

@@ -81,7 +81,7 @@ internal sealed class LiveFolder : Session
 
         (StoredStudy? study, ScoredNetwork? network) = ClusterResults.Fetch(cluster, status.RunId, waits: true, stop);
         var run = new ClusterRun(cluster, status.RunId);
-        return (study, network, network is null ? null : SavedRun.SaveNetwork(run, study, output, ReportDirectory, stop));
+        return (study, network, network is null ? null : SavedResults.SaveNetwork(run, study, output, ReportDirectory, stop));
     }
 
     private ScenarioRunOptions ReadRun(ScenarioOverrides overrides)
@@ -92,7 +92,7 @@ internal sealed class LiveFolder : Session
             return Scenario.ReadRuns(_folder.RunFile, overrides)[0];
         }
 
-        FederationOptions options = FederationReader.ReadLocalStudy(root, overrides.Sites);
-        return new(root, options, ScenarioReader.ReadForStudy(root, options, _folder.Root), StartsAt: TimeSpan.Zero);
+        FederationOptions options = StudyRun.ReadLocal(root, overrides.Sites);
+        return new(root, options, ScenarioReader.ReadForQueries(root, options, _folder.Root), StartsAt: TimeSpan.Zero);
     }
 }

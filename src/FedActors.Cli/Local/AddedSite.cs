@@ -31,13 +31,13 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         string[] own =
         [
             .. Personal.Where(copied.HasValue).Select(path => $"{path}=null"),
-            .. copied.HasValue("node.centre") ? ChoosePart(nodes) : NameFile(nodes, NodeReader.Read(copied)),
+            .. copied.HasValue("node.centre") ? ChoosePart(nodes) : NameFile(nodes, TabularSettings.Reader.ReadNode(copied)),
             .. speed is null ? (string[])[] : [$"node.emulate.speed={speed:R}"],
             .. Settings,
         ];
 
         // The kits lie side by side, so relative paths mean the same in both. A certificate is issued only for valid settings.
-        NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(file, own));
+        NodeOptions node = TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(file, own));
         CertificateAuthority authority = CertificateAuthority.Open(federation.Authority, ProvisionCommand.Passphrase());
         KitDirectory.Create(Kit, authority.Issue(new IssueOrder { Role = PeerRole.Node, Name = site.Name }), new KitSettings());
         ResultFiles.Write(federation.NodeFileOf(site.Name),

@@ -33,7 +33,7 @@ internal sealed class InitCode(LocalFederation federation)
             return;
         }
 
-        FederationOptions run = FederationReader.ReadAlone(ConfigurationLoader.Load(federation.RunFile, []));
+        FederationOptions run = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(federation.RunFile, []));
         if (run.Model.CodeDemand != CodeDemand.Same || !File.Exists(LocalCode.PathOf(run.Model)))
         {
             return;

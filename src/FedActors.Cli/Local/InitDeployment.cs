@@ -21,13 +21,14 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         string[] settings = FirstRun(job, [.. isOfSeed[false]]);
         FederationOptions? run = settings is [] ? null
             : SettingWarnings.Read(
-                SettingPlace.Start, RemoteRun.Parse([.. network?.ListSettings(".") ?? [], .. settings]), Terminal.Errors);
+                TabularSettings.Reader, SettingPlace.Start, RemoteRun.Parse([.. network?.ListSettings(".") ?? [], .. settings]),
+                Terminal.Errors);
         string[] notices = run is null ? [] :
         [
             $"The run {run.Name} waits for {Figures.Count(Math.Max(run.Run.Sites.Count, run.Run.FirstMembers), "site")} to join.",
             .. QuorumNotice.Describe(run, Math.Max(sites.Count, run.Run.FirstMembers)),
             .. PermissionNotice.DescribeRun(run, sites.Count),
-            .. PermissionNotice.DescribeVisibility(run),
+            .. RunText.DescribeVisibility(run),
         ];
         InitWriter.AllOrNothing(federation, () =>
         {
@@ -94,10 +95,10 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
                 + "run. Add --label or --analysis, or pass the setting to `fedactors start` later.");
         }
 
-        string known = RunDefaults.HasFixedSites(stated)
+        string known = RunDefaults.HasFixedSites(TabularSettings.Reader, stated)
             ? $"run.sites={SiteList}" : $"data.centres={Math.Max(sites.Count, stated.Int("run.members-min", 1))}";
         string[] listed = sites is [] ? [] : [known];
-        return new RemoteRun([.. listed, .. chosen, .. changes]).Complete(federation.Name, sites.Count);
+        return new RemoteRun(TabularSettings.Reader, [.. listed, .. chosen, .. changes]).Complete(federation.Name, sites.Count);
     }
 
     private void Write(TimeSpan lifetime, string[] seedSettings)
@@ -111,6 +112,6 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         Issue(new IssueOrder { Role = PeerRole.Operator, Name = LocalFederation.OperatorName },
             new KitSettings { Seeds = [host.Address] });
         ResultFiles.Append(federation.SeedFile, HoconText.Lines(seedSettings));
-        SeedReader.Read(ConfigurationLoader.Load(federation.SeedFile, []));
+        TabularSettings.Reader.ReadSeed(ConfigurationLoader.Load(federation.SeedFile, []));
     }
 }

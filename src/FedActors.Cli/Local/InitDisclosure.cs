@@ -78,7 +78,7 @@ internal static class InitDisclosure
         }
 
         string[] names = [.. PublicNames.OfColumns(columns).Lines.Select(line => $"  {SafeText.Line(line)}")];
-        names = markers is [] ? names : [.. names, $"  markers of missing values: {SafeText.Line(Cells.List(markers))}"];
+        names = markers is [] ? names : [.. names, $"  markers of missing values: {SafeText.Line(Quote.List(markers))}"];
         return names is [] ? [person] : ["The run makes these names public:", .. names, person];
     }
 

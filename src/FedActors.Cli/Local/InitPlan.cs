@@ -30,7 +30,7 @@ internal sealed class InitPlan
         _defaults = [.. RunDefaults.KeepUnstated(stated, Defaults(stated, name))];
         _defaults = [.. _defaults, .. RunDefaults.KeepUnstated(stated, Training(stated))];
         ConfigSection root = Parse(_defaults);
-        Run = FederationReader.ReadAlone(root);
+        Run = TabularSettings.Reader.ReadAlone(root);
         SettingWarnings.Report(
             IneffectiveSettings.In(NodesIncludeRun ? SettingPlace.AnyFile : SettingPlace.Start, root, Run), Terminal.Errors);
         RequireSites();
@@ -102,7 +102,7 @@ internal sealed class InitPlan
     public void Add(string setting)
     {
         _runSettings = [.. _runSettings, setting];
-        Run = FederationReader.ReadAlone(Parse(_defaults));
+        Run = TabularSettings.Reader.ReadAlone(Parse(_defaults));
     }
 
     /// <summary>Gives each site what the comparison of all files shows about its columns.</summary>
@@ -116,7 +116,7 @@ internal sealed class InitPlan
     public void ReadBy(ColumnTable columns)
     {
         Columns = columns.Entries is [] ? null : columns;
-        Run = FederationReader.ReadAlone(Parse(_defaults));
+        Run = TabularSettings.Reader.ReadAlone(Parse(_defaults));
     }
 
     /// <summary>Returns the text of run.conf for the given directory.</summary>
@@ -169,7 +169,7 @@ internal sealed class InitPlan
     /// <inheritdoc cref="NodeOf"/>
     public static NodeOptions ReadNode(InitSite site, IEnumerable<string> settings, bool includesRun = false)
     {
-        NodeOptions node = NodeReader.Read(ConfigurationLoader.Parse(
+        NodeOptions node = TabularSettings.Reader.ReadNode(ConfigurationLoader.Parse(
             $"node.seeds = [\"{LocalFederation.AddressOf(LocalFederation.DefaultPort)}\"]\n"
                 + DataText(site, HoconText.Quoted(site.File ?? DefaultTable), includesRun),
             "node.conf", [.. site.Settings, .. settings]));
@@ -236,7 +236,8 @@ internal sealed class InitPlan
         string[] names = [.. Sites.Select(site => site.Name)];
         string[] settings =
         [
-            $"name={HoconText.Quoted(name)}", .. RunDefaults.ChooseForSites(stated, names, names.Length, QuorumMin, UsesSiteData),
+            $"name={HoconText.Quoted(name)}",
+            .. RunDefaults.ChooseForSites(TabularSettings.Reader, stated, names, names.Length, QuorumMin, UsesSiteData),
         ];
         bool hasNoData = !UsesSiteData && _runFile is null && !stated.HasValue("data.source");
         return hasNoData ? [.. settings, .. RunDefaults.ChooseGeneratedData(stated)] : settings;
@@ -245,7 +246,8 @@ internal sealed class InitPlan
     /// <summary>A user's own run file keeps its meaning.</summary>
     private string[] Training(ConfigSection stated) => _runFile is not null ? []
         : RunDefaults.ChooseTraining(
-            setting => Parse([.. _defaults, setting]), isGenerated: !UsesSiteData && !stated.HasValue("data.source"));
+            TabularSettings.Reader, setting => Parse([.. _defaults, setting]),
+            isGenerated: !UsesSiteData && !stated.HasValue("data.source"));
 
     /// <summary>Rejects a run that would wait indefinitely for more sites or leave some data partitions unused.</summary>
     private void RequireSites()

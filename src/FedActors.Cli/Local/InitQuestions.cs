@@ -47,7 +47,7 @@ internal sealed class InitQuestions
     /// <summary>Asks whom the rows are about.</summary>
     /// <param name="candidates">The columns that identify people.</param>
     public void AskForPerson(string[] candidates) => _open.Add(new([],
-        $"{Cells.List(candidates)} each identify people. A person's rows must stay together in the test split and in thresholds.",
+        $"{Quote.List(candidates)} each identify people. A person's rows must stay together in the test split and in thresholds.",
         [
             .. candidates.Select(name => new Answer($"if the rows are about each \"{name}\"", [SubjectDraft.Write(name)])),
             new("if each row stands alone", [SubjectDraft.None]),

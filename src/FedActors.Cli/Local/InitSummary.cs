@@ -93,7 +93,7 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
             yield return "With --model auto, a run plans its features and compares several models, which often predicts better.";
         }
 
-        foreach (string line in plan.Costs.Concat(PermissionNotice.DescribeVisibility(plan.Run)))
+        foreach (string line in plan.Costs.Concat(RunText.DescribeVisibility(plan.Run)))
         {
             yield return line;
         }

@@ -103,7 +103,8 @@ internal sealed class InitWriter(LocalFederation federation, InitPlan plan, int 
     }
 
     private FederationOptions FirstSite() =>
-        NodeReader.Read(ConfigurationLoader.Load(federation.NodeFileOf(plan.Sites[0].Name), [])).WithDataSet(null)!.Federation;
+        TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(federation.NodeFileOf(plan.Sites[0].Name), []))
+                .WithDataSet(null)!.Federation;
 
     private void SendCode(Schema? schema)
     {

@@ -113,7 +113,7 @@ internal sealed class NameFinder(IReadOnlyList<InitSite> sites, string[] setting
         string[] sections = ["data.", StudySettings.One, StudySettings.Several];
         string[] exact = Array.FindAll(settings, each => sections.Any(name => each.StartsWith(name, StringComparison.Ordinal)));
         ConfigSection root = RemoteRun.Parse(StudySettings.AreIn(_stated) ? exact : [.. exact, "model.kind=trees"]);
-        return FederationReader.ReadStudy(root);
+        return StudyRun.ReadAlone(root);
     }
 
     private InitTable Describe(InitSite site, NodeOptions node, StudyOptions run, AnalysisNeeds needs)

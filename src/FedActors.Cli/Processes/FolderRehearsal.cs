@@ -66,7 +66,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
     {
         try
         {
-            return FederationReader.Read(ConfigurationLoader.Load(federation.RunFile, overrides.Settings));
+            return TabularSettings.Reader.Read(ConfigurationLoader.Load(federation.RunFile, overrides.Settings));
         }
         catch (HoconException error)
         {
@@ -99,7 +99,7 @@ internal sealed class FolderRehearsal(LocalFederation federation)
     private RehearsedSite ReadSite(string name, ConfigSection root, FederationOptions run)
     {
         string? set = run.Data.Request.Set;
-        NodeOptions kit = NodeReader.Read(root);
+        NodeOptions kit = TabularSettings.Reader.ReadNode(root);
         NodeOptions? node = kit.WithDataSet(set);
         bool hasOwnData = node?.Federation.Data is { IsTable: true } or { Source: DataSource.Pictures };
         if (node is null || (run.Data.Source == DataSource.Declared && !hasOwnData))

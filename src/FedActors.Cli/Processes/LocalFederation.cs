@@ -70,12 +70,13 @@ internal sealed record LocalFederation(string Root)
     /// <returns>The seed node's port, its run's model, and the nodes' options in the order of <see cref="Sites"/>.</returns>
     public (int Port, ModelOptions Model, IReadOnlyList<NodeOptions> Nodes) Validate()
     {
-        SeedOptions seed = SeedReader.Read(ConfigurationLoader.Load(SeedFile, []));
+        SeedOptions seed = TabularSettings.Reader.ReadSeed(ConfigurationLoader.Load(SeedFile, []));
         IPEndPoint listen = Loopback(SeedFile, "seed-node.listen", seed.Listen);
         return (listen.Port, seed.Federation.Model, [.. Sites.Select(NodeFileOf).Select(ReadNode)]);
     }
 
-    public StoreAddress ReadStoreAddress() => Options.Store(SeedReader.Read(ConfigurationLoader.Load(SeedFile, [])).Store);
+    public StoreAddress ReadStoreAddress() =>
+        Options.Store(TabularSettings.Reader.ReadSeed(ConfigurationLoader.Load(SeedFile, [])).Store);
 
     /// <summary>Whether a seed node is using the federation's own store, whoever has started it.</summary>
     public bool IsSeedRunning() => ReadStoreAddress() is StoreAddress.Sqlite store && StoreDirectory.IsLocked(store.Directory);
@@ -108,7 +109,7 @@ internal sealed record LocalFederation(string Root)
     /// <summary>Reads a node's configuration, and checks that the node accepts no connections from other machines.</summary>
     public static NodeOptions ReadNode(string file)
     {
-        NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(file, []));
+        NodeOptions node = TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(file, []));
         if (node.Probes is { } probes)
         {
             Loopback(file, "node.probes", probes);

@@ -24,7 +24,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
     {
         string run = _runs[trial] = $"{name}-{_begun}-{trial.Number}{(_runs.ContainsKey(trial) ? $"-{rounds}" : "")}";
         string[] settings = [.. overrides.Settings, .. overrides.Seed is { } seed ? [$"seed={seed}"] : Array.Empty<string>(), .. trial.Settings, $"run.rounds={rounds}", HoconDocument.Assignment("name", run)];
-        FederationOptions options = FederationReader.ReadForCluster(ConfigurationLoader.Load(path, settings));
+        FederationOptions options = TabularSettings.Reader.ReadForCluster(ConfigurationLoader.Load(path, settings));
         options = options with { Run = options.Run with { AttemptsMax = Math.Min(options.Run.AttemptsMax, AttemptsMax) } };
         long began = Environment.TickCount64;
         new ClusterRunner(connection).Submit(options, stop);

@@ -69,7 +69,7 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     {
         // A trial's settings may name another kind of model.
         bool isLocalStudy = !isOnCluster && StudyRun.IsIn(root);
-        FederationOptions options = isLocalStudy ? FederationReader.ReadLocalStudy(root) : FederationReader.Read(root);
+        FederationOptions options = isLocalStudy ? StudyRun.ReadLocal(root) : TabularSettings.Reader.Read(root);
         HostSettings.RejectUnknown(root);
         return options;
     }

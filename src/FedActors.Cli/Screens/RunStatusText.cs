@@ -149,7 +149,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
             yield return $"began without {string.Join(", ", missing)}";
         }
 
-        if (run.Phase != RunPhase.Ended && ConsentNotice.DescribeCore(run) is { } core)
+        if (run.Phase != RunPhase.Ended && RunText.DescribeCore(run) is { } core)
         {
             yield return core;
         }

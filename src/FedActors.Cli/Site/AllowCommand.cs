@@ -77,7 +77,7 @@ internal static class AllowCommand
             $"\"{name}\" holds numbers or dates, which runs now read as categories. If it is a measurement, it needs no "
             + "allowance, so delete its line at the end of node.conf.")]);
         string place = sites is [var only] ? only.NodeFile : $"the node.conf of {Figures.Count(sites.Length, "site")}";
-        string said = $"Allowed {Cells.List(columns)} in {place}. Runs that begin from now on can use the frequent values. "
+        string said = $"Allowed {Quote.List(columns)} in {place}. Runs that begin from now on can use the frequent values. "
             + "No restart is needed.";
         JsonAnswer.Print(
             parsed, () => new JsonObject { ["allowed"] = JsonAnswer.List(columns, name => name) }, SafeText.Line(said));
@@ -91,7 +91,7 @@ internal static class AllowCommand
         }
 
         string near = Wording.FindClosest(column, offered) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
-        return new($"there is no column \"{column}\".{near} The table has {Cells.List(offered)}.");
+        return new($"there is no column \"{column}\".{near} The table has {Quote.List(offered)}.");
     }
 
     private static void Show(SiteAllowance[] sites, ParseResult parsed)

@@ -30,7 +30,8 @@ internal static class CatalogueCommands
         }.AtSite((site, parsed) =>
         {
             string name = parsed.GetValue(DataSet) ?? SiteRequest.DefaultDataSet, listed = parsed.GetValue(columns)!;
-            NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(SiteCommand.FileOf(parsed), parsed.Settings));
+            NodeOptions node =
+                TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(SiteCommand.FileOf(parsed), parsed.Settings));
             PublishedDataSet entry = CataloguePublication.Of(
                 name, node.WithDataSet(name) ?? throw new UsageException(
                     $"this site has no data set named {name}. Name one of node.data-sets with --data-set."),

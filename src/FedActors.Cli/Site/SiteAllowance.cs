@@ -75,7 +75,7 @@ internal sealed class SiteAllowance
 
     private NodeOptions ReadNode()
     {
-        NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(NodeFile, _settings)).WithDataSet(_dataSet)
+        NodeOptions node = TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(NodeFile, _settings)).WithDataSet(_dataSet)
             ?? throw new UsageException($"{NodeFile} has no such data set. Name one of node.data-sets with --data-set.");
         return RunData.FollowsSchema(node) && node.Federation.Data.IsTable ? node
             : throw new UsageException($"{NodeFile} names no table of the site's own, so there is no column to allow.");

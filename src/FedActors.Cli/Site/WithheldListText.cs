@@ -40,5 +40,5 @@ internal static class WithheldListText
     }
 
     public static string ListExamples(IEnumerable<CategoryCount> values) =>
-        Cells.List(values.OrderByDescending(level => level.Count).Take(ExampleCount).Select(level => level.Value));
+        Quote.List(values.OrderByDescending(level => level.Count).Take(ExampleCount).Select(level => level.Value));
 }

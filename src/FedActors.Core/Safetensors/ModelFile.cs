@@ -2,6 +2,9 @@ namespace FedActors.Core.Safetensors;
 
 internal static class ModelFile
 {
+    /// <summary>The name of the model in a run's directory.</summary>
+    public const string UsualName = "model.safetensors";
+
     // The size up to which hashing in one call is faster than setting up an incremental hash.
     private const int SmallMax = 1 << 12;
 

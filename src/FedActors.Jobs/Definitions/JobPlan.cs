@@ -22,7 +22,8 @@ internal sealed class JobPlan(string? file, string[] settings, StrategyCatalogue
         }
 
         string[] training = RunDefaults.ChooseTraining(
-            setting => ConfigurationLoader.Load(file, [.. general, setting, .. settings]), isGenerated: false, installed);
+            TabularSettings.Reader, setting => ConfigurationLoader.Load(file, [.. general, setting, .. settings]),
+            isGenerated: false, installed);
         return [.. general, .. RunDefaults.KeepUnstated(Stated, training), .. settings];
     }
 }

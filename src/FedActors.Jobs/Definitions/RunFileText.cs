@@ -12,11 +12,12 @@ internal static class RunFileText
         var plan = new JobPlan(translated.File, stated, job.Code.ToCatalogue());
 
         // A file knows no names, so an analysis waits for a number of sites.
-        string[] forSites = RunDefaults.HasFixedSites(plan.Stated)
+        string[] forSites = RunDefaults.HasFixedSites(TabularSettings.Reader, plan.Stated)
             ? [RunDefaults.BoundedWait, "data.source=declared", $"run.members-min={sites}"]
-            : [.. RunDefaults.ChooseForSites(plan.Stated, new string[sites], sites, quorumMin: 1, usesSiteData: true)];
+            : [.. RunDefaults.ChooseForSites(
+                TabularSettings.Reader, plan.Stated, new string[sites], sites, quorumMin: 1, usesSiteData: true)];
         string[] settings = translated.File is null ? plan.Complete(forSites) : stated;
-        FederationReader.ReadForCluster(ConfigurationLoader.Load(translated.File, settings), plan.Installed);
+        TabularSettings.Reader.ReadForCluster(ConfigurationLoader.Load(translated.File, settings), plan.Installed);
 
         // The file may be saved anywhere, so its paths are absolute.
         string include = translated.File is { } file ? $"include required({HoconText.Quoted(file)})\n" : "";

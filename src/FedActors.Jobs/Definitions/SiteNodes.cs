@@ -40,7 +40,7 @@ internal static class SiteNodes
         // The job's trainer section describes this machine, which all sites share.
         IEnumerable<string> trainer = job.Settings.Where(setting => setting.StartsWith("trainer.", StringComparison.Ordinal));
         string[] settings = [.. Usual, .. source.Select(setting => $"data.{setting}"), .. trainer, .. site.Settings];
-        NodeOptions node = NodeReader.Read(ConfigurationLoader.Load(path: null, settings));
+        NodeOptions node = TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(path: null, settings));
         if (site.Content is not SiteContent.Table { Rows: var rows })
         {
             return node;

@@ -92,7 +92,7 @@ public sealed class RunResult
         int number = Array.FindIndex(models.Names, name => name.Equals(site, StringComparison.OrdinalIgnoreCase));
         if (number < 0)
         {
-            throw new ArgumentException($"Run {Name} has no site {site}. It has {Cells.List(models.Names)}.", nameof(site));
+            throw new ArgumentException($"Run {Name} has no site {site}. It has {Quote.List(models.Names)}.", nameof(site));
         }
 
         SiteModel built = models.Build(number, cancellationToken);

@@ -85,7 +85,7 @@ internal sealed class TableWriter
         RowMember[] found = [.. _members.SelectMany(each => layout.Find(each.Name).Take(1))];
         RowMember[] odd = [.. _members.Where(each => layout.Find(each.Name) is []), .. layout.Members.Except(found)];
         return odd is [] ? found : throw new UnusableRowException(
-            $"either this row or the first lacks {Cells.List(odd.Select(each => each.Name))}. Give all rows the same names, and "
+            $"either this row or the first lacks {Quote.List(odd.Select(each => each.Name))}. Give all rows the same names, and "
             + "null for a missing value.");
     }
 

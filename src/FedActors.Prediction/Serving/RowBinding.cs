@@ -89,7 +89,7 @@ internal sealed class RowBinding
 
     private IEnumerable<string> Validate(List<string> missing, RowMember[] used)
     {
-        List<string> causes = missing is [] ? [] : [DescribeMissing(Cells.List(missing))];
+        List<string> causes = missing is [] ? [] : [DescribeMissing(Quote.List(missing))];
         causes.AddRange(used is [] ? [] : Layout.Validate(used));
         causes.AddRange(used.Where(each => each is { Type: not null, MayBeVector: true }).Select(each =>
             $"{Layout.Name}.{each.Name} has the type {RowValues.NameType(each.Type!)}; the model needs a single value."));

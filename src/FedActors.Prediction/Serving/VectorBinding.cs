@@ -32,8 +32,8 @@ internal sealed class VectorBinding
     /// <summary>Returns why the vector cannot supply the model, or null.</summary>
     public string? Validate() => _elements.All(each => each.Index >= 0)
         ? null
-        : $"The vector {_vector.Name} has the slots {Cells.List(_vector.Slots.Select(name => name ?? ""))}, but the model needs "
-            + $"{Cells.List(_elements.Select(each => each.Slot?.Name ?? "(undisclosed)"))}. Build it as for training.";
+        : $"The vector {_vector.Name} has the slots {Quote.List(_vector.Slots.Select(name => name ?? ""))}, but the model needs "
+            + $"{Quote.List(_elements.Select(each => each.Slot?.Name ?? "(undisclosed)"))}. Build it as for training.";
 
     /// <summary>All elements of a null or empty vector are missing.</summary>
     /// <exception cref="UnusableRowException">The vector has another length.</exception>

@@ -12,6 +12,9 @@ internal sealed class RunCatalog(
     /// <summary>The run in this seed node's configuration file, or null.</summary>
     public FederationOptions? OwnRun { get; set; }
 
+    /// <summary>Reads the stored runs of every kind that this seed node has installed.</summary>
+    public FederationReader Reader => state.Reader;
+
     /// <exception cref="IOException">The store has not been reached yet.</exception>
     public FederationStore Store => connection.Store;
 
@@ -55,7 +58,7 @@ internal sealed class RunCatalog(
             return null;
         }
 
-        FederationOptions options = (OwnRun?.Name == run ? TableTraining.AsBegun(OwnRun, known) : FindOptions(known))
+        FederationOptions options = (OwnRun?.Name == run ? OwnRun.AsBegun(known) : FindOptions(known))
             ?? StartedRuns.Unreadable(run);
         var progress = new RunProgress(() => state.Now, state.Time, options, state.Idle.Exports) { Record = RecordOf(run) };
         progress.Lead(default);
@@ -111,7 +114,7 @@ internal sealed class RunCatalog(
 
     /// <summary>Returns a run's options, or null if there is no such run.</summary>
     public FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun
-        : Find(run) is { } known ? StartedRuns.OptionsOf(Store, known) : null;
+        : Find(run) is { } known ? StartedRuns.OptionsOf(Reader, Store, known) : null;
 
     /// <summary>Returns null if there is no such run, or if this release cannot read its settings.</summary>
     public FederationOptions? FindOptions(string run)
@@ -125,7 +128,7 @@ internal sealed class RunCatalog(
     }
 
     /// <summary>Returns null if this release cannot read the run's settings.</summary>
-    public FederationOptions? FindOptions(RegisteredRun run) => StoredColumns.OptionsOf(run);
+    public FederationOptions? FindOptions(RegisteredRun run) => Reader.FindStored(run);
 
     /// <summary>The operations that were registered last take a run that several handle.</summary>
     public IRunOperations FindOperations(FederationOptions run) =>

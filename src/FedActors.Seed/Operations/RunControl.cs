@@ -148,7 +148,7 @@ internal sealed class RunControl(
         log.Event(
             LogLevel.Information, "wish", $"{by} set {change} for run {run}", ("run", run), ("wish", $"{change}"), ("by", by));
         leader?.PollNow();
-        return runs.Store.Steering.Of(run) with { Note = SteeringCheck.Note(FederationReader.ReadStored(known), change) };
+        return runs.Store.Steering.Of(run) with { Note = SteeringCheck.Note(runs.Reader.ReadStored(known), change) };
     }
 
     /// <inheritdoc cref="ISeedView.SetWish"/>
@@ -228,7 +228,7 @@ internal sealed class RunControl(
 
     private string? FindSteeringRefusal(RegisteredRun known, Steering change)
     {
-        FederationOptions options = FederationReader.ReadStored(known);
+        FederationOptions options = runs.Reader.ReadStored(known);
         var check = new SteeringCheck(known, options, runs.Store.Steering.Of(known.RunId), change, state.Find(known.RunId));
         return runs.FindOperations(options).FindRefusal(view, check);
     }

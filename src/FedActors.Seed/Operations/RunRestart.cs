@@ -10,7 +10,7 @@ internal sealed record RunRestart(
     public static string DeriveSettings(SeedView view, RegisteredRun known, RestartOrder order, RunProgress? led)
     {
         RunCatalog runs = view.Catalog;
-        var restart = new RunRestart(known, StartedRuns.OptionsOf(runs.Store, known), order, view.Sites.Roster(), led);
+        var restart = new RunRestart(known, StartedRuns.OptionsOf(runs.Reader, runs.Store, known), order, view.Sites.Roster(), led);
         if (order.With?.Except(restart.Roster.Connected.Except(restart.Roster.Revoked)).ToArray() is [var absent, ..])
         {
             throw restart.Refuse($"no site named {absent} is connected. `fedactors members` lists the sites.");

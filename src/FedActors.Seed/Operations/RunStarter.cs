@@ -26,7 +26,7 @@ internal sealed class RunStarter(
         try
         {
             admitted = Admit(view, StartedRuns.Check(
-                runs.Store.Blobs, settings, by, log,
+                runs.Reader, runs.Store.Blobs, settings, by, log,
                 caller.SeesAll ? null : digest => isRestart || uploads.MayStartFrom(digest, caller.Identity),
                 installed.Strategy.Catalogue));
         }

@@ -38,7 +38,7 @@ internal static class SettingsAbove
             }
 
             FederationOptions read =
-                FederationReader.ReadStored(settings.ToJsonString(), "the merged settings", own.Strategy.Catalogue);
+                own.Reader.ReadStored(settings.ToJsonString(), "the merged settings", own.Strategy.Catalogue);
             return own with { Strategy = read.Strategy, Run = read.Run };
         }
         catch (Exception error) when (error is HoconException or JsonException or ArgumentException)

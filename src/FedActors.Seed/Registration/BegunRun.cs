@@ -26,13 +26,13 @@ internal static class BegunRun
                 return options;
             }
 
-            RunOptions begun = FederationReader.ReadStored(known).Run;
+            RunOptions begun = own.Reader.ReadStored(known).Run;
             var change = new Steering(
                 own.Run.MembersMin == begun.MembersMin ? null : own.Run.MembersMin,
                 own.Run.UploadsMin == begun.UploadsMin ? null : own.Run.UploadsMin);
             FederationOptions? resumed = new[] { own, options.WithEarlierDefaults }.OfType<FederationOptions>()
                 .Select(read => read with { Run = AsBegun(read.Run, begun) })
-                .Select(read => TableTraining.AsBegun(read, known))
+                .Select(read => read.AsBegun(known))
                 .FirstOrDefault(read => read.Configuration == known.Configuration);
             if (resumed is null)
             {
@@ -84,7 +84,7 @@ internal static class BegunRun
             return options;
         }
 
-        FederationOptions begun = FederationReader.ReadStored(known);
+        FederationOptions begun = options.Federation.Reader.ReadStored(known);
         bool lacksCode = begun.Model is { Code: null, CodeFile: not null, CodeDemand: CodeDemand.Same };
         FederationOptions Kept(FederationOptions run) => run with
         {

@@ -8,10 +8,10 @@ internal static class StartedRuns
     /// <param name="mayStartFrom">Limits <c>model.from</c> to some stored models; null to allow any.</param>
     /// <param name="strategies">The strategies that this seed node has installed; null for the built-in ones.</param>
     public static FederationOptions Check(
-        IBlobStore blobs, string settings, string by, ILogger? log = null, Func<Sha256Digest, bool>? mayStartFrom = null,
-        StrategyCatalogue? strategies = null)
+        FederationReader reader, IBlobStore blobs, string settings, string by, ILogger? log = null,
+        Func<Sha256Digest, bool>? mayStartFrom = null, StrategyCatalogue? strategies = null)
     {
-        FederationOptions options = WithWeights(blobs, () => ReadSubmitted(settings, log, mayStartFrom, strategies));
+        FederationOptions options = WithWeights(blobs, () => ReadSubmitted(reader, settings, log, mayStartFrom, strategies));
         string? flaw = options.Data.IsOfFiles
             ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} refers to files, which seed nodes do not "
                 + "have. Set data.source = declared, so that each node reads its own data."
@@ -71,24 +71,25 @@ internal static class StartedRuns
 
     /// <summary>The options of a started run.</summary>
     /// <exception cref="MalformedInputException">This release cannot read the run's settings.</exception>
-    public static FederationOptions OptionsOf(FederationStore store, string run) => OptionsOf(
-        store, store.Runs.Find(run) ?? throw new MalformedInputException($"run {run}", "the run is not in the store."));
+    public static FederationOptions OptionsOf(FederationReader reader, FederationStore store, string run) => OptionsOf(
+        reader, store, store.Runs.Find(run) ?? throw new MalformedInputException($"run {run}", "the run is not in the store."));
 
-    /// <inheritdoc cref="OptionsOf(FederationStore, string)"/>
-    public static FederationOptions OptionsOf(FederationStore store, RegisteredRun run) =>
-        WithWeights(store.Blobs, () => FederationReader.ReadStored(run));
+    /// <inheritdoc cref="OptionsOf(FederationReader, FederationStore, string)"/>
+    public static FederationOptions OptionsOf(FederationReader reader, FederationStore store, RegisteredRun run) =>
+        WithWeights(store.Blobs, () => reader.ReadStored(run));
 
     /// <summary>The options for leading a started run, with the strategies and methods of the seed node's own options.</summary>
     /// <exception cref="MalformedInputException">The settings cannot be read, or the strategy is not installed.</exception>
     public static FederationOptions ReadToLead(FederationStore store, RegisteredRun run, FederationOptions own) =>
-        WithWeights(store.Blobs, () => FederationReader.ReadStored(run, own.Strategy.Catalogue)) with { Methods = own.Methods };
+        WithWeights(store.Blobs, () => own.Reader.ReadStored(run, own.Strategy.Catalogue)) with { Methods = own.Methods };
 
     /// <summary>The section is not local, so reading it reaches nothing outside the text.</summary>
     private static FederationOptions ReadSubmitted(
-        string settings, ILogger? log, Func<Sha256Digest, bool>? mayStartFrom, StrategyCatalogue? strategies)
+        FederationReader reader, string settings, ILogger? log, Func<Sha256Digest, bool>? mayStartFrom,
+        StrategyCatalogue? strategies)
     {
         var root = new ConfigSection(HoconDocument.ParseText(settings, "the run's configuration"));
-        FederationOptions options = FederationReader.ReadAlone(root, strategies);
+        FederationOptions options = reader.ReadAlone(root, strategies);
         if (options.Model.From?.Digest is { } first && mayStartFrom?.Invoke(first) == false)
         {
             throw root.Error("model.from", "none of your runs or uploads has these weights. Name the file that has them.");

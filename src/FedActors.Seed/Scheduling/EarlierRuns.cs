@@ -45,11 +45,11 @@ internal static class EarlierRuns
             return child with { Since = since };
         }
 
-        FederationOptions? options = StoredColumns.OptionsOf(run);
+        FederationOptions? options = term.Seed.Options.Federation.Reader.FindStored(run);
         bool isConcurrent = store.EarlierRuns.IsConcurrent(run.RunId);
         RunEnd? done = options is null ? null
             : StoredEnds.Of(store, run,
-                (run.RunId == own ? TableTraining.AsBegun(term.Seed.Options.Federation, run) : options).Run, term.Seed.Clock());
+                (run.RunId == own ? term.Seed.Options.Federation.AsBegun(run) : options).Run, term.Seed.Clock());
         return new RunRecord(run.RunId, StartedRuns.KindOf(options))
         {
             Owner = options is null && run.RunId != own ? "an operator" : options?.Run.StartedBy,

@@ -34,7 +34,7 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             return;
         }
 
-        own = TableTraining.AsBegun(own, known);
+        own = own.AsBegun(known);
         bool isSetAlike = own.Configuration == known.Configuration, hasRounds = _store.LastEntry(own.Name) is not null;
         bool isChanged = !isSetAlike || (!hasRounds && own.Model.Code?.ArchiveDigest != known.CodeArchive);
         RunRecord record = _store.Records.Find(own.Name)!;
@@ -103,7 +103,7 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
                 ?? throw new MalformedInputException($"run {record.Name}", "the run is not in the store.");
             FederationOptions options = isOwn ? process : StartedRuns.ReadToLead(_store, known, process);
             FederationOptions begun =
-                known.HasBegun && options is TrainingOptions ? TableTraining.AsBegun(options, known) : options;
+                known.HasBegun && options is TrainingOptions ? options.AsBegun(known) : options;
             record = record with { Kind = record.End is null ? StartedRuns.KindOf(options) : record.Kind };
             record = (!isOwn || begun.Configuration == known.Configuration)
                 && StoredEnds.Of(_store, known, begun.Run, _seed.Clock()) is { } end
@@ -123,6 +123,6 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
     /// Returns an alarm if the run in the settings has ended and its file has changed since, which has no effect.
     /// </summary>
     public Alarm? ChangedFile() => Own is { } own && _store.Records.Find(own.Name)?.End is not null
-        && BegunRun.Conflict(_store, TableTraining.AsBegun(own, _store.Runs.Find(own.Name)!)) is { } conflict
+        && BegunRun.Conflict(_store, own.AsBegun(_store.Runs.Find(own.Name)!)) is { } conflict
         ? new Alarm.RunFile(own.Name, conflict) : null;
 }

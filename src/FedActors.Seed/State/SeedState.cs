@@ -28,6 +28,7 @@ internal sealed class SeedState : IDisposable, IAsyncDisposable
     {
         Time = time ?? TimeProvider.System;
         (_clock, _openExports) = (clock, openExports ?? (() => RunExports.Of(_ => { })));
+        Reader = own.Reader;
         Idle = new RunProgress(clock, Time, own, RunExports.Muted());
 
         // Report mistakes in the export settings now, and not when the first run begins.
@@ -38,6 +39,9 @@ internal sealed class SeedState : IDisposable, IAsyncDisposable
     /// Stands in for the current run while there is none. It has a status only in a region that waits for its parent.
     /// </summary>
     public RunProgress Idle { get; }
+
+    /// <summary>The reader of the seed node's own settings.</summary>
+    public FederationReader Reader { get; }
 
     /// <summary>
     /// The run that commands refer to by default: the first unfinished queued run, or else the one that ended last.

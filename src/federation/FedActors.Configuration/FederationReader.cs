@@ -1,19 +1,51 @@
+using System.Text.Json.Nodes;
+
 namespace FedActors.Configuration;
 
 /// <summary>
 /// Reads a federated run from a configuration. Every setting has a default and a range. An invalid value causes a
 /// <see cref="HoconException"/> that gives the location, the setting, the allowed values and the fix.
 /// </summary>
-internal static class FederationReader
+/// <param name="kinds">The installed kinds of run. A file that none of them recognises trains in rounds.</param>
+internal sealed class FederationReader(ISettingsModule module, IReadOnlyList<IKindSettings> kinds) : ISettingsWriter
 {
+    /// <summary>The reader of a process without a module, which only trains in rounds.</summary>
+    public static FederationReader Plain { get; } = new(new NoModule(), []);
+
     public static IReadOnlyList<string> SimulatorSections { get; } =
         ["cluster", "devices", "network", "membership", "faults", "concurrent", "table", "fleet"];
+
+    public ISettingsModule Module => module;
+
+    public IReadOnlyList<IKindSettings> Kinds => kinds;
+
+    /// <summary>The general defaults, for options that code creates and this reader is to write.</summary>
+    public FederationOptions Defaults => field ??= Install(FederationSettings.Defaults, strategies: null);
+
+    /// <summary>The top-level settings that the module and the kinds add.</summary>
+    public SettingSection<FederationOptions> Added => field ??= kinds.Aggregate(
+        new SettingSection<FederationOptions>().With(module.RunSection, o => o, (_, v) => v),
+        (all, kind) => all.With(kind.Section, o => o, (_, v) => v));
+
+    public SettingSection<NodeOptions> NodeSection => field ??= NodeSettings.CreateSection(module.NodeSection);
+
+    public SettingFile RunReference => field ??= ReferenceConfiguration.DescribeRun(Section);
+
+    public SettingFile NodeReference => field ??= ReferenceConfiguration.DescribeNode(NodeSection);
+
+    private SettingSection<FederationOptions> Section => field ??= FederationSettings.CreateSection(Added, module.ModelSection);
+
+    /// <summary>Returns a reader that also knows this kind of run.</summary>
+    public FederationReader With(IKindSettings kind) => new(module, [.. kinds, kind]);
+
+    /// <summary>Returns the kind that recognises the file, or null if the file trains in rounds.</summary>
+    public IKindSettings? FindKind(ConfigSection root) => kinds.FirstOrDefault(kind => kind.IsIn(root));
 
     /// <summary>
     /// Reads a configuration that contains only a run. Simulator sections are skipped and unknown settings are rejected.
     /// </summary>
     /// <param name="strategies">The strategies that the run may name without an assembly; null for the built-in ones.</param>
-    public static FederationOptions ReadAlone(ConfigSection root, StrategyCatalogue? strategies = null)
+    public FederationOptions ReadAlone(ConfigSection root, StrategyCatalogue? strategies = null)
     {
         FederationOptions options = Read(root, rules: null, strategies);
         HostSettings.RejectUnknown(root);
@@ -22,7 +54,7 @@ internal static class FederationReader
 
     /// <summary>Reads a run that will be submitted to a cluster, which has its own strategies installed.</summary>
     /// <param name="own">What the submitting program has installed; null for nothing.</param>
-    public static FederationOptions ReadForCluster(ConfigSection root, StrategyCatalogue? own = null)
+    public FederationOptions ReadForCluster(ConfigSection root, StrategyCatalogue? own = null)
     {
         FederationOptions options = ReadAlone(root, (own ?? StrategyCatalogue.Open) with { IsOpen = true });
         return options with { Strategy = options.Strategy.WithoutAssembly() };
@@ -32,7 +64,7 @@ internal static class FederationReader
     /// Reads a run from text alone: this opens no file, loads no assembly, and uses neither includes nor the environment.
     /// </summary>
     /// <param name="source">The name of the source in error messages.</param>
-    public static FederationOptions ReadText(string text, string source, StrategyCatalogue? strategies = null) =>
+    public FederationOptions ReadText(string text, string source, StrategyCatalogue? strategies = null) =>
         ReadAlone(new(HoconDocument.ParseText(text, source)), strategies ?? StrategyCatalogue.Open);
 
     /// <summary>
@@ -40,7 +72,7 @@ internal static class FederationReader
     /// file loads its <c>strategy.assembly</c> again. A submitted run is read as by <see cref="ReadText"/>.
     /// </summary>
     /// <param name="strategies">The installed strategies, if this process is to lead the run.</param>
-    public static FederationOptions ReadStored(string text, string source, StrategyCatalogue? strategies = null)
+    public FederationOptions ReadStored(string text, string source, StrategyCatalogue? strategies = null)
     {
         HoconObject settings = HoconDocument.ParseText(text, source);
         bool isLocal = !new ConfigSection(settings).HasValue("run.started-by");
@@ -48,61 +80,81 @@ internal static class FederationReader
     }
 
     /// <inheritdoc cref="ReadStored(string, string, StrategyCatalogue)"/>
-    public static FederationOptions ReadStored(RegisteredRun run, StrategyCatalogue? strategies = null) =>
+    public FederationOptions ReadStored(RegisteredRun run, StrategyCatalogue? strategies = null) =>
         ReadStored(run.Settings, $"settings of run {run.RunId}", strategies);
+
+    /// <summary>Reads a stored run, or returns null if another release has written settings that cannot be read.</summary>
+    public FederationOptions? FindStored(RegisteredRun run)
+    {
+        try
+        {
+            return ReadStored(run);
+        }
+        catch (Exception error) when (error is HoconException or MalformedInputException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Reads the settings of a run. The caller then reads its own sections and rejects unknown settings.</summary>
     /// <param name="rules">If given, receives the conflicts of a training run, which the caller reports with its own.</param>
-    public static FederationOptions Read(ConfigSection root, SettingRules? rules = null, StrategyCatalogue? strategies = null) =>
-        Read(root, TableTraining.Usual, rules, strategies);
-
-    /// <summary>Reads a configuration that contains only a study on the sites' own tables.</summary>
-    public static StudyOptions ReadStudy(ConfigSection root)
-    {
-        StudyOptions options = StudyRun.Read(root, StudyRun.Usual(root, isLocal: false));
-        HostSettings.RejectUnknown(root);
-        return options;
-    }
-
-    /// <summary>
-    /// Reads an analysis run for a process that holds the tables of all sites. Every analysis method that the run uses must be
-    /// installed in that process.
-    /// </summary>
-    /// <param name="sites">The sites of a simulated folder, which have their own tables.</param>
-    public static StudyOptions ReadLocalStudy(ConfigSection root, params IReadOnlyList<RehearsedSite> sites)
-    {
-        StudyOptions options = StudyRun.Read(root, StudyRun.Usual(root, isLocal: true)) with { Rehearsed = sites };
-        StudyReader.RequireInstalled(root, options);
-        return options.Data.IsTable || options.ReadsSiteData ? options : throw root.Error("data",
-            "found no table. To run in one process, set data.source = csv and list each site's file in data.csv.files, or "
-            + "specify one file in data.csv.file and its site column in data.csv.key. To use the tables on the sites' nodes "
-            + "instead, run fedactors start.");
-    }
+    public FederationOptions Read(ConfigSection root, SettingRules? rules = null, StrategyCatalogue? strategies = null) =>
+        Read(root, module.ChooseDefaults, rules, strategies);
 
     /// <summary>Reads a seed node's run settings with the defaults of earlier releases.</summary>
-    internal static FederationOptions ReadAsEarlierSeed(ConfigSection root, StrategyCatalogue? strategies = null) =>
-        Read(root, TableTraining.EarlierForSeed, rules: null, strategies);
+    public FederationOptions ReadAsEarlierSeed(ConfigSection root, StrategyCatalogue? strategies = null) =>
+        Read(root, module.ChooseEarlierDefaults, rules: null, strategies);
 
     /// <summary>
     /// Reads the settings that a node shares with the run. The node uses all of its data unless <c>data.centres</c> partitions
     /// it. Run settings that a node does not use are still read and validated, so that one file can configure both the run and
     /// the node.
     /// </summary>
-    internal static TrainingOptions ReadForNode(ConfigSection root, StrategyCatalogue? strategies = null)
+    public TrainingOptions ReadForNode(ConfigSection root, StrategyCatalogue? strategies = null)
     {
         FederationOptions usual = FederationSettings.Defaults;
         usual = usual with { Data = usual.Data with { Centres = 1, RunMayNameLabel = true } };
         return TrainingReader.ReadForNode(root, Install(usual, strategies));
     }
 
-    private static FederationOptions Install(FederationOptions usual, StrategyCatalogue? strategies) =>
-        strategies is null ? usual : usual with { Strategy = usual.Strategy with { Catalogue = strategies } };
+    /// <summary>Reads what a file states, before the rules of its kind of run complete it.</summary>
+    /// <param name="usual">The defaults.</param>
+    /// <param name="isOpen">Whether the file may name selections and rules that this process has not installed.</param>
+    public FederationOptions ReadStated(ConfigSection root, FederationOptions usual, bool isOpen)
+    {
+        FederationOptions options = module.CompleteStated(root, Section.Read(root, AdaptedClients.Defaults(root, usual)));
+        options = options with { Run = TimeoutSettings.Read(root, options.Run) };
+        return OwnMethods.Resolve(root, options, isOpen);
+    }
 
-    /// <summary>Decides the kind of the run.</summary>
+    public JsonObject Write(FederationOptions options, bool isIdentity) =>
+        Section.Write(options, FederationSettings.Defaults, isIdentity);
+
+    private FederationOptions Install(FederationOptions usual, StrategyCatalogue? strategies) => usual with
+    {
+        Writer = this,
+        Sources = module.Sources,
+        Strategy = usual.Strategy with { Catalogue = strategies ?? usual.Strategy.Catalogue },
+    };
+
     /// <param name="chooseDefaults">Returns the defaults of a training.</param>
-    private static FederationOptions Read(
+    private FederationOptions Read(
         ConfigSection root, Func<ConfigSection, FederationOptions> chooseDefaults, SettingRules? rules,
-        StrategyCatalogue? strategies) => StudyRun.IsIn(root)
-        ? StudyRun.Read(root, Install(StudyRun.Usual(root, isLocal: false), strategies))
+        StrategyCatalogue? strategies) => FindKind(root) is { } kind
+        ? kind.Read(root, Install(FederationSettings.Defaults, strategies))
         : TrainingReader.Read(root, Install(chooseDefaults(root), strategies), rules);
+
+    private sealed class NoModule : ISettingsModule;
+}
+
+internal static class OptionsReader
+{
+    extension(FederationOptions options)
+    {
+        /// <summary>The reader that has read these options. It can read the other runs of the same process.</summary>
+        public FederationReader Reader => options.Writer as FederationReader ?? FederationReader.Plain;
+
+        /// <inheritdoc cref="ISettingsModule.RestoreDefaults"/>
+        public FederationOptions AsBegun(RegisteredRun known) => options.Reader.Module.RestoreDefaults(options, known);
+    }
 }

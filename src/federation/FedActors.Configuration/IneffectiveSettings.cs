@@ -3,8 +3,6 @@ namespace FedActors.Configuration;
 /// <summary>Checks the settings of a configuration against their declared scopes.</summary>
 internal static class IneffectiveSettings
 {
-    private static readonly (string Path, SettingEntry Entry)[] OfRun = [.. ReferenceConfiguration.Run.Settings];
-
     // Placeholder entries for the simulator's sections. The simulator declares the settings inside them.
     private static readonly (string Path, SettingEntry Entry)[] OfWorld =
     [
@@ -24,8 +22,9 @@ internal static class IneffectiveSettings
         return
         [
             .. place.HasFlag(SettingPlace.Store) ? [] : PrivacyReview.Check(root, options),
-            .. place.HasFlag(SettingPlace.Store) ? [] : ColumnRoles.ListIneffective(root, options),
-            .. Find([.. OfRun, .. place == SettingPlace.Run ? [] : OfWorld, .. more?.Settings ?? []], root, _ => use),
+            .. place.HasFlag(SettingPlace.Store) ? [] : options.Reader.Module.ListIneffective(root, options),
+            .. Find([.. ListOfRun(options), .. place == SettingPlace.Run ? [] : OfWorld, .. more?.Settings ?? []], root,
+                _ => use),
         ];
     }
 
@@ -39,11 +38,11 @@ internal static class IneffectiveSettings
         SettingPlace own = seed.Upstream.Count > 0 ? SettingPlace.Region : SettingPlace.Seed;
         SettingPlace shared = own | SettingPlace.Seed
             | (seed.Federation.Data.Source == DataSource.Declared ? SettingPlace.None : SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Node);
-        HashSet<string> runFiles = RunFilesOf(root, ReferenceConfiguration.Seed);
+        HashSet<string> runFiles = RunFilesOf(root, seed.Federation, ReferenceConfiguration.Seed);
         return
         [
-            .. ColumnRoles.ListIneffective(root, seed.Federation),
-            .. Find([.. OfRun, .. OfWorld, .. ReferenceConfiguration.Seed.Settings], root,
+            .. seed.Federation.Reader.Module.ListIneffective(root, seed.Federation),
+            .. Find([.. ListOfRun(seed.Federation), .. OfWorld, .. ReferenceConfiguration.Seed.Settings], root,
                 origin => new SettingUse(runFiles.Contains(origin.File) ? shared : own, seed.Federation, root)),
         ];
     }
@@ -55,14 +54,16 @@ internal static class IneffectiveSettings
     public static IneffectiveSetting[] InNode(ConfigSection root, NodeOptions node)
     {
         var use = new SettingUse(SettingPlace.Node, node.Federation, root);
-        HashSet<string> runFiles = RunFilesOf(root, ReferenceConfiguration.Node);
+        SettingFile own = node.Federation.Reader.NodeReference;
+        HashSet<string> runFiles = RunFilesOf(root, node.Federation, own);
         IEnumerable<IneffectiveSetting> OfDataSet(NamedDataSet set) => Find(
-            OfRun.Where(each => each.Path.StartsWith("data.", StringComparison.Ordinal))
+            ListOfRun(node.Federation).Where(each => each.Path.StartsWith("data.", StringComparison.Ordinal))
                 .Select(each => ($"node.data-sets.{set.Name}.{each.Path["data.".Length..]}", each.Entry with { Scope = each.Entry.Scope?.Strictly })),
             root, _ => use with { Options = node.Federation with { Data = set.Data } });
         return
         [
-            .. Find([.. OfRun, .. OfWorld, .. ReferenceConfiguration.Node.Settings], root, origin => runFiles.Contains(origin.File) ? null : use),
+            .. Find([.. ListOfRun(node.Federation), .. OfWorld, .. own.Settings], root,
+                origin => runFiles.Contains(origin.File) ? null : use),
             .. node.DataSets.SelectMany(OfDataSet),
         ];
     }
@@ -91,9 +92,7 @@ internal static class IneffectiveSettings
         {
             HoconOrigin origin = root.OriginOf(path);
             SettingUse? use = useOf(origin);
-            string? ignored = use?.Options is StudyOptions study ? StudyRun.WhyIgnored(path, study)
-                : use is { Options.Run.IsEvaluation: true } && EvaluationRun.Ignores(path) ? "has no effect with run.rounds = 0, which trains nothing."
-                : null;
+            string? ignored = use is null ? null : ExplainIgnored(path, use.Options);
             if (ignored is not null)
             {
                 if (!use!.Place.HasFlag(SettingPlace.Store) && !IsDefault(path, entry, root))
@@ -119,6 +118,14 @@ internal static class IneffectiveSettings
         }
     }
 
+    private static IEnumerable<(string Path, SettingEntry Entry)> ListOfRun(FederationOptions options) =>
+        options.Reader.RunReference.Settings;
+
+    private static string? ExplainIgnored(string path, FederationOptions options) =>
+        options.Run.IsEvaluation && EvaluationRun.Ignores(path)
+            ? "has no effect with run.rounds = 0, which trains nothing."
+            : options.ExplainIgnored(path);
+
     private static bool IsDefault(string path, SettingEntry entry, ConfigSection root) =>
         entry.IsDefault?.Invoke(path.LastIndexOf('.') is > 0 and var dot ? root.Section(path[..dot]) : root) == true;
 
@@ -126,13 +133,14 @@ internal static class IneffectiveSettings
     /// Returns the files that only describe a run. Such a file sets the run's name or a <c>run</c> setting, and has no settings
     /// that are specific to a seed node or node.
     /// </summary>
-    private static HashSet<string> RunFilesOf(ConfigSection root, SettingFile host)
+    private static HashSet<string> RunFilesOf(ConfigSection root, FederationOptions options, SettingFile host)
     {
         IEnumerable<string> FilesOf(IEnumerable<string> paths) =>
             paths.Where(root.HasValue).Select(root.OriginOf).Where(origin => origin.Line > 0).Select(origin => origin.File);
         return
         [
-            .. FilesOf(OfRun.Select(each => each.Path).Where(path => path == "name" || path.StartsWith("run.", StringComparison.Ordinal)))
+            .. FilesOf(ListOfRun(options).Select(each => each.Path)
+                    .Where(path => path == "name" || path.StartsWith("run.", StringComparison.Ordinal)))
                 .Except(FilesOf(host.Settings.Select(each => each.Path))),
         ];
     }

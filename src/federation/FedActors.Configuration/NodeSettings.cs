@@ -12,12 +12,13 @@ internal static class NodeReader
     /// <exception cref="HoconException">
     /// A setting is invalid. The message gives the location, the setting, the allowed values and the fix.
     /// </exception>
-    public static NodeOptions Read(ConfigSection root, bool hasTrainer = false, StrategyCatalogue? installed = null)
+    public static NodeOptions ReadNode(
+        this FederationReader reader, ConfigSection root, bool hasTrainer = false, StrategyCatalogue? installed = null)
     {
         ConfigSection section = root.Section("node");
-        FederationOptions own = FederationReader.ReadForNode(root, installed);
+        FederationOptions own = reader.ReadForNode(root, installed);
         NodeOptions options =
-            NodeSettings.Section.Read(section, NodeSettings.Defaults with { Federation = own, Akka = AkkaSettings.Read(root) });
+            reader.NodeSection.Read(section, NodeSettings.Defaults with { Federation = own, Akka = AkkaSettings.Read(root) });
         options = options with { HasDefaultDataSet = options.DataSets.Count == 0 || root.HasValue("data") };
         if (options.Seeds.Count == 0)
         {
@@ -34,14 +35,7 @@ internal static class NodeReader
         }
 
         HostSettings.RejectUnknown(root);
-        string columns = Path.Combine(options.Kit, KitColumns.FileName);
-        if (root.IsLocal && section.HasValue("kit"))
-        {
-            // A mistake in the file stops the node here, and later only the run.
-            options = options with { ApplyColumns = data => KitColumns.Apply(columns, data) };
-            _ = options.WithDataSet(null);
-        }
-
+        options = reader.Module.CompleteNode(root, options);
         return options with
         {
             Ineffective = IneffectiveSettings.InNode(root, options), Federation = WithHiddenPaths(options, root),
@@ -54,14 +48,13 @@ internal static class NodeReader
         string[] settings = ["node", "node.seeds", "node.proxy", "node.data-sets", "data.sql.connection"];
         IEnumerable<string> files = settings.Select(root.OriginOf).Where(origin => origin.Line > 0).Select(origin => origin.File);
         FederationOptions own = node.Federation;
-        DataOptions[] named = [.. node.DataSets.Select(set => set.Data)];
-        IEnumerable<string> connections = named.Append(own.Data).Where(data => data.Sql.ConnectionFile is { Length: > 0 })
-            .Select(data => Path.Combine(data.Sql.BaseDirectory, data.Sql.ConnectionFile!));
+        SourceOptions[] named = [.. node.DataSets.Select(set => set.Data)];
+        IEnumerable<string> connections = named.Append(own.Data).SelectMany(data => data.ListSecretFiles());
         SandboxOptions sandbox = own.Trainer.Sandbox with
         {
             Secrets = [node.Kit, node.State, .. files, .. connections],
-            DataSets = named.Append(own.Data).SelectMany(SandboxSettings.PathsOf),
-            NamedDataSets = named.SelectMany(SandboxSettings.PathsOf),
+            DataSets = named.Append(own.Data).SelectMany(data => data.ListPaths()),
+            NamedDataSets = named.SelectMany(data => data.ListPaths()),
         };
         return own with { Trainer = own.Trainer with { Sandbox = sandbox } };
     }
@@ -71,7 +64,9 @@ internal static class NodeSettings
 {
     public static NodeOptions Defaults { get; } = new() { Federation = FederationSettings.Defaults, Kit = ".", Seeds = [], Proxy = "environment", State = "state" };
 
-    public static SettingSection<NodeOptions> Section { get; } = new SettingSection<NodeOptions>()
+    /// <param name="added">A module's settings.</param>
+    public static SettingSection<NodeOptions> CreateSection(
+        SettingSection<NodeOptions> added) => new SettingSection<NodeOptions>()
         .Set("kit", HostSettings.Place, o => o.Kit,
             "The directory that contains this node's certificate and key and the federation's root certificates, as written by "
             + "fedactors provision.")
@@ -121,7 +116,6 @@ internal static class NodeSettings
         .Section("emulate", MachineSettings.Section, o => o.Emulate,
             "Slows this node down, to rehearse stragglers. Periods count from the node's first task in a run. Only the node's "
             + "own configuration can set this.")
-        .With(DataSetSettings.Rules, o => o.Rules)
-        .Several(DataSetSettings.Read, (_, _) => [], () => [DataSetSettings.Entry])
+        .With(added, o => o, (_, v) => v)
         .Section("log", HostSettings.Log, o => o.Log);
 }

@@ -6,13 +6,13 @@ internal static class ReferenceConfiguration
     public const string HowToStart =
         "To start a cluster on this machine, run `fedactors init --to trial anna ben carla`, and then `fedactors up trial`.";
 
-    public static SettingFile Run => field ??= new(
+    public static SettingFile DescribeRun(SettingSection<FederationOptions> section) => new(
         "reference.conf",
         """
         Every setting of a federated run, with its description and default. A run file needs only the settings that differ.
         The simulator's sections (devices, cluster, network, membership, faults, table) are in simulation.conf.
         """,
-        FederationSettings.Section.Describe(FederationSettings.Defaults));
+        section.Describe(FederationSettings.Defaults));
 
     public static SettingFile Seed => field ??= new(
         "seed.conf",
@@ -37,7 +37,7 @@ internal static class ReferenceConfiguration
             AkkaSettings.Entry,
         ]);
 
-    public static SettingFile Node => field ??= new(
+    public static SettingFile DescribeNode(SettingSection<NodeOptions> section) => new(
         "node.conf",
         $$"""
         Every setting of a node (fedactors node --config FILE), with its description and default. A file needs only the
@@ -64,5 +64,5 @@ internal static class ReferenceConfiguration
 
         Relative paths are resolved against the file that contains them.
         """,
-        [new SettingEntry("node", "", "", "", NodeSettings.Section.Describe(NodeSettings.Defaults)).Within(Scopes.Nodes), AkkaSettings.Entry]);
+        [new SettingEntry("node", "", "", "", section.Describe(NodeSettings.Defaults)).Within(Scopes.Nodes), AkkaSettings.Entry]);
 }

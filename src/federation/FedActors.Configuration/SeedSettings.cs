@@ -79,33 +79,41 @@ internal static class SeedReader
     /// <exception cref="HoconException">
     /// A setting is invalid. The message gives the location, the setting, the allowed values and the fix.
     /// </exception>
-    public static SeedOptions Read(ConfigSection root, StrategyCatalogue? installed = null)
+    public static SeedOptions ReadSeed(this FederationReader reader, ConfigSection root, StrategyCatalogue? installed = null)
     {
         SeedOptions options = SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults with { Akka = AkkaSettings.Read(root) });
-
-        if (root.HasValue("data.sql.query"))
-        {
-            throw root.Error("data.sql.query", SqlSettings.OnlyAtSites);
-        }
+        reader.Module.CheckSeed(root);
 
         // A region's file is read with the defaults of earlier releases. Its training settings come from the parent run, so
         // newer defaults would only change the identity of its stored runs.
-        FederationOptions ReadEarlier() => FederationReader.ReadAsEarlierSeed(root, installed);
+        FederationOptions ReadEarlier() => reader.ReadAsEarlierSeed(root, installed);
         options = options with
         {
-            Federation = options.Upstream.Count > 0 ? ReadEarlier() : FederationReader.Read(root, rules: null, installed),
-            WithEarlierDefaults = TableTraining.WasOtherForSeed(root) ? ReadEarlier() : null,
+            Federation = options.Upstream.Count > 0 ? ReadEarlier() : reader.Read(root, rules: null, installed),
+            WithEarlierDefaults = reader.Module.HadOtherDefaults(root) ? ReadEarlier() : null,
         };
         ConfigSection run = root.Section("run");
         options = options with { SaysCohort = run.HasValue("cohort"), SaysQuorum = run.HasValue("uploads-min") };
-        options = options with { HasRun = DescribesRun(root) };
+        options = options with { HasRun = reader.DescribesRun(root) };
         HostSettings.RejectUnknown(root);
         return options with { Ineffective = IneffectiveSettings.InSeed(root, options) };
     }
 
-    public static bool DescribesRun(ConfigSection root) =>
-        ((string[])["name", "data", "model", "run", "training", "aggregation", "privacy", "validation", "analysis", "analyses"])
-            .Any(root.HasValue)
+    /// <summary>Like <see cref="ReadSeed"/>, but a run must have data, or it would train on the default synthetic data.</summary>
+    public static SeedOptions ReadSeedWithData(this FederationReader reader, ConfigSection root, StrategyCatalogue? installed)
+    {
+        if (reader.DescribesRun(root) && !reader.Kinds.Any(kind => kind.ImpliesData(root)))
+        {
+            ConfigurationLoader.RequireData(root, "source = declared, declared { features = 12, classes = 2 }");
+        }
+
+        return reader.ReadSeed(root, installed);
+    }
+
+    public static bool DescribesRun(this FederationReader reader, ConfigSection root) =>
+        ((string[])["name", "data", "model", "run", "training", "aggregation", "privacy"]).Any(root.HasValue)
+        || reader.Added.Describe(reader.Defaults).Any(entry => entry.IsSection && root.HasValue(entry.Name))
+        || reader.FindKind(root) is not null
         || root.Section("strategy").Value.Fields.Keys.Any(setting => setting != "assembly")
         || SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults).Upstream.Count > 0;
 }

@@ -10,12 +10,11 @@ internal static class TrainingReader
     public static TrainingOptions Read(ConfigSection root, FederationOptions usual, SettingRules? shared)
     {
         SettingRules rules = shared ?? new();
-        var options = new TrainingOptions(StatedSettings.Read(root, usual, usual.Strategy.Catalogue.IsOpen).Options);
-        new FileRules(rules, root, options, isNode: false).AddStated(isStudy: false);
+        var options = new TrainingOptions(usual.Reader.ReadStated(root, usual, usual.Strategy.Catalogue.IsOpen));
+        RequireRounds(root, options.Model);
+        new FileRules(rules, root, options, isNode: false).AddStatedTraining();
 
-        options = CapCohort(root, RunSplit.NoteEarlier(AdoptFirstModel(options)));
-        ScoreRun.RequireRounds(root, options);
-        options = DropTableDefaults(options);
+        options = usual.Reader.Module.CompleteTraining(root, CapCohort(root, AdoptFirstModel(options)));
         options = options.Run.RoundsMax == 0 ? EvaluationRun.Complete(options) : options;
         options = AskForMetrics(AutomaticRun.Complete(root, options));
         options = PacedRun.Complete(root, options with
@@ -43,10 +42,11 @@ internal static class TrainingReader
     public static TrainingOptions ReadForNode(ConfigSection root, FederationOptions usual)
     {
         var rules = new SettingRules();
-        var options = new TrainingOptions(StatedSettings.Read(root, usual, isOpen: true).Options);
-        new FileRules(rules, root, options, isNode: true).AddStated(isStudy: false);
+        var options = new TrainingOptions(usual.Reader.ReadStated(root, usual, isOpen: true));
+        new FileRules(rules, root, options, isNode: true).AddStatedTraining();
 
-        options = DropTableDefaults(DropStudy(options, usual));
+        options = usual.Reader.Module.ReduceForNode(options, usual);
+        RequireRounds(root, options.Model);
         options = options with
         {
             IsAutomatic = false, Chosen = [], Run = options.Run with { RoundsMax = Math.Max(1, options.Run.RoundsMax) },
@@ -66,20 +66,20 @@ internal static class TrainingReader
         return options;
     }
 
-    private static TrainingOptions DropStudy(TrainingOptions options, FederationOptions usual)
-    {
-        options = options with { PersonPrivacy = null, Validation = null };
-        return !options.Model.IsOfStudy ? options : options with
-        {
-            Model = usual.Model,
-            Run = options.Run with { BestBy = null, BestDirection = null, Patience = 0, Target = null, Local = usual.Run.Local },
-        };
-    }
+    /// <summary>Refuses the other kinds of run, for a command that only trains in rounds.</summary>
+    /// <exception cref="HoconException">The file describes another kind of run.</exception>
+    public static TrainingOptions Require(ConfigSection root, FederationOptions options) =>
+        options as TrainingOptions ?? throw options.RefuseAsTraining(root);
 
-    private static TrainingOptions DropTableDefaults(TrainingOptions options) =>
-        options is { SyntheticTraining: true } or { Data.Schema.Picture: not null }
-            ? TableTraining.WithoutTables(options)
-            : options;
+    private static void RequireRounds(ConfigSection root, ModelOptions model)
+    {
+        if (!model.IsTrainedInRounds)
+        {
+            throw root.Error("model.kind",
+                $"found {SettingType.Kebab(model.Kind)}, a kind of run that this program has not installed. Use a model that is "
+                + "trained in rounds, such as mlp.");
+        }
+    }
 
     /// <summary>
     /// Computes the digest of the initial weights and adopts the schema stored with them. The weights are valid only for the

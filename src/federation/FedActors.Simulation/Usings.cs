@@ -8,4 +8,5 @@ global using FedActors.Simulation.Faults;
 global using FedActors.Simulation.Network;
 global using FedActors.Simulation.Scenarios;
 global using FedActors.Simulation.Store;
+global using FedActors.Simulation.Tabular;
 global using FedActors.Simulation.Workloads;

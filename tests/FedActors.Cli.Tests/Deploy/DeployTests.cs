@@ -5,6 +5,7 @@ using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
+using FedActors.Configuration.Tabular;
 using FedActors.Daemon;
 
 namespace FedActors.Cli.Tests.Deploy;
@@ -142,7 +143,7 @@ public sealed partial class DeployTests
     public void Settings_that_the_chart_names_are_there()
     {
         string[] named = [.. Setting().Matches(DeployedFiles.Read("chart/values.yaml")).Select(match => match.Value)];
-        string[] known = [.. new[] { ReferenceConfiguration.Run, ReferenceConfiguration.Node }.SelectMany(file => file.Entries).SelectMany(entry => PathsOf(entry, ""))];
+        string[] known = [.. new[] { TabularSettings.Reader.RunReference, TabularSettings.Reader.NodeReference }.SelectMany(file => file.Entries).SelectMany(entry => PathsOf(entry, ""))];
         Assert.NotEmpty(named);
         Assert.All(named, setting => Assert.Contains(setting, known));
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Policy;
 using FedActors.Data.Requests;
 using FedActors.Federation.Code;
@@ -40,7 +41,7 @@ internal sealed class TestSite : IDisposable
 
     public static SiteRequest Request(string run, string? where = null, string? purpose = null)
     {
-        RunDescription usual = RunDescription.Of(FederationSettings.Defaults);
+        RunDescription usual = RunDescription.Of(TabularSettings.Reader.Defaults);
         RunDescription description =
             usual with { Run = run, RequestedBy = "olga", Purpose = purpose, Data = new DataRequest { Where = where } };
         return new SiteRequest("hospitals", description, SiteRequest.DefaultDataSet, 5, SiteMetrics.All)

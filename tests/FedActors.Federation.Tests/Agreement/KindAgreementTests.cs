@@ -3,6 +3,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Data.Sources;
 using FedActors.Data.Tables.Options;
 using FedActors.Hocon.Values;
@@ -108,7 +109,7 @@ public sealed class KindAgreementTests : IDisposable
     public void An_edited_role_overrides_the_setting_that_gave_it_also_when_stored(string rows, string label, string ignored)
     {
         FederationOptions run = ReadRun("data.ignored = [x]", $"data.table {{ {rows} }}");
-        FederationOptions stored = FederationReader.ReadStored(EffectiveConfiguration.Json(run), "the store");
+        FederationOptions stored = TabularSettings.Reader.ReadStored(EffectiveConfiguration.Json(run), "the store");
 
         Assert.Equal((label, ignored), (run.Data.Label, string.Join(' ', run.Data.Request.Ignored)));
         Assert.Equal(run.Data.Request, stored.Data.Request);
@@ -124,12 +125,12 @@ public sealed class KindAgreementTests : IDisposable
     public void A_table_that_contradicts_itself_or_a_setting_is_refused(string rows, string expected) =>
         Assert.Contains(expected, Assert.Throws<HoconException>(() => ReadRun($"data.table {{ {rows} }}")).Message);
 
-    private static FederationOptions ReadRun(params string[] settings) => FederationReader.ReadAlone(
+    private static FederationOptions ReadRun(params string[] settings) => TabularSettings.Reader.ReadAlone(
         ConfigurationLoader.Parse("data { source = declared, label = y }, model.kind = softmax", "run.conf", settings));
 
     private static DataOptions ReadSite(string file, params string[] settings)
     {
-        DataOptions data = FederationReader.ReadForNode(
+        DataOptions data = TabularSettings.Reader.ReadForNode(
             ConfigurationLoader.Parse("data { source = csv, csv.file = none }", "node.conf", settings)).Data;
         return data with { Csv = data.Csv with { File = file } };
     }

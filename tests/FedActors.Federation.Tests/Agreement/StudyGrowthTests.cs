@@ -9,7 +9,7 @@ namespace FedActors.Federation.Tests.Agreement;
 public sealed class StudyGrowthTests
 {
     private static readonly StudyOptions Run =
-        (StudyOptions)FederationReader.ReadText("model.kind = trees, data { source = declared, label = defect }", "run.conf");
+        (StudyOptions)TabularSettings.Reader.ReadText("model.kind = trees, data { source = declared, label = defect }", "run.conf");
 
     private static readonly Study Begun =
         new([new("defect", ["crack", "dent"]), new("line", ["left", "right"]), new("width") { Unit = "mm" }], ["a", "b", "c"])

@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 
@@ -13,7 +14,7 @@ public sealed class AkkaSettingsTests
         const string akka = "akka { loglevel = INFO, actor.ask-timeout = 5 s, cluster { gossip-interval = 1 s }, mine.wards = [a, b] }";
         const string json = """{"actor":{"ask-timeout":"5 s"},"cluster":{"gossip-interval":"1 s"},"loglevel":"INFO","mine":{"wards":["a","b"]}}""";
         Assert.Equal(json, Node(akka).Akka);
-        Assert.Equal(json, SeedReader.Read(new ConfigSection(HoconDocument.ParseText(akka, "seed.conf"))).Akka);
+        Assert.Equal(json, TabularSettings.Reader.ReadSeed(new ConfigSection(HoconDocument.ParseText(akka, "seed.conf"))).Akka);
         Assert.Equal("{}", Node("").Akka);
     }
 
@@ -35,5 +36,5 @@ public sealed class AkkaSettingsTests
         Assert.Contains("section in braces", Assert.Throws<HoconException>(() => Node("akka = on")).Message, StringComparison.Ordinal);
 
     private static NodeOptions Node(string text) =>
-        NodeReader.Read(new ConfigSection(HoconDocument.ParseText($"node.seeds = [\"https://seed.example:7443\"]\n{text}", "node.conf")));
+        TabularSettings.Reader.ReadNode(new ConfigSection(HoconDocument.ParseText($"node.seeds = [\"https://seed.example:7443\"]\n{text}", "node.conf")));
 }

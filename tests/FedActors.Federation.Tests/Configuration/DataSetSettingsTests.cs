@@ -48,5 +48,5 @@ public sealed class DataSetSettingsTests
         Assert.Contains(expected, Assert.Throws<HoconException>(() => Read($"node.data-sets {{ {set} }}")).Message, StringComparison.Ordinal);
 
     private static NodeOptions Read(string text) =>
-        NodeReader.Read(new ConfigSection(HoconDocument.ParseText($"node.seeds = [\"https://seed:7443\"]\n{text}", "node.conf")));
+        TabularSettings.Reader.ReadNode(new ConfigSection(HoconDocument.ParseText($"node.seeds = [\"https://seed:7443\"]\n{text}", "node.conf")));
 }

@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
 using FedActors.Core.Membership;
@@ -248,7 +249,7 @@ public sealed class FederationReaderTests
     public void Read_leaves_unknown_settings_to_the_caller()
     {
         ConfigSection root = Texts.Section("devices { classes = 3 }, colour = red");
-        FederationReader.Read(root);
+        TabularSettings.Reader.Read(root);
         root.Section("devices").Int("classes", 1);
 
         HoconException error = Assert.Throws<HoconException>(root.RejectUnknown);
@@ -276,14 +277,14 @@ public sealed class FederationReaderTests
     [InlineData("data.declared { features = 4, classes = 2 }", 20, 1)]
     public void Tables_that_nodes_have_are_trained_like_one_here(string more, int rounds, int epochs)
     {
-        RunOptions run = FederationReader.Read(Texts.Section($"data.source = declared\nmodel.kind = softmax\n{more}")).Run;
+        RunOptions run = TabularSettings.Reader.Read(Texts.Section($"data.source = declared\nmodel.kind = softmax\n{more}")).Run;
         Assert.Equal((rounds, epochs), (run.RoundsMax, run.Local.Epochs));
     }
 
     [Fact]
     public void Path_of_a_csv_file_is_relative_to_the_file_that_names_it()
     {
-        FederationOptions options = FederationReader.ReadAlone(Texts.Section("data { source = csv, csv { file = x.csv, label = y } }", "some/where/run.conf"));
+        FederationOptions options = TabularSettings.Reader.ReadAlone(Texts.Section("data { source = csv, csv { file = x.csv, label = y } }", "some/where/run.conf"));
 
         Assert.Equal("some/where", options.Data.Csv.BaseDirectory);
     }
@@ -322,7 +323,7 @@ public sealed class FederationReaderTests
         using var directory = new TemporaryDirectory();
         File.WriteAllText(directory["a.conf"], "run.rounds = 5, run.cohort = 3");
 
-        FederationOptions options = FederationReader.ReadAlone(ConfigurationLoader.Load(directory["a.conf"], ["run.rounds=7", "seed=9"]));
+        FederationOptions options = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(directory["a.conf"], ["run.rounds=7", "seed=9"]));
 
         Assert.Equal((7, 3, 9UL), (options.Run.RoundsMax, options.Run.CohortSize, options.Seed));
     }
@@ -334,7 +335,7 @@ public sealed class FederationReaderTests
         File.WriteAllText(directory["a.conf"], "");
 
         HoconException error = Assert.Throws<HoconException>(
-            () => FederationReader.ReadAlone(ConfigurationLoader.Load(directory["a.conf"], ["run.rounds=none"])));
+            () => TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(directory["a.conf"], ["run.rounds=none"])));
 
         Assert.StartsWith("--set run.rounds=none: run.rounds:", error.Message);
     }

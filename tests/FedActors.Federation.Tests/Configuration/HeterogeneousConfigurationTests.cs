@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Rounds;
 
 namespace FedActors.Federation.Tests.Configuration;
@@ -14,7 +15,7 @@ public sealed class HeterogeneousConfigurationTests
         using var directory = new TemporaryDirectory();
         File.Copy(Path.Combine(AppContext.BaseDirectory, "heterogeneous.conf"), directory["heterogeneous.conf"]);
         File.WriteAllText(directory["mine.conf"], "include required(\"heterogeneous.conf\")\nname = mine");
-        RunOptions run = FederationReader.ReadAlone(ConfigurationLoader.Load(directory["mine.conf"], [])).Run;
+        RunOptions run = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(directory["mine.conf"], [])).Run;
         Assert.Equal((true, true, 1.3, LateUpdatePolicy.Carry), (run.AdaptiveDeadline.Enabled, run.TaskSizing.Enabled, run.OverSelection, run.Late));
     }
 }

@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Core.Identity;
 using FedActors.Federation.Tasks;
@@ -55,21 +56,21 @@ public sealed class HostReaderTests
     [Theory]
     [MemberData(nameof(SeedMistakes))]
     public void Mistake_in_a_seeds_file_is_refused_at_its_place(string text, string start, string[] pieces) =>
-        Refused(() => SeedReader.Read(Texts.Section(text, "seed.conf")), start, pieces);
+        Refused(() => TabularSettings.Reader.ReadSeed(Texts.Section(text, "seed.conf")), start, pieces);
 
     [Theory]
     [MemberData(nameof(NodeMistakes))]
     public void Mistake_in_a_nodes_file_is_refused_at_its_place(string text, string start, string[] pieces) =>
-        Refused(() => NodeReader.Read(Texts.Section(text, "node.conf")), start, pieces);
+        Refused(() => TabularSettings.Reader.ReadNode(Texts.Section(text, "node.conf")), start, pieces);
 
     [Fact]
     public void References_give_the_built_in_defaults()
     {
-        SeedOptions seed = SeedReader.Read(Texts.Section("", "a/b/seed.conf")), written = SeedReader.Read(Texts.Section(ReferenceConfiguration.Seed.Text, "a/b/seed.conf"));
+        SeedOptions seed = TabularSettings.Reader.ReadSeed(Texts.Section("", "a/b/seed.conf")), written = TabularSettings.Reader.ReadSeed(Texts.Section(ReferenceConfiguration.Seed.Text, "a/b/seed.conf"));
         Assert.Equal(seed with { Federation = written.Federation, Seeds = written.Seeds, Upstream = written.Upstream, Sites = written.Sites, Ineffective = written.Ineffective }, written);
         Assert.Equal(seed.Upstream, written.Upstream);
         Assert.Equal(seed.Sites, written.Sites);
-        NodeOptions node = NodeReader.Read(Texts.Section(Seeds)), explained = NodeReader.Read(Texts.Section(ReferenceConfiguration.Node.Text + "\n" + Seeds));
+        NodeOptions node = TabularSettings.Reader.ReadNode(Texts.Section(Seeds)), explained = TabularSettings.Reader.ReadNode(Texts.Section(TabularSettings.Reader.NodeReference.Text + "\n" + Seeds));
         Assert.Equal(node.PythonEnvironments, explained.PythonEnvironments);
         node = node with { PythonEnvironments = explained.PythonEnvironments, ApplyColumns = explained.ApplyColumns };
         Assert.Equal(node with { Federation = explained.Federation, Seeds = explained.Seeds, DataSets = explained.DataSets, Ineffective = explained.Ineffective }, explained);
@@ -79,7 +80,7 @@ public sealed class HostReaderTests
     [Fact]
     public void A_seed_that_shares_its_store_is_waited_for_three_seconds_and_a_lone_one_for_minutes()
     {
-        Core.Leadership.LeadershipOptions shared = SeedReader.Read(Texts.Section("seed-node.store = \"postgres://a@b/c\"")).Lease, alone = SeedReader.Read(Texts.Section("")).Lease;
+        Core.Leadership.LeadershipOptions shared = TabularSettings.Reader.ReadSeed(Texts.Section("seed-node.store = \"postgres://a@b/c\"")).Lease, alone = TabularSettings.Reader.ReadSeed(Texts.Section("")).Lease;
         Assert.Equal((3000, 2250, 750), (shared.TimeToLive.TotalMilliseconds, shared.DemoteAfter.TotalMilliseconds, shared.RenewInterval.TotalMilliseconds));
         Assert.Equal((120, 90, 0.75), (alone.TimeToLive.TotalSeconds, alone.DemoteAfter.TotalSeconds, alone.RenewInterval.TotalSeconds));
     }
@@ -89,7 +90,7 @@ public sealed class HostReaderTests
     {
         using var directory = new TemporaryDirectory();
         File.WriteAllText(Path.Combine(directory.Path, "seed.conf"), "seed-node { store = \"sqlite:rounds\" }");
-        SeedOptions options = SeedReader.Read(ConfigurationLoader.Load(Path.Combine(directory.Path, "seed.conf"), []));
+        SeedOptions options = TabularSettings.Reader.ReadSeed(ConfigurationLoader.Load(Path.Combine(directory.Path, "seed.conf"), []));
         Assert.Equal("sqlite:" + Path.Combine(directory.Path, "rounds"), options.Store);
         Assert.Equal(Path.Combine(directory.Path, "state"), options.State);
         Assert.Equal(Path.GetFullPath(directory.Path), Path.GetFullPath(options.Kit));
@@ -98,7 +99,7 @@ public sealed class HostReaderTests
     [Fact]
     public void A_node_of_a_divided_trial_trains_on_the_part_of_its_number()
     {
-        NodeOptions options = NodeReader.Read(Texts.Section($"{Seeds}\ndata.centres = 3"));
+        NodeOptions options = TabularSettings.Reader.ReadNode(Texts.Section($"{Seeds}\ndata.centres = 3"));
         FederatedTask whole = FederatedTask.Create(Texts.Options("data.centres = 3\nrun.cohort = 3"));
         Assert.Equal(whole.ExamplesOf(new ClientId(2)), NodeTask.Create(options, new ClientId(2)).Trainer.Examples);
         Assert.Equal(whole.ExamplesOf(new ClientId(1)), NodeTask.Create(options with { Centre = 1 }, new ClientId(2)).Trainer.Examples);
@@ -108,7 +109,7 @@ public sealed class HostReaderTests
 
     [Fact]
     public void A_node_whose_table_has_a_number_to_predict_leaves_the_model_to_its_seed() =>
-        Assert.True(NodeReader.Read(Texts.Section($"{Seeds}\ndata {{ source = csv, csv {{ file = a.csv, label = price, regression = true }} }}")).Federation.Data.Csv.Table.IsRegression);
+        Assert.True(TabularSettings.Reader.ReadNode(Texts.Section($"{Seeds}\ndata {{ source = csv, csv {{ file = a.csv, label = price, regression = true }} }}")).Federation.Data.Csv.Table.IsRegression);
 
     [Fact]
     public void A_node_with_a_file_of_its_own_trains_on_all_of_it_with_declared_values()
@@ -123,7 +124,7 @@ public sealed class HostReaderTests
               categories = [{ column = town, values = [basel, bern, chur] }, { column = outcome, values = [no, yes, unknown] }]
             } }
             """);
-        NodeTask task = NodeTask.Create(NodeReader.Read(ConfigurationLoader.Load(file, [])), new ClientId(7));
+        NodeTask task = NodeTask.Create(TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(file, [])), new ClientId(7));
         Assert.Equal(3, task.Trainer.Examples);
         Assert.Equal((3 * 4) + 3, task.Shape.Dimension);
     }
@@ -131,7 +132,7 @@ public sealed class HostReaderTests
     [Fact]
     public void A_seed_without_data_has_the_model_of_what_is_declared()
     {
-        SeedTask task = SeedTask.Create(SeedReader.Read(Texts.Section("data { source = declared, declared { features = 4, classes = 3 } }")).Federation);
+        SeedTask task = SeedTask.Create(TabularSettings.Reader.ReadSeed(Texts.Section("data { source = declared, declared { features = 4, classes = 3 } }")).Federation);
         Assert.Equal((15, 15, null), (task.Shape.Dimension, task.InitialModel().Dimension, task.Evaluator));
         Assert.Throws<MalformedInputException>(() => FederatedTask.Create(Texts.Options("data { source = declared }")));
     }

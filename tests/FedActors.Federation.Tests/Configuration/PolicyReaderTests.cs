@@ -1,4 +1,5 @@
 using FedActors.Configuration;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
 using FedActors.Hocon;
@@ -62,6 +63,6 @@ public sealed class PolicyReaderTests
     [InlineData("privacy.required = example }, node.example-privacy { epsilon-max = 8")]
     public void Privacy_is_required_with_one_bound(string text) => Assert.NotEqual(PrivacyUnit.None, Read(text)!.PrivacyRequired);
 
-    private static SitePolicy? Read(string policy) => NodeReader.Read(Texts.Section(
+    private static SitePolicy? Read(string policy) => TabularSettings.Reader.ReadNode(Texts.Section(
         $"node.seeds = [\"https://seed:7443\"]\n{(policy.Length == 0 ? "" : $"node.policy {{ {policy} }}")}")).Rules.Policy;
 }

@@ -1,6 +1,7 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
@@ -20,5 +21,5 @@ public sealed class ProxySettingTests
         Assert.DoesNotContain("hunter2", Assert.Throws<HoconException>(() => Read(setting)).Message);
 
     private static NodeOptions Read(string setting) =>
-        NodeReader.Read(ConfigurationLoader.Parse("node.seeds = [\"https://localhost:1\"]", "node.conf", [setting]));
+        TabularSettings.Reader.ReadNode(ConfigurationLoader.Parse("node.seeds = [\"https://localhost:1\"]", "node.conf", [setting]));
 }

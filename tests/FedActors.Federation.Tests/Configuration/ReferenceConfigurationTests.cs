@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 
 namespace FedActors.Federation.Tests.Configuration;
 
@@ -7,5 +8,5 @@ public sealed class ReferenceConfigurationTests
 {
     [Fact]
     public void Reference_gives_the_built_in_defaults() =>
-        Assert.Equal(EffectiveConfiguration.Json(Texts.Options("")), EffectiveConfiguration.Json(Texts.Options(ReferenceConfiguration.Run.Text)));
+        Assert.Equal(EffectiveConfiguration.Json(Texts.Options("")), EffectiveConfiguration.Json(Texts.Options(TabularSettings.Reader.RunReference.Text)));
 }

@@ -2,6 +2,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests.Configuration;
@@ -137,7 +138,7 @@ public sealed class RunIdentityTests
     [MemberData(nameof(Files))]
     public void Run_of_a_scenario_file_keeps_its_identity(string file, string digest)
     {
-        FederationOptions options = FederationReader.ReadAlone(ConfigurationLoader.Load(Path.Combine(AppContext.BaseDirectory, "hocon", file), []));
+        FederationOptions options = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(Path.Combine(AppContext.BaseDirectory, "hocon", file), []));
 
         Assert.Equal(digest, options.Configuration.ToString());
     }
@@ -145,5 +146,5 @@ public sealed class RunIdentityTests
     [Theory]
     [MemberData(nameof(Texts))]
     public void Run_with_many_settings_keeps_its_identity(string text, string digest) =>
-        Assert.Equal(digest, FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText(text, "run.conf"))).Configuration.ToString());
+        Assert.Equal(digest, TabularSettings.Reader.ReadAlone(new ConfigSection(HoconDocument.ParseText(text, "run.conf"))).Configuration.ToString());
 }

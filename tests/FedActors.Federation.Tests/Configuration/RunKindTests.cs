@@ -22,8 +22,8 @@ public sealed class RunKindTests
     [InlineData($"model.kind = logistic, {Private}", StudyPlan.PrivateModelKind)]
     public void A_file_and_its_stored_settings_are_read_into_the_same_kind_of_run(string text, string? method)
     {
-        FederationOptions run = FederationReader.ReadText(text, "run.conf");
-        FederationOptions stored = FederationReader.ReadStored(EffectiveConfiguration.Json(run), "store");
+        FederationOptions run = TabularSettings.Reader.ReadText(text, "run.conf");
+        FederationOptions stored = TabularSettings.Reader.ReadStored(EffectiveConfiguration.Json(run), "store");
 
         foreach (FederationOptions each in new[] { run, stored })
         {
@@ -35,7 +35,7 @@ public sealed class RunKindTests
     [Fact]
     public void Only_a_study_needs_the_sites_that_it_lists()
     {
-        FederationOptions study = FederationReader.ReadText($"run.sites = [a, b], {Glm}", "run.conf");
+        FederationOptions study = TabularSettings.Reader.ReadText($"run.sites = [a, b], {Glm}", "run.conf");
 
         Assert.Equal(["a", "b"], study.RequiredSites);
         Assert.Empty(new TrainingOptions(study).RequiredSites);

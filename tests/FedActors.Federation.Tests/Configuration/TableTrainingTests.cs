@@ -26,7 +26,7 @@ public sealed class TableTrainingTests
         object local = Training(Texts.Options($"{Table}\n{file}"));
         Assert.Equal(local, Training(Seed($"{Table}\n{file}").Federation));
         Assert.Equal(local, Training(Seed($"{Declared}\n{file}").Federation));
-        Assert.Equal(local, Training(FederationReader.ReadText($"{Declared}\n{file}", "the page's form")));
+        Assert.Equal(local, Training(TabularSettings.Reader.ReadText($"{Declared}\n{file}", "the page's form")));
     }
 
     [Theory]
@@ -36,7 +36,7 @@ public sealed class TableTrainingTests
         object local = Training(Texts.Options($"data {{ source = pictures }}\n{file}"));
         FederationOptions run = Seed($"{Declared}\n{file}").Federation;
         Assert.Equal(local, Training(TableTraining.WithoutTables(run)));
-        Assert.Equal(local, Training(TableTraining.WithoutTables(FederationReader.ReadText(EffectiveConfiguration.Json(run), "the store"))));
+        Assert.Equal(local, Training(TableTraining.WithoutTables(TabularSettings.Reader.ReadText(EffectiveConfiguration.Json(run), "the store"))));
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class TableTrainingTests
         Assert.Equal("cnn, layers conv 4 3x3, pool 2", ModelTerms.Of(run).Over(new ModelOptions()).Design);
     }
 
-    private static SeedOptions Seed(string file) => SeedReader.Read(Texts.Section(file));
+    private static SeedOptions Seed(string file) => TabularSettings.Reader.ReadSeed(Texts.Section(file));
 
     private static object Training(FederationOptions options) =>
         (options.Run.RoundsMax, options.Run.CohortSize, options.Run.Local, options.Run.ServerSchedule, options.Strategy.Schedule);

@@ -80,7 +80,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
 
     public Trained Run()
     {
-        var options = (StudyOptions)FederationReader.ReadText($"model.kind = {Kind}\ndata.label = y\n{Settings}", "run.conf");
+        var options = (StudyOptions)TabularSettings.Reader.ReadText($"model.kind = {Kind}\ndata.label = y\n{Settings}", "run.conf");
         (StudyPlan plan, MethodCatalogue methods) = (options.Plan, MethodCatalogue.BuiltIn);
         AnalysisNeeds needs = StudyNeeds.Of(plan, methods);
         StudyTable[] tables = [.. Tables.Select(text => Read(text, options.Data, plan, needs))];

@@ -1,5 +1,6 @@
 using System.Globalization;
 using FedActors.Configuration;
+using FedActors.Configuration.Tabular;
 using FedActors.Data.Requests;
 using FedActors.Data.Values;
 using FedActors.Learning.Predictions;
@@ -129,7 +130,7 @@ public sealed class JoinedTimeTests
     [InlineData("time-column = [t, T]", "a column twice")]
     public void A_setting_that_describes_no_time_is_refused(string settings, string says) => Assert.Contains(
         says, Assert.ThrowsAny<Exception>(() =>
-            FederationReader.ReadText($"data {{ source = declared, {settings} }}", "run.conf")).Message);
+            TabularSettings.Reader.ReadText($"data {{ source = declared, {settings} }}", "run.conf")).Message);
 
     [Fact]
     public void Any_columns_and_format_come_back_from_their_name()

@@ -5,6 +5,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
 using FedActors.Configuration.Sources;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
@@ -257,7 +258,7 @@ public sealed class SqlSettingsTests
 
     [Fact]
     public void A_seed_runs_no_query() => Assert.Contains("a site's configuration file", Assert.Throws<HoconException>(
-        () => SeedReader.Read(Texts.Section($"data {{ source = sql, sql {{ driver = sqlite, {Query} }} }}"))).Message, StringComparison.Ordinal);
+        () => TabularSettings.Reader.ReadSeed(Texts.Section($"data {{ source = sql, sql {{ driver = sqlite, {Query} }} }}"))).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Settings_of_data_csv_apply_to_a_query_unless_data_sql_sets_them()

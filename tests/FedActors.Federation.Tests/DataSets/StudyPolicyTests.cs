@@ -62,21 +62,21 @@ public sealed class StudyPolicyTests
     [Fact]
     public void The_description_of_a_run_that_trains_has_no_word_of_analyses() => Assert.DoesNotContain("study",
         System.Text.Json.JsonSerializer.Serialize(
-            new SiteRequest("f", RunDescription.Of(FederationSettings.Defaults), "default", 5, default),
+            new SiteRequest("f", RunDescription.Of(TabularSettings.Reader.Defaults), "default", 5, default),
                 AgreementJson.Default.SiteRequest),
         StringComparison.OrdinalIgnoreCase);
 
     private static string? Validate(string node, SitePermissions needed, string? dataSet = null)
     {
         var plan = new StudyPlan([new AnalysisSpec("cox", "cox", new Dictionary<string, IReadOnlyList<string>>())]);
-        RunDescription run = RunDescription.Of(new StudyOptions(FederationSettings.Defaults, plan));
+        RunDescription run = RunDescription.Of(new StudyOptions(TabularSettings.Reader.Defaults, plan));
         StudyPolicy.Validate(run, plan, new AnalysisNeeds("", ["time"]) { Permissions = needed }, Rules(node, dataSet),
             out string? forOperator);
         return forOperator;
     }
 
     private static DataSetRules Rules(string node, string? dataSet = null) =>
-        NodeReader.Read(new ConfigSection(HoconDocument.ParseText(
+        TabularSettings.Reader.ReadNode(new ConfigSection(HoconDocument.ParseText(
         $"node.seeds = [\"https://localhost:1\"]\ndata {{ source = csv, csv.file = a.csv }}\n{node}", "node.conf")))
             .WithDataSet(dataSet)!.Rules;
 }

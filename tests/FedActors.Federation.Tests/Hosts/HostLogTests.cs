@@ -2,6 +2,7 @@ using System.Text.Json;
 using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Daemon;
@@ -158,7 +159,7 @@ public sealed class HostLogTests
     {
         var shorthands = new Dictionary<string, string> { ["--listen"] = "seed-node.listen", ["--seed"] = "seed-node.seeds" };
         HostArguments arguments = HostArguments.Parse(["--listen", "0.0.0.0:7444", "--seed", "https://a:1", "--seed", "https://b:2"], "seed.conf", shorthands);
-        SeedOptions options = SeedReader.Read(new Hocon.ConfigSection(Hocon.HoconDocument.ParseText("", "seed.conf", new Hocon.Syntax.HoconParseOptions { Overrides = arguments.Settings })));
+        SeedOptions options = TabularSettings.Reader.ReadSeed(new Hocon.ConfigSection(Hocon.HoconDocument.ParseText("", "seed.conf", new Hocon.Syntax.HoconParseOptions { Overrides = arguments.Settings })));
         Assert.Equal("0.0.0.0:7444", options.Listen);
         Assert.Equal(["https://a:1", "https://b:2"], options.Seeds);
     }

@@ -1,6 +1,7 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Rounds;
 using FedActors.Reports.Summaries;
 
@@ -39,15 +40,15 @@ public sealed class ChangedSettingsTests
     [MemberData(nameof(Configuration.RunIdentityTests.Texts), MemberType = typeof(Configuration.RunIdentityTests))]
     public void The_text_of_the_changed_settings_reads_back_to_the_same_run(string text, string digest)
     {
-        string changed = ChangedSettings.AsText(FederationReader.ReadText(text, "run.conf"));
-        Assert.Equal(digest, $"{FederationReader.ReadText(changed, "changed").Configuration}");
+        string changed = ChangedSettings.AsText(TabularSettings.Reader.ReadText(text, "run.conf"));
+        Assert.Equal(digest, $"{TabularSettings.Reader.ReadText(changed, "changed").Configuration}");
         Assert.DoesNotContain("tensorboard", changed, StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_text_has_no_line_for_a_setting_that_follows_from_others()
     {
-        string changed = ChangedSettings.AsText(FederationReader.ReadText(Run, "run.conf"));
+        string changed = ChangedSettings.AsText(TabularSettings.Reader.ReadText(Run, "run.conf"));
         Assert.Contains("run.rounds = 5", changed, StringComparison.Ordinal);
         Assert.DoesNotContain("krum", changed, StringComparison.Ordinal);
     }

@@ -1,6 +1,7 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
@@ -92,7 +93,7 @@ internal sealed class ConfinedSite : IDisposable
             trainer.python = "{{Python.With(Module)}}"
             {{Settings}}
             """);
-        FederationOptions options = NodeReader.Read(ConfigurationLoader.Load(this["listed/node.conf"], [])).Federation;
+        FederationOptions options = TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(this["listed/node.conf"], [])).Federation;
         FederatedTask task = FederatedTask.Create(options with
         {
             Site = new LocalSite(0, "site-1", IsTrial: false),

@@ -1,5 +1,6 @@
 using Contracts;
 using FedActors.Configuration;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
@@ -173,7 +174,7 @@ public sealed class SiteRecordTests : IDisposable
     public void An_evaluation_cannot_promise_differential_privacy() => Assert.Contains("without noise", Assert.ThrowsAny<Exception>(
         () => Request($"run.rounds = 0, model.from = \"sha256:{new string('a', 64)}\", training.example-privacy.noise-multiplier = 1")).Message);
 
-    private static SiteRequest Request(string change = "") => new("trial", RunDescription.Of(FederationReader.ReadText(
+    private static SiteRequest Request(string change = "") => new("trial", RunDescription.Of(TabularSettings.Reader.ReadText(
         $"name = study, data.source = declared, model.kind = softmax, run {{ rounds = 10, cohort = 3, uploads-min = 2 }}\n{change}", "run.conf")),
         SiteRequest.DefaultDataSet, 5, SiteMetrics.All) { Label = "y", Columns = ["age"], Rows = 40 };
 

@@ -2,6 +2,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
 using FedActors.Hocon;
@@ -47,15 +48,15 @@ public sealed class StrategyAssemblyTests
         FederationOptions Submit(string strategy, StrategyCatalogue installed)
         {
             var file = ConfigurationLoader.Parse($"data.source = declared, strategy {{ {strategy} }}", "run.conf", []);
-            string sent = EffectiveConfiguration.Json(FederationReader.ReadForCluster(file));
-            return FederationReader.ReadAlone(new(HoconDocument.ParseText(sent, "the run")), installed);
+            string sent = EffectiveConfiguration.Json(TabularSettings.Reader.ReadForCluster(file));
+            return TabularSettings.Reader.ReadAlone(new(HoconDocument.ParseText(sent, "the run")), installed);
         }
 
         FederationOptions named = Submit("name = damped, damped.share = 0.75", seed.Strategy.Catalogue);
 
         Assert.IsType<Damped>(Assert.IsType<GuardedStrategy>(named.Strategy.Create(named.Run.Local)).Inner);
         Assert.Equal(new StrategyTerms("damped", [new StrategySetting("share", 0.75)]), named.Run.Local.Strategy);
-        Assert.Equal(named.Configuration, FederationReader.ReadStored(EffectiveConfiguration.Json(named), "store").Configuration);
+        Assert.Equal(named.Configuration, TabularSettings.Reader.ReadStored(EffectiveConfiguration.Json(named), "store").Configuration);
         Assert.Equal(named.Configuration,
             Submit($"assembly = \"{Here}\", name = damped, damped.share = 0.75", seed.Strategy.Catalogue).Configuration);
         Assert.DoesNotContain("damped", EffectiveConfiguration.Json(Submit($"assembly = \"{Here}\"", seed.Strategy.Catalogue)));

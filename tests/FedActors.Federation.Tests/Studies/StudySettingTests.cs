@@ -85,7 +85,7 @@ public sealed class StudySettingTests
             string.Join('\n', paths.Zip(["y", "0.2", "logistic", "7", "fedadam", "3"], (path, value) => $"{path} = {value}"));
         var root = new ConfigSection(HoconDocument.ParseText(Glm("y ~ x", $"{settings}\nrun.deadline = 9 s")));
 
-        FederationOptions options = FederationReader.ReadAlone(root);
+        FederationOptions options = TabularSettings.Reader.ReadAlone(root);
 
         Assert.Equal(paths, IneffectiveSettings.In(SettingPlace.Start, root, options).Select(setting => setting.Path));
         Assert.Equal(Read(Glm("y ~ x", "run.deadline = 9 s")).Configuration, options.Configuration);
@@ -95,5 +95,5 @@ public sealed class StudySettingTests
     public void A_run_that_trains_writes_nothing_of_analyses() =>
         Assert.DoesNotMatch("\"(analys[ie]s|validation|files)\"", EffectiveConfiguration.Json(Read("analysis.kind = null")));
 
-    private static FederationOptions Read(string text) => FederationReader.ReadText(text, "study.conf");
+    private static FederationOptions Read(string text) => TabularSettings.Reader.ReadText(text, "study.conf");
 }

@@ -27,7 +27,7 @@ internal sealed class StudyTrial
         Func<int, CsvOptions, CsvOptions>? atSite = null)
     {
         using var directory = new TemporaryDirectory();
-        var options = (StudyOptions)FederationReader.ReadText(settings, "study.conf");
+        var options = (StudyOptions)TabularSettings.Reader.ReadText(settings, "study.conf");
         (_plan, _cellMin, _methods) =
             (options.Plan, cellMin, own is null ? MethodCatalogue.BuiltIn : MethodCatalogue.BuiltIn.With(own));
         AnalysisNeeds needs = StudyNeeds.Of(_plan, _methods);

@@ -23,13 +23,13 @@ public sealed class TreeSettingTests
             run { best-by = auc, patience = 3, target = 0.9 }, training.class-weights = [1, 2.5], data.csv.test-share = 0.1
             """);
 
-        var stored = (StudyOptions)FederationReader.ReadText(EffectiveConfiguration.Json(run), "store");
+        var stored = (StudyOptions)TabularSettings.Reader.ReadText(EffectiveConfiguration.Json(run), "store");
 
         Assert.Equal(run.Configuration, stored.Configuration);
         Assert.Equal(run.Plan.Analyses[0].Settings, stored.Plan.Analyses[0].Settings);
         Assert.Equal(["0.1", "2"], stored.Plan.Analyses[0].Settings["edges.b.c"]);
         Assert.NotEqual(Read("run.best-by = loss").Configuration, Read("run { best-by = loss, patience = 2 }").Configuration);
-        Assert.DoesNotContain("trees", EffectiveConfiguration.Json(FederationReader.ReadText("model.kind = mlp", "other")));
+        Assert.DoesNotContain("trees", EffectiveConfiguration.Json(TabularSettings.Reader.ReadText("model.kind = mlp", "other")));
     }
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class TreeSettingTests
     public void An_automatic_run_chooses_only_a_count_that_nothing_else_decides(string settings, bool chooses)
     {
         StudyOptions run = Read($"training.automatic = true\n{settings}");
-        var stored = (StudyOptions)FederationReader.ReadText(EffectiveConfiguration.Json(run), "store");
+        var stored = (StudyOptions)TabularSettings.Reader.ReadText(EffectiveConfiguration.Json(run), "store");
 
         Assert.Equal((chooses, chooses), (run.Plan.ChoosesTrees, stored.Plan.ChoosesTrees));
         Assert.Equal(run.Configuration, stored.Configuration);
@@ -77,7 +77,7 @@ public sealed class TreeSettingTests
             Trees + "run { rounds = 5, best-by = loss }, training { epochs = 3, class-weights = balanced }, model.trees.depth = "
                 + "2", "run.conf"));
 
-        IneffectiveSetting[] found = IneffectiveSettings.In(SettingPlace.Start, root, FederationReader.ReadAlone(root));
+        IneffectiveSetting[] found = IneffectiveSettings.In(SettingPlace.Start, root, TabularSettings.Reader.ReadAlone(root));
 
         Assert.Equal(["run.rounds", "training.epochs"], found.Select(setting => setting.Path));
         Assert.Contains("model.trees.count", found[0].Problem);
@@ -103,5 +103,5 @@ public sealed class TreeSettingTests
         Assert.Equal((writes, 1000), (saved.Count, saved[^1].Runs[0].Seen.Begun.Value));
     }
 
-    private static StudyOptions Read(string settings) => (StudyOptions)FederationReader.ReadText(Trees + settings, "run.conf");
+    private static StudyOptions Read(string settings) => (StudyOptions)TabularSettings.Reader.ReadText(Trees + settings, "run.conf");
 }

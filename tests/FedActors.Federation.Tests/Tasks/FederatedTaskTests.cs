@@ -3,6 +3,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sources;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
@@ -104,7 +105,7 @@ public sealed class FederatedTaskTests
             partition.kind = natural, run.cohort = 4
             """);
 
-        FederatedTask task = FederatedTask.Create(FederationReader.ReadAlone(ConfigurationLoader.Load(directory["a.conf"], [])));
+        FederatedTask task = FederatedTask.Create(TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(directory["a.conf"], [])));
 
         Assert.Equal(30, Enumerable.Range(0, 4).Sum(id => task.ExamplesOf(new ClientId(id))));
         Assert.Equal(10, task.Evaluator!.Evaluate(task.InitialModel.Memory).Examples);

@@ -2,6 +2,7 @@ using System.Text;
 using Contracts;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Federation.Code;
 
 namespace FedActors.Federation.Tests.Tasks;
@@ -186,7 +187,7 @@ public sealed class LocalCodeTests : IDisposable
         File.WriteAllBytes(_directory[name], Encoding.UTF8.GetBytes(text));
     }
 
-    private FederationOptions Run(string model) => FedActors.Configuration.FederationReader.ReadAlone(
+    private FederationOptions Run(string model) => TabularSettings.Reader.ReadAlone(
         Texts.Section($"data.source = declared, model {{ {model} }}", _directory["run.conf"]));
 
     private LocalCode Read(string model) => LocalCode.Of(Run(model).Model)!;

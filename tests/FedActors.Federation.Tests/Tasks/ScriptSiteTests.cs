@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
@@ -64,7 +65,7 @@ public sealed class ScriptSiteTests : IDisposable
     {
         FederationOptions plain = Texts.Options("model.kind = python"), set = Texts.Options("model { kind = python, settings.a.b = 1.0 }");
 
-        Assert.Equal(set.Model.Settings, FederationReader.ReadText(EffectiveConfiguration.Json(set), "store").Model.Settings);
+        Assert.Equal(set.Model.Settings, TabularSettings.Reader.ReadText(EffectiveConfiguration.Json(set), "store").Model.Settings);
         Assert.DoesNotContain("settings", EffectiveConfiguration.CanonicalIdentity(plain));
         Assert.NotEqual(plain.Configuration, set.Configuration);
         Assert.NotEqual(RunDescription.Of(plain).Digest(), RunDescription.Of(set).Digest());

@@ -2,6 +2,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sources;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Randomness;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
@@ -20,7 +21,7 @@ public sealed class WorkedExampleTests
     // The run computes in float32: about 7 digits, over ten rounds of 32 steps.
     private const double RelativeTolerance = 1e-5;
 
-    private static readonly FederationOptions Options = FederationReader.ReadAlone(
+    private static readonly FederationOptions Options = TabularSettings.Reader.ReadAlone(
         ConfigurationLoader.Load(Path.Combine(AppContext.BaseDirectory, "worked-example.conf"), []));
 
     [Fact]

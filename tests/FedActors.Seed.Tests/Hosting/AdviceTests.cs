@@ -2,6 +2,7 @@ using System.Reflection;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Lifecycle;
 using FedActors.Core.Rounds;
 using FedActors.Reports.Views;
@@ -64,7 +65,7 @@ public sealed class AdviceTests
         {
             Lost = [new("east", Acceptance.Declined, DeclineCause.Revoked)], SitesLeft = 3, MissingDecision = decision,
         };
-        FederationOptions run = FederationReader.ReadText("model.kind = auto\ndata.label = y", "run.conf");
+        FederationOptions run = TabularSettings.Reader.ReadText("model.kind = auto\ndata.label = y", "run.conf");
 
         var advice = new EndAdvice(new RunRecord("a", RunKind.Trees) { State = end }, run, committed: 0);
 
@@ -89,7 +90,7 @@ public sealed class AdviceTests
     private static RunView Build(LifecycleState state, int committed) => RunView.Build(
         new RunFacts(new RunActivity { Committed = committed })
         {
-            Record = new RunRecord("a", RunKind.Training) { State = state }, Cluster = new(FederationSettings.Defaults),
+            Record = new RunRecord("a", RunKind.Training) { State = state }, Cluster = new(TabularSettings.Reader.Defaults),
         });
 
     private static IEnumerable<string> KindsOf(Type all) => all.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic)
@@ -111,7 +112,7 @@ public sealed class AdviceTests
             new RunNotice.NodesMissing(1, 2),
             new LifecycleState.Waiting(WaitReason.Sites, ["north"]),
             new RunRecord("a", RunKind.Training) { State = LifecycleState.Ended.Of(RunEndReason.Failed, "no memory") },
-            FederationSettings.Defaults,
+            TabularSettings.Reader.Defaults,
         ];
         return type.IsValueType ? Activator.CreateInstance(type) : samples.Single(type.IsInstanceOfType);
     }

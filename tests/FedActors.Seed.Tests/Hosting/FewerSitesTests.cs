@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Rounds;
@@ -132,7 +133,7 @@ public sealed class FewerSitesTests : IDisposable
         Assert.Equal(Steering.None, _store.Store.Steering.Of(Records.Run));
     }
 
-    private static SeedOptions Seed(string settings) => SeedReader.Read(new ConfigSection(HoconDocument.ParseText(
+    private static SeedOptions Seed(string settings) => TabularSettings.Reader.ReadSeed(new ConfigSection(HoconDocument.ParseText(
         $"name = \"{Records.Run}\", data.source = declared, run {{ cohort = 6, members-min = 6 }}\n{settings}", "seed.conf")));
 
     private SeedView View(SeedOptions options) => new(

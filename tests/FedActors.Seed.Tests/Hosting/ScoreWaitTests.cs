@@ -1,4 +1,5 @@
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Rounds;
 using FedActors.Seed.State;
 
@@ -10,7 +11,7 @@ public sealed class ScoreWaitTests
     public void Reports_of_released_sites_are_expected_for_five_seconds()
     {
         var clock = new SteppedClock();
-        using var state = new SeedState(() => new Instant(0), FederationSettings.Defaults, time: clock);
+        using var state = new SeedState(() => new Instant(0), TabularSettings.Reader.Defaults, time: clock);
         ScoreWait wait = state.Current.Scores;
         Assert.Equal(ScoreExpectation.MaskedSum, wait.Expect(hasSessions: true));
 

@@ -5,6 +5,7 @@ using System.Text.Json;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Daemon;
 using FedActors.Daemon.Logging;
 using FedActors.Federation.Tasks;
@@ -45,7 +46,7 @@ public sealed class SeedHostTests : IDisposable
             training.synthetic = true
             seed-node { listen = "127.0.0.1:{{_port}}", kit = "{{_federation.KitOf("seed-1")}}", store = "sqlite:store", state = state }
             """);
-        _options = SeedReader.Read(ConfigurationLoader.Load(file, []));
+        _options = TabularSettings.Reader.ReadSeed(ConfigurationLoader.Load(file, []));
         _task = SeedTask.Create(_options.Federation);
     }
 

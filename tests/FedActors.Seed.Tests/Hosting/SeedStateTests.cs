@@ -1,4 +1,5 @@
 using Contracts;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
@@ -165,7 +166,7 @@ public sealed class SeedStateTests : IDisposable
     }
 
     private static Configuration.Options.FederationOptions Options(string name) =>
-        Configuration.FederationReader.ReadText(
+        TabularSettings.Reader.ReadText(
             $"name = {name}, run {{ rounds = 10, cohort = 5, members-min = 2, uploads-min = 5 }}", "run.conf");
 
     private void Lead()

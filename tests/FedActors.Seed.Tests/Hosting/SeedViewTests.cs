@@ -3,6 +3,7 @@ using Contracts;
 using FedActors.Computations.Scoring;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Edges;
 using FedActors.Core.Findings;
 using FedActors.Core.Identity;
@@ -31,7 +32,7 @@ public sealed class SeedViewTests : IDisposable
 
     private readonly TestFederation _federation = new();
     private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
-    private readonly SeedState _state = new(() => new Instant(0), FederationReader.ReadText("name = trial", "run.conf"));
+    private readonly SeedState _state = new(() => new Instant(0), TabularSettings.Reader.ReadText("name = trial", "run.conf"));
     private readonly StoreConnection _door;
     private readonly SeedView _view;
 
@@ -55,7 +56,7 @@ public sealed class SeedViewTests : IDisposable
     public void The_result_of_a_configured_network_is_pending_until_the_run_has_a_status()
     {
         Open();
-        _view.OwnRun = FederationReader.ReadText("name = early, model.kind = softmax", "run.conf");
+        _view.OwnRun = TabularSettings.Reader.ReadText("name = early, model.kind = softmax", "run.conf");
 
         Assert.Null(_view.Catalog.StatusOf("early"));
         Assert.Null(new StudyResults(_view).Fetch("early", out Problem? problem));
@@ -69,7 +70,7 @@ public sealed class SeedViewTests : IDisposable
         bool isSecret, int tasks, string? basis)
     {
         Open();
-        FederationOptions options = FederationReader.ReadText("name = trial", "run.conf");
+        FederationOptions options = TabularSettings.Reader.ReadText("name = trial", "run.conf");
         var privacy = new ClientPrivacy { PopulationSize = 3, NoiseMultiplier = 1, EpsilonMax = 10, Delta = 1e-2 };
         _view.OwnRun = options with { Run = options.Run with { Privacy = isSecret ? privacy : null } };
         var leader = new SeedIncarnation("seed-1", Guid.NewGuid());
@@ -162,7 +163,7 @@ public sealed class SeedViewTests : IDisposable
     public void The_next_run_starts_from_the_present_one_and_is_queued_until_it_is_cancelled()
     {
         Open();
-        _view.OwnRun = FederationReader.ReadText("name = trial, description = \"Zürich\", model { kind = mlp, hidden = [8] }, export.tensorboard = board", "run.conf");
+        _view.OwnRun = TabularSettings.Reader.ReadText("name = trial, description = \"Zürich\", model { kind = mlp, hidden = [8] }, export.tensorboard = board", "run.conf");
         Assert.Equal("name = \"trial-2\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\n", _view.Catalog.NextSettings());
         _view.Start($"{_view.Catalog.NextSettings()}training.epochs = 4", "olga", out _);
         _view.Start(_view.Catalog.NextSettings(), "olga", out _);

@@ -52,7 +52,7 @@ public sealed class StatusContractTests
     }
 
     private static FederationOptions Read(string settings) =>
-        FederationReader.ReadText($"name = trial, data.source = declared, {settings}", "run.conf");
+        TabularSettings.Reader.ReadText($"name = trial, data.source = declared, {settings}", "run.conf");
 
     private static string Play(int seed)
     {

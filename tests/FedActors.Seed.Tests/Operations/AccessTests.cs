@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
@@ -384,7 +385,7 @@ public sealed partial class AccessTests : IDisposable
         select (path.Trim('`').Split('?')[0], method == "WebSocket" ? "GET" : method, cells[3..8]);
 
     private static FederationOptions Options(string name, string more = "") =>
-        FederationReader.ReadText($"name = {name}, data.source = declared\n{more}", "run.conf");
+        TabularSettings.Reader.ReadText($"name = {name}, data.source = declared\n{more}", "run.conf");
 
     private static Sha256Digest BlobOf(string run) => Sha256Digest.Of(Encoding.UTF8.GetBytes(run));
 

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
@@ -287,7 +288,7 @@ public sealed class SeveralRunsTests : IDisposable
 
     private static string Settings(string name) => $"name = {JsonValue.Create(name).ToJsonString()}, data.source = declared, run.members-min = 2";
 
-    private static FederationOptions Options(string name) => FederationReader.ReadText(Settings(name), "run.conf");
+    private static FederationOptions Options(string name) => TabularSettings.Reader.ReadText(Settings(name), "run.conf");
 
     private Problem? Start(string name, bool now = true)
     {

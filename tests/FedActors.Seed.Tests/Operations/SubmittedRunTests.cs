@@ -4,6 +4,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Hocon.Values;
 using FedActors.Reports.Summaries;
@@ -48,7 +49,7 @@ public sealed class SubmittedRunTests : IDisposable
     public void No_setting_opens_a_path_or_reveals_whether_it_exists(string run)
     {
         using var opened = new OpenedFiles(_directory["present"]);
-        string[] settings = [.. ReferenceConfiguration.Run.Settings
+        string[] settings = [.. TabularSettings.Reader.RunReference.Settings
             .Where(each => !each.Entry.Type.StartsWith("number", StringComparison.Ordinal)
                 && each.Entry.Type.Split(' ', ',').Intersect(["text", "texts", "file", "directory"]).Any())
             .SelectMany(each => (string[])["/named.conf", ""], (each, file) =>
@@ -70,7 +71,7 @@ public sealed class SubmittedRunTests : IDisposable
     public void The_watch_sees_a_local_configuration_open_its_file()
     {
         using var opened = new OpenedFiles(_directory["present"]);
-        Assert.Throws<MalformedInputException>(() => FederationReader.ReadAlone(
+        Assert.Throws<MalformedInputException>(() => TabularSettings.Reader.ReadAlone(
             ConfigurationLoader.Parse($"model.from = \"{_directory["present/named.conf"]}\"", "run.conf", [])));
         Assert.True(opened.Any());
     }
@@ -111,7 +112,7 @@ public sealed class SubmittedRunTests : IDisposable
         string quoted = JsonSerializer.Serialize(key.Replace("PLACE", _directory["present"], StringComparison.Ordinal));
         FederationOptions run = Check($"data.source = declared, model.settings {{ {quoted} = 1 }}");
 
-        Assert.Equal(run.Model.Settings, FederationReader.ReadText(ChangedSettings.AsText(run), "audit").Model.Settings);
+        Assert.Equal(run.Model.Settings, TabularSettings.Reader.ReadText(ChangedSettings.AsText(run), "audit").Model.Settings);
         Assert.False(opened.Any());
     }
 
@@ -119,7 +120,7 @@ public sealed class SubmittedRunTests : IDisposable
     public void A_stored_run_loads_an_assembly_only_if_it_came_from_a_hosts_own_file()
     {
         string settings = $"strategy.assembly = \"{_directory["present/named.conf"]}\"";
-        string Refusal(string text) => Assert.Throws<HoconException>(() => FederationReader.ReadStored(text, "store")).Problem;
+        string Refusal(string text) => Assert.Throws<HoconException>(() => TabularSettings.Reader.ReadStored(text, "store")).Problem;
 
         Assert.Contains("cannot be loaded as an assembly", Refusal(settings), StringComparison.Ordinal);
         Assert.Contains("only from its own configuration", Refusal($"{settings}, run.started-by = anna"), StringComparison.Ordinal);
@@ -133,7 +134,7 @@ public sealed class SubmittedRunTests : IDisposable
     [InlineData("flower", "run.rounds = 7", true)]
     public void The_next_run_reuses_code_only_with_the_settings_for_which_it_was_prepared(string kind, string edit, bool differs)
     {
-        FederationOptions present = FederationReader.ReadText($$"""
+        FederationOptions present = TabularSettings.Reader.ReadText($$"""
             data.source = none, model { kind = {{kind}}, script = a.toml, settings { width = 4, depth.max = 2.0 } }
             model.named-code { name = a.toml, archive = absent, required = true }
             """, "the run");
@@ -142,7 +143,7 @@ public sealed class SubmittedRunTests : IDisposable
             Assert.Throws<MalformedInputException>(() => Check(NextRun.Settings(present, _ => false) + edit)).Message);
     }
 
-    private FederationOptions Check(string settings) => StartedRuns.Check(_store.Blobs, settings, "olga");
+    private FederationOptions Check(string settings) => StartedRuns.Check(TabularSettings.Reader, _store.Blobs, settings, "olga");
 
     /// <summary>Returns the refusal, or what the seed node would store and then read back.</summary>
     private string AnswerAt(string folder, string settings)
@@ -152,7 +153,7 @@ public sealed class SubmittedRunTests : IDisposable
         {
             string stored =
                 EffectiveConfiguration.Json(Check(settings.Replace("PLACE", _directory[folder], StringComparison.Ordinal)));
-            answer = EffectiveConfiguration.Json(FederationReader.ReadStored(stored, "store"));
+            answer = EffectiveConfiguration.Json(TabularSettings.Reader.ReadStored(stored, "store"));
         }
         catch (MalformedInputException error)
         {

@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Lifecycle;
 using FedActors.Core.Metrics;
@@ -20,7 +21,7 @@ public sealed class AccountTests
     private static readonly RunStatus Running = new("trial", RunWish.Run, RunPhase.Collecting, 12, 62, null, null, null);
 
     private static readonly FederationOptions Options =
-        FederationReader.ReadText("name = trial, data.source = declared, run { rounds = 62, cohort = 3 }", "run.conf");
+        TabularSettings.Reader.ReadText("name = trial, data.source = declared, run { rounds = 62, cohort = 3 }", "run.conf");
 
     [Theory]
     [InlineData("suspected", "Silence", false, "silent for 12.0 s", "Missing")]

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Xml.Linq;
 using Contracts;
 using FedActors.Configuration;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Rounds;
@@ -248,7 +249,7 @@ public sealed class TimelineTests
     public void The_dashboard_knows_whether_a_run_can_end_before_its_last_round(string settings, bool expected) =>
         Assert.Equal(expected, PagePacing.Of(RunOf(settings), null, isFixed: false).MayEndEarly);
 
-    private static RunOptions RunOf(string settings) => FederationReader.ReadText($"data.source = blobs, {settings}", "run").Run;
+    private static RunOptions RunOf(string settings) => TabularSettings.Reader.ReadText($"data.source = blobs, {settings}", "run").Run;
 
     private static (int Tasks, int Late, int Lost) Counts(TimelineRecorder recorder)
     {

@@ -1,4 +1,5 @@
 using FedActors.Configuration;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Rounds;
 using FedActors.Hocon;
 using FedActors.Seed.Registration;
@@ -62,5 +63,5 @@ public sealed class RegionCentresTests
     public void Seeds_above_are_one_or_several(string written, params string[] seeds) =>
         Assert.Equal(seeds, Read($"seed-node.upstream = {written}").Upstream);
 
-    private static SeedOptions Read(string file) => SeedReader.Read(new ConfigSection(HoconDocument.ParseText(file, "seed.conf")));
+    private static SeedOptions Read(string file) => TabularSettings.Reader.ReadSeed(new ConfigSection(HoconDocument.ParseText(file, "seed.conf")));
 }

@@ -1,6 +1,7 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Reports.Summaries;
 using FedActors.Seed.Regions;
@@ -41,5 +42,5 @@ public sealed class SettingsAboveTests
         Assert.Equal(("fedprox", null), (taken.Name, taken.Assembly));
     }
 
-    private static FederationOptions Read(string file) => FederationReader.ReadText(file, "run.conf");
+    private static FederationOptions Read(string file) => TabularSettings.Reader.ReadText(file, "run.conf");
 }

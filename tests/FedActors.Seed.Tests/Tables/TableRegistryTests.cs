@@ -1,5 +1,6 @@
 using System.Text.Json;
 using FedActors.Computations.Agreement;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Learning.Tables;
 using FedActors.Network.Identity;
@@ -48,7 +49,7 @@ public sealed class TableRegistryTests
     public void A_node_that_cannot_hold_out_its_latest_rows_is_told_to_upgrade()
     {
         _tables.Describe(RunDescription.Of(
-            Configuration.FederationReader.ReadText("name = first, data { source = declared, time-column = day }", "run.conf")));
+            TabularSettings.Reader.ReadText("name = first, data { source = declared, time-column = day }", "run.conf")));
         _tables.Gather(new RunBrief("first", RunStage.Wait));
 
         Assert.Null(_tables.RefusalOfOlder(Anna, Network.Wire.ProtocolVersion.TimeSplit));
@@ -59,7 +60,7 @@ public sealed class TableRegistryTests
     [Fact]
     public void A_node_that_does_not_know_of_code_gets_the_digest_of_the_description_that_it_reads()
     {
-        var plain = RunDescription.Of(Configuration.FederationReader.ReadText("model.kind = python", "run.conf"));
+        var plain = RunDescription.Of(TabularSettings.Reader.ReadText("model.kind = python", "run.conf"));
         RunDescription named = plain with { Method = plain.Method with { Code = new("train.py") } };
         _tables.Describe(named);
 
@@ -74,7 +75,7 @@ public sealed class TableRegistryTests
     public void A_node_that_cannot_receive_code_declines_only_if_the_run_requires_that(bool isRequired)
     {
         const int Older = Network.Wire.ProtocolVersion.CarriedCode - 1;
-        var run = RunDescription.Of(Configuration.FederationReader.ReadText("name = first, model.kind = python", "run.conf"));
+        var run = RunDescription.Of(TabularSettings.Reader.ReadText("name = first, model.kind = python", "run.conf"));
         _tables.Describe(run with { Method = run.Method with { Code = new("a.py") { Archive = "1", IsRequired = isRequired } } });
         _tables.Gather(new RunBrief("first", RunStage.Wait));
 

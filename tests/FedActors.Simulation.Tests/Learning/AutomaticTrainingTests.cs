@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Clients;
 using FedActors.Core.Randomness;
 using FedActors.Core.Rounds;
@@ -130,7 +131,7 @@ public sealed class AutomaticTrainingTests : IDisposable
         foreach (var options in new[] { scenario.Options, Load().Options })
         {
             Assert.All([EffectiveConfiguration.Json(options), ChangedSettings.AsText(options)],
-                text => Assert.Equal(options.Run.Automatic, FederationReader.ReadText(text, "store").Run.Automatic));
+                text => Assert.Equal(options.Run.Automatic, TabularSettings.Reader.ReadText(text, "store").Run.Automatic));
         }
     }
 

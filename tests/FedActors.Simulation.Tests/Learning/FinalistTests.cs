@@ -1,4 +1,5 @@
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Findings;
 using FedActors.Core.Identity;
 using FedActors.Core.Payloads;
@@ -152,7 +153,7 @@ public sealed class FinalistTests
     [InlineData("secagg-plus, dropout-rate = 0")]
     public void A_newcomer_scores_the_model_from_before_the_overfitting_although_the_leader_dies(string encryption)
     {
-        var options = Configuration.FederationReader.ReadText(
+        var options = TabularSettings.Reader.ReadText(
             $$"""
             name = recall, seed = 3, threads = 1, training { automatic = true, learning-rate = 0.3, weight-decay = 0 }
             model { kind = mlp, hidden = [16] }, data { source = blobs, centres = 4 }

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Tabular;
-using FedActors.Configuration.Validation;
 using FedActors.Core;
 using FedActors.Core.Rounds;
 using FedActors.Core.Training;
@@ -29,7 +28,7 @@ internal static partial class CombinationPage
         `fedactors run run.conf` exits with code 2:
 
         ```text
-        fedactors: error: {Record.Exception(() => FederationReader.ReadText(Example, "run.conf"))!.Message}
+        fedactors: error: {Record.Exception(() => TabularSettings.Reader.ReadText(Example, "run.conf"))!.Message}
         ```
 
         A malformed or out-of-range value is reported first, and alone. A setting that has no effect gets a
@@ -49,8 +48,8 @@ internal static partial class CombinationPage
         // Calibrating the noise would take seconds, and the list of rules does not depend on it.
         const string Privacy = "privacy { mechanism = central, noise-multiplier = 5 }";
         var root = new ConfigSection(HoconDocument.ParseText($"{Privacy}\n{more}", "a"));
-        FederationOptions options = FederationReader.Read(root, rules);
-        new FileRules(rules, root, options, isNode: false).AddStudy(StudyForm.Analyses, plan: null);
+        FederationOptions options = TabularSettings.Reader.Read(root, rules);
+        new StudyRules(rules, root, options).Add(StudyForm.Analyses, plan: null);
         ScenarioRules.Add(rules, ScenarioSettings.Defaults, options);
         SteeringRules.Add(rules, options.Run, Steering.None);
         return SteeringRules.AddEffects(rules, options.Run, Steering.None, hasRounds: false, []).Rows;

@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
+using FedActors.Configuration.Tabular;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
@@ -10,7 +11,7 @@ namespace FedActors.Simulation.Tests.Scenarios;
 public sealed class SettingFilesTests
 {
     private static readonly SettingFile[] References =
-        [ReferenceConfiguration.Run, ReferenceConfiguration.Seed, ReferenceConfiguration.Node, ScenarioSettings.Reference];
+        [TabularSettings.Reader.RunReference, ReferenceConfiguration.Seed, TabularSettings.Reader.NodeReference, ScenarioSettings.Reference];
 
     public static TheoryData<string, string> Files { get; } =
         new([.. References.Select(file => ($"hocon/{file.Name}", file.Text)),

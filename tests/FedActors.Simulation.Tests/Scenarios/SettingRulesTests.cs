@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Rounds;
 using FedActors.Core.Training;
 using FedActors.Hocon.Values;
@@ -11,7 +12,7 @@ namespace FedActors.Simulation.Tests.Scenarios;
 public sealed class SettingRulesTests
 {
     private static readonly RunOptions Masked =
-        FederationReader.ReadText("aggregation.encryption = secagg, training.clip-norm = 1", "run.conf").Run;
+        TabularSettings.Reader.ReadText("aggregation.encryption = secagg, training.clip-norm = 1", "run.conf").Run;
 
     [Theory]
     [InlineData(CombinationPage.Example, "3 run.late, 4 compression.values")]
@@ -35,7 +36,7 @@ public sealed class SettingRulesTests
     [Fact]
     public void A_program_gets_the_same_conflicts_as_a_file()
     {
-        HoconException file = Assert.Throws<HoconException>(() => FederationReader.ReadText(
+        HoconException file = Assert.Throws<HoconException>(() => TabularSettings.Reader.ReadText(
             "aggregation.encryption = secagg, training.clip-norm = 1, run { late = carry, patience = 2 }", "run.conf"));
         RunOptions run = Masked with { Late = LateUpdatePolicy.Carry, Patience = 2 };
 
@@ -62,7 +63,7 @@ public sealed class SettingRulesTests
             [entry.Name, .. entry.Inner.SelectMany(Paths).Select(inner => $"{entry.Name}.{inner}")];
 
         Assert.Empty(CombinationPage.Rules().Select(rule => rule.Setting)
-            .Except(ReferenceConfiguration.Run.Entries.Concat(ScenarioSettings.Reference.Entries).SelectMany(Paths)));
+            .Except(TabularSettings.Reader.RunReference.Entries.Concat(ScenarioSettings.Reference.Entries).SelectMany(Paths)));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
+using FedActors.Configuration.Tabular;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;
@@ -10,7 +11,7 @@ namespace FedActors.Simulation.Tests.Scenarios;
 /// </summary>
 public sealed class SettingScopeTests : IDisposable
 {
-    private static readonly (string Path, SettingEntry Entry)[] OfRun = [.. ReferenceConfiguration.Run.Settings], OfWorld = [.. ScenarioSettings.Reference.Settings];
+    private static readonly (string Path, SettingEntry Entry)[] OfRun = [.. TabularSettings.Reader.RunReference.Settings], OfWorld = [.. ScenarioSettings.Reference.Settings];
 
     // These small runs cannot show the effect of these settings, so the test checks only that their values are retained.
     private static readonly string[] NotInOutcome =
@@ -50,7 +51,7 @@ public sealed class SettingScopeTests : IDisposable
 
     [Fact]
     public void Every_setting_has_a_scope_with_a_place() => Assert.Empty(
-        OfRun.Concat(OfWorld).Concat(ReferenceConfiguration.Seed.Settings).Concat(ReferenceConfiguration.Node.Settings)
+        OfRun.Concat(OfWorld).Concat(ReferenceConfiguration.Seed.Settings).Concat(TabularSettings.Reader.NodeReference.Settings)
             .Where(setting => setting.Entry.Scope is not { Cases.Count: > 0 }).Select(setting => setting.Path));
 
     [Theory]

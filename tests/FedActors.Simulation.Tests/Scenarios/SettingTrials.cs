@@ -91,7 +91,7 @@ internal sealed class SettingTrials : IDisposable
                 row => FormattableString.Invariant($"{(row * step % 23 / 4.0) - 2},{(row % 40 == 3 ? "" : row % 7)},{(row % 3 == 0 ? "up" : "down")},{(row * step % 23 > 9 ? "yes" : "no")}"))]);
         }
 
-        SeedTask task = SeedTask.Create(FederationReader.ReadText($"{Base}\nmodel.initialisation = pytorch", "first model"));
+        SeedTask task = SeedTask.Create(TabularSettings.Reader.ReadText($"{Base}\nmodel.initialisation = pytorch", "first model"));
         File.WriteAllBytes(Path.Combine(_directory.Path, "first.safetensors"), SafetensorsWriter.ToArray(task.InitialModel()));
     }
 
@@ -111,7 +111,7 @@ internal sealed class SettingTrials : IDisposable
         .. Each("polynomial hinge", by => $"run {{ mode = fedasync, fedasync.staleness = {by} }}"),
         .. Each("power-of-choice fedcs oort", name => $"selection.name = {name}, run.cohort = 2"),
         .. Each("trimmed-mean krum multi-krum bulyan geometric-median centered-clipping norm-clipping", rule => $"aggregation.rule = {rule}, data.centres = 12, run.cohort = 12"),
-        .. ReferenceConfiguration.Run.Entries.Single(entry => entry.Name == "strategy").Inner.Where(entry => entry.IsSection && entry.Name != "schedule")
+        .. TabularSettings.Reader.RunReference.Entries.Single(entry => entry.Name == "strategy").Inner.Where(entry => entry.IsSection && entry.Name != "schedule")
             .Select(entry => $"strategy.name = {entry.Name}, model {{ kind = mlp, hidden = [4, 4], normalisation = layer }}"),
         .. Each("log-normal pareto", kind => string.Join(", ", Each("compute upload download", device => $"devices.{device} {{ distribution = {kind}, slow-share = 0.5 }}"))),
         "devices { availability = day-night, period = 2 s }", "membership.initial = 2", "faults.vanish.probability = 0.5", "faults.attack.kind = sign-flip",
@@ -168,10 +168,10 @@ internal sealed class SettingTrials : IDisposable
             return place switch
             {
                 SettingPlace.Simulate => new Reading(Scenario.Ineffective(path, new()), () => Options(Scenario.ReadOptions(path, new())), () => Simulated(path)),
-                SettingPlace.Node when NodeReader.Read(root) is var node => new Reading(node.Ineffective, () => OfNode(node.Federation), () => Trained(node)),
-                SettingPlace.Seed when SeedReader.Read(root) is var seed => new Reading(seed.Ineffective, () => Options(seed.Federation), () => Led(seed.Federation)),
-                SettingPlace.Region when SeedReader.Read(root) is var seed => new Reading(seed.Ineffective, () => OfRegion(seed.Federation), null),
-                _ => FederationReader.ReadAlone(root) is var run
+                SettingPlace.Node when TabularSettings.Reader.ReadNode(root) is var node => new Reading(node.Ineffective, () => OfNode(node.Federation), () => Trained(node)),
+                SettingPlace.Seed when TabularSettings.Reader.ReadSeed(root) is var seed => new Reading(seed.Ineffective, () => Options(seed.Federation), () => Led(seed.Federation)),
+                SettingPlace.Region when TabularSettings.Reader.ReadSeed(root) is var seed => new Reading(seed.Ineffective, () => OfRegion(seed.Federation), null),
+                _ => TabularSettings.Reader.ReadAlone(root) is var run
                     ? new Reading(IneffectiveSettings.In(place, root, run), () => Options(run), place == SettingPlace.Start ? () => Led(run) : null) : null,
             };
         });
@@ -183,7 +183,7 @@ internal sealed class SettingTrials : IDisposable
         if (!_uses.TryGetValue(context, out SettingUse? use))
         {
             var root = new ConfigSection(HoconDocument.ParseText($"{Base}\n{context}", "context"));
-            _uses[context] = use = new SettingUse(place, FederationReader.Read(root), root);
+            _uses[context] = use = new SettingUse(place, TabularSettings.Reader.Read(root), root);
         }
 
         return use with { Place = place };

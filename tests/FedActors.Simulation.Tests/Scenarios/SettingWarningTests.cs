@@ -3,6 +3,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Configuration.Declarations;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 using FedActors.Hocon.Values;
 using FedActors.Simulation.Scenarios;
@@ -40,14 +41,14 @@ public sealed class SettingWarningTests : IDisposable
     public void Kits_that_include_a_shipped_run_get_no_warning(string file)
     {
         string include = $"include required(\"{Path.Combine(TestWorld.Root, file).Replace('\\', '/')}\")";
-        Assert.Empty(SeedReader.Read(Load($"{include}\nseed-node.kit = \".\"")).Ineffective);
-        Assert.Empty(NodeReader.Read(Load($"{include}\n{Node}"), hasTrainer: true).Ineffective);
+        Assert.Empty(TabularSettings.Reader.ReadSeed(Load($"{include}\nseed-node.kit = \".\"")).Ineffective);
+        Assert.Empty(TabularSettings.Reader.ReadNode(Load($"{include}\n{Node}"), hasTrainer: true).Ineffective);
     }
 
     [Fact]
     public void A_warning_names_file_line_setting_and_the_place_where_it_belongs()
     {
-        IneffectiveSetting warning = Assert.Single(NodeReader.Read(Load($"{Node}\n{Table}\ntraining.epochs = 1")).Ineffective);
+        IneffectiveSetting warning = Assert.Single(TabularSettings.Reader.ReadNode(Load($"{Node}\n{Table}\ntraining.epochs = 1")).Ineffective);
         Assert.Equal(
             $"{Path.Combine(_directory.Path, "own.conf")}:3:19: training.epochs has no effect in a node's file: "
             + "it belongs in the run file, which is read by a seed node or by fedactors start, run or simulate.",
@@ -58,14 +59,14 @@ public sealed class SettingWarningTests : IDisposable
     public void A_node_is_warned_of_a_file_that_it_includes_and_that_is_no_run()
     {
         Load($"{Table}\ntraining.learning-rate = 0.5", "data.conf");
-        Assert.Equal("training.learning-rate", Assert.Single(NodeReader.Read(Load($"include \"data.conf\"\n{Node}")).Ineffective).Path);
+        Assert.Equal("training.learning-rate", Assert.Single(TabularSettings.Reader.ReadNode(Load($"include \"data.conf\"\n{Node}")).Ineffective).Path);
     }
 
     [Fact]
     public void A_seed_is_warned_of_the_settings_for_tables_that_do_not_reach_the_sites()
     {
         Load("name = study\ndata { source = declared, csv { file = b.csv, ignored = [x], label = y, test-share = 0.3, missing-values = drop } }", "run.conf");
-        IReadOnlyList<IneffectiveSetting> warnings = SeedReader.Read(Load("include \"run.conf\"\nseed-node.kit = \".\"")).Ineffective;
+        IReadOnlyList<IneffectiveSetting> warnings = TabularSettings.Reader.ReadSeed(Load("include \"run.conf\"\nseed-node.kit = \".\"")).Ineffective;
         Assert.Equal(["data.csv.file", "data.csv.missing-values"], warnings.Select(warning => warning.Path));
         Assert.EndsWith("A run selects a site's table with data.set.", warnings[0].Problem);
     }
@@ -80,7 +81,7 @@ public sealed class SettingWarningTests : IDisposable
     public void A_started_run_is_warned(string file, string setting, string advice)
     {
         ConfigSection root = Load(file);
-        IneffectiveSetting warning = Assert.Single(IneffectiveSettings.In(SettingPlace.Start, root, FederationReader.ReadAlone(root)));
+        IneffectiveSetting warning = Assert.Single(IneffectiveSettings.In(SettingPlace.Start, root, TabularSettings.Reader.ReadAlone(root)));
         Assert.Equal(setting, warning.Path);
         Assert.Contains(advice, warning.Problem);
     }
@@ -92,14 +93,14 @@ public sealed class SettingWarningTests : IDisposable
     [InlineData($"{Table}, seed-node.listen = \"0.0.0.0:1\"", "seed-node", "a seed node's file")]
     public void A_setting_that_no_earlier_release_accepted_is_refused(string file, string setting, string advice)
     {
-        HoconException refusal = Assert.Throws<HoconException>(() => NodeReader.Read(Load($"{Node}\n{file}")));
+        HoconException refusal = Assert.Throws<HoconException>(() => TabularSettings.Reader.ReadNode(Load($"{Node}\n{file}")));
         Assert.Equal(setting, refusal.Path);
         Assert.Contains(advice, refusal.Problem);
     }
 
     [Fact]
     public void The_policy_of_a_site_is_refused_in_the_file_of_a_run() => Assert.Contains(
-        "belongs in a node's file", Assert.Throws<HoconException>(() => SeedReader.Read(Load("node.policy.cell-min = 10"))).Problem);
+        "belongs in a node's file", Assert.Throws<HoconException>(() => TabularSettings.Reader.ReadSeed(Load("node.policy.cell-min = 10"))).Problem);
 
     [Fact]
     public void A_table_of_runs_is_warned_only_of_what_none_of_them_uses()

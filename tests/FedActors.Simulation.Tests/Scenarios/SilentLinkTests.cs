@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Sections;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 
@@ -54,13 +55,13 @@ public sealed class SilentLinkTests
     public void A_timeout_that_is_set_applies_even_with_its_usual_value_and_after_submission(string setting)
     {
         Assert.InRange(Play(Slow, Fault("cut", 10, 20), setting).Rows[0].ClosedSeconds, 13, 19);
-        var set = FederationReader.ReadText(setting, "set");
-        var unset = FederationReader.ReadText("", "unset");
+        var set = TabularSettings.Reader.ReadText(setting, "set");
+        var unset = TabularSettings.Reader.ReadText("", "unset");
         Assert.Equal(unset.Configuration, set.Configuration);
         Assert.Equal(set.Run.AdaptiveTimeouts, Submitted(EffectiveConfiguration.Json(set)));
         Assert.Equal(AdaptiveTimeouts.All, Submitted(EffectiveConfiguration.Json(unset)));
 
-        static AdaptiveTimeouts Submitted(string json) => FederationReader.ReadText(json, "submitted").Run.AdaptiveTimeouts;
+        static AdaptiveTimeouts Submitted(string json) => TabularSettings.Reader.ReadText(json, "submitted").Run.AdaptiveTimeouts;
     }
 
     [Fact]

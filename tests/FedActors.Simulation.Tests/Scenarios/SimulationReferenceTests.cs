@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using FedActors.Configuration;
 using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Hocon;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Faults;
@@ -54,7 +55,7 @@ public sealed class SimulationReferenceTests
     private static ClusterOptions Read(string text)
     {
         var root = new ConfigSection(HoconDocument.ParseText(text, "simulation.conf"));
-        ClusterOptions cluster = ScenarioReader.Read(root, FederationReader.Read(root), ".");
+        ClusterOptions cluster = ScenarioReader.Read(root, TabularSettings.Reader.Read(root), ".");
         root.RejectUnknown();
         return cluster;
     }

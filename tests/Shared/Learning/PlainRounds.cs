@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Core;
 using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
@@ -41,7 +42,7 @@ internal sealed class PlainRounds
     /// <exception cref="HoconException">The strategy's settings are invalid.</exception>
     public PlainRounds(string strategy, LocalTraining local, ModelSpec spec, IReadOnlyList<ExampleSet> train, ulong seed)
     {
-        _options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText($"strategy {{ {strategy} }}, model {{ kind = mlp, hidden = [1], normalisation = layer }}", "strategy"))).Strategy;
+        _options = TabularSettings.Reader.ReadAlone(new ConfigSection(HoconDocument.ParseText($"strategy {{ {strategy} }}, model {{ kind = mlp, hidden = [1], normalisation = layer }}", "strategy"))).Strategy;
         _strategy = _options.Create(local);
         _local = _strategy.TrainsPlainly ? local : local with { Strategy = _options.Terms };
         _centres = [.. train.Select(examples => new LocalCentre(new ManagedTrainer(spec, examples)))];

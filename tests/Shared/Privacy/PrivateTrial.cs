@@ -16,7 +16,7 @@ internal sealed class PrivateTrial(StudyOptions run, int colluders = 0)
     private static readonly string[] Sites = ["a", "b", "c", "d"];
 
     public PrivateTrial(string settings, int colluders = 0)
-        : this((StudyOptions)FederationReader.ReadText(settings, "private.conf"), colluders)
+        : this((StudyOptions)TabularSettings.Reader.ReadText(settings, "private.conf"), colluders)
     {
     }
 

@@ -112,7 +112,7 @@ internal sealed class PlayedYear : IDisposable
     private TimeSpan Run(string name, string method, Action<PlayedSite, YearAudit, SiteRun> check)
     {
         long start = Stopwatch.GetTimestamp();
-        StudyOptions run = ((StudyOptions)FederationReader.ReadText(
+        StudyOptions run = ((StudyOptions)TabularSettings.Reader.ReadText(
             $"name = {name}, run.sites = [island, north, south]\n{method}", "run.conf")).ForStudyOf(_sites.Length);
         SiteRun[] parts = Array.ConvertAll(_sites, each => each.Site.Review(RunDescription.Of(run)));
         try

@@ -101,7 +101,7 @@ internal static class EarlierModel
     }
 
     private static string Describe(StudyColumn label) =>
-        $"\"{label.Name}\" as {(label.Levels is { } levels ? $"one of {Cells.List(levels)}" : "a number")}";
+        $"\"{label.Name}\" as {(label.Levels is { } levels ? $"one of {Quote.List(levels)}" : "a number")}";
 
     private static AnalysisException Mismatch(string problem) =>
         new($"the earlier model is incompatible: {problem} Use matching tables, or remove model.from.") { Setting = "from" };

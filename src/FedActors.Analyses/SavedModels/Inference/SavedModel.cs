@@ -11,7 +11,7 @@ namespace FedActors.Analyses.SavedModels.Inference;
 internal sealed class SavedModel
 {
     /// <summary>The name of the model in a run's directory.</summary>
-    public const string FileName = "model.safetensors";
+    public const string FileName = ModelFile.UsualName;
 
     private readonly ModelCard? _givenCard;
 

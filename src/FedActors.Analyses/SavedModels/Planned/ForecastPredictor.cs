@@ -49,7 +49,7 @@ internal sealed class ForecastPredictor : TablePredictor
     /// <summary>Says which future rows a table must have; null if the model can add them itself.</summary>
     public string? DescribeFutureRows() => KnownInAdvance is []
         ? null
-        : $"to forecast later times, add rows with {Cells.List([.. _timeColumns, .. KnownInAdvance])} and no label";
+        : $"to forecast later times, add rows with {Quote.List([.. _timeColumns, .. KnownInAdvance])} and no label";
 
     protected override IEnumerable<string> DescribeRows() =>
         KnownInAdvance is [] ? DescribeForecast() : [.. base.DescribeRows(), .. DescribeForecast()];

@@ -124,7 +124,7 @@ internal sealed class PlanFeatures : ModelFeatures
     }
 
     private static UsageException RefuseExport(string what, IEnumerable<string> columns) => new(
-        $"an ONNX file cannot hold this model, because it reads {what}: {Cells.List([.. columns.Distinct()])}. Serve its "
+        $"an ONNX file cannot hold this model, because it reads {what}: {Quote.List([.. columns.Distinct()])}. Serve its "
         + "safetensors file with `fedactors predict` or the package FedActors.Prediction.");
 
     private SiteData ToData(InputBlock rows)

@@ -76,7 +76,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         if (version != Version)
         {
             throw new MalformedInputException(
-                source, $"its trees have format \"{Cells.Shorten(version)}\"; this release reads format {Version}. Upgrade FedActors.");
+                source, $"its trees have format \"{Quote.Shorten(version)}\"; this release reads format {Version}. Upgrade FedActors.");
         }
 
         try
@@ -122,7 +122,7 @@ internal sealed record TreeModelFile(TreeModel Model, IReadOnlyList<string> Miss
         : note.Split('/') is [var grown, var planned] && int.TryParse(grown, CultureInfo.InvariantCulture, out int trees)
             && int.TryParse(planned, CultureInfo.InvariantCulture, out int max)
             ? new PartialTrees(trees, max)
-        : throw new InvalidDataException($"{PartialNote} is \"{Cells.Shorten(note)}\"; expected two counts, such as 5/100");
+        : throw new InvalidDataException($"{PartialNote} is \"{Quote.Shorten(note)}\"; expected two counts, such as 5/100");
 
     public static StudyColumn ColumnOf(SchemaColumn column) =>
         new(column.Name, column.HasCategories ? column.Categories : null)

@@ -68,7 +68,7 @@ internal sealed class TreeProblem
     {
         (true, null) => options.IsPoisson ? TreeObjective.Poisson : TreeObjective.SquaredError,
         (true, { } levels) => throw new AnalysisException(
-            $"regression needs numbers in \"{label.Name}\", found {Cells.List(levels)}. Set data.csv.regression = false."),
+            $"regression needs numbers in \"{label.Name}\", found {Quote.List(levels)}. Set data.csv.regression = false."),
         (false, { Count: 2 }) => TreeObjective.Logistic,
         (false, { Count: > 2 }) => TreeObjective.Softmax,
         (false, var levels) => throw new AnalysisException(
@@ -92,7 +92,7 @@ internal sealed class TreeProblem
     {
         int feature = Study.Find(name) is { } column ? Features.ToList().IndexOf(column) : -1;
         string? problem = feature < 0
-            ? $"\"{name}\" is not a feature. The features are {Cells.List([.. Features.Select(each => each.Name)])}."
+            ? $"\"{name}\" is not a feature. The features are {Quote.List([.. Features.Select(each => each.Name)])}."
             : Features[feature].Levels is not null ? $"\"{name}\" is a category, but this setting needs a numeric column." : null;
         return problem is null ? feature : throw new AnalysisException(problem) { Setting = setting };
     }
@@ -104,7 +104,7 @@ internal sealed class TreeProblem
             : Classes == 0 ? "class weights cannot be used with regression, which has no classes."
             : weights.Count > 0 && (weights.Count != Classes || weights.Any(weight => weight is < 1e-6 or > 1e6))
             ? $"expected {Classes} weights from 0.000001 to 1000000, one for each of the classes "
-                + $"{Cells.List(Label.Levels!)}." : null;
+                + $"{Quote.List(Label.Levels!)}." : null;
         if (problem is not null)
         {
             throw new AnalysisException(problem) { Setting = "class-weights" };

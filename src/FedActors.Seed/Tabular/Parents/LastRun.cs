@@ -21,7 +21,7 @@ internal sealed record LastRun(FederationOptions Run, int Rounds)
             return null;
         }
 
-        FederationOptions run = StartedRuns.OptionsOf(store, known);
+        FederationOptions run = StartedRuns.OptionsOf(TabularSettings.Reader, store, known);
         run = run with { Run = RegionOptions.Of(run.Run) };
         return run.Configuration == known.Configuration ? new LastRun(run, store.LastEntry(known.RunId)?.Round.Value ?? 0) : null;
     }

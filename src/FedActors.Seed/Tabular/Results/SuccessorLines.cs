@@ -119,7 +119,7 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
     /// <exception cref="MalformedInputException">The run has no model that another could succeed.</exception>
     private FederationOptions ReadRepeatable(string run)
     {
-        FederationOptions options = StartedRuns.OptionsOf(runs.Store, run);
+        FederationOptions options = StartedRuns.OptionsOf(runs.Reader, runs.Store, run);
         string? refusal = runs.RecordOf(run) switch
         {
             null => "it has no record. Begin a new line with `fedactors start`.",
@@ -155,7 +155,7 @@ internal sealed class SuccessorLines(RunCatalog runs, StudyResults studies, Func
         string name = $"{run}-comparison";
         name = comparison?.Name ?? (IsTaken(name) ? NextRun.NameAfter(name, IsTaken) : name);
         return new OpenSuccessor(
-            run, stage, name, SuccessorSettings.Write(StartedRuns.OptionsOf(runs.Store, run)),
+            run, stage, name, SuccessorSettings.Write(StartedRuns.OptionsOf(runs.Reader, runs.Store, run)),
             [.. ListSites(run).Except(roster.Revoked)], ListSites(successor.Link!.Predecessor));
     }
 

@@ -98,7 +98,7 @@ internal static class StoredColumns
     {
         try
         {
-            return FederationReader.ReadStored(run);
+            return TabularSettings.Reader.ReadStored(run);
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {

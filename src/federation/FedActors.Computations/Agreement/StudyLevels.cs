@@ -26,7 +26,7 @@ internal static class StudyLevels
         if (isYesNo && distinct.Count > 2 && distinct.Any(word => Wording.Key(word) is [not ('y' or 'n' or '0' or '1')]))
         {
             notes.Add(ColumnTopic.Assumed, name,
-                $": the sites' values {Cells.List(distinct)} are read as {Cells.List(merged.Categories)}");
+                $": the sites' values {Quote.List(distinct)} are read as {Quote.List(merged.Categories)}");
         }
 
         if (found.Where(each => each.Column.IsTicked).Select(each => each.Site).ToArray() is [_, ..] ticked)
@@ -69,7 +69,7 @@ internal static class StudyLevels
         int first = new CategoryIndex(levels).Of(reference);
         return first >= 0 ? [levels[first], .. levels.Where((_, i) => i != first)] : throw new AgreementException(
             $"analysis.reference specifies \"{reference}\" for the column \"{name}\", whose complete rows have the levels "
-            + $"{Cells.List(levels)}.{(Wording.Nearest(reference, levels) is { } near ? $" Did you mean \"{near}\"?" : "")} "
+            + $"{Quote.List(levels)}.{(Wording.Nearest(reference, levels) is { } near ? $" Did you mean \"{near}\"?" : "")} "
             + "Choose one of them.")
         {
             Setting = StudySettings.Reference,

@@ -260,7 +260,7 @@ internal sealed class StudyMerge
             _sites.Where(each => words.Any(word => IsLacking(word, each.Table))).Select(each => each.Site));
         if (words is not [])
         {
-            _notes.Add($"{(words.Length > 1 ? "each of " : "")}{Cells.List(words)} is treated as a missing value at some sites, "
+            _notes.Add($"{(words.Length > 1 ? "each of " : "")}{Quote.List(words)} is treated as a missing value at some sites, "
                 + $"but not at {others}. If it also marks a missing value there, add it to the local data.csv.missing");
         }
     }

@@ -33,7 +33,7 @@ internal sealed record SettingEntry(string Name, string Sentence, string Type, s
 /// <param name="Head">The introduction at the top of the file. Line breaks are preserved.</param>
 internal sealed record SettingFile(string Name, string Head, IReadOnlyList<SettingEntry> Entries)
 {
-    public IEnumerable<(string Path, SettingEntry Entry)> Settings => Entries.SelectMany(entry => entry.Settings);
+    public IEnumerable<(string Path, SettingEntry Entry)> Settings { get; } = [.. Entries.SelectMany(entry => entry.Settings)];
 
     /// <summary>
     /// Wraps text at <paramref name="width"/> columns. Text that contains line breaks is split only at those line breaks.

@@ -1,12 +1,14 @@
 namespace FedActors.Configuration.Options;
 
 /// <summary>
-/// The settings that every kind of run has, validated and completed with defaults. A run is a <see cref="TrainingOptions"/>, a
-/// <see cref="StudyOptions"/> or a <see cref="ScoringOptions"/>. Code for one kind takes that type.
+/// The settings that every kind of run has, validated and completed with defaults. Each kind has its own subclass, such as
+/// <see cref="TrainingOptions"/>, and code for one kind takes that type.
 /// </summary>
 internal abstract record FederationOptions
 {
     public const ulong SeedDefault = 1;
+
+    public const int CellMinDefault = 5;
 
     /// <summary>
     /// The trainer kinds of external processes. Runs with <c>model.settings</c> require <see cref="ScriptKind"/>, which
@@ -74,20 +76,45 @@ internal abstract record FederationOptions
     /// <summary>The kind that the run's record states.</summary>
     public abstract RunKind Kind { get; }
 
-    /// <summary>False for a study that computes analyses or scores a model.</summary>
-    public abstract bool TrainsModel { get; }
+    /// <summary>Whether the run's result is a model.</summary>
+    public virtual bool TrainsModel => false;
 
     /// <summary>Whether the settings demand that the same sites are in every sum.</summary>
-    public abstract bool HasFixedSites { get; }
+    public virtual bool HasFixedSites => false;
 
     /// <summary>The sites without which the run cannot begin; empty if any sites will do.</summary>
-    public abstract IReadOnlyList<string> RequiredSites { get; }
+    public virtual IReadOnlyList<string> RequiredSites => [];
 
     /// <summary>The options to which the rules of steering apply.</summary>
-    public abstract RunOptions SteeredRun { get; }
+    public virtual RunOptions SteeredRun => Run;
 
     /// <summary>Whether the run uses secure aggregation if it begins with this many sites.</summary>
-    public abstract bool IsMaskedWith(int sites);
+    public virtual bool IsMaskedWith(int sites) => Run.Encryption is not null;
+
+    /// <summary>Whether the file leaves secure aggregation unset, so that the number of sites decides.</summary>
+    public virtual bool LeavesMasksOpen => false;
+
+    /// <summary>Whether <c>run.sites</c> has an effect.</summary>
+    public virtual bool CanNameSites => false;
+
+    /// <summary>Whether <c>run.shift-min</c> has an effect.</summary>
+    public virtual bool CanHaveShifts => Run.SelectsAll;
+
+    /// <summary>Whether <c>training.automatic</c> has an effect.</summary>
+    public virtual bool CanBeAutomatic => Run.Versions is null && !DrawsUpdates;
+
+    /// <summary>Explains why this kind of run ignores a setting, or returns null if the setting may have an effect.</summary>
+    public virtual string? ExplainIgnored(string path) => null;
+
+    /// <summary>Returns the error of a command that only trains in rounds, if the run is of another kind.</summary>
+    public virtual HoconException RefuseAsTraining(ConfigSection root) =>
+        root.Error("name", "this command is for runs that train a model in rounds, and this run is of another kind.");
+
+    /// <summary>Returns the model in <c>model.from</c> in the form in which a store keeps it for this kind of run.</summary>
+    public virtual TensorFile PackModel(StartingModel from) => from.Open().Stored;
+
+    /// <summary>Writes these options again; null if they have only the general settings. This is not a setting.</summary>
+    public ISettingsWriter? Writer { get; init; }
 
     /// <summary>Null if the run needs no restart to continue with fewer sites, because its quorum can be lowered.</summary>
     public virtual RestartTerms? Restart => null;
@@ -114,7 +141,7 @@ internal abstract record FederationOptions
     public DataOptions Data { get; init; } = new();
 
     /// <summary>The sources of examples that are installed in this process, besides the general ones.</summary>
-    public IReadOnlyList<IExampleSource> Sources { get; init; } = TableSource.All;
+    public IReadOnlyList<IExampleSource> Sources { get; init; } = [];
 
     public PartitionOptions Partition { get; init; } = new();
 
@@ -128,7 +155,7 @@ internal abstract record FederationOptions
     /// The disclosure threshold for totals in a run that sums statistics or scores: the highest <c>node.policy.cell-min</c> of
     /// its sites.
     /// </summary>
-    public int CellMin { get; init; } = DataSetRules.CellMinDefault;
+    public int CellMin { get; init; } = CellMinDefault;
 
     /// <summary>The number of threads to use on this machine; at least 1.</summary>
     public int ThreadCount => Threads == 0 ? Environment.ProcessorCount : Threads;

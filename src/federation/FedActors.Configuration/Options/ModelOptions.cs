@@ -32,8 +32,8 @@ internal sealed record ModelOptions
 
     public AutoOptions Auto { get; init; } = NoContest;
 
-    /// <summary>Whether the model is trained from exact sums over a fixed set of sites, as analyses are computed.</summary>
-    public bool IsOfStudy => Kind is ModelKind.Trees or ModelKind.Auto;
+    /// <summary>False for the models that only another kind of run can train.</summary>
+    public bool IsTrainedInRounds => Kind is not (ModelKind.Trees or ModelKind.Auto);
 
     /// <summary>For boosted trees, the declared levels of each categorical column and of the label, by column name.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> TreeLevels { get; init; } =

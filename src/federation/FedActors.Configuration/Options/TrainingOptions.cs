@@ -21,12 +21,4 @@ internal sealed record TrainingOptions : FederationOptions
     public override RunKind Kind => RunKind.Training;
 
     public override bool TrainsModel => true;
-
-    public override bool HasFixedSites => false;
-
-    public override IReadOnlyList<string> RequiredSites => [];
-
-    public override RunOptions SteeredRun => Run;
-
-    public override bool IsMaskedWith(int sites) => Run.Encryption is not null;
 }

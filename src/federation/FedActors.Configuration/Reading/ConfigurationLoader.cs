@@ -12,17 +12,17 @@ internal static class ConfigurationLoader
     /// </summary>
     /// <exception cref="HoconException">The file does not specify any data, or cannot be read.</exception>
     public static ConfigSection LoadWithData(
-        string path, IReadOnlyList<string> settings, string example, bool isForNode = false) =>
-        RequireData(Load(path, settings), example, isForNode);
+        string path, IReadOnlyList<string> settings, string example, bool isForNode = false)
+    {
+        ConfigSection root = Load(path, settings);
+        return isForNode && root.HasValue("node.data-sets") ? root : RequireData(root, example);
+    }
 
     /// <inheritdoc cref="LoadWithData"/>
-    public static ConfigSection RequireData(ConfigSection root, string example, bool isForNode = false)
-    {
-        bool isImplied = isForNode ? root.HasValue("node.data-sets") : root.HasValue("analysis") || root.HasValue("analyses");
-        return root.HasValue("data") || isImplied ? root : throw root.Error("data",
+    public static ConfigSection RequireData(ConfigSection root, string example) => root.HasValue("data") ? root
+        : throw root.Error("data",
             $"found nothing; expected the run's data, for example data {{ {example} }}. Alternatively, issue the kit with --run "
             + "FILE, where FILE is the run file.");
-    }
 
     /// <summary>Reads the file, applies the overrides and resolves substitutions, including environment variables.</summary>
     /// <param name="settings">Overrides of the form <c>path=value</c>, as given to <c>--set</c>.</param>

@@ -25,14 +25,6 @@ internal static class SettingType
     public static SettingType<IReadOnlyList<string>> Texts { get; } = new(
         "list of texts", (section, name, usual) => section.Strings(name, usual), value => ListOf(value, each => each), value => $"[{string.Join(", ", value.Select(Quoted))}]");
 
-    /// <summary>One column, several as a <see cref="JoinedName"/>, or null.</summary>
-    public static SettingType<string?> ColumnsOrNull { get; } = TextOrNull with
-    {
-        Words = "text, list of texts or null",
-        Read = (section, name, usual) =>
-            section.HasList(name) ? JoinedName.Join(section.Strings(name, [])) : TextOrNull.Read(section, name, usual),
-    };
-
     public static SettingType<IReadOnlyList<int>> Wholes(int min, int max) => new(
         $"list of whole numbers{Range(min, max)}", (section, name, usual) => section.Ints(name, usual, min, max), value =>
             ListOf(value, each => each), value => $"[{InvariantText.Join(", ", value)}]");

@@ -6,6 +6,8 @@ namespace FedActors.Configuration.Sections;
 /// </summary>
 internal static class EffectiveConfiguration
 {
+    private static SettingSection<FederationOptions> General => field ??= FederationSettings.CreateSection(new(), new());
+
     extension(FederationOptions options)
     {
         /// <summary>
@@ -25,8 +27,9 @@ internal static class EffectiveConfiguration
 
     private static string Write(FederationOptions options, bool isIdentity)
     {
-        System.Text.Json.Nodes.JsonObject json = FederationSettings.Section.Write(options, FederationSettings.Defaults, isIdentity);
-        if (options is StudyOptions { MasksByDefault: true })
+        System.Text.Json.Nodes.JsonObject json = options.Writer?.Write(options, isIdentity)
+            ?? General.Write(options, FederationSettings.Defaults, isIdentity);
+        if (options.LeavesMasksOpen)
         {
             // Write null to leave the setting unset. "none" would be read back as explicitly disabling secure aggregation.
             (json["aggregation"] ??= new System.Text.Json.Nodes.JsonObject())["encryption"] = null;

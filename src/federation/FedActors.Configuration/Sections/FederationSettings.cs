@@ -32,7 +32,11 @@ internal static class FederationSettings
     public static FederationOptions Defaults { get; } = new TrainingOptions { Run = RunSettings.Defaults };
 
     /// <summary>The top-level settings of a configuration file.</summary>
-    public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
+    /// <param name="added">The top-level settings of a module and of further kinds of run.</param>
+    /// <param name="addedToModel">A module's settings in <c>model</c>.</param>
+    public static SettingSection<FederationOptions> CreateSection(
+        SettingSection<FederationOptions> added,
+        SettingSection<ModelOptions> addedToModel) => new SettingSection<FederationOptions>()
         .Set("name", Text.Unless(v => v.Length is > 0 and <= NameLengthMax ? null : $"found {v.Length} characters; expected 1 "
             + $"to {NameLengthMax}, for example name = quickstart."),
             o => o.Name,
@@ -54,16 +58,13 @@ internal static class FederationSettings
             "The random seed for generated data, partitions, the initial model, cohorts and batches. The same random seed and "
             + "settings give a bit-identical final model.")
             .CountsAlways().In(Everywhere)
-        .Several(AnalysisAssembly.Read, (_, _) => [], () => [AnalysisAssembly.Entry]).In(Everywhere)
-        .With(ValidationSettings.Section, o => o, (_, v) => v)
-        .With(StudySettings.Section, o => o, (_, v) => v)
-        .With(PersonPrivacySettings.Section, o => o, (_, v) => v)
+        .With(added, o => o, (_, v) => v)
         .Section("data", DataSettings.Section, o => o.Data, "The run's data.")
         .Section("partition", PartitionSettings.Section, o => o.Partition,
             "How examples are divided among sites if data.source is idx, csv, sql, pictures, text or blobs. The other sources "
             + "are already partitioned.")
             .In((Trainers & Source(DataSource.Idx, DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Text, DataSource.Blobs)) | SeedsWithTable)
-        .Section("model", ModelSettings.Section, o => o.Model, "The model to train.")
+        .Section("model", ModelSettings.CreateSection(addedToModel), o => o.Model, "The model to train.")
         .Section("trainer", TrainerSettings.Section, o => o.Trainer,
             "The external process that trains the model if FedActors does not train it directly, for example with model.kind = "
             + "python, cnn, module or torchscript.")

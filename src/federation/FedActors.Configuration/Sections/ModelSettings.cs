@@ -84,7 +84,9 @@ internal static class ModelSettings
         code => code is null ? null : JsonOf(code),
         code => code?.ToString() ?? "null");
 
-    public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
+    /// <param name="added">A module's settings.</param>
+    public static SettingSection<ModelOptions> CreateSection(
+        SettingSection<ModelOptions> added) => new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
             "The kind of model. For tables, auto lets linear models and trees compete (docs/reference/automatic-model.md). "
             + "Also built in: softmax, logistic (2 classes), linear (regression), mlp, trees (boosted trees, for "
@@ -94,8 +96,7 @@ internal static class ModelSettings
             + "For runs with data.source = none: none, a flat vector "
             + "with synthetic updates.")
             .CountsAlways().In(Everywhere)
-        .With(AutoSettings.Section, o => o, (_, v) => v)
-        .With(TreeSettings.Section, o => o, (_, v) => v)
+        .With(added, o => o, (_, v) => v)
         .Set("script", OwnFile, o => o.Script,
             "The Python training script (for kind = python or nvflare), the Flower app's pyproject.toml (kind = flower), or "
             + "the network saved by PyTorch (kind = torchscript). \"fedactors start\" sends it to the sites with its local "

@@ -212,7 +212,7 @@ internal static class RunSettings
                 + "shifts of its data.centres sites have had their turn. Masks and the sites' policies keep their minimums. "
                 + "null needs the sites online together.", "whole number, 1 or more, or null", "null", [])])
             .CountsNever()
-            .In(TheRun & When("run.cohort = all", o => o.Run.SelectsAll || o is StudyOptions { Run.MembersExpected: { } }))
+            .In(TheRun & When("run.cohort = all", o => o.CanHaveShifts))
         .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),
@@ -223,7 +223,7 @@ internal static class RunSettings
                 + "of sites given by run.members-min. If neither is set, \"fedactors start\" uses all sites known to the seed "
                 + "node.", "list of texts, or null", "null", [])])
             .In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses or model.kind = trees",
-                o => o is StudyOptions))
+                o => o.CanNameSites))
         .Set("target-accuracy", Number(above: 0, max: 1).OrNull(1), o => o.TargetAccuracy,
             "Stops the run when the test accuracy reaches this value, in (0, 1]; null sets no target.").CountsNever().In(TheRun)
         .Set("target-loss", Number(0).OrNull(0), o => o.TargetLoss,

@@ -43,21 +43,6 @@ internal static class SandboxSettings
             .In(Confined)
         .Then(Complete);
 
-    /// <summary>Returns the files and folders of a data set, and the file with its database's password.</summary>
-    public static IEnumerable<string> PathsOf(DataOptions data)
-    {
-        string?[] paths = data.Source switch
-        {
-            DataSource.Csv => [data.Csv.PathIn(null)],
-            DataSource.Idx => [data.Idx.Directory],
-            DataSource.Pictures => [data.Pictures.Directory],
-            DataSource.Text => [data.Text.File],
-            DataSource.Sql => [.. SqlConnections.FilesOf(data.Sql)],
-            _ => [],
-        };
-        return paths.OfType<string>().Where(path => path.Length > 0);
-    }
-
     private static SandboxOptions Complete(ConfigSection section, SandboxOptions options) => options switch
     {
         { Kind: SandboxKind.Wrapper, Wrapper: [] } =>

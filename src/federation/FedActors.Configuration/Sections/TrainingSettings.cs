@@ -127,8 +127,7 @@ internal static class TrainingSettings
             "Whether the run chooses its learning rates, its local work and its end, or its number of trees, from validation "
             + "rows that the sites hold out. Settings that you state stay as they are. See docs/reference/training.md.")
         .OmittedIfUsual()
-        .In(TheRun & When("run.mode = rounds and real training",
-            o => o is StudyOptions or { Run.Versions: null, DrawsUpdates: false }))
+        .In(TheRun & When("run.mode = rounds and real training", o => o.CanBeAutomatic))
         .Set("chosen", Texts, o => o.Chosen,
             "Recorded automatically in the store: the names of the settings that training.automatic chooses.")
         .OmittedIfUsual().CountsNever().In(Stored)

@@ -19,7 +19,7 @@ internal static class AutoSettings
         .Set("horizon", TextOrNull, o => o.Horizon,
             "How far ahead the model forecasts, such as 6h or 7d, or a number if data.time-column holds numbers. Each step "
             + "uses the latest known rows. Null predicts each row from its own cells.")
-        .Set("series", ColumnsOrNull, o => o.Series,
+        .Set("series", RequestSettings.ColumnsOrNull, o => o.Series,
             "The column that tells a table's series apart, such as the machine, or several such columns. They are no features. "
             + "Null uses each site's data.csv.group, or else takes its table as one series.")
         .Set("known", Texts, o => o.Known,

@@ -12,7 +12,7 @@ internal static class ComparisonRun
     {
         (RunOptions trained, DataOptions data) = (successor.Run, successor.Data);
         bool isRegression = pair.Columns.First(column => column.Name == pair.Label).Levels is null;
-        FederationOptions shared = FederationSettings.Defaults with
+        FederationOptions shared = successor.Reader.Defaults with
         {
             Name = name, Project = successor.Project, Seed = successor.Seed, Description = successor.Description,
             Link = successor.Link! with { Compared = successor.Name },

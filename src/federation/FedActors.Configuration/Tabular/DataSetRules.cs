@@ -6,7 +6,7 @@ internal sealed record DataSetRules
     /// <summary>The name of the data set that a node's <c>data</c> section describes.</summary>
     public const string DefaultName = "default";
 
-    public const int CellMinDefault = 5;
+    public const int CellMinDefault = FederationOptions.CellMinDefault;
 
     /// <summary>Which runs may use the data set and what may be disclosed; null allows everything.</summary>
     public SitePolicy? Policy { get; init; }

@@ -7,6 +7,14 @@ namespace FedActors.Configuration.Tabular;
 /// <summary>The settings of <c>data</c> that form a <see cref="DataRequest"/>.</summary>
 internal static class RequestSettings
 {
+    /// <summary>One column, several as a <see cref="JoinedName"/>, or null.</summary>
+    public static SettingType<string?> ColumnsOrNull { get; } = TextOrNull with
+    {
+        Words = "text, list of texts or null",
+        Read = (section, name, usual) =>
+            section.HasList(name) ? JoinedName.Join(section.Strings(name, [])) : TextOrNull.Read(section, name, usual),
+    };
+
     private static readonly SettingScope Tables = (OwnTable | SentToSites).Strictly;
 
     private static readonly SettingScope Split = Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Text);

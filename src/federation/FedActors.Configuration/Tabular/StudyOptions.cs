@@ -31,6 +31,24 @@ internal record StudyOptions : FederationOptions
 
     public override bool IsMaskedWith(int sites) => ForStudyOf(sites).Run.Encryption is not null;
 
+    public override bool LeavesMasksOpen => MasksByDefault;
+
+    public override bool CanNameSites => true;
+
+    public override bool CanHaveShifts => Run.SelectsAll || Run.MembersExpected is not null;
+
+    public override bool CanBeAutomatic => true;
+
+    public override TensorFile PackModel(StartingModel from) => EarlierModels.BlobOf(from, isScored: this is ScoringOptions);
+
+    public override string? ExplainIgnored(string path) => StudyRun.WhyIgnored(path, this);
+
+    public override HoconException RefuseAsTraining(ConfigSection root) => TrainsModel
+        ? root.Error("model.kind", $"found {SettingType.Kebab(Model.Kind)}, which this command does not support. "
+            + "Use fedactors run, simulate, sweep or start.")
+        : root.Error(root.HasValue(StudySettings.Several) ? StudySettings.Several : StudySettings.One,
+            "this command is for runs that train a model. Analyses are computed by fedactors run, simulate or start.");
+
     /// <summary>
     /// Returns the options for a study with the given number of sites. Secure aggregation is enabled for three or more sites,
     /// unless the file configures it explicitly.

@@ -37,43 +37,42 @@ internal static class StudyRun
     public static bool CanChangeSites(ConfigSection root) => TrainsModel(root)
         && !root.HasValue("run.sites") && !root.HasValue("validation") && root.Int("run.rounds", 1) > 0;
 
-    /// <summary>
-    /// Returns the defaults. The sites are assumed to hold the data, unless the run is a single-process run whose file names
-    /// the tables.
-    /// </summary>
-    public static FederationOptions Usual(ConfigSection root, bool isLocal)
+    /// <summary>Reads a configuration that contains only a study on the sites' own tables.</summary>
+    public static StudyOptions ReadAlone(ConfigSection root)
     {
-        FederationOptions usual = FederationSettings.Defaults;
-        bool hasFile = root.String("data.csv.file", "").Length > 0 || root.HasValue("data.csv.files");
-        bool hasKey = root.HasValue("data.csv.key") || root.HasValue("data.sql.key");
-        return usual with
-        {
-            Name = TrainsModel(root) ? SettingType.Kebab(root.Choice("model.kind", ModelKind.Softmax)) : "study",
+        StudyOptions options = Read(root, TabularSettings.Reader.Defaults, isLocal: false);
+        HostSettings.RejectUnknown(root);
+        return options;
+    }
 
-            // Receipts are off by default for boosted trees, because training takes hundreds of rounds and a site stores each
-            // receipt as a separate file.
-            Run = TrainsModel(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
-            Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
-            Data = usual.Data with
-            {
-                Source = !isLocal ? DataSource.Declared : hasFile ? DataSource.Csv
-                    : root.HasValue("data.sql.query") ? DataSource.Sql : DataSource.Declared,
-                RunMayNameLabel = !TrainsModel(root),
-            },
-        };
+    /// <summary>
+    /// Reads an analysis run for a process that holds the tables of all sites. Every analysis method that the run uses must be
+    /// installed in that process.
+    /// </summary>
+    /// <param name="sites">The sites of a simulated folder, which have their own tables.</param>
+    public static StudyOptions ReadLocal(ConfigSection root, params IReadOnlyList<RehearsedSite> sites)
+    {
+        StudyOptions options = Read(root, TabularSettings.Reader.Defaults, isLocal: true) with { Rehearsed = sites };
+        StudyReader.RequireInstalled(root, options);
+        return options.Data.IsTable || options.ReadsSiteData ? options : throw root.Error("data",
+            "found no table. To run in one process, set data.source = csv and list each site's file in data.csv.files, or "
+            + "specify one file in data.csv.file and its site column in data.csv.key. To use the tables on the sites' nodes "
+            + "instead, run fedactors start.");
     }
 
     /// <summary>Reads a file for which <see cref="IsIn"/> holds.</summary>
-    /// <param name="usual">The defaults.</param>
+    /// <param name="usual">The general defaults.</param>
+    /// <param name="isLocal">Whether this process holds the tables of all sites.</param>
     /// <exception cref="HoconException">A setting is invalid, or is not supported for this form of study.</exception>
-    public static StudyOptions Read(ConfigSection root, FederationOptions usual)
+    public static StudyOptions Read(ConfigSection root, FederationOptions usual, bool isLocal)
     {
-        (FederationOptions stated, StudyPlan? analyses) = StatedSettings.Read(root, usual, usual.Strategy.Catalogue.IsOpen);
+        FederationOptions stated =
+            usual.Reader.ReadStated(root, ChooseDefaults(root, usual, isLocal), usual.Strategy.Catalogue.IsOpen);
+        StudyPlan? analyses = StudyReader.Read(root, stated);
         StudyForm form = ChooseForm(stated, analyses);
         var rules = new SettingRules();
-        var file = new FileRules(rules, root, stated, isNode: false);
-        file.AddStated(isStudy: true);
-        file.AddStudy(form, analyses);
+        new FileRules(rules, root, stated, isNode: false).AddStated();
+        new StudyRules(rules, root, stated).Add(form, analyses);
         FileRules.Require(root, rules);
 
         StudyOptions study = form switch
@@ -86,18 +85,6 @@ internal static class StudyRun
         };
         return RunSplit.NoteEarlier(PersonPrivacySettings.Apply(root, DropRounds(root, study)));
     }
-
-    /// <summary>Rejects a study, for commands that support only training.</summary>
-    /// <exception cref="HoconException">The file describes a study.</exception>
-    public static TrainingOptions RequireTraining(ConfigSection root, FederationOptions options) => options switch
-    {
-        TrainingOptions training => training,
-        { TrainsModel: true } => throw root.Error("model.kind",
-            $"found {SettingType.Kebab(options.Model.Kind)}, which this command does not support. "
-            + "Use fedactors run, simulate, sweep or start."),
-        _ => throw root.Error(root.HasValue(StudySettings.Several) ? StudySettings.Several : StudySettings.One,
-            "this command is for runs that train a model. Analyses are computed by fedactors run, simulate or start."),
-    };
 
     /// <summary>
     /// Explains why a setting has no effect in an analysis run, or returns null if the setting may have an effect.
@@ -138,6 +125,31 @@ internal static class StudyRun
             : path.EndsWith("label", StringComparison.Ordinal) ? "takes its outcome from the formula."
             : path.EndsWith("missing-values", StringComparison.Ordinal) ? "excludes incomplete rows and counts them."
             : "trains nothing, queries every site in every round, and ends when the analyses have finished.");
+    }
+
+    /// <summary>
+    /// Returns the defaults. The sites are assumed to hold the data, unless the run is a single-process run whose file names
+    /// the tables.
+    /// </summary>
+    private static FederationOptions ChooseDefaults(ConfigSection root, FederationOptions usual, bool isLocal)
+    {
+        bool hasFile = root.String("data.csv.file", "").Length > 0 || root.HasValue("data.csv.files");
+        bool hasKey = root.HasValue("data.csv.key") || root.HasValue("data.sql.key");
+        return usual with
+        {
+            Name = TrainsModel(root) ? SettingType.Kebab(root.Choice("model.kind", ModelKind.Softmax)) : "study",
+
+            // Receipts are off by default for boosted trees, because training takes hundreds of rounds and a site stores each
+            // receipt as a separate file.
+            Run = TrainsModel(root) ? usual.Run with { Receipts = ReceiptDemand.Off } : usual.Run,
+            Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
+            Data = usual.Data with
+            {
+                Source = !isLocal ? DataSource.Declared : hasFile ? DataSource.Csv
+                    : root.HasValue("data.sql.query") ? DataSource.Sql : DataSource.Declared,
+                RunMayNameLabel = !TrainsModel(root),
+            },
+        };
     }
 
     private static StudyForm ChooseForm(FederationOptions stated, StudyPlan? analyses) => stated switch

@@ -41,7 +41,7 @@ internal sealed record TableExamples(
     /// <summary>A saved network may have pretrained weights, which depend on the order of its inputs.</summary>
     public override string[] DescribeOrder(FederationOptions run) =>
         run is { Model.Kind: ModelKind.Module or ModelKind.Torchscript, Data.ColumnOrder: [] } && Schema?.Columns.Count > 1
-            ? [$"the network receives {Cells.List([.. Schema.Columns.Select(column => column.Name)])} in this order; a run "
+            ? [$"the network receives {Quote.List([.. Schema.Columns.Select(column => column.Name)])} in this order; a run "
                 + "can state another in data.column-order"]
             : [];
 

@@ -85,7 +85,7 @@ internal static class TableTraining
 
         // The number of rounds is not part of the run identity, so compare it separately.
         return run.Configuration != known.Configuration
-            || FederationReader.ReadStored(known).Run.RoundsMax == other.Run.RoundsMax ? other : run;
+            || run.Reader.ReadStored(known).Run.RoundsMax == other.Run.RoundsMax ? other : run;
     }
 
     private static bool HasTable(ConfigSection root) => root.String("data.source", "") is "csv" or "sql";

@@ -4,13 +4,13 @@ namespace FedActors.Configuration.Validation;
 internal sealed partial class FileRules
 {
     /// <summary>Lists the metrics for the data's labels if the given one is not among them; otherwise returns null.</summary>
-    public static string? OfOtherKind(ModelMeasure measure, DataOptions data) => OfOtherKind(measure, PredictsNumbers(data));
+    public static string? OfOtherKind(ModelMeasure measure, SourceOptions data) => OfOtherKind(measure, PredictsNumbers(data));
 
-    private static string? OfOtherKind(ModelMeasure? measure, bool isNumeric) => measure?.IsOfClasses() != isNumeric ? null
+    public static string? OfOtherKind(ModelMeasure? measure, bool isNumeric) => measure?.IsOfClasses() != isNumeric ? null
         : isNumeric ? "the model predicts numbers; use loss, mean-absolute-error or r2."
         : "the model predicts classes; use loss, accuracy, auc, precision, recall or f1.";
 
-    private static bool PredictsNumbers(DataOptions data) => data is { Source: DataSource.Linear }
+    private static bool PredictsNumbers(SourceOptions data) => data is { Source: DataSource.Linear }
         or { IsTable: true, IsRegression: true } or { Source: DataSource.Declared, Declared.Classes: 0 };
 
     private void AddMetrics()

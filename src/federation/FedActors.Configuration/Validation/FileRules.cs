@@ -27,18 +27,21 @@ internal sealed partial class FileRules(SettingRules rules, ConfigSection root, 
     }
 
     /// <summary>Adds the rules for the settings that the reader goes on to replace or reset.</summary>
-    public void AddStated(bool isStudy)
+    public void AddStated() => rules.With(SettingRules.AnyRun)
+        .Refuse("run.uploads-min above run.cohort", !Run.SelectsAll && Run.UploadsMin > Run.CohortSize,
+            $"found {Run.UploadsMin}, more than the cohort of {Run.CohortSize}, so no round could be committed; expected 1 "
+            + $"to {Run.CohortSize}.");
+
+    /// <summary>Like <see cref="AddStated"/>, with the further rules for a run that trains in rounds.</summary>
+    public void AddStatedTraining()
     {
         const string Evaluates = "found 0, which evaluates a model without training it, but";
-        rules.With(SettingRules.AnyRun)
-            .Refuse("run.uploads-min above run.cohort", !Run.SelectsAll && Run.UploadsMin > Run.CohortSize,
-                $"found {Run.UploadsMin}, more than the cohort of {Run.CohortSize}, so no round could be committed; expected 1 "
-                + $"to {Run.CohortSize}.");
-        rules.With(Training, !isNode && !isStudy)
+        AddStated();
+        rules.With(Training, !isNode)
             .Refuse("data.csv.files", Data.Csv.Files.Count > 0,
                 "this setting applies only to analyses and trees. For other models, concatenate the files and partition them "
                 + "with data.csv.key.");
-        rules.With("Evaluation without training", !isNode && !isStudy && Run.RoundsMax == 0)
+        rules.With("Evaluation without training", !isNode && Run.RoundsMax == 0)
             .Refuse("run.rounds = 0 without model.from", Model.From is null,
                 $"{Evaluates} model.from is not set. Set it to the model file, or set rounds to at least 1.")
             .Refuse("run.rounds = 0 with differential privacy", Run.Privacy is not null || Local.ExamplePrivacy is not null,
@@ -64,7 +67,8 @@ internal sealed partial class FileRules(SettingRules rules, ConfigSection root, 
         AddPartition(options.Partition.Kind);
     }
 
-    private void AddCommon(bool hasModel)
+    /// <summary>Adds the rules for a run of any kind.</summary>
+    public void AddCommon(bool hasModel)
     {
         TimeSpan heartbeat = options.Clients.HeartbeatInterval, silence = Run.SilenceMax;
         string? metric = Run.BestMetric ?? Run.BestBy?.Name();

@@ -28,7 +28,7 @@ internal static class InProcessFederation
         Capabilities Describe(int site) => new(Cores: 1, MemoryBytes: 0, Trainers: [])
         {
             MasksMetrics = true, AdaptsEncoding = true,
-            Classes = Capabilities.ListClasses(task.CountClasses(new ClientId(site)), DataSetRules.CellMinDefault),
+            Classes = Capabilities.ListClasses(task.CountClasses(new ClientId(site)), FederationOptions.CellMinDefault),
         };
 
         // No site is ever absent here, so only a user's network needs the sites' classes.

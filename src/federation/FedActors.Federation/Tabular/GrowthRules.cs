@@ -143,7 +143,7 @@ internal sealed class GrowthRules(FederationOptions run, Schema schema, RoundRec
         }
 
         return offer.ReplacesClasses && word.Column is null
-            ? $"Is {word} another name for one of {Cells.List(FindColumn(word)!.Categories)}?" : null;
+            ? $"Is {word} another name for one of {Quote.List(FindColumn(word)!.Categories)}?" : null;
     }
 
     private bool IsWellFormed(NewWord? word) => IsPrintable(word?.Word) && FindColumn(word!) is { HasCategories: true };

@@ -153,7 +153,7 @@ internal sealed class AutomaticTrainer(
     {
         if (_divided is null)
         {
-            int least = task.ValidationMin ?? DataSetRules.CellMinDefault;
+            int least = task.ValidationMin ?? FederationOptions.CellMinDefault;
             var split = ValidationSplit.Of(examples, groups, isInTimeOrder, least);
             Part[] parts = PartsOf(split.HeldOut, task.Local, least);
             _divided = parts.Length > 0 ? new(trainerOn(examples.Subset(split.Train)), parts, split.Notice)

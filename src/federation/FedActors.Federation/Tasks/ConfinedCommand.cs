@@ -26,7 +26,7 @@ internal static class ConfinedCommand
         bool isInJob = model.Kind == ModelKind.Nvflare && Path.GetFileName(folder) is "custom" or "src";
         string code = trainer.CarriedFolder ?? (isInJob ? Path.GetDirectoryName(folder)! : folder);
         SandboxOptions sandbox =
-            trainer.Sandbox with { DataSets = trainer.Sandbox.DataSets.Concat(SandboxSettings.PathsOf(options.Data)) };
+            trainer.Sandbox with { DataSets = trainer.Sandbox.DataSets.Concat(options.Data.ListPaths()) };
         var needs = new Confinement(sandbox, Path.GetFullPath(code))
         {
             IsCarried = trainer.CarriedFolder is not null && !trainer.IsOwnTrial,

@@ -31,7 +31,7 @@ internal sealed class NetworkScorer(TrainerProcesses processes, ModelVector mode
     public static FederationOptions? OptionsOf(ModelArchitecture? architecture) =>
         Enum.TryParse(architecture?.Kind, ignoreCase: true, out ModelKind kind)
         && new ModelOptions { Kind = kind, Layers = architecture!.Layers ?? ConvolutionalNetwork.Usual } is { IsBuiltInNetwork: true } model
-            ? FederationReader.ReadText("", "the defaults") with { Model = model } : null;
+            ? FederationReader.Plain.ReadText("", "the defaults") with { Model = model } : null;
 
     /// <summary>Returns the schema of a run on images whose classes have numbers instead of names, or null.</summary>
     public static Schema? ImageSchemaOf(FederationOptions run)

@@ -35,7 +35,7 @@ internal sealed record ValidationSplit(int[] Train, int[] HeldOut, string? Notic
         null => [],
         { WhyNotValidated: null } may when sites is not null => sites.Train
             .Select((own, site) =>
-                Of(own, sites.Groups?[site], options.Data.IsInTimeOrder, DataSetRules.CellMinDefault).Notice)
+                Of(own, sites.Groups?[site], options.Data.IsInTimeOrder, FederationOptions.CellMinDefault).Notice)
             .OfType<string>().CountBy(notice => notice)
             .Select(same => $"at {same.Value} of {sites.Train.Count} sites, {same.Key}").Prepend($"{may}"),
         var may => [$"{may}"],

@@ -24,7 +24,7 @@ internal static class ChangedSettings
         FederationOptions there;
         try
         {
-            there = FederationReader.ReadStored(run);
+            there = here.Reader.ReadStored(run);
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {
@@ -69,7 +69,7 @@ internal static class ChangedSettings
     /// </summary>
     public static IReadOnlyDictionary<string, string> Of(FederationOptions options)
     {
-        Dictionary<string, string> usual = Flat(EffectiveConfiguration.Json(FederationReader.ReadText("", "the defaults")));
+        Dictionary<string, string> usual = Flat(EffectiveConfiguration.Json(options.Reader.ReadText("", "the defaults")));
         return Flat(EffectiveConfiguration.Json(options)).Where(setting => usual.GetValueOrDefault(setting.Key, "null") != setting.Value)
             .ToDictionary(setting => setting.Key, setting => Plain(JsonNode.Parse(setting.Value)));
 
@@ -125,7 +125,7 @@ internal static class ChangedSettings
             }
         }
 
-        static Dictionary<string, string> Read(string text) => Flat(Json(FederationReader.ReadText(text, "the changed settings")));
+        Dictionary<string, string> Read(string text) => Flat(Json(options.Reader.ReadText(text, "the changed settings")));
 
         // These lists are not settings: the configuration reader derives them from which settings are omitted.
         static string Json(FederationOptions run) => EffectiveConfiguration.Json(run with { TableDefaults = [], Chosen = [] });

@@ -92,7 +92,7 @@ internal static class AutomaticWorlds
     }
 
     private static FederationOptions ReadOptions(UnlikeSites data, string model, bool isMasked, int present) =>
-        FederationReader.ReadText(
+        TabularSettings.Reader.ReadText(
             $$"""
             name = chaos, seed = {{data.Seed}}, threads = 1
             run { cohort = all, deadline = auto, wait-max = auto, members-min = {{present}}, uploads-min = {{Quorum}} }

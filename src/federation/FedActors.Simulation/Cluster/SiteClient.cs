@@ -253,7 +253,7 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         {
             MasksMetrics = true, AdaptsEncoding = true, PermitsOwnSums = run.Cluster.Options.PermitsOwnSums,
             Classes = run.Options.Automatic is { WhyNotValidated: null } && site is { } client
-                ? Capabilities.ListClasses(run.Task.ExamplesPerClassOf(client), DataSetRules.CellMinDefault) : null,
+                ? Capabilities.ListClasses(run.Task.ExamplesPerClassOf(client), FederationOptions.CellMinDefault) : null,
         }
         : null;
 }

@@ -148,11 +148,12 @@ internal sealed class Scenario
 
         return ScenarioErrors.Complete(found, root, copy =>
         {
-            if (StudyRun.IsIn(copy))
+            FederationReader reader = overrides.Reader;
+            if (reader.FindKind(copy) is { } kind)
             {
-                FederationOptions study = overrides.Sites is [] && copy.HasValue("data.csv")
-                    ? FederationReader.ReadLocalStudy(copy) : FederationReader.Read(copy);
-                ScenarioReader.ReadForStudy(copy, study, FindDirectory(path));
+                FederationOptions run =
+                    overrides.Sites is [] ? kind.ReadSimulated(copy, reader.Defaults) : kind.Read(copy, reader.Defaults);
+                ScenarioReader.ReadForQueries(copy, run, FindDirectory(path));
                 return;
             }
 
@@ -204,8 +205,8 @@ internal sealed class Scenario
     private static ScenarioRunOptions Read(string? path, ConfigSection root, TimeSpan startsAt, ScenarioOverrides overrides)
     {
         var rules = new SettingRules();
-        FederationOptions options = AddSites(FederationReader.Read(root, rules, overrides.Installed), overrides.Sites);
-        StudyRun.RequireTraining(root, options);
+        FederationOptions options = AddSites(overrides.Reader.Read(root, rules, overrides.Installed), overrides.Sites);
+        TrainingReader.Require(root, options);
         ClusterOptions cluster = ScenarioReader.Read(root, options, FindDirectory(path), rules) with { Cues = overrides.Cues };
         cluster = cluster with { Vanish = cluster.Vanish with { Interval = overrides.VanishInterval } };
         HostSettings.RejectUnknown(root);
@@ -220,7 +221,7 @@ internal sealed class Scenario
             return run;
         }
 
-        run = first.Data.IsTable ? run : TableTraining.WithoutTables(run);
+        run = run.Reader.Module.FitDefaults(run, first);
         ModelOptions installed = first.Model.IsKnownToSites ? first.Model : run.Model;
         return run with
         {
@@ -279,6 +280,9 @@ internal sealed record ScenarioOverrides
 
     /// <summary>The strategies, selections and rules that a program has registered; null for none.</summary>
     public StrategyCatalogue? Installed { get; init; }
+
+    /// <summary>Reads the run's settings.</summary>
+    public FederationReader Reader { get; init; } = TabularSettings.Reader;
 
     /// <summary>What a program has scripted for the simulator.</summary>
     public IReadOnlyList<Cue> Cues { get; init; } = [];

@@ -53,7 +53,7 @@ internal static class ScenarioReader
     }
 
     /// <summary>Like <see cref="Read"/>. A study asks all sites, and decides on its masks itself.</summary>
-    public static ClusterOptions ReadForStudy(ConfigSection root, FederationOptions options, string baseDirectory)
+    public static ClusterOptions ReadForQueries(ConfigSection root, FederationOptions options, string baseDirectory)
     {
         RunOptions allSites = options.Run with { CohortSize = options.Data.Centres, Encryption = null };
         ClusterOptions cluster = Read(root, options with { Run = allSites }, baseDirectory);

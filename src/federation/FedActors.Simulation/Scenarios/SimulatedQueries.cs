@@ -59,19 +59,19 @@ internal static class SimulatedQueries
             levels.Sum(level => level.UploadedBytes), levels.Sum(level => level.DownloadedBytes))
         {
             HasStartedShort = run.Wait?.NeverCame is not null,
-            MeasureCourse = findWork => Measure(run, log, elapsed, findWork),
+            Log = log,
+            MeasureShares = findWork => MeasureShares(run, log, findWork),
             Checkpoint = end.IsPartial && checkpoint is { } last ? QueryBlob.Unpack(run.Models.Find(last)!) : null,
         };
     }
 
-    private static StudyCourse? Measure(SimulatedRun run, RunLog log, TimeSpan elapsed, Func<string, double?> findWork)
+    private static SiteShare[]? MeasureShares(SimulatedRun run, RunLog log, Func<string, double?> findWork)
     {
         var report = new ParticipationReport(log.Sites.Fleet, run.Options, site => run.NameSite(new ClientId(site)))
         {
             FindWork = findWork,
         };
-        SiteShare[]? shares = report.Shares(Enumerable.Range(0, run.Task.Centres).Select(site => (site, 0L)));
-        return StudyCourse.Create(shares, log.Timeline.Snapshot(default(Instant) + elapsed))?.AddTables(log);
+        return report.Shares(Enumerable.Range(0, run.Task.Centres).Select(site => (site, 0L)));
     }
 
     private static (string Setting, string Error)? Validate(ClusterOptions world, SimulatedComputation computation) =>
@@ -116,5 +116,7 @@ internal sealed record SimulatedOutcome(
     public bool HasStartedShort { get; init; }
 
     /// <summary>Takes <see cref="ParticipationReport.FindWork"/>.</summary>
-    public required Func<Func<string, double?>, StudyCourse?> MeasureCourse { get; init; }
+    public required Func<Func<string, double?>, SiteShare[]?> MeasureShares { get; init; }
+
+    public required RunLog Log { get; init; }
 }

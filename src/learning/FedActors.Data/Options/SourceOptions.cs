@@ -77,6 +77,20 @@ internal abstract record SourceOptions
     /// <summary>Checks that <see cref="SchemaInForce"/> has its features in the order that the run states.</summary>
     /// <exception cref="MalformedInputException">The orders differ.</exception>
     public abstract void RequireOrder();
+
+    /// <summary>Returns the files and folders of the data set, and the file with its database's password.</summary>
+    public IEnumerable<string> ListPaths() => ListStatedPaths().OfType<string>().Where(path => path.Length > 0);
+
+    /// <summary>Returns the files that the settings name for passwords, whichever source is selected.</summary>
+    public abstract IEnumerable<string> ListSecretFiles();
+
+    protected virtual string?[] ListStatedPaths() => Source switch
+    {
+        DataSource.Idx => [Idx.Directory],
+        DataSource.Pictures => [Pictures.Directory],
+        DataSource.Text => [Text.File],
+        _ => [],
+    };
 }
 
 internal enum DataSource { Synthetic, Idx, Csv, Pictures, Text, Linear, Blobs, None, Declared, Sql }

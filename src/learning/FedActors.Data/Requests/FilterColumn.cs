@@ -134,7 +134,7 @@ internal sealed class FilterColumn
         {
             ColumnEncoder.Missing => null,
             ColumnEncoder.Unknown => throw Misfit(
-                $"contains \"{Cells.Shorten(row[_place].ToString())}\" on line {row.Line}, which is not a "
+                $"contains \"{Quote.Shorten(row[_place].ToString())}\" on line {row.Line}, which is not a "
                 + $"{(kind == ColumnKind.Date ? "date" : "number")}. Compare text with =, != or in."),
             _ => number,
         };

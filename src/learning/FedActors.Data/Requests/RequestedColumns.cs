@@ -168,7 +168,7 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
             : " If it is a value, put it in quotes.";
         string problem = table.Profile.Find(name) is not null ? "but this site excludes that column with data.csv.ignored, "
             + "data.csv.key or data.csv.group."
-            : $"but there is no such column; the table has {Cells.List(offered)}.{near}{table.Profile.EncodingHint}";
+            : $"but there is no such column; the table has {Quote.List(offered)}.{near}{table.Profile.EncodingHint}";
         return new DataRequestException(
             table.Profile.Source, $"data.{setting} names \"{name}\", {problem}",
             $"data.{setting} names \"{name}\", but {DataRequestException.NoSuchColumn}.{near} Correct the name, or ask the site.")

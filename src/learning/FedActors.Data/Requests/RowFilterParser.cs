@@ -209,7 +209,7 @@ internal sealed class RowFilterParser(string text)
 
     private FormatException Error(string wanted, string fix)
     {
-        string found = SkipSpaces() == text.Length ? "the end" : $"\"{Cells.Shorten(text[_at..].ReplaceLineEndings(" "))}\"";
+        string found = SkipSpaces() == text.Length ? "the end" : $"\"{Quote.Shorten(text[_at..].ReplaceLineEndings(" "))}\"";
         return new FormatException($"at character {_at + 1}: found {found}; expected {wanted}. {fix}");
     }
 }

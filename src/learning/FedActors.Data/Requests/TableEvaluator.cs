@@ -33,7 +33,7 @@ internal sealed class TableEvaluator
 
     /// <summary>Notes for the site's log about values that match no row and may be mistyped.</summary>
     public IEnumerable<string> Notes => _lists.Where(list => list.Matched.Count < list.Values.Distinct().Count()).Select(list =>
-        $"{_setting} names {Cells.List(list.Values.Except(list.Matched))}, which cannot be found in any row of column "
+        $"{_setting} names {Quote.List(list.Values.Except(list.Matched))}, which cannot be found in any row of column "
         + $"\"{list.Column}\"");
 
     /// <exception cref="DataRequestException">The expression does not fit the types of the columns.</exception>

@@ -70,10 +70,10 @@ internal sealed record Schema
         string? flaw = order.Count == 0 ? null
             : Twice(order) is { } twice ? $"it lists \"{twice}\" twice."
             : order.ExceptBy(names.Select(Wording.Key), Wording.Key).FirstOrDefault() is { } unknown
-                ? $"\"{unknown}\" is not a feature of this run; the features are {Cells.List(names)}. Correct the name. To "
+                ? $"\"{unknown}\" is not a feature of this run; the features are {Quote.List(names)}. Correct the name. To "
                     + "use a constant or skipped column, declare the columns in data.schema."
             : omitted.Length > 0
-                ? $"it omits {Cells.List(omitted)}. List every feature, or add the others to data.ignored." : null;
+                ? $"it omits {Quote.List(omitted)}. List every feature, or add the others to data.ignored." : null;
         return flaw is not null ? throw new MalformedInputException("data.column-order", flaw)
             : this with { Columns = [.. Columns.OrderBy(column => keys.IndexOf(Wording.Key(column.Name)))] };
     }
@@ -85,7 +85,7 @@ internal sealed record Schema
         if (!InOrder(order).Columns.SequenceEqual(Columns))
         {
             throw new MalformedInputException("data.column-order", "the run's schema (data.schema, or the one in model.from) has "
-                + $"the order {Cells.List([.. Columns.Select(column => column.Name)])}. Remove this setting, or write that schema "
+                + $"the order {Quote.List([.. Columns.Select(column => column.Name)])}. Remove this setting, or write that schema "
                 + "or model file again in the new order.");
         }
     }

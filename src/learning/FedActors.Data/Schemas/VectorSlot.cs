@@ -14,7 +14,7 @@ internal sealed record VectorSlot(
     public bool HasSameName(string? other) => Name is null || other is null || Wording.Key(Name) == Wording.Key(other);
 
     public string Describe() =>
-        Name is null ? $"the length {Length}" : $"the length {Length} and \"{Cells.Shorten(Name)}\" in slot {Index}";
+        Name is null ? $"the length {Length}" : $"the length {Length} and \"{Quote.Shorten(Name)}\" in slot {Index}";
 
     /// <summary>Returns why a site's slot does not fit this one of a run, or null. It names nothing of the site.</summary>
     public string? FindMisfit(VectorSlot? own) =>

@@ -70,6 +70,16 @@ internal sealed record DataOptions : SourceOptions
 
     public override void RequireOrder() => SchemaInForce?.RequireOrder(ColumnOrder);
 
+    public override IEnumerable<string> ListSecretFiles() =>
+        Sql.ConnectionFile is { Length: > 0 } file ? [Path.Combine(Sql.BaseDirectory, file)] : [];
+
+    protected override string?[] ListStatedPaths() => Source switch
+    {
+        DataSource.Csv => [Csv.PathIn(null)],
+        DataSource.Sql => [.. SqlConnections.FilesOf(Sql)],
+        _ => base.ListStatedPaths(),
+    };
+
     private DataRequest CompleteRequest()
     {
         (DataRequest request, CsvOptions csv) = (Request, Csv);

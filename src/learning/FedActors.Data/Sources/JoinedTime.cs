@@ -90,7 +90,7 @@ internal sealed class JoinedTime
         bool IsFuller(string column) => ReadCells(_table, column).Count(cell => cell is not "") > 2 * timed;
         if (2 * timed < _texts.Length && Columns.Any(IsFuller))
         {
-            string flaw = $"most rows lack a part of the time \"{_name}\". Fill in {Cells.List(Columns)} in every row.";
+            string flaw = $"most rows lack a part of the time \"{_name}\". Fill in {Quote.List(Columns)} in every row.";
             throw new DataRequestException(
                 _table.Profile.Source, $"line {_table.Lines[Array.IndexOf(_texts, "")]}: {flaw}", flaw);
         }
@@ -150,7 +150,7 @@ internal sealed class JoinedTime
         var cell = new FoundCell(_table.Lines[Array.IndexOf(_texts, text)], text.Replace(TimeFormat.Separator, ' '));
         string[] answers = Array.ConvertAll(formats, TimeAdvice.WriteFormat);
         return new DataRequestException(_table.Profile.Source,
-            $"{cell} in {Cells.List(Columns)} {flaw}. {TimeAdvice.Offer(answers) ?? Advice}",
-            $"a time in {Cells.List(Columns)} {flaw}. {Advice}") { Answers = answers };
+            $"{cell} in {Quote.List(Columns)} {flaw}. {TimeAdvice.Offer(answers) ?? Advice}",
+            $"a time in {Quote.List(Columns)} {flaw}. {Advice}") { Answers = answers };
     }
 }

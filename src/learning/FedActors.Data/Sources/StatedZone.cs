@@ -26,7 +26,7 @@ internal sealed class StatedZone(TimeZoneInfo zone)
             + "save local times without a zone.";
         return TimeZoneInfo.TryFindSystemTimeZoneById(name, out TimeZoneInfo? found)
             ? new(found)
-            : throw new DataRequestException(table.Profile.Source, $"{problem} The zone is {Cells.Shorten(name)}.", problem);
+            : throw new DataRequestException(table.Profile.Source, $"{problem} The zone is {Quote.Shorten(name)}.", problem);
     }
 
     /// <summary>Converts days since 1970 from UTC to the local clock.</summary>

@@ -119,8 +119,8 @@ internal sealed class ValueReader
     private DataRequestException Unknown(SchemaColumn column, string text, long line)
     {
         string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" Did you mean \"{nearest}\"?" : "";
-        return Refusal(column.Name, $"line {line}: \"{Cells.Shorten(text)}\" " + (column.HasCategories
-            ? $"is not one of the column's declared levels ({Cells.List(column.Categories)}).{near} Add the value to the "
+        return Refusal(column.Name, $"line {line}: \"{Quote.Shorten(text)}\" " + (column.HasCategories
+            ? $"is not one of the column's declared levels ({Quote.List(column.Categories)}).{near} Add the value to the "
                 + "levels, map it with data.csv.spellings, "
             : $"is not a {(column.Kind == ColumnKind.Date ? "date" : "number")}. Correct it, ")
             + "or list it in data.csv.missing.",

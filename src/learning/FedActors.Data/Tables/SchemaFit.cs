@@ -16,7 +16,7 @@ internal static class SchemaFit
         {
             throw new MalformedInputException(profile.Source,
                 "the column to predict is not set. Set data.csv.label to one of "
-                + $"{Cells.List(profile.Columns.Select(column => column.Name))}.");
+                + $"{Quote.List(profile.Columns.Select(column => column.Name))}.");
         }
 
         RequireNamed(profile, options);
@@ -109,7 +109,7 @@ internal static class SchemaFit
             ? $"there is no column \"{name}\": the file seems to have no header line, so its columns are called c1 to "
                 + $"c{profile.Columns.Count}. Use these names, or set data.csv.header = true if its first line contains column "
                 + "names."
-            : $"there is no column \"{name}\"; the file has {Cells.List(profile.Columns.Select(known => known.Name))}.{near}"
+            : $"there is no column \"{name}\"; the file has {Quote.List(profile.Columns.Select(known => known.Name))}.{near}"
                 + profile.EncodingHint);
     }
 

@@ -162,7 +162,7 @@ internal sealed class TableReader
         string near = Wording.Nearest(name, _table.Layout.Names) is { } nearest ? $" Did you mean \"{nearest}\"? If so, map it "
             + "with data.csv.spellings." : "";
         return new MalformedInputException(_table.Profile.Source,
-            $"there is no column \"{name}\"; the file has {Cells.List(_table.Layout.Names)}.{near}{_table.Profile.EncodingHint}");
+            $"there is no column \"{name}\"; the file has {Quote.List(_table.Layout.Names)}.{near}{_table.Profile.EncodingHint}");
     }
 
     private string KeyOf(CellRows rows) => rows[_key] is { IsEmpty: false } key ? key.ToString()
@@ -218,7 +218,7 @@ internal sealed class TableReader
             }
 
             // Treat an unknown level as missing, because it may be too rare to disclose, or the model may be unable to grow.
-            _strange.Add($"{schema.Name} \"{Cells.Shorten(text)}\"");
+            _strange.Add($"{schema.Name} \"{Quote.Shorten(text)}\"");
         }
 
         if (_options.MissingValues == MissingValues.Drop)
@@ -249,15 +249,15 @@ internal sealed class TableReader
         if (!column.HasCategories)
         {
             return rows.Refuse(
-                $"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is not a "
+                $"column \"{column.Name}\": \"{Quote.Shorten(text)}\" is not a "
                 + $"{(column.Kind == ColumnKind.Date ? "date" : "number")}. Correct it, or list it in data.csv.missing if it "
                 + "represents a missing value.");
         }
 
         string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" The closest match is \"{nearest}\"." : "";
         return rows.Refuse(
-            $"column \"{column.Name}\": \"{Cells.Shorten(text)}\" is not one of the column's levels "
-            + $"({Cells.List(column.Categories)}).{near} Correct it, or map it to one of them with data.csv.spellings.");
+            $"column \"{column.Name}\": \"{Quote.Shorten(text)}\" is not one of the column's levels "
+            + $"({Quote.List(column.Categories)}).{near} Correct it, or map it to one of them with data.csv.spellings.");
     }
 
     private List<string> Notes()

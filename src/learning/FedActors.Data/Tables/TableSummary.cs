@@ -21,5 +21,5 @@ internal static class TableSummary
     }
 
     private static string Names(IReadOnlyList<string> names) =>
-        string.Join(", ", names.Take(NamesMax).Select(Cells.Shorten)) + (names.Count > NamesMax ? $" and {names.Count - NamesMax} more" : "");
+        string.Join(", ", names.Take(NamesMax).Select(Quote.Shorten)) + (names.Count > NamesMax ? $" and {names.Count - NamesMax} more" : "");
 }

@@ -106,15 +106,6 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     /// <summary>SAS has special missing values, .A to .Z.</summary>
     private static bool IsSpecial(ReadOnlySpan<char> cell) => cell is ['.', var letter] && char.IsAsciiLetter(letter);
 
-    public static string Shorten(string text) => text.Length <= 60 ? text : $"{text[..60]}...";
-
-    /// <summary>Formats up to twenty names as a quoted list for use in a message.</summary>
-    public static string List(IEnumerable<string> names)
-    {
-        string[] shown = [.. names.Take(21).Select(name => $"\"{Shorten(name)}\"")];
-        return string.Join(", ", shown.Take(20)) + (shown.Length > 20 ? " and more" : "");
-    }
-
     private static HashSet<string> With(string[] usual, IReadOnlyList<string>? stated) =>
         new(stated is null ? usual : stated.Contains("") ? stated : [.. usual, .. stated], StringComparer.OrdinalIgnoreCase);
 

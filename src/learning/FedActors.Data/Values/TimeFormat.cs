@@ -56,7 +56,7 @@ internal sealed partial class TimeFormat
         string[] codes = [.. ListTokens(format).Where(token => token is ['%', ..] and not "%%")];
         if (format.Length > LengthMax || codes is [] || codes.Any(code => FindCode(code) is null))
         {
-            return $"found \"{Cells.Shorten(format)}\"; expected codes as in \"%d-%m-%Y %H.%M\". "
+            return $"found \"{Quote.Shorten(format)}\"; expected codes as in \"%d-%m-%Y %H.%M\". "
                 + "See docs/reference/forecasts.md.";
         }
 

@@ -44,5 +44,5 @@ internal sealed class ColumnAdvice(Table table)
         words.All(word => !word.EndsWith("...", StringComparison.Ordinal) && word.All(letter => char.IsLetterOrDigit(letter) || letter is ' ' or '_' or '-' or '.'));
 
     private MalformedInputException Missing(string name, string advice) => new(table.Profile.Source,
-        $"there is no column \"{name}\"; the file has {Cells.List(table.Layout.Names)}. {advice}{table.Profile.EncodingHint}");
+        $"there is no column \"{name}\"; the file has {Quote.List(table.Layout.Names)}. {advice}{table.Profile.EncodingHint}");
 }

@@ -100,6 +100,6 @@ internal sealed class Explainer(TableModel model)
         }
 
         string text = rows.Written[row][Array.IndexOf(model.Features.WrittenColumns, Names.Columns[column])];
-        return text is "" ? null : Cells.Shorten(text);
+        return text is "" ? null : Quote.Shorten(text);
     }
 }

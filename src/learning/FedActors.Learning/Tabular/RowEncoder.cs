@@ -76,7 +76,7 @@ internal sealed class RowEncoder
             if (_unknown.Count > 0)
             {
                 notes.Add($"{Count(_unknown.Values.Sum(), "value")} unknown to the model and treated as missing: "
-                    + Named(_unknown.OrderByDescending(word => word.Value).Select(word => $"{word.Key.Column} \"{Cells.Shorten(word.Key.Value)}\" {word.Value}"))
+                    + Named(_unknown.OrderByDescending(word => word.Value).Select(word => $"{word.Key.Column} \"{Quote.Shorten(word.Key.Value)}\" {word.Value}"))
                     + Spelling());
             }
 
@@ -166,7 +166,7 @@ internal sealed class RowEncoder
             return null;
         }
 
-        string[] words = [.. found.OrderByDescending(word => word.Count).Select(word => Cells.Shorten(word.Value))];
+        string[] words = [.. found.OrderByDescending(word => word.Count).Select(word => Quote.Shorten(word.Value))];
         return $"the model recognises none of the values of {column.Name} in this file "
             + $"({Named(words.Select(word => $"\"{word}\""))}) and uses {usual} in every row: the predictions may be wrong. If "
             + "the model uses other names for these values, "
@@ -196,7 +196,7 @@ internal sealed class RowEncoder
         }
 
         string[] words = [.. found.Categories.Select(word => word.Value)
-            .Where(word => encoder.Rank(word) == ColumnEncoder.Unknown).Take(NamedMax).Select(Cells.Shorten)];
+            .Where(word => encoder.Rank(word) == ColumnEncoder.Unknown).Take(NamedMax).Select(Quote.Shorten)];
         return words is [] ? null
             : $"{encoder.Column.Name} has values that are unknown to the model. If the model uses other names for them, "
                 + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories);
@@ -207,7 +207,7 @@ internal sealed class RowEncoder
         int found = label.Decode(cell, out double number);
         if (found == ColumnEncoder.Unknown)
         {
-            CountMissing(_schema.Label.Name, Cells.Shorten(cell.ToString()));
+            CountMissing(_schema.Label.Name, Quote.Shorten(cell.ToString()));
         }
 
         double known = label.Column.HasCategories ? found : number;

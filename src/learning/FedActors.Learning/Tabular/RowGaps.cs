@@ -37,7 +37,7 @@ internal sealed class RowGaps(ColumnEncoder[] columns, ModelFeatures features, b
     public bool MayFill(CellRows row, int column, CellGap gap)
     {
         ColumnEncoder encoder = columns[column];
-        (string name, string text) = (encoder.Column.Name, Cells.Shorten(row[encoder.Place].ToString()));
+        (string name, string text) = (encoder.Column.Name, Quote.Shorten(row[encoder.Place].ToString()));
         string expected = encoder.Column.Kind == ColumnKind.Date ? "date" : "number";
         string? problem = gap switch
         {

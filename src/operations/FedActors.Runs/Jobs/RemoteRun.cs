@@ -3,7 +3,7 @@ namespace FedActors.Runs.Jobs;
 /// <summary>A run that options describe, on data that only the sites hold.</summary>
 /// <param name="settings">The settings that the options state, as <c>path=value</c>.</param>
 /// <param name="installed">What the program has registered; null for nothing.</param>
-internal sealed class RemoteRun(IReadOnlyList<string> settings, StrategyCatalogue? installed = null)
+internal sealed class RemoteRun(FederationReader reader, IReadOnlyList<string> settings, StrategyCatalogue? installed = null)
 {
     // While one of two sites is cut off, the other must not finish the model alone.
     private const int SitesMin = 2;
@@ -30,14 +30,14 @@ internal sealed class RemoteRun(IReadOnlyList<string> settings, StrategyCatalogu
         string[] defaults =
             [$"name={HoconText.Quoted(name)}", "data.source=declared", RunDefaults.BoundedWait, .. ChooseSites(known)];
         string[] general = [.. RunDefaults.KeepUnstated(_stated, defaults)];
-        string[] training =
-            RunDefaults.ChooseTraining(setting => Parse([.. general, setting, .. settings]), isGenerated: false, installed);
+        string[] training = RunDefaults.ChooseTraining(
+            reader, setting => Parse([.. general, setting, .. settings]), isGenerated: false, installed);
         return [.. general, .. RunDefaults.KeepUnstated(_stated, training), .. settings];
     }
 
     private string[] ChooseSites(int known)
     {
-        if (RunDefaults.HasFixedSites(_stated))
+        if (RunDefaults.HasFixedSites(reader, _stated))
         {
             // Otherwise the project or the seed node lists the sites.
             return known < SitesMin && !_stated.HasValue("run.sites") ? [$"run.members-min={SitesMin}"] : [];
@@ -45,6 +45,6 @@ internal sealed class RemoteRun(IReadOnlyList<string> settings, StrategyCatalogu
 
         int wanted = _stated.Int("run.members-min", _stated.Int("run.members-expected", SitesMin));
         int sites = _stated.Int("data.centres", Math.Max(known, wanted));
-        return [.. RunDefaults.ChoosePacing(_stated, sites, Math.Min(SitesMin, wanted)), $"data.centres={sites}"];
+        return [.. RunDefaults.ChoosePacing(reader, _stated, sites, Math.Min(SitesMin, wanted)), $"data.centres={sites}"];
     }
 }

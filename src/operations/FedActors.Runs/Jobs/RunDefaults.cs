@@ -31,11 +31,11 @@ internal static class RunDefaults
     /// <param name="isGenerated">Whether the run uses the generated data of <c>init</c>.</param>
     /// <param name="installed">What the program has registered; null for nothing.</param>
     public static string[] ChooseTraining(
-        Func<string, ConfigSection> parseWith, bool isGenerated, StrategyCatalogue? installed = null)
+        FederationReader reader, Func<string, ConfigSection> parseWith, bool isGenerated, StrategyCatalogue? installed = null)
     {
         const string Automatic = "training.automatic=true";
         ConfigSection root = parseWith(Automatic);
-        FederationOptions tried = FederationReader.ReadForCluster(root, installed);
+        FederationOptions tried = reader.ReadForCluster(root, installed);
         List<string> settings = [];
 
         // A client of another framework keeps the plain averaging that it was written for.
@@ -60,33 +60,33 @@ internal static class RunDefaults
         return [.. settings];
     }
 
-    /// <summary>Whether the run is a study that needs the same sites in every sum.</summary>
-    public static bool HasFixedSites(ConfigSection stated) =>
-        StudyRun.IsIn(stated) && !(StudyRun.CanChangeSites(stated) && SelectsAll(stated));
+    /// <summary>Whether the run is of a kind that needs the same sites in every sum.</summary>
+    public static bool HasFixedSites(FederationReader reader, ConfigSection stated) =>
+        reader.FindKind(stated) is { } kind && !(kind.CanChangeSites(stated) && SelectsAll(stated));
 
     /// <summary>Returns the defaults of a run among known sites. Its result does not depend on which site starts first.</summary>
     /// <param name="present">The number of sites with which the run begins.</param>
     /// <param name="quorumMin">The lowest quorum that the sites accept.</param>
     /// <param name="usesSiteData">Whether each site reads its own table or images.</param>
     public static IEnumerable<string> ChooseForSites(
-        ConfigSection stated, IReadOnlyList<string> sites, int present, int quorumMin, bool usesSiteData)
+        FederationReader reader, ConfigSection stated, IReadOnlyList<string> sites, int present, int quorumMin, bool usesSiteData)
     {
         const string SiteData = "data.source=declared";
-        if (HasFixedSites(stated))
+        if (HasFixedSites(reader, stated))
         {
             return [BoundedWait, SiteData, $"run.sites=[{string.Join(", ", sites.Select(HoconText.Quoted))}]"];
         }
 
-        string[] settings = [BoundedWait, .. ChoosePacing(stated, present, quorumMin), $"data.centres={sites.Count}"];
+        string[] settings = [BoundedWait, .. ChoosePacing(reader, stated, present, quorumMin), $"data.centres={sites.Count}"];
         return usesSiteData ? [.. settings, SiteData] : settings;
     }
 
     /// <summary>Selects every site that is present, with a quorum that survives a dropout, where the run allows that.</summary>
     /// <param name="quorumMin">The lowest quorum to choose.</param>
-    public static IEnumerable<string> ChoosePacing(ConfigSection stated, int sites, int quorumMin)
+    public static IEnumerable<string> ChoosePacing(FederationReader reader, ConfigSection stated, int sites, int quorumMin)
     {
-        // A study's masks leave the quorum alone, because its core protects the sites.
-        bool isMasked = stated.String("aggregation.encryption", "none") != "none" && !StudyRun.IsIn(stated);
+        // Only the masks of a training raise the quorum. The other kinds protect their sites by their own rules.
+        bool isMasked = stated.String("aggregation.encryption", "none") != "none" && reader.FindKind(stated) is null;
         quorumMin = Math.Max(quorumMin, isMasked ? SecAggSetting.CohortMin : 1);
         List<string> settings = [];
         if (isMasked && sites <= FewSites && !stated.HasValue("privacy"))

@@ -18,11 +18,12 @@ internal static class SettingWarnings
     /// <summary>Reads a run's settings, and warns of those that have no effect in the given place.</summary>
     /// <param name="installed">What the program has registered; null for nothing.</param>
     public static FederationOptions Read(
-        SettingPlace place, ConfigSection root, MessageSink messages, StrategyCatalogue? installed = null)
+        FederationReader reader, SettingPlace place, ConfigSection root, MessageSink messages,
+        StrategyCatalogue? installed = null)
     {
         bool needsNoStrategy = place is SettingPlace.Start or SettingPlace.AnyFile;
         FederationOptions options =
-            needsNoStrategy ? FederationReader.ReadForCluster(root, installed) : FederationReader.ReadAlone(root, installed);
+            needsNoStrategy ? reader.ReadForCluster(root, installed) : reader.ReadAlone(root, installed);
         Report(IneffectiveSettings.In(place, root, options), messages);
         return options;
     }

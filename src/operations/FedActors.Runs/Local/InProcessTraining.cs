@@ -101,7 +101,7 @@ internal sealed class InProcessTraining : TrainingBackend
         options.Data is { IsTable: true } or { Source: DataSource.Pictures } || options.ReadsSiteData;
 
     private static FederationOptions Read(LocalJob job, ConfigSection root) =>
-        Scenario.AddSites(FederationReader.ReadAlone(root, job.Overrides.Installed), job.Overrides.Sites);
+        Scenario.AddSites(job.Overrides.Reader.ReadAlone(root, job.Overrides.Installed), job.Overrides.Sites);
 
     private static (FederationOptions, FederatedTask) LoadTask(
         LocalJob job, FederationOptions options, ConfigSection root, EarlierStart? earlier)

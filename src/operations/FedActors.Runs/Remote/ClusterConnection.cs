@@ -12,12 +12,15 @@ internal sealed class ClusterConnection : IDisposable
     private readonly IReadOnlyList<string> _seeds;
     private volatile StatusAnswer? _answered;
 
-    private ClusterConnection(PeerTransport transport, IReadOnlyList<string> seeds) => (_transport, _seeds) = (transport, seeds);
+    private ClusterConnection(PeerTransport transport, IReadOnlyList<string> seeds) =>
+        (_transport, _seeds, Module) = (transport, seeds, new TabularClient(this));
 
     /// <summary>The identity in the kit's certificate.</summary>
     public required PeerIdentity Identity { get; init; }
 
     public required RunSigner Signer { get; init; }
+
+    public IClusterModule Module { get; }
 
     /// <summary>The site's records if the configuration belongs to a node; otherwise null.</summary>
     public SiteRecords? Site { get; private init; }

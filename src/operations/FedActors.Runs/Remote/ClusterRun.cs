@@ -20,20 +20,6 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     public RunStatus FetchStatus(CancellationToken cancellation = default) =>
         cluster.AskPatiently(client => client.StatusOfAsync(name, cancellation), cancellation);
 
-    /// <summary>Returns the table of columns that the sites of a network have agreed on, if the seed nodes have one.</summary>
-    public ColumnTable? FetchColumns(CancellationToken cancellation)
-    {
-        try
-        {
-            return cluster.AskPatiently(
-                client => client.SchemaAsync(name, AgreementJson.Default.RunColumns, cancellation), cancellation).Table;
-        }
-        catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
-        {
-            return null;
-        }
-    }
-
     public override ClusterResult Wait(Action<RoundRow>? onRound = null, CancellationToken cancellation = default)
     {
         ClusterResult result = WaitForEnd(onRound, advice: null, cancellation);
@@ -42,9 +28,9 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
             return result;
         }
 
-        if (result.Status.IsStudy)
+        if (cluster.Module.AddResult(result, cancellation) is { } complete)
         {
-            return result with { Study = ClusterResults.WaitForStudy(cluster, name, cancellation) };
+            return complete;
         }
 
         CentresSummary scores = WaitForScores(cancellation);
@@ -173,7 +159,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     {
         if (FindNetwork(round: null, cancellation) is not { } network)
         {
-            return StudyFiles.WriteModel(file, FetchStudySoFar(cancellation));
+            return cluster.Module.SaveModel(this, file, cancellation);
         }
 
         new ModelFetcher(cluster, cancellation).SaveNetwork(network, file);
@@ -186,7 +172,7 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
         DirectoryInfo scratch = Directory.CreateTempSubdirectory("fedactors-model-");
         try
         {
-            string file = Path.Combine(scratch.FullName, SavedModel.FileName);
+            string file = Path.Combine(scratch.FullName, ModelFile.UsualName);
             SaveModel(file, cancellation);
             return File.ReadAllBytes(file);
         }
@@ -245,15 +231,11 @@ internal class ClusterRun(ClusterConnection cluster, string name) : RunHandle
     public ModelPlace FetchNetwork(int? round, CancellationToken cancellation) =>
         cluster.AskPatiently(client => client.ModelAsync(name, round, cancellation), cancellation);
 
-    /// <summary>Returns the result of an analysis, or the trees that the run has grown so far.</summary>
-    public StoredStudy FetchStudySoFar(CancellationToken cancellation = default) => cluster.AskPatiently(
-        client => client.ResultSoFarAsync(name, StoredStudyJson.Default.StoredStudy).WaitAsync(cancellation), cancellation);
-
     private string DescribeScoring() => $"run {name} is waiting for its sites to score the model on their test rows";
 
     private void ReportCore(RunStatus status)
     {
-        if (!_hasReportedCore && ConsentNotice.DescribeCore(status) is { } core)
+        if (!_hasReportedCore && RunText.DescribeCore(status) is { } core)
         {
             _hasReportedCore = true;
             cluster.Messages.ReportStatus(core);

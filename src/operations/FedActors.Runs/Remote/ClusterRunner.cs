@@ -22,11 +22,7 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
     /// <summary>Packs the code of a run whose settings are complete, signs the run, and uploads and submits it.</summary>
     public StartedClusterRun Submit(FederationOptions run, CancellationToken cancellation = default)
     {
-        if (run.Data.Sql.Query is not null)
-        {
-            throw new MalformedInputException("data.sql.query", SqlSettings.OnlyAtSites);
-        }
-
+        cluster.Module.CheckSubmission(run);
         if (IsConcurrent && cluster.LeaderStatus() is { Runs: null } earlier)
         {
             throw new MalformedInputException(

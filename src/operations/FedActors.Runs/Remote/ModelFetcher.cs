@@ -70,7 +70,9 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
 
         try
         {
-            return SavedModel.Open(file).Notes.Keys.Any(note => note.StartsWith("fedactors.", StringComparison.Ordinal));
+            using FileStream content = DurableFile.OpenRead(file);
+            return SafetensorsReader.ReadNotes(content, file).Keys
+                .Any(note => note.StartsWith("fedactors.", StringComparison.Ordinal));
         }
         catch (MalformedInputException)
         {
@@ -88,7 +90,7 @@ internal sealed class ModelFetcher(ClusterConnection cluster, CancellationToken 
         {
             using JsonDocument columns = cluster.AskPatiently(
                 client => client.SchemaAsync(network.RunId, AdminJson.Default.JsonDocument, cancellation), cancellation);
-            return ClusterModel.CompleteCard(BeginCard(network), columns.RootElement, cluster.Messages.Note);
+            return cluster.Module.CompleteCard(BeginCard(network), columns.RootElement);
         }
         catch (Exception error) when (Reply.Classify(error) is ReplyKind.MissingRoute)
         {

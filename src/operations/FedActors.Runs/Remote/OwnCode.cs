@@ -132,7 +132,7 @@ internal static class OwnCode
         List<string> sentences =
         [
             .. omitted.GroupBy(each => each.Reason, each => each.Name)
-                .Select(names => $"Left out, because {names.Key}: {Cells.List([.. names])}."),
+                .Select(names => $"Left out, because {names.Key}: {Quote.List([.. names])}."),
         ];
         string[] named = [.. CodePacker.LeftOut(model, code).Except(omitted.Select(each => each.Name))];
         if (named is not [])

@@ -1,5 +1,3 @@
-using FedActors.Analyses.SavedModels.Rescoring;
-
 namespace FedActors.Runs.Remote;
 
 /// <summary>A successor that has ended with a model.</summary>
@@ -40,7 +38,7 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
             return active.Run;
         }
 
-        FederationOptions next = FederationReader.ReadText(line.Settings, "the successor's settings");
+        FederationOptions next = cluster.Module.Reader.ReadText(line.Settings, "the successor's settings");
         foreach (string notice in (line.Changes ?? []).Concat(DescribeCharge(next)))
         {
             cluster.Messages.ReportStatus(notice);
@@ -80,7 +78,7 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
                 return successor.FetchStatus(cancellation).Verdict ?? Decline("a later run has taken this one's place");
             }
 
-            if (open.Stage == SuccessorStage.Trained && TryCompare(open) is { } refusal)
+            if (open.Stage == SuccessorStage.Trained && cluster.Module.TryCompare(open, Submit, cancellation) is { } refusal)
             {
                 return Decline(refusal);
             }
@@ -104,34 +102,6 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
 
     private static RunVerdict Decline(string reason) =>
         new(VerdictKind.NotJudged, $"There is no comparison: {reason.TrimEnd('.')}.");
-
-    /// <summary>Starts the comparison. Returns why that is impossible, or null.</summary>
-    private string? TryCompare(OpenSuccessor open)
-    {
-        FederationOptions successor = FederationReader.ReadText(open.Settings, $"the settings of run {open.Run}");
-        string[] runs = [open.Run, successor.Link!.Predecessor];
-        try
-        {
-            ScoredModel pair = ModelPair.Join(ReadModel(runs[0]), ReadModel(runs[1]));
-            var blob = TensorFile.Of(QueryBlob.Pack(pair.ToBytes()));
-            Sha256Digest digest = blob.Digest();
-            cluster.AskPatiently(client => client.KeepAsync(digest, blob, cancellation), cancellation);
-            AnalysisSpec analysis = ComparisonMethod.Plan(pair, runs, open.EarlierSites);
-            Submit(ComparisonRun.Create(successor, open.Comparison, open.Sites, pair, analysis, digest));
-            return null;
-        }
-        catch (Exception error) when (error is AnalysisException or MalformedInputException)
-        {
-            return error.Message;
-        }
-        catch (ProblemException error) when (Reply.Classify(error) is not ReplyKind.Retryable)
-        {
-            return error.Problem.Detail;
-        }
-    }
-
-    private SavedModel ReadModel(string run) =>
-        SavedModel.FromBytes(new ClusterRun(cluster, run).ReadModel(cancellation), $"the model of run {run}");
 
     /// <summary>Starts a run whose code and models the seed nodes have. Two callers choose the same name, and one wins.</summary>
     private void Submit(FederationOptions run)

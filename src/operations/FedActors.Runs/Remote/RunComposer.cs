@@ -27,16 +27,17 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
             : AddDefaults([.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes], installed);
         if (job.File is null || job.IsMasked)
         {
-            PermissionNotice.DescribeVisibility(run).ToList().ForEach(cluster.Messages.ReportStatus);
+            RunText.DescribeVisibility(run).ToList().ForEach(cluster.Messages.ReportStatus);
         }
 
         return run;
     }
 
     /// <summary>Bounds the run's waits unless the file has its own value, which may be null.</summary>
-    public static FederationOptions ReadFile(ConfigSection root, MessageSink messages, StrategyCatalogue? installed = null)
+    public static FederationOptions ReadFile(
+        FederationReader reader, ConfigSection root, MessageSink messages, StrategyCatalogue? installed = null)
     {
-        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, messages, installed);
+        FederationOptions run = SettingWarnings.Read(reader, SettingPlace.Start, root, messages, installed);
         if (root.IsStated("run.members-min") && run.Run.MembersExpected is not null)
         {
             // The reader cannot tell a stated minimum of 1 from the default, which stored settings list.
@@ -48,7 +49,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
 
     private FederationOptions ComposeFromFile(ConfigSection root, StrategyCatalogue? installed)
     {
-        FederationOptions run = ReadFile(root, cluster.Messages, installed);
+        FederationOptions run = ReadFile(cluster.Module.Reader, root, cluster.Messages, installed);
 
         // Without data.centres, a file does not say how many sites there are.
         if (root.HasValue("data.centres"))
@@ -61,7 +62,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
 
     private FederationOptions AddDefaults(IReadOnlyList<string> stated, StrategyCatalogue? installed)
     {
-        var plan = new RemoteRun(stated, installed);
+        var plan = new RemoteRun(cluster.Module.Reader, stated, installed);
         if (plan.BringsCode)
         {
             RunUpload.RequireSupport(cluster);
@@ -73,8 +74,9 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         // A researcher cannot see which names other people's runs have taken.
         string name = $"{plan.Kind}-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
         ConfigSection root = RemoteRun.Parse(plan.Complete(name, sites));
-        FederationOptions run = SettingWarnings.Read(SettingPlace.Start, root, cluster.Messages, installed);
-        PermissionNotice.DescribeRun(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);
+        FederationOptions run =
+            SettingWarnings.Read(cluster.Module.Reader, SettingPlace.Start, root, cluster.Messages, installed);
+        cluster.Module.DescribeNeeds(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);
         if (!run.HasFixedSites)
         {
             // A study waits for offline sites, because only those that have consented could join it later.
@@ -125,7 +127,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
             int online = run.FirstMembers - offline.Length;
             if (online < Math.Max(run.UploadsMin, Steering.MaskedMin(run)))
             {
-                cluster.Messages.ReportStatus($"The run waits for sites that are offline: {Cells.List(offline)}.");
+                cluster.Messages.ReportStatus($"The run waits for sites that are offline: {Quote.List(offline)}.");
                 return run.FirstMembers;
             }
 

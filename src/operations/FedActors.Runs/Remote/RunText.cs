@@ -3,6 +3,25 @@ namespace FedActors.Runs.Remote;
 /// <summary>Messages about a cluster's runs, shared by several operations.</summary>
 internal static class RunText
 {
+    /// <summary>Says whether the seed node sees single updates, if the run has any.</summary>
+    public static IEnumerable<string> DescribeVisibility(FederationOptions run)
+    {
+        if (run is not TrainingOptions { Run.IsEvaluation: false })
+        {
+            yield break;
+        }
+
+        yield return run.Run.Encryption is not null
+            ? "Updates are masked, so the seed node sees only their sum."
+            : "The seed node can see each site's update. With --masks and at least three sites, it sees only their sum.";
+    }
+
+    /// <summary>Names the sites that a run cannot do without, or returns null if it has none or has not begun.</summary>
+    public static string? DescribeCore(RunStatus run) => run.Indispensable is [_, ..] sites
+        ? $"run {run.RunId} cannot do without {string.Join(", ", sites.Order(StringComparer.Ordinal))}, "
+            + "and waits if one of them is absent"
+        : null;
+
     /// <summary>Returns why a run is waiting or how it ended, since when, and what to do.</summary>
     public static string Explain(RunLife run, string detail, string? next)
     {

@@ -30,7 +30,7 @@ internal sealed class RunUpload(ClusterConnection cluster, CancellationToken can
     {
         if (run.Model.From is { Digest: { } first } from)
         {
-            TensorFile model = run is TrainingOptions ? from.Open().Stored : EarlierModels.BlobOf(from, run is ScoringOptions);
+            TensorFile model = run.PackModel(from);
             cluster.Ask(client => client.KeepAsync(first, model, cancellation));
         }
 
@@ -116,7 +116,7 @@ internal sealed class RunUpload(ClusterConnection cluster, CancellationToken can
         InputShape LearnShape()
         {
             allowed.GetAwaiter().GetResult();
-            return new SiteShape(cluster, cancellation).Learn(run);
+            return cluster.Module.LearnShape(run, cancellation);
         }
     }
 

@@ -6,36 +6,16 @@ namespace FedActors.Runs.Remote;
 /// <param name="Network">The network that is the last of the files; null if none was saved.</param>
 internal sealed record SavedRun(string[] Files, string[] Pages, ModelPlace? Network)
 {
-    // The name differs from that of a table in use, so that saving results never replaces one.
-    private const string AgreedColumnsFile = $"agreed-{KitColumns.FileName}";
-
     public string? NetworkFile => Network is null ? null : Files[^1];
 
     public string[] Paths => [.. Files, .. Pages];
 
-    /// <param name="directory">The directory for the models, the result and the folder <c>report</c>, or null.</param>
+    /// <param name="directory">The directory for the model and the folder <c>report</c>, or null.</param>
     /// <param name="report">A further directory for the report, or null.</param>
-    public static SavedRun SaveStudy(StoredStudy study, string? directory, string? report)
-    {
-        string command = CommandText.Of("results", "--run", study.Facts.Run, "--report", report ?? "report");
-        StudyFacts facts = study.Facts with { Command = command };
-        using var files = new ResultFiles();
-        string[] pages = AddReports(files, directory, report, () => StudyReport.Files(study.Result, facts));
-        string[] saved = [];
-        if (directory is not null)
-        {
-            AddColumns(files, directory, facts.Columns);
-            saved = StudyFiles.Add(files, directory, study.Result, facts);
-        }
-
-        files.Commit();
-        return new SavedRun(saved, pages, Network: null);
-    }
-
-    /// <inheritdoc cref="SaveStudy" path="/param"/>
-    /// <param name="validation">Null unless the network was cross-validated.</param>
+    /// <param name="addMore">Adds further files to the directory, and returns the paths of those to show.</param>
     public static SavedRun SaveNetwork(
-        ClusterRun run, StoredStudy? validation, string? directory, string? report, CancellationToken cancellation = default)
+        ClusterRun run, string? directory, string? report, Func<ResultFiles, string, string[]> addMore,
+        CancellationToken cancellation)
     {
         using var files = new ResultFiles();
         string[] pages = AddReports(files, directory, report, () => run.FetchReport(cancellation) ?? []);
@@ -45,25 +25,17 @@ internal sealed record SavedRun(string[] Files, string[] Pages, ModelPlace? Netw
             return new SavedRun([], pages, Network: null);
         }
 
-        AddColumns(files, directory, validation is null ? run.FetchColumns(cancellation) : validation.Facts.Columns);
-        string[] result = validation is null ? [] : [StudyFiles.AddResult(files, directory, validation.Result)];
-        string model = Path.Combine(directory, SavedModel.FileName);
+        files.CreateFolder(directory);
+        string[] result = addMore(files, directory);
+        string model = Path.Combine(directory, ModelFile.UsualName);
         ModelPlace network = run.FetchNetwork(round: null, cancellation);
         new ModelFetcher(run.Cluster, cancellation).AddNetwork(files, network, model);
         files.Commit();
         return new SavedRun([.. result, model], pages, network);
     }
 
-    private static void AddColumns(ResultFiles files, string directory, ColumnTable? table)
-    {
-        files.CreateFolder(directory);
-        if (table is not null)
-        {
-            files.Add(Path.Combine(directory, AgreedColumnsFile), ColumnTableText.FormatFile(table));
-        }
-    }
-
-    private static string[] AddReports(
+    /// <returns>The paths of the reports' pages.</returns>
+    public static string[] AddReports(
         ResultFiles files, string? directory, string? report, Func<IReadOnlyList<(string Name, string Text)>> fetch)
     {
         string[] folders = [.. new[] { directory is null ? null : Path.Combine(directory, "report"), report }.OfType<string>()];

@@ -18,10 +18,4 @@ internal static class ConsentNotice
 
     public const string InBrief =
         "A run may continue without a site, or give it less work. The seed node can then work out that site's own sums.";
-
-    /// <summary>Names the sites that a run cannot do without, or returns null if it has none or has not begun.</summary>
-    public static string? DescribeCore(RunStatus run) => run.Indispensable is [_, ..] sites
-        ? $"run {run.RunId} cannot do without {string.Join(", ", sites.Order(StringComparer.Ordinal))}, "
-            + "and waits if one of them is absent"
-        : null;
 }

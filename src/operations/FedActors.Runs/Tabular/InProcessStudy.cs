@@ -20,7 +20,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
         if (output is not null && overrides is { Folder: not null, Ledgers: null })
         {
             // A site answers a resumed study only if it remembers its earlier answers.
-            PrepareDirectory(output, FederationReader.ReadLocalStudy(root, overrides.Sites).Name);
+            PrepareDirectory(output, StudyRun.ReadLocal(root, overrides.Sites).Name);
             _canResume = Directory.CommittedRounds > 0;
             DiscardIdleLedgers();
             overrides = overrides with { Ledgers = Directory.LedgersPath };

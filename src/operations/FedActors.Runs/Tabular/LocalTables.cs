@@ -116,7 +116,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             folders = [.. files.Select(file => Path.GetFileName(Path.GetDirectoryName(file)) ?? "")];
         return Array.Find([stems, folders], AreNames) ?? throw new MalformedInputException(
             "data.csv.files",
-            $"each site is named after its file or folder, and these names are not unique: {Cells.List(files)}. List each file "
+            $"each site is named after its file or folder, and these names are not unique: {Quote.List(files)}. List each file "
             + "once, or rename it.");
     }
 }

@@ -73,7 +73,7 @@ internal sealed class ModelExporter(string destination, ModelFormat? stated, Mes
             return WriteNetwork(network, fetcher);
         }
 
-        StoredStudy study = run.FetchStudySoFar(cancellation);
+        StoredStudy study = ClusterResults.FetchStudySoFar(run, cancellation);
         if (TreeModelFile.Of(study.Result) is { } trees)
         {
             return WriteTrees(trees, study.Facts);

@@ -64,7 +64,7 @@ internal static class ModelScoring
     }
 
     private static FederationOptions ReadRun(ConfigSection root) =>
-        root.HasValue("node") ? NodeReader.Read(root).Federation : FederationReader.ReadForCluster(root);
+        root.HasValue("node") ? TabularSettings.Reader.ReadNode(root).Federation : TabularSettings.Reader.ReadForCluster(root);
 
     private static Scoring OpenInTrainer(SavedModel model, FederationOptions run, PredictionRequest request, MessageSink messages)
     {

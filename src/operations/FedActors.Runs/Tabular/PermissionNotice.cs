@@ -27,19 +27,6 @@ internal static class PermissionNotice
         ];
     }
 
-    /// <summary>Says whether the seed node sees single updates, if the run has any.</summary>
-    public static IEnumerable<string> DescribeVisibility(FederationOptions run)
-    {
-        if (run is not TrainingOptions { Run.IsEvaluation: false })
-        {
-            yield break;
-        }
-
-        yield return run.Run.Encryption is not null
-            ? "Updates are masked, so the seed node sees only their sum."
-            : "The seed node can see each site's update. With --masks and at least three sites, it sees only their sum.";
-    }
-
     /// <summary>Returns what a site has granted, and which common runs it will decline until it grants more.</summary>
     /// <param name="sites">The number of certified and invited sites; null if unknown.</param>
     public static IEnumerable<string> DescribeSite(SitePermissions granted, int? sites)

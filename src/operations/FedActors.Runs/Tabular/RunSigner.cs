@@ -35,7 +35,7 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
 
         // Describe the run as the seed node will read it.
         var asked = RunDescription.Of(
-            FederationReader.ReadText(EffectiveConfiguration.Json(placed), "the run", placed.Strategy.Catalogue));
+            run.Reader.ReadText(EffectiveConfiguration.Json(placed), "the run", placed.Strategy.Catalogue));
         string? excess = project.People.Contains(Member)
             ? project.Excess(asked, run.Methods, now)
             : $"the project {name} does not list {ProjectSummary.Describe(Member)}";

@@ -22,7 +22,7 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
             // A program numbers its sites in its own order, and a study by their names.
             Cue Renumber(Cue cue) => cue with { Site = file.SiteNames.IndexOf(job.NameSite(new ClientId(cue.Site))) };
             _cluster = FleetReader.KeepAway(
-                ScenarioReader.ReadForStudy(root, file.Options, Scenario.FindDirectory(job.File)), file.Declining) with
+                ScenarioReader.ReadForQueries(root, file.Options, Scenario.FindDirectory(job.File)), file.Declining) with
             {
                 Cues = [.. job.Overrides.Cues.Select(cue => cue.Kind == CueKind.KillLeader ? cue : Renumber(cue))],
             };
@@ -89,6 +89,10 @@ internal sealed class SimulatedStudy(LocalJob job, ConfigSection root, MessageSi
 
     protected override bool IsDead(string site) => DeadSites.Contains(_cluster!.Fleet.Sites, site, Simulated.Elapsed);
 
-    protected override StudyFacts CompleteFacts(StudyFacts facts, StudyResult result) =>
-        facts with { Course = Simulated.MeasureCourse(site => result.Attendance?.MeasureWork(site)) };
+    protected override StudyFacts CompleteFacts(StudyFacts facts, StudyResult result)
+    {
+        SiteShare[]? shares = Simulated.MeasureShares(site => result.Attendance?.MeasureWork(site));
+        var course = StudyCourse.Create(shares, Simulated.Log.Timeline.Snapshot(default(Instant) + Simulated.Elapsed));
+        return facts with { Course = course?.AddTables(Simulated.Log) };
+    }
 }

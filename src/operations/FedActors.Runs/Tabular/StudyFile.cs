@@ -18,7 +18,7 @@ internal sealed class StudyFile : IDisposable
     public StudyFile(ConfigSection root, ScenarioOverrides changes, SettingPlace place, MessageSink messages)
     {
         Root = root;
-        StudyOptions options = FederationReader.ReadLocalStudy(root, changes.Sites);
+        StudyOptions options = StudyRun.ReadLocal(root, changes.Sites);
         options = options with { Threads = changes.Threads ?? options.Threads };
         HostSettings.RejectUnknown(root);
         SettingFile? simulator = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;

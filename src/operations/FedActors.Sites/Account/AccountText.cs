@@ -15,7 +15,7 @@ internal static class AccountText
         if (account.DataSets.Select(set => set.LostRun).OfType<string>().ToArray() is [_, ..] lost)
         {
             yield return "The node's state was lost or restored from an older backup, so this account is incomplete. It lacks "
-                + $"{Cells.List(lost)}, and maybe other runs.";
+                + $"{Quote.List(lost)}, and maybe other runs.";
         }
 
         if (account.Charges.DistinctBy(charge => charge.DataSet).Count() > 1)
@@ -30,7 +30,7 @@ internal static class AccountText
 
         if (account.DataSets.SelectMany(set => set.RevealingRuns).ToArray() is [_, ..] runs)
         {
-            yield return $"Despite masks, the seed node may know this site's own sums from {Cells.List(runs)}, as "
+            yield return $"Despite masks, the seed node may know this site's own sums from {Quote.List(runs)}, as "
                 + $"{SiteConsent.Setting} allows.";
         }
 

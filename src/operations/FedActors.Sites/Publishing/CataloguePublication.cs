@@ -45,7 +45,7 @@ internal static class CataloguePublication
         string[] known = [.. offered.Select(column => column.Name)];
         return names?.FirstOrDefault(name => !DataRequest.Names(known, name)) is { } absent
             ? throw new MalformedInputException(table.Profile.Source, $"the site offers no column \"{absent}\". Ignored, key and "
-                + $"group columns cannot be published. Choose from {Cells.List(known)}.")
+                + $"group columns cannot be published. Choose from {Quote.List(known)}.")
             : [.. offered.Where(column => names is null || DataRequest.Names(names, column.Name))];
     }
 

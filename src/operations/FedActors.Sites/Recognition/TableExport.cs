@@ -58,7 +58,7 @@ internal sealed record TableExport(ExportColumn[] Columns, int Rows)
             {
                 if (words.IsMissing(row[place]))
                 {
-                    Problem = $"line {row.Line}: the row key {Cells.List(key)} is empty.";
+                    Problem = $"line {row.Line}: the row key {Quote.List(key)} is empty.";
                     return;
                 }
 
@@ -66,7 +66,7 @@ internal sealed record TableExport(ExportColumn[] Columns, int Rows)
             }
 
             ref long first = ref CollectionsMarshal.GetValueRefOrAddDefault(_lines, value, out bool isRepeated);
-            Problem = isRepeated ? $"line {row.Line}: the row key {Cells.List(key)} repeats that of line {first}." : null;
+            Problem = isRepeated ? $"line {row.Line}: the row key {Quote.List(key)} repeats that of line {first}." : null;
             first = row.Line;
         }
     }

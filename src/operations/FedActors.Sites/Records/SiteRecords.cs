@@ -87,7 +87,7 @@ internal sealed class SiteRecords(
             ConfigurationLoader.Resolved(node, "state", HostSettings.Place.Read(node, "state", NodeSettings.Defaults.State));
         FileOwner.RequireOwnState(directory, HostSettings.Place.Read(node, "kit", NodeSettings.Defaults.Kit));
         return new SiteRecords(directory, [(SiteRequest.DefaultDataSet, usual), .. named],
-            () => NodeReader.Read(ConfigurationLoader.Load(file, settings), hasTrainer: true));
+            () => TabularSettings.Reader.ReadNode(ConfigurationLoader.Load(file, settings), hasTrainer: true));
     }
 
     /// <summary>Whether the node has ever run with this state directory.</summary>

@@ -28,7 +28,7 @@ internal sealed class ColumnDecisions(ColumnScan column, ColumnProfile profile, 
         return _found;
     }
 
-    private static string Some(IEnumerable<string> texts) => Cells.List(texts.Take(ShownMax));
+    private static string Some(IEnumerable<string> texts) => Quote.List(texts.Take(ShownMax));
 
     private string Some(WordKind kind) => Some(Words.Where(word => word.Kind == kind).Select(word => word.First.Text));
 

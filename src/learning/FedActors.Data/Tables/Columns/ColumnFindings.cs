@@ -274,7 +274,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judg
     /// <summary>Asks about short codes in which case seems to carry the meaning, such as the genotypes AA, Aa and aa.</summary>
     private string? CaseDoubt(int levels) =>
         levels == 1 && column.MergedSpellings().FirstOrDefault() is [{ Length: <= 2 }, ..] same
-        ? $"{Cells.List(same)} differ only in case, so they would be one level. Give each a name in data.csv.spellings." : null;
+        ? $"{Quote.List(same)} differ only in case, so they would be one level. Give each a name in data.csv.spellings." : null;
 
     /// <summary>Whether at least 5 % of the rows repeat an earlier value. Only two values may be a flag.</summary>
     public static bool Repeat(long values, long rows) => values > 2 && (rows - values) * 20 >= rows;

@@ -49,7 +49,7 @@ internal static class Dashes
 
         string[] odd = [.. words.Values.Where(word => word.Kind == WordKind.Dash).Except(BesideYesNo(label, options)).Select(word => word.First.Text)
             .Where(text => options.SpelledValue(text, label.Name) == text && Wording.YesOrNo(text) is null && !Cells.MeansNone(text))];
-        return odd.Length == 0 ? null : $"the label column \"{label.Name}\" has the class {Cells.List(odd)}. If that class "
-            + $"represents a missing value, set data.csv.missing = [{Cells.List(odd)}]";
+        return odd.Length == 0 ? null : $"the label column \"{label.Name}\" has the class {Quote.List(odd)}. If that class "
+            + $"represents a missing value, set data.csv.missing = [{Quote.List(odd)}]";
     }
 }

@@ -153,7 +153,7 @@ internal static class MixedColumn
         string meaning = missing.Length == 1 ? "it stands for a missing value" : "these stand for missing values";
         return $"{odd.MinBy(word => word.First.Line)!.First} is not a {(kind == ColumnKind.Number ? "number" : "date")}, "
             + $"although {(isMost ? "most values in the column are" : "the column seems to be a measurement")}. Correct it, "
-            + (missing.Length == 0 ? "" : $"set data.csv.missing = [{Cells.List(missing)}] if {meaning}, ")
+            + (missing.Length == 0 ? "" : $"set data.csv.missing = [{Quote.List(missing)}] if {meaning}, ")
             + $"or list the column in data.csv.categorical{(column.Reading.IsLiteral ? " or data.csv.numeric" : "")}.";
     }
 

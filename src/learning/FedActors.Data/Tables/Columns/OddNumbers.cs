@@ -25,13 +25,13 @@ internal static class OddNumbers
         bool HasAsOrdinaryValue(ColumnScan column) =>
             found.Any(odd => column.Sample.Contains(odd.Number) && !found.Contains(odd with { Name = column.Name }));
         string[] others = [.. numeric.Where(HasAsOrdinaryValue).Select(column => column.Name)];
-        string caution = others is [] ? "" : $". That applies to every column, also to {Cells.List(others)}. For one column, "
+        string caution = others is [] ? "" : $". That applies to every column, also to {Quote.List(others)}. For one column, "
             + "use ifelse() in the site's data.derive";
         string[] numbers = [.. found.OrderBy(odd => odd.Number).Select(odd => odd.Text).Distinct()];
         string[] places = [.. found.Select(odd => $"{odd.Name} ({odd.Text})")];
         return found.Length == 0 ? null : new("suspicious values occur repeatedly and lie far from the rest of their column",
             $"{string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}",
-            $"If they represent missing values, set data.csv.missing = [{Cells.List(numbers)}]{caution}")
+            $"If they represent missing values, set data.csv.missing = [{Quote.List(numbers)}]{caution}")
         {
             AffectsPrediction = true,
             IsDoubtful = found.Any(odd => odd.Number <= -9 || AreNines(odd.Number)),

@@ -40,7 +40,7 @@ internal static partial class ParquetFolder
             .ToLookup(file => IsPart(Path.Combine(folder, file)));
         if (!files[true].Any())
         {
-            string found = files[false].Any() ? $"; it contains {Cells.List(files[false])}" : "";
+            string found = files[false].Any() ? $"; it contains {Quote.List(files[false])}" : "";
             throw new MalformedInputException(folder, $"the folder contains no Parquet files{found}. Specify a single table "
                 + "file, or a folder of Parquet files.");
         }

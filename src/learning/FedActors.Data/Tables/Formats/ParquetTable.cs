@@ -25,7 +25,7 @@ internal sealed class ParquetTable
             string[] adds = [.. names.Except(Names).Where(name => !GeneratedIndex.IsName(name))];
             if (lacks.Length + adds.Length > 0)
             {
-                string?[] differences = [lacks.Length > 0 ? $"lacks {Cells.List(lacks)}" : null, adds.Length > 0 ? $"adds {Cells.List(adds)}" : null];
+                string?[] differences = [lacks.Length > 0 ? $"lacks {Quote.List(lacks)}" : null, adds.Length > 0 ? $"adds {Quote.List(adds)}" : null];
                 throw new MalformedInputException(source,
                     $"the part {part.Name} has different columns from {parts[0].Name}: it "
                     + $"{string.Join(" and ", differences.OfType<string>())}. Write all parts with the same columns, or move "

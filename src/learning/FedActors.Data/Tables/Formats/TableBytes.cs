@@ -163,9 +163,9 @@ internal sealed class TableBytes
             [var only] => only,
             [] => throw new MalformedInputException(_path,
                 $"the file is a {format} archive without a "
-                + $"table{(files.Length == 0 ? "" : $"; it contains {Cells.List(files)}")}."),
+                + $"table{(files.Length == 0 ? "" : $"; it contains {Quote.List(files)}")}."),
             _ => throw new MalformedInputException(_path,
-                $"the file is a {format} archive with several tables: {Cells.List(tables)}. Unpack it, and specify one of them."),
+                $"the file is a {format} archive with several tables: {Quote.List(tables)}. Unpack it, and specify one of them."),
         };
     }
 

@@ -39,7 +39,7 @@ internal sealed class HeaderNames(string source, TableOptions options, char deli
             for (int number = 2; !places.TryAdd(names[i], i); number++)
             {
                 names[i] = AreSame(places[name], i, header) ? $"{name} ({number})" : throw new MalformedInputException(
-                    source, $"line {header.Line}: columns {places[name] + 1} and {i + 1} are both named \"{Cells.Shorten(name)}\". Rename one.");
+                    source, $"line {header.Line}: columns {places[name] + 1} and {i + 1} are both named \"{Quote.Shorten(name)}\". Rename one.");
             }
         }
 

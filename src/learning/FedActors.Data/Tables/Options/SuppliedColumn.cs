@@ -12,6 +12,6 @@ internal sealed record SuppliedColumn(VectorSlot? Slot, bool HasOffsets)
     public static string? DescribeInfinities(IEnumerable<SuppliedColumn> columns, IEnumerable<string> names)
     {
         string[] found = [.. columns.Zip(names).Where(each => each.First.HasInfinity).Select(each => each.Second)];
-        return found is [] ? null : $"infinite numbers in {Cells.List(found)} count as missing values";
+        return found is [] ? null : $"infinite numbers in {Quote.List(found)} count as missing values";
     }
 }

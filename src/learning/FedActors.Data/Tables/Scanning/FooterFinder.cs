@@ -98,14 +98,14 @@ internal sealed class FooterFinder(ColumnAbove[] above, Cells cells)
     {
         if (_unproven is ({ } row, _))
         {
-            yield return new($"line {row.Line} ({Cells.List([row.Text])}) is kept as data", "nothing proves that it is a footer",
+            yield return new($"line {row.Line} ({Quote.List([row.Text])}) is kept as data", "nothing proves that it is a footer",
                 $"To skip it, set {Setting} = {_footer.Count + 1}") { AffectsPrediction = true };
         }
 
         if (_footer is [var first, ..])
         {
             bool areTotals = _footer.TrueForAll(each => each.TotalProof is not null);
-            string texts = Cells.List(_footer.Select(each => each.Row.Text));
+            string texts = Quote.List(_footer.Select(each => each.Row.Text));
             yield return new(
                 _footer.Count == 1 ? $"the last row ({texts}) is a {(areTotals ? "total" : "remark")} and is skipped"
                     : $"the last rows ({texts}) are {(areTotals ? "" : "remarks or ")}totals and are skipped",

@@ -16,8 +16,8 @@ internal static class TableNotes
 
         Say(file.Entry is not null, $"the table in the archive is {file.Entry}");
         Say(file.Parquet is { Parts: [{ Name.Length: > 0 }, ..] }, $"the table has {file.Parquet?.Parts.Count} Parquet part{(file.Parquet?.Parts.Count == 1 ? "" : "s")}");
-        Say(file.SkippedFiles.Count > 0, $"files that are not Parquet are skipped: {Cells.List(file.SkippedFiles)}");
-        Say(file.Parquet is { Unread.Count: > 0 }, $"columns of lists, maps or other compound values are read as empty: {Cells.List(file.Parquet?.Unread ?? [])}");
+        Say(file.SkippedFiles.Count > 0, $"files that are not Parquet are skipped: {Quote.List(file.SkippedFiles)}");
+        Say(file.Parquet is { Unread.Count: > 0 }, $"columns of lists, maps or other compound values are read as empty: {Quote.List(file.Parquet?.Unread ?? [])}");
         Say(file.Sheet is not null, $"the table is in the sheet \"{file.Sheet}\"; set data.csv.sheet to use another");
         Say(file.EncodingNote is not null, file.EncodingNote!);
         Say(file.IsDamaged, "the text is UTF-8 except for a few invalid bytes, which are replaced by \uFFFD");

@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Scenarios;
+namespace FedActors.Simulation.Tabular;
 
 /// <summary>
 /// A simulated model has all sites' classes and categories from the start. This class finds the late sites for which a cluster

@@ -1,4 +1,4 @@
-namespace FedActors.Runs.Remote;
+namespace FedActors.Runs.Tabular;
 
 /// <summary>
 /// Learns the inputs and outputs of a network on a machine without data. If no earlier run has found them, a run without code
@@ -23,7 +23,7 @@ internal sealed class SiteShape(ClusterConnection cluster, CancellationToken can
         };
 
         // A project can complete the request for data.
-        var placed = FederationReader.ReadText(EffectiveConfiguration.Json(cluster.Signer.Sign(question, cluster)), "the run");
+        var placed = run.Reader.ReadText(EffectiveConfiguration.Json(cluster.Signer.Sign(question, cluster)), "the run");
         return FindKnown(placed) ?? AskSites(question, placed);
     }
 

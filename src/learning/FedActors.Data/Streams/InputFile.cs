@@ -1,4 +1,4 @@
-namespace FedActors.Analyses.SavedModels.Inference;
+namespace FedActors.Data.Streams;
 
 /// <summary>Validates the paths that a caller names as inputs.</summary>
 internal static class InputFile

@@ -1,10 +1,16 @@
-namespace FedActors.Configuration.Validation;
+namespace FedActors.Configuration.Tabular;
 
-/// <content>The rules for analyses and boosted trees.</content>
-internal sealed partial class FileRules
+/// <summary>The <see cref="SettingRules"/> of a study's file.</summary>
+internal sealed class StudyRules(SettingRules rules, ConfigSection root, FederationOptions options)
 {
+    private RunOptions Run => options.Run;
+    private LocalTraining Local => options.Run.Local;
+    private ModelOptions Model => options.Model;
+    private DataOptions Data => options.Data;
+    private string Source => SettingType.Kebab(Data.Source);
+
     /// <param name="plan">The analyses that the file states; null for none.</param>
-    public void AddStudy(StudyForm form, StudyPlan? plan)
+    public void Add(StudyForm form, StudyPlan? plan)
     {
         bool isPrivateModel = plan is null && options.PersonPrivacy is not null && Model.Kind != ModelKind.Trees;
         (string work, string needs) = plan switch
@@ -57,7 +63,7 @@ internal sealed partial class FileRules
                 + "columns). Remove this setting.")
             .Refuse("validation without a predictive model", options.Validation is not null && fitsNothing,
                 "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove this section.");
-        AddCommon(hasModel: plan is null);
+        new FileRules(rules, root, options, isNode: false).AddCommon(hasModel: plan is null);
         AddTrees(form == StudyForm.Trees);
         AddContest(form == StudyForm.Contest);
         AddPrivateModel(form == StudyForm.PrivateModel);
@@ -97,7 +103,7 @@ internal sealed partial class FileRules
     private void AddTrees(bool isTrees)
     {
         bool knowsLabel = isTrees && (Data.IsTable || Data.RequestForSites.Regression is not null);
-        string? otherKind = knowsLabel ? OfOtherKind(Run.BestBy, Data.IsRegression) : null;
+        string? otherKind = knowsLabel ? FileRules.OfOtherKind(Run.BestBy, Data.IsRegression) : null;
         string? metric = Run.BestMetric ?? Run.BestBy?.Name();
         RunRules.AddMetric(rules, Run, isTrees);
         rules.With("Trees", isTrees)
