@@ -213,7 +213,7 @@ public sealed class ClientMachineTests : ClientMachineCase
         InPhase(ClientPhase.Training);
         Expect(
             Step(new ClientInput.FromAggregator(new ClientMessage.Superseded(new Incarnation(9)))),
-            "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -", "no timer Heartbeat", "stop: a newer process of this site has joined with the same kit (incarnation #9)");
+            "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -", "no timer Heartbeat", "stop: a newer process of this site has joined with the same kit");
         Expect(Task(5));
         Expect(Step(new ClientInput.Start()));
     }

@@ -69,7 +69,7 @@ public sealed class RoundMachineTests
             .Lost(3).Expect("[slot 3 DroppedOut]").Deadline().Expect(
                 "no timer Deadline", "no timer Resend", "[slot 1 Straggler]", "cancel 3.2.1 -> 11#1", "no timer Deadline", "no timer Resend", "[round 3.2 failed]");
         Assert.Equal(
-            "1 of 4 selected sites delivered an update; the quorum is 3. Slots: 1 counted, 1 straggling, 1 dropped out, 1 declined. "
+            "1 of 4 selected sites delivered an update; the quorum is 3. Tasks: 1 counted, 1 straggling, 1 dropped out, 1 declined. "
             + "client-11 missed the deadline; if training needs more time, raise run.deadline or set it to auto. "
             + "First reason given, by client-12: the disk is full",
             round.Machine.FailureReason);

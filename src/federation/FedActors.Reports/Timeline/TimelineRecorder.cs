@@ -19,6 +19,7 @@ internal sealed class TimelineRecorder
     private int _missing;
     private bool _isPartial, _isPaused;
     private RoundEncoding? _encoding;
+    private Standstill? _standstill;
 
     /// <param name="earlier">What earlier leaders recorded.</param>
     public TimelineRecorder(RunTimeline? earlier = null)
@@ -70,8 +71,24 @@ internal sealed class TimelineRecorder
         _sites.GetValueOrDefault(signal.Client.Value)?.Open?.Hear(_now, signal);
     }
 
+    /// <summary>Leaves a standstill of the seed node out of the clock, so that it is not drawn as the sites' work.</summary>
+    public void Skip(Instant now, Standstill standstill)
+    {
+        if (standstill != _standstill && _from is not null)
+        {
+            _skipped += Math.Clamp(now.Microseconds - _skipped - _now, 0, (long)standstill.Length.TotalMicroseconds);
+        }
+
+        _standstill = standstill;
+    }
+
     public void Hear(Instant now, RunEvent happened)
     {
+        if (happened is RunEvent.StoodStill stood)
+        {
+            Skip(now, stood.Standstill);
+        }
+
         Advance(now);
         _incidents.Hear(happened);
         switch (happened)

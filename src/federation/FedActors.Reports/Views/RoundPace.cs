@@ -14,6 +14,9 @@ internal sealed record RoundPace
     public double? Seconds => Rounds is [] ? null
         : (Rounds.Sum(round => round.Seconds + round.Wait) - Rounds.Max(round => round.Wait)) / Rounds.Length;
 
+    /// <summary>Leaves a standstill of the seed node out of the next wait.</summary>
+    public RoundPace Postpone(TimeSpan delay) => this with { ClosedAt = ClosedAt + delay };
+
     public RoundPace Add(RoundRecord record)
     {
         // A region records the rounds that its parent has completed without it.

@@ -50,6 +50,7 @@ internal sealed record RunActivity
         RunEvent.WaitingForAbove region => Wait(new RunNotice.AboveIsBusy(region.Round?.Value)) with { SitesNeeded = null },
         RunEvent.RoundStarted started => Open(started.Plan),
         RunEvent.ClientsInvited invited => this with { OpenRound = invited.Plan },
+        RunEvent.Postponed moved => this with { OpenRound = moved.Plan, Pace = Pace.Postpone(moved.Delay) },
         RunEvent.SlotReopened when Notice is RunNotice.SitesMissing => this with { Phase = RunPhase.Collecting, Notice = null },
         RunEvent.SlotEnded { Outcome: SlotOutcome.Counted } => this with { Counted = Counted + 1 },
         RunEvent.RoundFailed { HasWrapped: true } => this with { OpenRound = null },

@@ -160,6 +160,7 @@ internal sealed class AggregatorProcess : IClientLinks
             Stepped = Run.Steps.Offer,
             Evaluator = Run.Task.Evaluator,
             Clock = () => Seed.Time.Now,
+            Standstills = () => Seed.Standstills,
             Observe = Observe,
             Ended = end => Run.OnEnded(this, end),
             MayPerform = Run.MayPerform is { } may ? effect => may(this, effect) : null,

@@ -13,6 +13,7 @@ internal sealed class SeedProcess
     private readonly List<LeadershipEffect> _effects = [];
     private readonly SeedLane[] _lanes;
     private TimeSpan _restartAfter;
+    private Instant _pausedAt;
 
     public SeedProcess(SimulatedCluster cluster, SeedComputer host, int boot)
     {
@@ -51,6 +52,9 @@ internal sealed class SeedProcess
     public bool IsAlive => _process.IsAlive;
 
     public bool IsPaused { get; private set; }
+
+    /// <summary>The pauses that a real process would have noticed.</summary>
+    public List<Standstill> Standstills { get; } = [];
 
     public bool ReachesStore => Cluster.Store.Outages == 0 && !Cluster.Links.IsCut(Host.Index, SeedLinks.Store);
 
@@ -107,13 +111,18 @@ internal sealed class SeedProcess
 
     public void Pause()
     {
-        IsPaused = true;
+        (IsPaused, _pausedAt) = (true, Time.Now);
         _process.Pause();
         Array.ForEach(_lanes, lane => lane.Pause());
     }
 
     public void Resume()
     {
+        if (IsPaused && Time.Now - _pausedAt >= Standstill.LengthMin)
+        {
+            Standstills.Add(new Standstill(_pausedAt.Microseconds, Time.Now.Microseconds));
+        }
+
         IsPaused = false;
         _process.Resume();
         Array.ForEach(_lanes, lane => lane.Resume());

@@ -187,7 +187,7 @@ internal static class ScenarioSettings
             + "Kinds that affect one seed node, whether or not it is the leader:\n"
             + "  seed-crash        its process crashes and restarts after the duration\n"
             + "  seed-stop         it releases the lease and stops, and restarts after the duration\n"
-            + "  seed-pause        it is suspended, and then resumes without noticing the pause\n"
+            + "  seed-pause        it is suspended; on resuming, it gives the sites time to return\n"
             + "  seed-cut          it is cut off from the sites, the store and the other seed nodes\n"
             + "  seed-mute         it receives everything, but its messages are lost\n"
             + "  seed-without-store  it is cut off from the store only; if the duration is an odd number of milliseconds, only answers are lost\n"

@@ -146,8 +146,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             case ClientMessage.RoundCommitted committed: OnCommitted(committed); break;
             case ClientMessage.Receipted receipted: OnReceipt(receipted.Receipt); break;
             case ClientMessage.RunEnded ended: OnRunEnded(ended.Reason); break;
-            case ClientMessage.Superseded superseded:
-                Stop($"a newer process of this site has joined with the same kit (incarnation {superseded.Newer})");
+            case ClientMessage.Superseded:
+                Stop("a newer process of this site has joined with the same kit");
                 break;
             default: Sum.Step(this, received); break;
         }

@@ -17,6 +17,9 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     private FollowUpDue? _asked;
     private bool _isWorking;
 
+    // The time of the last step; null before the first.
+    private Instant? _now;
+
     /// <summary>Starts a new run or resumes a run from its journal. Must be called before any input is processed.</summary>
     public void Begin(IExecutorHost<RunInput> host) =>
         host.RunWork(_work.Open, outcome => outcome.Status == WorkStatus.Completed ? outcome.Result : throw NotOpened(outcome));
@@ -46,7 +49,10 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     private bool Step(RunInput message, IExecutorHost<RunInput> host)
     {
         _effects.Clear();
-        machine.Step(ports.Clock(), message, _effects);
+        (Instant? before, Instant now) = (_now, ports.Clock());
+        _now = now;
+        StepStandstills(before, now);
+        machine.Step(now, message, _effects);
         ports.Links.Hold();
         try
         {
@@ -72,6 +78,21 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         }
     }
 
+    /// <summary>A new aggregator also learns of a standstill from which the nodes are still returning.</summary>
+    private void StepStandstills(Instant? before, Instant now)
+    {
+        if (ports.Standstills?.Invoke() is not [.., var last] all || last.To <= before)
+        {
+            return;
+        }
+
+        bool IsNew(Standstill each) => each.To <= now && (before is null ? now < each.ReturnsEnd : each.To > before);
+        foreach (Standstill standstill in all.Where(IsNew))
+        {
+            machine.Step(now, new RunInput.StoodStill(standstill), _effects);
+        }
+    }
+
     private void Perform(RoundEffect effect, IExecutorHost<RunInput> host)
     {
         switch (effect)
@@ -84,7 +105,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                 host.StartTimer((int)timer.Timer, timer.Due, new RunInput.TimerDue(timer.Timer));
                 break;
             case RoundEffect.CancelTimer timer: host.CancelTimer((int)timer.Timer); break;
-            case RoundEffect.Report report: Report(report.Event); break;
+            case RoundEffect.Report report: Report(_now!.Value, report.Event); break;
             case RoundEffect.Notice notice: aggregation.Notify(notice); break;
             case RoundEffect.StopRun stop:
                 _waiting.Clear();
@@ -95,14 +116,14 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         }
     }
 
-    private void Report(RunEvent happened)
+    private void Report(Instant now, RunEvent happened)
     {
         if (happened is RunEvent.RoundCommitted committed)
         {
             aggregation.Advance(committed.Record);
         }
 
-        ports.Observe?.Invoke(ports.Clock(), happened);
+        ports.Observe?.Invoke(now, happened);
     }
 
     /// <summary>
@@ -234,7 +255,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     private void AskStore(IExecutorHost<RunInput> host, RoundNumber round, Func<RoundInput> work, Func<RoundInput> unknown) =>
         Run(host, work, end =>
     {
-        Report(new RunEvent.JournalTrouble(round, Why(end)));
+        Report(ports.Clock(), new RunEvent.JournalTrouble(round, Why(end)));
         return unknown();
     });
 
@@ -244,7 +265,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     {
         if (step.StoreRound is { } round)
         {
-            Report(new RunEvent.JournalTrouble(round, reason));
+            Report(ports.Clock(), new RunEvent.JournalTrouble(round, reason));
         }
 
         return _work.Sum.Failed(step, reason);

@@ -27,6 +27,9 @@ public record RoundPorts
     /// <summary>The host's monotonic clock.</summary>
     public required Func<Instant> Clock { get; init; }
 
+    /// <summary>Returns the standstills of the process up to the last reading of <see cref="Clock"/>, oldest first.</summary>
+    internal Func<IReadOnlyList<Standstill>>? Standstills { get; init; }
+
     /// <summary>
     /// Creates the registry of site certificates for a cohort. Receipts and some sum protocols require this registry.
     /// </summary>

@@ -35,6 +35,15 @@ internal sealed class AwayMembers
         _order.Enqueue(member, (member.Until, _arrivals++));
     }
 
+    /// <summary>Extends every grace period.</summary>
+    public void Postpone(TimeSpan delay)
+    {
+        AwayMember[] members = [.. _order.UnorderedItems.OrderBy(item => item.Priority).Select(item => item.Element)
+            .Where(member => IsAway(member.Client, member.Until))];
+        _order.Clear();
+        Array.ForEach(members, member => Add(member with { Grace = member.Grace + delay, Until = member.Until + delay }));
+    }
+
     public bool Contains(ClientId client) => _until.ContainsKey(client);
 
     /// <summary>Stops tracking a member that has reconnected or has been declared lost for another reason.</summary>

@@ -81,6 +81,9 @@ public sealed class Roster
     internal bool IsPresent(ClientId client) => (uint)client.Value < (uint)_entries.Length
         && _entries[client.Value] is { IsMember: true, IsAway: false, IsUnfit: false, Examples: > 0 };
 
+    internal IEnumerable<ClientId> List() =>
+        Enumerable.Range(0, _entries.Length).Where(id => _entries[id].IsMember).Select(id => new ClientId(id));
+
     internal ClientId[] ListPresent() =>
         [.. Enumerable.Range(0, _entries.Length).Select(id => new ClientId(id)).Where(IsPresent)];
 

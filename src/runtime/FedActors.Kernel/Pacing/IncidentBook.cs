@@ -74,6 +74,16 @@ internal sealed class IncidentBook(Dictionary<int, IReadOnlyList<Incident>>? sto
         Changed?.Invoke(site, incident);
     }
 
+    /// <summary>Forgets the open incident, which has turned out not to be the site's doing.</summary>
+    public void Withdraw(ClientId site)
+    {
+        if (FindOpen(site) is { } open)
+        {
+            Store(site, [.. List(site).SkipLast(1)]);
+            Changed?.Invoke(site, open with { IsOpen = false });
+        }
+    }
+
     /// <summary>Adds an incident that needs no further evidence.</summary>
     public void Note(ClientId site, IncidentCause cause, int firstRound)
     {

@@ -18,6 +18,9 @@ internal sealed record SiteEstimate
     /// <summary>0 if the site has not disclosed the number.</summary>
     public long Examples { get; set; }
 
+    /// <summary>The incarnation of the site's process when it last joined; null if it is unknown.</summary>
+    public long? Process { get; set; }
+
     /// <summary>The committed rounds that include the site's work.</summary>
     public int Counted { get; set; }
 

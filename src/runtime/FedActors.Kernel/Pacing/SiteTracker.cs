@@ -12,6 +12,10 @@ internal sealed class SiteTracker
     // The sites of an earlier leader, until this leader's first commit.
     private ClientId[] _inherited = [];
 
+    // Those of them that this leader's first commit lacked, and when the first site joined this leader.
+    private readonly HashSet<ClientId> _unreturned = [];
+    private Instant? _firstJoinAt;
+
     // The sites that have arrived during the first round. They are newcomers if that round does not take them in.
     private readonly HashSet<ClientId> _arrivals = [];
     private int _selected, _members;
@@ -53,6 +57,7 @@ internal sealed class SiteTracker
             case RunEvent.MemberJoined joined:
                 OnArrival(joined.Client);
                 OnPresence(now, joined.Client, isPresent: true, joined.Members);
+                OnProcess(now, joined);
                 break;
             case RunEvent.MemberLeft left: OnPresence(now, left.Client, isPresent: false, left.Members); break;
             case RunEvent.MemberSilent silent: Track(silent.Client)?.BeginSilence(now); break;
@@ -73,6 +78,8 @@ internal sealed class SiteTracker
                 site.Late = null;
                 site.End(now, task, late.Counted ? late.Steps : null);
                 break;
+            case RunEvent.StoodStill stood when Fleet.Origin is not null: Note(stood.Standstill); break;
+            case RunEvent.Postponed moved: _sites.Values.ToList().ForEach(site => site.Postpone(now, moved.Delay)); break;
             case RunEvent.RoundFailed: OnAttemptEnded([]); break;
             case RunEvent.RoundCommitted { Record.IsRegrouping: false } committed:
                 NoteMissedDepartures(now);
@@ -121,7 +128,7 @@ internal sealed class SiteTracker
     /// <summary>Notes that no site has joined the new leader yet.</summary>
     public void ChangeLeader()
     {
-        _hasSeenAttempt = false;
+        (_hasSeenAttempt, _firstJoinAt) = (false, null);
         _sites.Values.ToList().ForEach(site => site.IsPresent = false);
         _inherited = [.. _sites.Keys];
     }
@@ -132,6 +139,11 @@ internal sealed class SiteTracker
         foreach (ClientId client in _inherited.Where(client => !_sites[client].IsPresent))
         {
             OnPresence(now, client, isPresent: false, _members);
+            if (Incidents.FindOpen(client) is null)
+            {
+                _unreturned.Add(client);
+            }
+
             if (Incidents.FindOpen(client) is not { Kind: IncidentKind.Dropout })
             {
                 Incidents.Lose(client, IncidentCause.Silence);
@@ -140,6 +152,24 @@ internal sealed class SiteTracker
 
         _inherited = [];
     }
+
+    /// <summary>A process that has only taken longer than the others to find the new leader was never silent.</summary>
+    private void OnProcess(Instant now, RunEvent.MemberJoined joined)
+    {
+        _firstJoinAt ??= now;
+        SiteEstimate? site = Find(joined.Client);
+        bool isSameProcess = site?.Process == joined.Incarnation.Value;
+        if (_unreturned.Remove(joined.Client) && isSameProcess && now - _firstJoinAt <= Standstill.ReturnMax)
+        {
+            Incidents.Withdraw(joined.Client);
+        }
+
+        site?.Process = joined.Incarnation.Value;
+    }
+
+    /// <summary>The aggregators before and after a standstill can both report it.</summary>
+    private void Note(Standstill standstill) =>
+        Fleet.Standstills = [.. (Fleet.Standstills ?? []).Union([standstill]).TakeLast(Standstill.KeptMax)];
 
     private void NoteNewcomer(ClientId client) => Incidents.Note(client, IncidentCause.Newcomer, Fleet.LastRound + 1);
 

@@ -73,6 +73,16 @@ internal sealed class TrackedSite(SiteEstimate estimate, FleetEstimate fleet)
         return task;
     }
 
+    /// <summary>A task that was open during a standstill of the seed node says nothing about the site's speed.</summary>
+    public void Postpone(Instant now, TimeSpan delay)
+    {
+        TrackedTask? Move(TrackedTask? task) => task is null ? null : task with
+        {
+            AskedAt = task.AskedAt + delay < now ? task.AskedAt + delay : now, IsTimed = false,
+        };
+        (Open, Late) = (Move(Open), Move(Late));
+    }
+
     public void Abandon(Instant now)
     {
         if (Late is { } task)

@@ -89,6 +89,9 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
         Run.StepRound(now, new RoundInput.DeadlineDue());
     }
 
+    public override void OnPostponed(TimeSpan delay) =>
+        (_reconvening, _checkedAt, _quorumAt) = (_reconvening?.Postpone(delay), null, _quorumAt + delay);
+
     public override bool TryHandle(Instant now, RunInput input)
     {
         if (input is RunInput.TimerDue { Timer: RunTimer.Pace })

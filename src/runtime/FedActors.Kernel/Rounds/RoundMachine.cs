@@ -120,6 +120,19 @@ public sealed class RoundMachine
         }
     }
 
+    /// <summary>Moves the attempt's times after a standstill of the seed node, which is then no part of its duration.</summary>
+    internal void Postpone(Instant now, TimeSpan delay)
+    {
+        delay = delay < now - Plan.StartedAt ? delay : now - Plan.StartedAt;
+        PlannedSlot Move(PlannedSlot slot) =>
+            slot.Budget is { } budget ? slot with { Budget = budget with { TrainUntil = budget.TrainUntil + delay } } : slot;
+        Plan = Plan with
+        {
+            StartedAt = Plan.StartedAt + delay, Deadline = Plan.Deadline + delay, Slots = [.. Plan.Slots.Select(Move)],
+        };
+        Slots.ForgetTimes();
+    }
+
     // 1. Send the tasks, and track clients as they answer, leave and return.
 
     internal void Ask(int slot)

@@ -42,11 +42,20 @@ internal sealed class RoundSlots
     {
         for (int slot = 0; slot < _slots.Length; slot++)
         {
-            if (_slots[slot] is { TimesAsked: 1, Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } done)
+            if (_slots[slot] is { TimesAsked: 1, IsUntimed: false, Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } done)
             {
                 bool isCounted = done.Outcome == SlotOutcome.Counted;
                 yield return new SlotTime(slot, done.EndedAt - done.AskedAt, isCounted, !isCounted && isOverdue, isCounted ? done.Note!.Steps : 0);
             }
+        }
+    }
+
+    /// <summary>Excludes the unfinished tasks from <see cref="Times"/>.</summary>
+    public void ForgetTimes()
+    {
+        foreach (int slot in Where(outcome => outcome is SlotOutcome.Asked or SlotOutcome.Training or SlotOutcome.Folding))
+        {
+            _slots[slot].IsUntimed = true;
         }
     }
 
@@ -178,7 +187,7 @@ internal sealed class RoundSlots
             ? " If training diverged, the cause is the privacy noise, which so few sites cannot average out. No learning rate "
                 + "helps; protect people with --epsilon instead."
             : "";
-        return $"Slots: {string.Join(", ", counts)}.{late}{noise}{first}";
+        return $"Tasks: {string.Join(", ", counts)}.{late}{noise}{first}";
     }
 
     private static string Word(SlotOutcome outcome) => outcome switch
@@ -196,6 +205,7 @@ internal sealed class RoundSlots
         public long Weight;
         public string? Detail;
         public bool IsLost;
+        public bool IsUntimed;
         public Incarnation DeliveredBy;
         public Instant AskedAt;
         public Instant EndedAt;

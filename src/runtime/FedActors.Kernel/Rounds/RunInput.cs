@@ -65,6 +65,9 @@ public abstract record RunInput
         internal Func<ClientId, Capabilities?>? CapabilitiesOf { get; init; }
     }
 
+    /// <summary>The process did not run for a while. This comes before the inputs that were queued meanwhile.</summary>
+    internal sealed record StoodStill(Standstill Standstill) : RunInput;
+
     /// <summary>A timer has fired.</summary>
     public sealed record TimerDue(RunTimer Timer) : RunInput;
 

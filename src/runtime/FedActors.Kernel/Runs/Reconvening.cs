@@ -9,6 +9,8 @@ namespace FedActors.Core.Runs;
 /// <param name="Until">The time at which the run stops waiting for missing members.</param>
 internal sealed record Reconvening(IReadOnlyList<ClientId> Cohort, Instant Until)
 {
+    public Reconvening Postpone(TimeSpan delay) => this with { Until = Until + delay };
+
     /// <summary>Whether a member is still missing and the wait has not expired.</summary>
     public bool Waits(Roster roster, Instant now)
     {

@@ -10,6 +10,7 @@ public sealed class RunMachine
     private readonly Schedule _schedule;
     private readonly SumLimits _limits;
     private readonly LateUpdates _late;
+    private readonly StandstillRecovery _recovery;
     private Instant _startedAt;
     private RoundNumber _firstAfterTakeOver;
     private bool _hasReportedWaiting, _awaitsShift;
@@ -36,6 +37,8 @@ public sealed class RunMachine
         (Turns, ShiftQuorum) = (new ShiftTurns(this), new ShiftQuorum(this));
         Setting.Rules.IsShift = () => ShiftQuorum.Value is not null;
         _schedule = Schedule.For(this);
+        _recovery = new StandstillRecovery(this, Postpone);
+        Members.IsExcused = _recovery.Excuses;
     }
 
     /// <summary>How the run ended, or null while the run is in progress.</summary>
@@ -89,7 +92,7 @@ public sealed class RunMachine
     internal bool WaitsForRetry { get; private set; }
 
     /// <summary>Whether members may be given new tasks now.</summary>
-    internal bool MayAsk => IsRunning && !WaitsForRetry && !IsPaused && _stopReason is null;
+    internal bool MayAsk => IsRunning && !WaitsForRetry && !IsPaused && _stopReason is null && !_recovery.IsHeld;
 
     private bool IsRunning => End is null && Setting.Epoch.Value != 0;
 
@@ -105,12 +108,13 @@ public sealed class RunMachine
             return;
         }
 
-        if (!_schedule.TryHandle(now, input))
+        if (!_recovery.TryHandle(now, input) && !_schedule.TryHandle(now, input))
         {
             Handle(now, input);
         }
 
-        if (Round is { Phase: RoundPhase.Collecting } open)
+        _recovery.Review(now);
+        if (Round is { Phase: RoundPhase.Collecting } open && !_recovery.IsHeld)
         {
             _schedule.OnCollecting(now, open);
         }
@@ -127,6 +131,15 @@ public sealed class RunMachine
             StopOrStartRound(now);
             Track(now);
         }
+
+        _recovery.EndStep(now);
+    }
+
+    private void Postpone(Instant now, TimeSpan delay)
+    {
+        Members.Postpone(now, delay);
+        Round?.Postpone(now, delay);
+        _schedule.OnPostponed(delay);
     }
 
     private void Track(Instant now)
@@ -626,7 +639,7 @@ public sealed class RunMachine
 
     private void OnSessionLost(Instant now, RunInput.SessionLost lost)
     {
-        if (Options.ReconnectGrace == TimeSpan.Zero)
+        if (Options.ReconnectGrace == TimeSpan.Zero && !_recovery.IsHeld)
         {
             Lose(now, new LostMember(lost.Client, lost.Incarnation, "its session ended", Departure.Disconnected));
         }

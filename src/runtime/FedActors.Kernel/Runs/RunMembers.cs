@@ -11,8 +11,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     // for display and task sizing.
     private const int CapabilitiesMax = 1 << 16;
 
-    // If a timer fires at least this late, the process is assumed to have been suspended.
-    private static readonly TimeSpan StandstillMin = TimeSpan.FromSeconds(1);
+    // If a timer fires at least this late, the aggregator is assumed to lag behind its messages.
+    private static readonly TimeSpan LagMin = TimeSpan.FromSeconds(1);
 
     // A node reports its own time to connect, so it must not be able to hold up a round with it.
     private static readonly TimeSpan ReconnectingMax = TimeSpan.FromSeconds(14.5);
@@ -27,6 +27,9 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
 
     /// <summary>The members that are silent, but keep their tasks for now.</summary>
     public SilentMembers Awaited => field ??= new SilentMembers(options, Roster);
+
+    /// <inheritdoc cref="StandstillRecovery.Excuses"/>
+    public Func<Instant, bool> IsExcused { get; set; } = _ => false;
 
     public int Responsive => Roster.Count - Awaited.Count;
 
@@ -125,7 +128,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     {
         if (_overdue.Count > 0 && Roster.IsMember(client, incarnation) && _overdue.Remove(client))
         {
-            bool wasQuiet = Roster.IsLate(client, now, options.HeartbeatInterval);
+            bool wasQuiet = Roster.IsLate(client, now, options.HeartbeatInterval) && !IsExcused(now);
             effects.Add(new RoundEffect.Report(new RunEvent.MemberAlive(client, wasQuiet)));
         }
     }
@@ -179,7 +182,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     public void LoseSession(Instant now, RunInput.SessionLost lost, List<RoundEffect> effects)
     {
         (ClientId client, SessionEnd end) = (lost.Client, lost.End);
-        if (MayAwait(client) && Awaited.IsLinkFault(now, client, end))
+        bool isExcused = IsExcused(now) && !Awaited.Contains(client);
+        if (!isExcused && MayAwait(client) && Awaited.IsLinkFault(now, client, end))
         {
             // A close has crossed the link, so a node that is still running can reconnect soon.
             TimeSpan? waitMax = !options.AdaptiveTimeouts.HasFlag(AdaptiveTimeouts.Reconnect) ? options.ReconnectGrace
@@ -208,6 +212,15 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
         // A connection takes at least two round trips. Noticing the loss, the upgrade, the welcome and the hello take three more.
         TimeSpan needed = connectTime * 3 < ReconnectingMax ? connectTime * 3 : ReconnectingMax;
         return options.ReconnectGrace + needed;
+    }
+
+    /// <summary>Takes a standstill of the seed node out of every member's silence and grace period.</summary>
+    public void Postpone(Instant now, TimeSpan delay)
+    {
+        Roster.Excuse(delay, now);
+        _silenceDue += delay;
+        _away.Postpone(delay);
+        Awaited.Postpone(delay);
     }
 
     /// <summary>Returns the members whose reconnect grace period has expired.</summary>
@@ -257,11 +270,10 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     /// <summary>Returns the members that exceeded the heartbeat timeout or that the failure detector suspects.</summary>
     private List<LostMember> Suspects(Instant now)
     {
-        if (now - _silenceDue is var standstill && standstill > StandstillMin)
+        if (now - _silenceDue is var lag && lag > LagMin)
         {
-            // This process was suspended, so messages that the members sent in the meantime are still queued. Do not count the
-            // suspension as silence.
-            Roster.Excuse(standstill, now);
+            // The messages that the members sent in the meantime are still queued, so the lag is not their silence.
+            Roster.Excuse(lag, now);
         }
 
         List<LostMember> lost = [.. Roster.SilentSince(now + -options.SilenceMax)

@@ -62,6 +62,11 @@ internal abstract class Schedule(RunMachine run)
     {
     }
 
+    /// <summary>Moves the schedule's own time limits after a standstill of the seed node.</summary>
+    public virtual void OnPostponed(TimeSpan delay)
+    {
+    }
+
     /// <summary>Called after the open round has processed its deadline.</summary>
     public virtual void OnDeadline()
     {

@@ -53,7 +53,8 @@ internal sealed class SilentMembers(RoundOptions options, Roster roster)
     public void Await(Instant now, ClientId client, TimeSpan? waitMax, List<RoundEffect> effects)
     {
         Instant heard = roster.HeardAt(client);
-        TimeSpan work = _working.TryGetValue(client, out (RoundNumber, Instant Since) task) ? heard - task.Since : default;
+        bool hasWorked = _working.TryGetValue(client, out (RoundNumber, Instant Since) task) && task.Since < heard;
+        TimeSpan work = hasWorked ? heard - task.Since : default;
         bool isNew = !Contains(client);
         Instant until = isNew ? heard + PatienceMin + work : _silent[client].Until;
         until = waitMax is { } wait && now + wait < until ? now + wait : until;
@@ -82,6 +83,19 @@ internal sealed class SilentMembers(RoundOptions options, Roster roster)
         .Select(member => new LostMember(
             member.Key, roster.IncarnationOf(member.Key), $"silent for {(now - member.Value.Since).TotalSeconds:0.0} s",
             Departure.Silent));
+
+    public void Postpone(TimeSpan delay)
+    {
+        foreach ((ClientId client, (Instant since, Instant until)) in _silent.ToArray())
+        {
+            _silent[client] = (since, until + delay);
+        }
+
+        foreach ((ClientId client, (RoundNumber round, Instant since)) in _working.ToArray())
+        {
+            _working[client] = (round, since + delay);
+        }
+    }
 
     public void Forget(ClientId client)
     {

@@ -43,6 +43,8 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         }
     }
 
+    public override void OnPostponed(TimeSpan delay) => _reconvening = _reconvening?.Postpone(delay);
+
     /// <summary>Sites that are away may return, so a run that does not know all of its sites keeps trying.</summary>
     public override bool CanDoWithout(IReadOnlySet<ClientId> unwilling) =>
         Run.Options.Population < Math.Max(Run.Roster.Count, unwilling.Count)

@@ -1,4 +1,4 @@
-namespace FedActors.Core.Pacing;
+namespace FedActors.Core.Rounds;
 
 /// <summary>A time in which the seed node's own process did not run, as in a suspended virtual machine. It is stored.</summary>
 /// <param name="FromMicroseconds">The process's last sign of life before it, as an <see cref="Instant"/>.</param>
