@@ -22,6 +22,9 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     /// <summary>False if the processes' settings were generated, so that warnings about them are of no use.</summary>
     public bool ShowsSettings { get; init; } = true;
 
+    /// <inheritdoc cref="HostLog.IsTerminal"/>
+    public bool IsTerminal { get; init; } = !Console.IsOutputRedirected;
+
     /// <summary>Formats an entry for a log file.</summary>
     public static string LogLine(JsonElement entry) =>
         (entry.TryGetProperty("time", out JsonElement at) && at.TryGetDateTimeOffset(out DateTimeOffset when)
@@ -42,7 +45,8 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
             if (!_isClosed && !stop.IsCancellationRequested && IsShown(entry, isOfSeed))
             {
                 string text = SkippedRounds().Replace(Message(entry), "");
-                output.WriteLine(Screen.Printable($"{time.GetLocalNow():HH:mm:ss} {(isOfSeed ? "" : $"{process}: ")}{text}"));
+                string line = $"{time.GetLocalNow():HH:mm:ss} {(isOfSeed ? "" : $"{process}: ")}{text}";
+                output.WriteLine(Screen.Printable(IsTerminal && Field(entry, "event") == "round" ? RoundLine.Fit(line) : line));
             }
         }
     }
@@ -84,7 +88,8 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
         // The operator's own commands already report the requests that the seed node refuses.
         "network" when Field(entry, "text").Contains($" {LocalFederation.OperatorName} ", StringComparison.Ordinal) => false,
         "round" when isOfSeed => IsRoundDue(Field(entry, "run")),
-        "joined" or "left" or "silent" or "heard" or "cohort" when isOfSeed => true,
+        "joined" or "left" or "silent" or "heard" or "cohort" or "straggler" or "recovered" when isOfSeed => true,
+        "node-arrived" or "node-departed" or "node-returned" or "nodes-changed" when isOfSeed => true,
         "columns" or "resumed" or "next-run" or "validation" or "cost" when isOfSeed => true,
         _ => IsWarning(entry),
     };

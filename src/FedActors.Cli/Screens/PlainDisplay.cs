@@ -7,13 +7,15 @@ namespace FedActors.Cli.Screens;
 /// </summary>
 internal sealed class PlainDisplay
 {
-    /// <summary>The approximate limits on the number of lines printed for rounds and for failed attempts.</summary>
-    public const int LinesMax = 60, FailureLinesMax = 20;
+    /// <summary>The approximate limits on the number of lines printed for rounds, failed attempts and stragglers.</summary>
+    public const int LinesMax = 60, FailureLinesMax = 20, StragglerLinesMax = 10;
 
     private readonly IAnsiConsole _console;
     private readonly TrainingJob _job;
     private readonly RunLog _log;
     private readonly int _stride;
+    private readonly StragglerWatch _stragglers;
+    private int _stragglerLines;
     private bool _saidWaiting;
     private bool _saidTrouble;
     private (RoundNumber Round, string Reason) _saidFailure;
@@ -22,6 +24,7 @@ internal sealed class PlainDisplay
     {
         (_console, _job, _log) = (console, job, log);
         _stride = (job.Rounds + LinesMax - 1) / LinesMax;
+        _stragglers = new StragglerWatch(log.Sites.Fleet);
         log.Changed = OnEvent;
         log.Noted = Write;
     }
@@ -53,6 +56,23 @@ internal sealed class PlainDisplay
                 _saidWaiting = true;
                 Write($"waiting for sites: {waiting.Members} of {waiting.Needed} can take part");
                 break;
+        }
+
+        WriteStragglers(happened);
+    }
+
+    private void WriteStragglers(RunEvent happened)
+    {
+        bool isSampleSecret = _job.Options.Run.Privacy?.Mechanism == PrivacyMechanism.Central;
+        if (_log.NameSite is not { } nameOf || isSampleSecret || _stragglerLines >= StragglerLinesMax)
+        {
+            return;
+        }
+
+        foreach (StragglerNews news in _stragglers.Follow(happened))
+        {
+            _stragglerLines++;
+            Write(news.Describe(nameOf));
         }
     }
 

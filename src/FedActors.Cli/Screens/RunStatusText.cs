@@ -10,7 +10,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
     /// <summary>Returns a headline, followed by the details.</summary>
     public string[] Render() =>
     [
-        $"run {run.RunId}: {RunFilter.WordFor(run.Phase)}, {DescribeProgress()}{(run.IsConcurrent ? "; concurrent" : "")}",
+        $"run {run.RunId}: {NamePhase()}, {DescribeProgress()}{(run.IsConcurrent ? "; concurrent" : "")}",
         .. DescribeCause(),
         .. DescribeNamedMetrics(),
         .. DescribeSites(),
@@ -21,6 +21,8 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         .. DescribeOpenRound(),
         .. run.TimeLeft is { } left ? [$"{left}"] : (string[])[],
     ];
+
+    private string NamePhase() => run.Phase is RunPhase.Collecting or RunPhase.Closing ? "running" : RunFilter.WordFor(run.Phase);
 
     private string DescribeProgress()
     {
@@ -215,8 +217,8 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         var open when run.IsStudy => [$"round {open.Round} ({run.Purpose}): {open.Counted} of {open.Wanted} answers are in"],
         var open =>
         [
-            $"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} nodes "
-            + $"asked{(open.IsPaced ? "" : $"; the deadline is in {Figures.Seconds(open.SecondsLeft)}")}",
+            $"round {open.Round}{(open.Attempt > 1 ? $", attempt {open.Attempt}" : "")}: {open.Counted} of {open.Wanted} updates "
+            + $"are in, {open.Asked} nodes asked{(open.IsPaced ? "" : $"; the deadline is in {Figures.Seconds(open.SecondsLeft)}")}",
         ],
     };
 }

@@ -10,6 +10,7 @@ internal static class SeedStatusText
         SeedStatus status, DateTimeOffset now, CentresSummary? sites = null, string[]? queued = null, RoundRow? best = null)
     {
         List<string> lines = [DescribeLeadership(status, now)];
+        lines.AddRange(StandstillRow.Summarise(status.Standstills, now));
         if (status.RegionOf is { } above)
         {
             lines.Add($"region: takes part as one site in the parent run at {above}");
@@ -26,7 +27,7 @@ internal static class SeedStatusText
         }
 
         lines.AddRange(status.Concurrent.SelectMany(DescribeConcurrent));
-        lines.Add(DescribeNodes(status));
+        lines.Add(DescribeNodes(status, absent: sites?.Missing?.Absent.Count ?? 0));
         if (ClusterText.Summary(status) is { } members)
         {
             lines.Add(members);
@@ -42,7 +43,7 @@ internal static class SeedStatusText
     private static string DescribeLeadership(SeedStatus status, DateTimeOffset now)
     {
         string up = Figures.Seconds((now - status.StartedAt).TotalSeconds);
-        string leads = $"leads at {status.LeaderAddress}, epoch {status.Epoch}; up {up}";
+        string leads = $"leads at {status.LeaderAddress}{(status.Epoch > 1 ? $", epoch {status.Epoch}" : "")}; up {up}";
         return status.Standing switch
         {
             "leading" => $"seed node {status.Seed} {leads}, {status.Software}",
@@ -76,7 +77,7 @@ internal static class SeedStatusText
         return hasSucceeded ? [lines[0]] : [lines[0], .. lines[1..].Select(line => $"  {line}")];
     }
 
-    private static string DescribeNodes(SeedStatus status)
+    private static string DescribeNodes(SeedStatus status, int absent)
     {
         string connected = $"{Figures.Count(status.Sessions, "node")} connected";
         if (status is not { Run: { Phase: not RunPhase.Ended } run, Members: { } count })
@@ -85,7 +86,12 @@ internal static class SeedStatusText
         }
 
         string subject = status.Concurrent.Any() ? $"run {run.RunId}" : "the run";
-        return $"{connected}; {subject} has {Figures.Count(count, "site")}";
+        return (count, absent) switch
+        {
+            (_, > 0) => $"{connected}; {subject} has {Figures.Count(count + absent, "site")}, {absent} of them absent",
+            (0, _) => $"{connected}; no site is present in {subject}",
+            _ => $"{connected}; {subject} has {Figures.Count(count, "site")}",
+        };
     }
 
     private static string[] DescribeStandby(SeedStatus status) => status switch

@@ -45,7 +45,7 @@ internal static class SiteScoreText
         CentreRow? worst = centres.Auc is { } auc ? centres.Rows.FirstOrDefault(row => row.Centre == auc.WorstCentre) : null;
         return worst?.Metrics is not { } metrics ? null
             : $"AUC {MetricText.Auc(metrics)} ({worst.Name ?? $"site {worst.Centre}"}"
-                + (metrics.RarestClassExamples is { } rows ? $", whose rarest class has {Figures.Count(rows, "row")}" : "")
+                + (metrics.RarestClassExamples is { } rows ? $", with {Figures.Count(rows, "row")} in its smallest class" : "")
                 + ") to "
                 + MetricText.Auc(centres.Rows.FirstOrDefault(row => row.Centre == centres.Auc!.BestCentre)?.Metrics);
     }

@@ -23,12 +23,12 @@ internal static class SeedComposition
             .AddSingleton<ILogger>(log)
             .AddSingleton(setup.Stop)
             .AddSingleton(TimeProvider.System)
-            .AddSingleton(new WallClock(TimeProvider.System))
+            .AddSingleton(new StandstillWatch(new WallClock(TimeProvider.System).Now))
             .AddSingleton<BackgroundWork>()
             .AddSingleton(_ => OwnTask.Create(options, log))
             .AddSingleton(_ => new DailyCheck(kit.Warnings, log, TimeProvider.System))
             .AddSingleton(_ => CreateStore(store, options, kit, log))
-            .AddSingleton(provider => CreateState(options, provider.GetRequiredService<WallClock>(), log))
+            .AddSingleton(provider => CreateState(options, provider.GetRequiredService<StandstillWatch>(), log))
             .AddSingleton(_ => CreateNews(log))
             .AddSingleton<SeedView>()
             .AddSingleton<SeedRenewal>()
@@ -52,6 +52,7 @@ internal static class SeedComposition
             .AddSingleton(CreateWatch)
             .AddSingleton(provider => CreateServices(provider, self))
             .AddSingleton<WarmUp>()
+            .AddSingleton<SeedWatch>()
             .AddSingleton<SeedService>();
     }
 
@@ -96,12 +97,15 @@ internal static class SeedComposition
         return new StoreConnection($"{address}", () => StoreFactory.Open(address, store), log, TimeProvider.System);
     }
 
-    private static SeedState CreateState(SeedOptions options, WallClock clock, ILogger log)
+    private static SeedState CreateState(SeedOptions options, StandstillWatch clock, ILogger log)
     {
         RunExports OpenExports() => RunExports.Of(
             options.Federation.Export, Environment.GetEnvironmentVariable,
             trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble)));
-        return new SeedState(clock.Now, options.Federation, options.IsRehearsal ? RunExports.Muted : OpenExports);
+        return new SeedState(clock.Now, options.Federation, options.IsRehearsal ? RunExports.Muted : OpenExports)
+        {
+            Standstills = () => clock.All,
+        };
     }
 
     private static RecentNews CreateNews(HostLog log)
@@ -117,7 +121,7 @@ internal static class SeedComposition
             provider.GetRequiredService<SeedOptions>().Lease with { JitterSeed = BitConverter.ToUInt64(self.Boot.ToByteArray()) };
         return new LeadershipDriver(
             new LeadershipMachine(self, lease), provider.GetRequiredService<StoreConnection>().Store.Lease, self,
-            provider.GetRequiredService<SeedNetwork>().Address, lease.TimeToLive, provider.GetRequiredService<WallClock>().Now);
+            provider.GetRequiredService<SeedNetwork>().Address, lease.TimeToLive, provider.GetRequiredService<StandstillWatch>().Now);
     }
 
     private static LeaderWatch CreateWatch(IServiceProvider provider)
@@ -149,7 +153,7 @@ internal static class SeedComposition
             Router = network.Router,
             State = view.State,
             Sites = view.Sites,
-            Clock = provider.GetRequiredService<WallClock>().Now,
+            Clock = provider.GetRequiredService<StandstillWatch>().Now,
             OpenBook = () => new CertificateBook(kit.Anchors, TimeProvider.System),
             Identity = CertificateTrust.Of(kit, TimeProvider.System, out _),
             Results = view,

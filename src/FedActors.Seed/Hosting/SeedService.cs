@@ -10,7 +10,7 @@ namespace FedActors.Seed.Hosting;
 /// <param name="above">The parent federation; null unless this one is a region.</param>
 internal sealed class SeedService(
     SeedNodeSetup setup, SeedServices seed, SeedNetwork network, SeedView view, LeadershipDriver leadership, LeaderWatch watch,
-    OwnTask own, WarmUp warmUp, BackgroundWork background, SeedCluster? cluster = null, RunAbove? above = null)
+    OwnTask own, WarmUp warmUp, SeedWatch seedWatch, BackgroundWork background, SeedCluster? cluster = null, RunAbove? above = null)
     : ILeadershipHost
 {
     // The sum of these timeouts and the web server's shutdown timeout must stay below the overall shutdown timeout.
@@ -167,6 +167,7 @@ internal sealed class SeedService(
         view.Cluster = () => cluster?.Members();
         view.TermChanged = () => _term?.Changed;
         above?.Tree = seed.Tree;
+        _ = background.Start(() => BackgroundWork.OnOwnThread(() => seedWatch.Run(setup.Stop.Token)));
         _ = background.Add(leadership.Start(this));
         setup.Started?.Invoke();
         if (!seed.Options.IsRehearsal)

@@ -64,7 +64,7 @@ internal sealed class Caller(PeerIdentity who, SeedState state, RunCatalog runs)
         {
             Run = current, Members = current?.Members, Alarms = [], IsIdle = state.IsLoaded && current is null,
             Runs = [.. others.Select(Filter).Prepend(current).OfType<RunStatus>()], Store = status.Store with { Trouble = null },
-            Certificates = null,
+            Certificates = null, Standstills = null,
         };
     }
 

@@ -145,6 +145,7 @@ internal sealed class AggregatorHost
             Evaluator = _options.Task.Evaluator,
             Ranges = new PoolRangeRunner(federation.ThreadCount),
             Clock = _options.Clock,
+            Standstills = _options.Standstills,
             Observe = (now, happened) =>
             {
                 if (!_epoch.IsOver)
@@ -239,6 +240,9 @@ internal sealed record AggregatorHostOptions
     public Action<Sha256Digest, Sha256Digest, CodedUpdate>? Stepped { get; init; }
 
     public required Func<Instant> Clock { get; init; }
+
+    /// <inheritdoc cref="RoundPorts.Standstills"/>
+    public Func<IReadOnlyList<Standstill>>? Standstills { get; init; }
 
     /// <summary>Called on the work pool with the run's stored state when a new aggregator begins.</summary>
     public Action<Epoch, RoundRecord?, RunWish> Opened { get; init; } = (_, _, _) => { };

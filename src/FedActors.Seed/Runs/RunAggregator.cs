@@ -28,6 +28,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
         StackDirectory = term.Seed.Options.State,
         Links = new TracedLinks(lane.Sessions, progress.Exports),
         Clock = term.Seed.Clock,
+        Standstills = term.Seed.State.Standstills,
         OpenBook = term.Seed.OpenBook,
         Identity = term.Seed.Identity,
         Chosen = lane.Choose,

@@ -27,6 +27,9 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
     /// <inheritdoc cref="TimelineRecorder.Bytes"/>
     public (double Download, double Upload) Bytes { get; init; }
 
+    /// <inheritdoc cref="RoundPorts.Standstills"/>
+    public Func<IReadOnlyList<Standstill>> Standstills { get; init; } = () => [];
+
     public void Hear(Instant now, RunEvent happened) => Add(now, happened, default);
 
     public void Hear(TaskSignal signal) => Add(clock(), null, signal);
@@ -34,7 +37,12 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
     public RunTimeline Snapshot()
     {
         TimelineRecorder recorder = _loading.Read(() => _recorder ?? Load());
-        return _gate.Read(() => recorder.Snapshot(_endedAt ?? clock()));
+        lock (_gate)
+        {
+            Instant now = _endedAt ?? clock();
+            SkipStandstills(recorder, now);
+            return recorder.Snapshot(now);
+        }
     }
 
     /// <summary>Stores the timeline if that is due. The next leader takes any later rounds from the journal.</summary>
@@ -90,8 +98,18 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
         }
     }
 
-    private static void Record(TimelineRecorder recorder, Instant now, RunEvent? happened, TaskSignal signal)
+    /// <summary>A transfer's signal or a view can come before the aggregator has reported the standstill.</summary>
+    private void SkipStandstills(TimelineRecorder recorder, Instant now)
     {
+        if (Standstills() is [.., var last] && last.To <= now && last.From > _began)
+        {
+            recorder.Skip(now, last);
+        }
+    }
+
+    private void Record(TimelineRecorder recorder, Instant now, RunEvent? happened, TaskSignal signal)
+    {
+        SkipStandstills(recorder, now);
         if (happened is null)
         {
             recorder.Hear(now, signal);

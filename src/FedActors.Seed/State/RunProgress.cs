@@ -121,6 +121,9 @@ internal sealed class RunProgress
     /// <summary>Whether this is the last model of a training run that has ended.</summary>
     public bool HasTrained(Sha256Digest blob) => _gate.Read(() => _options.Kind.TrainsInRounds && _activity.End?.Model == blob);
 
+    public Dictionary<ClientId, RunMembership> ListMemberships() =>
+        _gate.Read(() => _siteStates.ListMemberships(hasRunEnded: _activity.End is not null));
+
     public bool IsSilent(ClientId client) => _gate.Read(() => _siteStates.Silent.ContainsKey(client));
 
     public TaskKey? TaskOf(ClientId client) =>

@@ -56,6 +56,12 @@ internal sealed class SeedState : IDisposable, IAsyncDisposable
 
     public Instant Now => _clock();
 
+    /// <inheritdoc cref="RoundPorts.Standstills"/>
+    public Func<IReadOnlyList<Standstill>> Standstills { get; init; } = () => [];
+
+    /// <summary>Whether nodes may still be reconnecting after a standstill, so that a missing session says nothing.</summary>
+    public bool IsRecovering => Now is var now && Standstills() is [.., var last] && now < last.ReturnsEnd;
+
     public TimeProvider Time { get; }
 
     /// <summary>The runs that this leader has offered to sites, in that order, including the last few that have ended.</summary>
@@ -154,6 +160,8 @@ internal sealed class SeedState : IDisposable, IAsyncDisposable
         int connected = Math.Max(connectedMin, runs.Max(run => run.Connected));
         string[] sentences = [.. Alarms.Concat(alarms).Select(alarm => $"{alarm}")];
         int? members = current.Members;
+        StandstillRow[] standstills =
+            [.. Standstills().Union(current.Meter?.Standstills ?? []).OrderBy(each => each.To).Select(StandstillRow.Create)];
         lock (_gate)
         {
             var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since)
@@ -166,6 +174,7 @@ internal sealed class SeedState : IDisposable, IAsyncDisposable
             {
                 Runs = [.. statuses.OfType<RunStatus>()],
                 IsIdle = isLoaded && current == Idle,
+                Standstills = standstills is [] ? null : standstills,
             };
         }
     }

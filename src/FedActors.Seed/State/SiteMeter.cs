@@ -10,6 +10,7 @@ internal sealed class SiteMeter(string run, FederationStore store, int dimension
 
     private readonly Lock _gate = new(), _saving = new();
     private readonly SiteTracker _tracker = Resume(run, store, dimension, selectsAll);
+    private StragglerWatch? _stragglers;
     private long _savedAt = time.GetTimestamp();
     private volatile bool _isChanged;
 
@@ -18,12 +19,20 @@ internal sealed class SiteMeter(string run, FederationStore store, int dimension
     /// <summary>Called after the measurements were stored.</summary>
     public Action<FleetEstimate>? Saved { get; set; }
 
-    public void Hear(Instant now, RunEvent happened)
+    public IReadOnlyList<Standstill>? Standstills => _gate.Read(() => _tracker.Fleet.Standstills);
+
+    /// <inheritdoc cref="IncidentBook.ExplainOverdue"/>
+    public IncidentKind ExplainOverdue(ClientId site, int round) => _gate.Read(() => _tracker.Incidents.ExplainOverdue(site, round));
+
+    /// <returns>What the log must say about stragglers.</returns>
+    public StragglerNews[] Hear(Instant now, RunEvent happened)
     {
         lock (_gate)
         {
+            _stragglers ??= new StragglerWatch(_tracker.Fleet);
             _tracker.Hear(now, happened);
             _isChanged = true;
+            return _stragglers.Follow(happened);
         }
     }
 

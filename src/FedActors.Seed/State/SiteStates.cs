@@ -11,6 +11,9 @@ internal sealed class SiteStates
     // When the run gives up each silent site.
     private readonly Dictionary<ClientId, Instant> _silent = [];
 
+    // When each site last joined or left.
+    private readonly Dictionary<ClientId, Instant> _changedAt = [];
+
     /// <summary>The number of sites in the run, or null if this seed node is not the leader.</summary>
     public int? Members { get; set; }
 
@@ -32,6 +35,13 @@ internal sealed class SiteStates
     public int CountAble() => _known.Count(site => site.Value.IsMember && FindLack(site.Key) is null);
 
     public ClientId[] ListDeparted() => [.. _known.Where(site => !site.Value.IsMember).Select(site => site.Key)];
+
+    public Dictionary<ClientId, RunMembership> ListMemberships(bool hasRunEnded) => _known.ToDictionary(
+        site => site.Key,
+        site => new RunMembership(site.Value.IsMember, _changedAt[site.Key])
+        {
+            IsSilent = _silent.ContainsKey(site.Key), HasRunEnded = hasRunEnded,
+        });
 
     public (ClientId Site, string Reason)[] ListUnfit() =>
         [.. _unfit.Keys.Union(_empty.Keys).Select(site => (site, FindLack(site)!))];
@@ -69,11 +79,13 @@ internal sealed class SiteStates
             case RunEvent.MemberJoined joined:
                 Members = joined.Members;
                 _known[joined.Client] = (joined.Incarnation, IsMember: true);
+                _changedAt[joined.Client] = now;
                 _silent.Remove(joined.Client);
                 break;
             case RunEvent.MemberLeft left:
                 Members = left.Members;
                 _known[left.Client] = (left.Incarnation, IsMember: false);
+                _changedAt[left.Client] = now;
                 _silent.Remove(left.Client);
                 _unfit.Remove(left.Client);
                 _empty.Remove(left.Client);
@@ -85,6 +97,7 @@ internal sealed class SiteStates
                 break;
             case RunEvent.MemberSilent silent: _silent[silent.Client] = now + silent.Patience; break;
             case RunEvent.MemberHeard heard: _silent.Remove(heard.Client); break;
+            case RunEvent.Postponed moved: _silent.Keys.ToList().ForEach(site => _silent[site] += moved.Delay); break;
             case RunEvent.MemberUnfit unfit: _unfit[unfit.Client] = unfit.Reason; break;
             case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;
             case RunEvent.MemberEmpty filled: _empty.Remove(filled.Client); break;

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Logs a warning when a site turns out to be left out of the model, and again when the run ends.</summary>
+/// <summary>Logs what the run's account concludes: who is a straggler, and who is left out of the model.</summary>
 internal sealed class ParticipationLog(RunScope run)
 {
     private const int WarnedMax = 10;
@@ -10,6 +10,10 @@ internal sealed class ParticipationLog(RunScope run)
     // A site that left before a failover has never had a session with this seed node.
     private readonly Dictionary<int, string> _registered =
         run.Store.Sites.All().ToDictionary(known => known.Site.Client.Value, known => known.Site.Name);
+
+    public void Report(StragglerNews news) => run.Log.Event(
+        LogLevel.Information, news.Cause is null ? "recovered" : "straggler", news.Describe(NameOf),
+        ("run", run.Name), ("sites", news.NameSites(NameOf)), ("cause", news.Cause is { } cause ? SiteEvents.Name(cause) : null));
 
     public void Check(FleetEstimate fleet)
     {

@@ -23,6 +23,7 @@ internal sealed class RunMeasurement
         _timeline = run.Progress.Timeline = new LeaderTimeline(run.Name, run.Store, run.Term.Epoch, run.Term.Seed.Clock)
         {
             Bytes = (CountBytes(options.Download), CountBytes(options.Local.Compression)),
+            Standstills = run.Term.Seed.State.Standstills,
             Failed = error => run.Log.Event(
                 LogLevel.Warning, "timeline", $"the timeline of run {run.Name} could not be stored: {error.Message}",
                 ("run", run.Name)),
@@ -31,7 +32,7 @@ internal sealed class RunMeasurement
 
     public void Hear(Instant now, RunEvent happened)
     {
-        _meter.Hear(now, happened);
+        Array.ForEach(_meter.Hear(now, happened), _warnings.Report);
         _timeline.Hear(now, happened);
     }
 

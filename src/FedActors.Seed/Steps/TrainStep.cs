@@ -53,7 +53,10 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
         RunMeasurement? measurement = run.Progress.OpenlySampledRun is null ? null : new(run, task.Shape.Dimension);
         Task<RunEnd?> LeadUntilGrowthAsync()
         {
-            var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax);
+            var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax)
+            {
+                ExplainOverdue = run.Progress.Meter is { } meter ? meter.ExplainOverdue : null,
+            };
             AggregatorHostOptions observed = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, task), (now, happened) =>
             {
                 lines.Observe(now, happened);

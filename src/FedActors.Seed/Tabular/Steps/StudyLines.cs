@@ -82,7 +82,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
     private void LogChange(RoundRecord record)
     {
         string sites = string.Join(", ", record.Attendance!.Cohort
-            .Select(seat => cohort.NameOf(seat.Client) + (seat.Stride > 1 ? $" (1/{seat.Stride} of its work)" : "")));
+            .Select(seat => cohort.NameOf(seat.Client) + (seat.Stride > 1 ? $" (now 1/{seat.Stride} of its work)" : "")));
         string left = string.Join(", ", cohort.NamesOf(record.Cohort));
         run.Log.Event(left is "" ? LogLevel.Information : LogLevel.Warning, "cohort",
             $"run {run.Name} continues with {sites}{(left is "" ? "" : $", and without {left}")}",

@@ -188,9 +188,8 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         }
 
         string data = share.DataShare is { } held ? $"has {Figures.Percent(held)} of the data and " : "";
-        string unit = missed + site.Counted > fleet.Rounds ? "attempt" : "round";
-        string what = share.IsLeftOut ? $"it missed {missed} of {Figures.Count(missed + site.Counted, unit)}"
-            : $"its tasks were shortened to {Figures.Percent(share.TaskShare)}";
+        string what = share.IsLeftOut ? DescribeMissed(share, cause)
+            : $"its tasks were shortened to {Figures.Percent(share.TaskShare)} on average";
         return share with
         {
             Cause = (cause switch { Cause.Outage => Cause.Link, Cause.Objection or Cause.Failure => Cause.Refusal, _ => cause })
@@ -207,6 +206,19 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             },
             Fix = FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
         };
+    }
+
+    /// <summary>An absence is counted from the site's events, so that it agrees with the rounds that they name.</summary>
+    private string DescribeMissed(SiteShare share, Cause cause)
+    {
+        int absent = CountMissed(share.Events?.Where(each => each.IsOutage) ?? [], fleet.LastRound);
+        if (cause is Cause.Absence or Cause.Outage or Cause.Failure && absent > 0)
+        {
+            return $"it missed {absent} of {Figures.Count(fleet.LastRound, "round")}";
+        }
+
+        int all = share.Missed + share.Counted;
+        return $"it missed {share.Missed} of {Figures.Count(all, all > fleet.Rounds ? "attempt" : "round")}";
     }
 
     private NodeFailure? FindFailure(string site) => Failures?.TryGetValue(site, out NodeFailure found) == true ? found : null;

@@ -35,6 +35,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>Receives progress messages about slow work after the last round.</summary>
     public Action<string>? Noted { get; set; }
 
+    /// <summary>Names a site while the run is in progress; null if the members are not sites, or are not known yet.</summary>
+    public Func<int, string>? NameSite { get; set; }
+
     /// <summary>The committed rounds in order.</summary>
     public IReadOnlyList<ReportedRound> Rows => _rows;
 

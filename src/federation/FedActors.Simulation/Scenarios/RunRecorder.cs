@@ -28,6 +28,7 @@ internal sealed class RunRecorder
         _run = run;
         var origin = new Instant((long)run.StartsAt.TotalMicroseconds);
         _log.SetOrigin(origin);
+        _log.NameSite = _scenario.Cluster.Regions > 0 ? null : site => _scenario.NameOf(site) ?? $"site {site}";
         if (_scenario.Cluster.OnDemand)
         {
             _log.SetMembers(_scenario.Task.Centres);

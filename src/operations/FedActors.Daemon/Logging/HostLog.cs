@@ -39,6 +39,9 @@ internal sealed class HostLog : ILogger, IDisposable
     /// <summary>An additional receiver of each entry, such as a telemetry collector or the dashboard.</summary>
     public Action<LogEntry>? Copy { get; set; }
 
+    /// <summary>Whether the lines go to a terminal, for which those of rounds are shortened.</summary>
+    public bool IsTerminal { get; init; }
+
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
@@ -89,7 +92,9 @@ internal sealed class HostLog : ILogger, IDisposable
         (LogVerbosity level, string text) = (VerbosityOf(entry.Level), LogEvents.OneLine(entry.Text));
         if (_options.Format == LogFormat.Text)
         {
-            return $"{_time.GetLocalNow():HH:mm:ss} {level switch { LogVerbosity.Error => "error: ", LogVerbosity.Warning => "warning: ", _ => "" }}{text}";
+            string label = level switch { LogVerbosity.Error => "error: ", LogVerbosity.Warning => "warning: ", _ => "" };
+            string whole = $"{_time.GetLocalNow():HH:mm:ss} {label}{text}";
+            return IsTerminal && entry.Name == "round" ? RoundLine.Fit(whole) : whole;
         }
 
         var line = new JsonObject { ["time"] = _time.GetUtcNow(), ["level"] = level.ToString().ToLowerInvariant(), ["event"] = entry.Name, ["text"] = text };

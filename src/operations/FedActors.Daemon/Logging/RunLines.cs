@@ -20,7 +20,6 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
     // declined.
     private readonly HashSet<TaskKey> _declined = [];
     private readonly HashSet<string> _metricProblems = [];
-    private readonly IncidentBook _incidents = new();
     private RunEvent? _previous;
     private string? _storeTrouble;
     private (RoundNumber Round, string Reason) _failure;
@@ -28,10 +27,12 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
     private int _members;
     private int _roundsUnsaid;
 
+    /// <summary>Asks the run's account why a site has missed a round's deadline; null if the run keeps no account.</summary>
+    public Func<ClientId, int, IncidentKind>? ExplainOverdue { get; init; }
+
     public void Observe(Instant now, RunEvent happened)
     {
         (RunEvent? previous, _previous) = (_previous, happened);
-        _incidents.Hear(happened);
         switch (happened)
         {
             // The aggregator reports its wait again whenever it is sent the quorum, changed or not.
@@ -207,7 +208,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         RoundMetrics metrics = record.Metrics;
         double? accuracy = metrics.Accuracy, loss = metrics.Loss;
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
-        IncidentKind[] overdue = [.. record.Stragglers.Select(slot => _incidents.ExplainOverdue(record.Cohort[slot], round))];
+        IncidentKind[] overdue =
+            [.. record.Stragglers.Select(slot => ExplainOverdue?.Invoke(record.Cohort[slot], round) ?? IncidentKind.Straggler)];
         int CountOverdue(IncidentKind kind) => overdue.Count(each => each == kind);
         string missing = SiteEvents.Count(
             CountOverdue(IncidentKind.Straggler), CountOverdue(IncidentKind.Silent), lost + CountOverdue(IncidentKind.Dropout),

@@ -60,6 +60,7 @@ internal sealed class InProcessTraining : TrainingBackend
         ILocalJournal journal = _stored ?? (ILocalJournal)new MemoryJournal();
         IModelStore models = _stored?.Models ?? new MemoryModelStore();
         ContributionMeter? meter = _measuresContributions ? ContributionMeter.For(Options, Task, models.Find) : null;
+        log.NameSite = site => Options.Rehearsed.ElementAtOrDefault(site)?.Name ?? $"site {site}";
         RunEnd end = InProcessFederation.Run(Options, Task, journal, models, log, stop, meter);
         Sha256Digest final = log.Best?.Model ?? end.Model;
         int round = log.Best?.Round.Value ?? end.CommittedRounds;

@@ -47,6 +47,10 @@ internal sealed record SeedStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsIdle { get; init; }
 
+    /// <summary>The standstills of this seed node and those in the current run's account, oldest first; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StandstillRow>? Standstills { get; init; }
+
     /// <summary>The runs other than the current one.</summary>
     [JsonIgnore]
     public IEnumerable<RunStatus> Concurrent => Runs?.Where(run => run.IsConcurrent || run.RunId != Run?.RunId) ?? [];

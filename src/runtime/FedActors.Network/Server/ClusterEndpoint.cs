@@ -59,6 +59,7 @@ internal sealed class ClusterEndpoint
         try
         {
             await Exchange(socket, ConnectionChannel.Of(outgoing => cluster(peer.Identity, outgoing)), context.RequestAborted);
+            context.Features.Set(socket.CloseStatus == WebSocketCloseStatus.NormalClosure ? new CleanClose() : null);
         }
         finally
         {
@@ -124,6 +125,9 @@ internal sealed class ClusterEndpoint
             await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    /// <summary>The feature of a request whose peer has closed the connection on purpose.</summary>
+    internal sealed class CleanClose;
 
     private sealed record Line(Peer Peer, string Process, WebSocket Socket);
 }

@@ -24,8 +24,8 @@ internal sealed class SitePresence(TimeProvider time)
     /// <summary>The nodes that this seed node has admitted, whether or not they have taken part in a run.</summary>
     public IEnumerable<SeenNode> Nodes => _sites.Values.Where(site => site.First is not null).Select(site => site.First! with
     {
-        IsConnected = IsConnected(site),
-        AsksForRuns = Volatile.Read(ref site.Asking) > 0 || time.GetElapsedTime(Volatile.Read(ref site.AskedAt)) < AskIntervalMax,
+        IsConnected = IsConnected(site), AsksForRuns = AsksForRuns(site), Departure = FindDeparture(site),
+        SinceLastRequest = time.GetElapsedTime(Volatile.Read(ref site.BeganAt)),
     });
 
     /// <summary>Returns the certificate whose serial number <see cref="All"/> lists, in base64.</summary>
@@ -55,7 +55,7 @@ internal sealed class SitePresence(TimeProvider time)
         int asks = context.Request.Path.Value == WirePaths.Cluster ? 0 : 1;
         site.Certificate = site.Serial == serial ? site.Certificate : Convert.ToBase64String(peer.Certificate.RawData);
         site.Serial = serial;
-        site.First ??= new SeenNode(new SiteName(peer.Identity.Name, peer.Client), time.GetUtcNow());
+        Volatile.Write(ref site.BeganAt, time.GetTimestamp());
         if (isNew)
         {
             Volatile.Write(ref site.AskedAt, time.GetTimestamp());
@@ -63,6 +63,7 @@ internal sealed class SitePresence(TimeProvider time)
 
         Interlocked.Add(ref site.Asking, asks);
         Interlocked.Increment(ref site.Requests);
+        site.First ??= new SeenNode(new SiteName(peer.Identity.Name, peer.Client), time.GetUtcNow());
         try
         {
             (isNew ? Connected : null)?.Invoke();
@@ -76,10 +77,39 @@ internal sealed class SitePresence(TimeProvider time)
                 Interlocked.Decrement(ref site.Asking);
             }
 
+            if (context.Features.Get<ClusterEndpoint.CleanClose>() is not null)
+            {
+                Volatile.Write(ref site.ClosedAt, time.GetTimestamp());
+            }
+            else if (context.RequestAborted.IsCancellationRequested)
+            {
+                Volatile.Write(ref site.AbortedAt, time.GetTimestamp());
+            }
+
             Volatile.Write(ref site.LeftAt, time.GetTimestamp());
             Interlocked.Decrement(ref site.Requests);
         }
     }
+
+    /// <summary>Only a cluster member has a connection that it closes when it stops. Others merely abort their requests.</summary>
+    private Departure? FindDeparture(Site site)
+    {
+        bool IsAmongLast(long end) => end != 0 && time.GetElapsedTime(end, Volatile.Read(ref site.LeftAt)) < PauseMax;
+        if (!IsConnected(site) && IsAmongLast(Volatile.Read(ref site.ClosedAt)))
+        {
+            return Departure.Goodbye;
+        }
+
+        if (!IsConnected(site) && IsAmongLast(Volatile.Read(ref site.AbortedAt)))
+        {
+            return Departure.Disconnected;
+        }
+
+        return AsksForRuns(site) ? null : Departure.Silent;
+    }
+
+    private bool AsksForRuns(Site site) =>
+        Volatile.Read(ref site.Asking) > 0 || time.GetElapsedTime(Volatile.Read(ref site.AskedAt)) < AskIntervalMax;
 
     private bool IsConnected(Site site) =>
         Volatile.Read(ref site.Requests) > 0
@@ -90,7 +120,7 @@ internal sealed class SitePresence(TimeProvider time)
         public required string Serial, Certificate;
         public SeenNode? First;
         public int Requests, Asking;
-        public long LeftAt, AskedAt;
+        public long LeftAt, AskedAt, BeganAt, ClosedAt, AbortedAt;
 
         public static Site Create(X509Certificate2 certificate) =>
             new() { Serial = certificate.SerialNumber, Certificate = Convert.ToBase64String(certificate.RawData) };
@@ -103,4 +133,10 @@ internal sealed record SeenNode(SiteName Site, DateTimeOffset FirstSeen)
 
     /// <summary>Whether the node would learn of a new run. A connection for cluster messages does not show that.</summary>
     public bool AsksForRuns { get; init; }
+
+    /// <summary>How the node has departed; null while it is present.</summary>
+    public Departure? Departure { get; init; }
+
+    /// <summary>The time since the node last began a request.</summary>
+    public TimeSpan SinceLastRequest { get; init; }
 }
