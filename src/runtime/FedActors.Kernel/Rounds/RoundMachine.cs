@@ -286,6 +286,11 @@ public sealed class RoundMachine
         {
             AnswerWithoutFold(input, UpdateAnswer.RefusedUnknownTask, null);
         }
+        else if (Phase == RoundPhase.Collecting && Slots.OutcomeOf(input.Key.Slot) == SlotOutcome.Asked && _sum.Pending is not null)
+        {
+            // The update was masked for an earlier leader's attempt with the same key. The site has yet to read its new task.
+            Emit(new RoundEffect.DropBody(input.Client, input.Note.Body));
+        }
         else if (Phase == RoundPhase.Collecting && Slots.IsOpen(input.Key.Slot))
         {
             Admit(input.Key.Slot, input.Note);
