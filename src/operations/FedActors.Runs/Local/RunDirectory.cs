@@ -19,7 +19,7 @@ internal sealed class RunDirectory
     /// <summary>What a resumed run began with; null for a new run.</summary>
     public EarlierStart? Earlier { get; private set; }
 
-    public string ModelPath => System.IO.Path.Combine(Path, SavedModel.FileName);
+    public string ModelPath => System.IO.Path.Combine(Path, ModelFile.UsualName);
 
     /// <summary>Where the sites of a folder keep their ledgers for as long as the run can be resumed.</summary>
     public string LedgersPath => System.IO.Path.Combine(Path, LedgersName);
