@@ -94,18 +94,7 @@ internal static class StoredColumns
         return SafetensorsReader.ReadModel(file, path);
     }
 
-    public static FederationOptions? OptionsOf(RegisteredRun run)
-    {
-        try
-        {
-            return TabularSettings.Reader.ReadStored(run);
-        }
-        catch (Exception error) when (error is HoconException or MalformedInputException)
-        {
-            // The run was written by another release, and this release cannot read its settings.
-            return null;
-        }
-    }
+    public static FederationOptions? OptionsOf(RegisteredRun run) => TabularSettings.Reader.FindStored(run);
 }
 
 /// <summary>Reads the stored scores of a run's exported model that were summed with secure aggregation.</summary>

@@ -5,36 +5,21 @@ internal static class ClusterScores
 {
     private const int LeftOutSitesMax = 5;
 
-    /// <summary>Returns null if the run trains no network, has no result yet, or is hidden from the caller.</summary>
-    public static ScoredNetwork? Find(ClusterConnection cluster, string? name, bool waits, CancellationToken cancellation)
+    /// <summary>Returns null if the run has no result yet.</summary>
+    /// <param name="status">The status of a run that trains a network.</param>
+    public static ScoredNetwork? Fetch(ClusterConnection cluster, RunStatus status, bool waits, CancellationToken cancellation)
     {
-        try
+        var run = new ClusterRun(cluster, status.RunId);
+        if (waits)
         {
-            RunStatus? status = name is null
-                ? cluster.Retry(cluster.LeaderStatus, cancellation).Run
-                : new ClusterRun(cluster, name).FetchStatus(cancellation);
-            if (status is not { IsStudy: false, IsDeleted: false })
-            {
-                return null;
-            }
-
-            var run = new ClusterRun(cluster, status.RunId);
-            if (waits)
-            {
-                status = run.WaitForEnd(onRound: null, advice: null, cancellation).RequireResult().Status;
-            }
-
-            CentresSummary scores = run.WaitForScores(cancellation);
-            cancellation.ThrowIfCancellationRequested();
-            WarnOfSites(scores, cluster.Messages);
-            bool hasModel = status is { Phase: RunPhase.Ended, Committed: > 0 } and not { IsFailing: true, Partial: null };
-            return scores.Summary is not null || hasModel ? new ScoredNetwork(status, scores.Summary) : null;
+            status = run.WaitForEnd(onRound: null, advice: null, cancellation).RequireResult().Status;
         }
-        catch (Exception error) when (cluster.Site is not null && Reply.Classify(error) is ReplyKind.Refused)
-        {
-            // A site may not read a run's status. Anyone else would get a result without its model.
-            return null;
-        }
+
+        CentresSummary scores = run.WaitForScores(cancellation);
+        cancellation.ThrowIfCancellationRequested();
+        WarnOfSites(scores, cluster.Messages);
+        bool hasModel = status is { Phase: RunPhase.Ended, Committed: > 0 } and not { IsFailing: true, Partial: null };
+        return scores.Summary is not null || hasModel ? new ScoredNetwork(status, scores.Summary) : null;
     }
 
     private static void WarnOfSites(CentresSummary scores, MessageSink messages)

@@ -17,7 +17,7 @@ internal static class ClusterResults
         }
         catch (ProblemException error) when (MayBeNetwork(error.Problem, isNamed: name is not null))
         {
-            if (ClusterScores.Find(cluster, name, waits, cancellation) is not { } network)
+            if (FindNetwork(cluster, name, waits, cancellation) is not { } network)
             {
                 throw;
             }
@@ -32,7 +32,7 @@ internal static class ClusterResults
         }
 
         bool hasNetwork = study.Result.IsOfTraining;
-        return (study, hasNetwork ? ClusterScores.Find(cluster, study.Facts.Run, waits: false, cancellation) : null);
+        return (study, hasNetwork ? FindNetwork(cluster, study.Facts.Run, waits: false, cancellation) : null);
     }
 
     /// <param name="name">Null for the newest analysis run.</param>
@@ -80,4 +80,23 @@ internal static class ClusterResults
 
     private static bool MayBeNetwork(Problem refusal, bool isNamed) =>
         isNamed ? refusal.Reason is Reasons.BadSettings or Reasons.RunEnded : refusal.Reason == Reasons.NotFound;
+
+    /// <summary>Returns null if the run trains no network, has no result yet, or is hidden from the caller.</summary>
+    private static ScoredNetwork? FindNetwork(ClusterConnection cluster, string? name, bool waits, CancellationToken cancellation)
+    {
+        try
+        {
+            RunStatus? status = name is null
+                ? cluster.Retry(cluster.LeaderStatus, cancellation).Run
+                : new ClusterRun(cluster, name).FetchStatus(cancellation);
+            return status is { IsStudy: false, IsDeleted: false }
+                ? ClusterScores.Fetch(cluster, status, waits, cancellation)
+                : null;
+        }
+        catch (Exception error) when (cluster.Site is not null && Reply.Classify(error) is ReplyKind.Refused)
+        {
+            // A site may not read a run's status. Anyone else would get a result without its model.
+            return null;
+        }
+    }
 }
