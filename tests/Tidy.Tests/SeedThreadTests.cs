@@ -9,7 +9,7 @@ public sealed class SeedThreadTests
     private static readonly Regex Blocking = new(
         @"\.Wait(One|Any|All)\(|\.Wait\((?!\s*(notice|new RunNotice))|GetResult\(\)|Thread\.Sleep|SpinWait|[tT]hread\.Join\(");
 
-    private static readonly string[] Pending = ["Seed/Runs", "Seed/Scheduling"];
+    private static readonly string[] Pending = ["Seed/Operations/RunControl"];
 
     [Fact]
     public void Nothing_in_the_seed_node_blocks() => Assert.Empty(SourceTree.Sources

@@ -30,6 +30,9 @@ internal static class SeedComposition
             .AddSingleton(_ => CreateStore(store, options, kit, log))
             .AddSingleton(provider => CreateState(options, provider.GetRequiredService<StandstillWatch>(), log))
             .AddSingleton(_ => CreateNews(log))
+            .AddSingleton<IRunKind, TrainingKind>()
+            .AddSingleton<RegisteredKinds>()
+            .AddSingleton<OpenAnnouncer>((_, _) => new SilentAnnouncer())
             .AddSingleton<SeedView>()
             .AddSingleton<SeedRenewal>()
             .AddSingleton<SeedNetwork>();
@@ -156,6 +159,7 @@ internal static class SeedComposition
             Clock = provider.GetRequiredService<StandstillWatch>().Now,
             OpenBook = () => new CertificateBook(kit.Anchors, TimeProvider.System),
             Identity = CertificateTrust.Of(kit, TimeProvider.System, out _),
+            Kinds = provider.GetRequiredService<RegisteredKinds>(),
             Results = view,
             Resign = (epoch, reason) => leadership.Tell(new LeadershipInput.Resigned(epoch, reason)),
         };

@@ -13,11 +13,11 @@ internal sealed class SeedNetwork : IAsyncDisposable
 
     public SeedNetwork(
         SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, SeedRenewal renewal,
-        IEnumerable<ISeedEndpoint> endpoints, ILogger log, TimeProvider time)
+        OpenAnnouncer openAnnouncer, IEnumerable<ISeedEndpoint> endpoints, ILogger log, TimeProvider time)
     {
         (_options, _kit) = (options, kit);
         _metrics = options.IsRehearsal ? new NetworkMetrics("FedActors.Rehearsal") : new NetworkMetrics();
-        Lanes = new LaneFactory(options, _metrics, log);
+        Lanes = new LaneFactory(options, _metrics, openAnnouncer, log);
         Router = new LaneRouter(Lanes.Default.Sessions, time) { HasEnded = run => view.Catalog.RecordOf(run)?.End is not null };
         view.State.Idle.Sessions = Lanes.Default.Sessions;
         _server = new SeedServer(new SeedServerOptions

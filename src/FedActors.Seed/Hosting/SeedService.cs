@@ -8,9 +8,11 @@ namespace FedActors.Seed.Hosting;
 /// </summary>
 /// <param name="cluster">Null during the warm-up.</param>
 /// <param name="above">The parent federation; null unless this one is a region.</param>
+/// <param name="followParent">The module's reader of the parent's runs, without which a region cannot start.</param>
 internal sealed class SeedService(
     SeedNodeSetup setup, SeedServices seed, SeedNetwork network, SeedView view, LeadershipDriver leadership, LeaderWatch watch,
-    OwnTask own, WarmUp warmUp, SeedWatch seedWatch, BackgroundWork background, SeedCluster? cluster = null, RunAbove? above = null)
+    OwnTask own, WarmUp warmUp, SeedWatch seedWatch, BackgroundWork background, SeedCluster? cluster = null,
+    RunAbove? above = null, FollowParent? followParent = null)
     : ILeadershipHost
 {
     // The sum of these timeouts and the web server's shutdown timeout must stay below the overall shutdown timeout.
@@ -64,21 +66,20 @@ internal sealed class SeedService(
         network.Router.StepDown(Lane.NotYet("the seed node is looking up the active runs"));
         network.Lanes.Default.ExpectRun();
         LeaderTerm term = _term = new LeaderTerm(seed, epoch);
-        var runs = new LifecycleHost(term, network.Lanes, own.Task, setup.Stop);
+        var leader = new Leader(term, network.Lanes, own.Task, setup.Stop);
+        _ = background.Add(leader.RunAsync());
+        view.Leader = leader;
         if (above is not null)
         {
-            _ = background.Start(new RegionLane(term, runs, network.Lanes.Default, above, setup.Stop).RunAsync);
+            _ = background.Start(() => followParent!(leader, above));
         }
-
-        _ = background.Add(runs.RunAsync());
-        view.Leader = runs;
     }
 
     public void StepDown(Epoch epoch, string reason)
     {
         _term?.End(reason);
         (_term, view.Leader) = (null, null);
-        network.Lanes.Default.Tables.Tell(null);
+        network.Lanes.Default.Announcer.Announce(null);
         seed.State.NotLead(null, null);
         if (_isStopping)
         {
@@ -167,6 +168,11 @@ internal sealed class SeedService(
         view.Cluster = () => cluster?.Members();
         view.TermChanged = () => _term?.Changed;
         above?.Tree = seed.Tree;
+        if (above is not null && followParent is null)
+        {
+            throw new MalformedInputException("seed-node.upstream", "this seed node has no module that follows a parent's runs.");
+        }
+
         _ = background.Start(() => BackgroundWork.OnOwnThread(() => seedWatch.Run(setup.Stop.Token)));
         _ = background.Add(leadership.Start(this));
         setup.Started?.Invoke();

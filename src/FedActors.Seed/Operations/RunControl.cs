@@ -49,7 +49,7 @@ internal sealed class RunControl(
     private RunRow? EndWait(string run, string by, Problem refusal, out Problem? problem)
     {
         Audit.Command(run, by, "end the wait");
-        leader?.EndWait(run, by);
+        leader?.EndWaitAsync(run, by).GetAwaiter().GetResult();
         if (runs.StatusOf(run) is not { Outcome: not null } ended)
         {
             problem = Problems.BadSettings($"Run {run} has not ended yet; its sites may be back. See `fedactors status`.");
@@ -182,7 +182,7 @@ internal sealed class RunControl(
         known = runs.Find(run)!;
         (wish == RunWish.Stop ? state.Find(run) : null)?.Seal();
         problem = Refusal(known, wish) ?? (wish == RunWish.Run && runs.RecordOf(run)?.End is not null
-            ? AtLeader(run, keeper => keeper.Resume(run, by)) : null);
+            ? AtLeader(run, keeper => keeper.ResumeAsync(run, by)) : null);
         if (problem is null)
         {
             Audit.Command(run, by, wish == RunWish.Run ? "resume" : RunFilter.WordFor(wish));
@@ -204,7 +204,7 @@ internal sealed class RunControl(
             null => Problems.NotLeading(state),
             { Parent: { } main } => Problems.BadSettings($"{run} is a step of run {main}; delete that run."),
             { End: null } => Problems.BadSettings($"Run {run} has not ended. `{new NextStep.Stop().Render(run)}` ends it."),
-            _ => AtLeader(run, keeper => keeper.Delete(run, by)),
+            _ => AtLeader(run, keeper => keeper.DeleteAsync(run, by)),
         };
         if (record is null || problem is not null)
         {
@@ -243,8 +243,8 @@ internal sealed class RunControl(
         return runs.Find(run);
     }
 
-    private Problem? AtLeader(string run, Func<IRunKeeper, bool> change) =>
-        Problems.NotLeading(state) ?? (leader is not null && change(leader)
+    private Problem? AtLeader(string run, Func<IRunKeeper, Task<bool>> change) =>
+        Problems.NotLeading(state) ?? (leader is not null && change(leader).GetAwaiter().GetResult()
         ? null : new Problem(409, Reasons.NoResult, $"Run {run} is still releasing its sites; try again.", Retryable: true));
 
     /// <summary>

@@ -14,7 +14,7 @@ internal static class StartWarnings
             yield return $"no site named {site} has ever connected, so the run will wait for it.{Suggest(site, roster.Valid)}";
         }
 
-        if (run.Run.Sites is [] && new PlannedRun(run).SitesMin(Steering.None, hasRounds: false) is var needed
+        if (run.Run.Sites is [] && PlannedRun.CountSitesMin(run, run.Run, hasRounds: false) is var needed
             && needed > roster.Valid.Count())
         {
             string revoked = roster.Revoked.Count == 0

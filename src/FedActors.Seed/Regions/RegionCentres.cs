@@ -24,17 +24,5 @@ internal static class RegionCentres
             + "seed-node.ask-all-centres=true; the run will resume."
         : null;
 
-    /// <summary>
-    /// Returns the run announcement for the region's sites. Sites with tables must wait until the parent run has a schema,
-    /// because they would otherwise match columns by position.
-    /// </summary>
-    public static RunBrief ForCentres(RunBrief brief, FederationOptions own) => brief.Schema is not null || !own.SitesAgreeOnColumns ? brief : brief with
-    {
-        Stage = RunStage.Wait,
-        IsRefused = true,
-        Detail = $"run {brief.Run} has no schema, which a region needs to read its sites' tables: set data.schema in the run "
-            + "file on the parent's seed nodes. Until it is set, sites with tabular data do not take part.",
-    };
-
     private static bool HasCohort(SeedOptions options) => options.SaysCohort && !options.AskAllCentres;
 }

@@ -1,27 +1,16 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// The connection point for the nodes at one <see cref="RunAddress"/>: their sessions, tasks, update spool and table
-/// descriptions. Runs use the default address in turn.
+/// The connection point for the nodes at one <see cref="RunAddress"/>: their sessions, tasks, update spool and
+/// announcements. Runs use the default address in turn.
 /// </summary>
-internal sealed class Lane
+internal sealed class Lane(SessionHub sessions, IAnnouncer announcer, ILogger log)
 {
-    public Lane(SessionHub sessions, ILogger log)
-    {
-        (Sessions, Log) = (sessions, log);
-        Tables = new TableRegistry(() => sessions.NotLeading, TimeProvider.System)
-        {
-            MisfitReport = (node, error) =>
-                log.Event(LogLevel.Warning, "columns", $"{node} has exited: {error}", ("node", node), ("reason", error)),
-        };
-        (sessions.Tables, sessions.Knocked) = (Tables, Tables.Knock);
-    }
+    public SessionHub Sessions => sessions;
 
-    public SessionHub Sessions { get; }
+    public IAnnouncer Announcer => announcer;
 
-    public TableRegistry Tables { get; }
-
-    public ILogger Log { get; }
+    public ILogger Log => log;
 
     /// <summary>The nodes that have a session.</summary>
     public IEnumerable<ClientId> Connected => Sessions.Sessions.Select(session => session.Client);
@@ -33,7 +22,7 @@ internal sealed class Lane
     /// <summary>Makes connecting nodes wait for a run that is about to begin.</summary>
     public void ExpectRun()
     {
-        Tables.ExpectBrief();
+        Announcer.Expect();
         Sessions.StepDown(NotYet("the seed node is loading the run's state"));
     }
 
@@ -41,7 +30,7 @@ internal sealed class Lane
     public void AnnounceEnd(string run, LifecycleState.Ended end)
     {
         string detail = end.IsResumable ? LifecycleText.DescribeFailureForSites(end.Reason) : LifecycleText.ExplainEnd(end);
-        Tables.Judge(new RunBrief(run, RunStage.Ended) { Detail = $"the run has ended: {detail}", Outcome = end.Outcome });
+        Announcer.Announce(new Stage.Ended(run, $"the run has ended: {detail}", end.Outcome));
 
         // Nodes without a table poll for the next run at this interval. Nodes with a table are notified immediately.
         Sessions.StepDown(new Refusal(Reasons.RunEnded, detail, Retryable: true, RetryAfterMilliseconds: 5000));
@@ -50,7 +39,7 @@ internal sealed class Lane
     public void AnnounceIdle()
     {
         const string Detail = "no run has been started";
-        Tables.Tell(new RunBrief("", RunStage.Ended) { Detail = Detail, IsIdle = true });
+        Announcer.Announce(new Stage.Idle(Detail));
         Sessions.StepDown(NotYet(Detail, retryMilliseconds: 1000));
     }
 

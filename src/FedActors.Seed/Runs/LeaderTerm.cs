@@ -5,7 +5,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
 {
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _over = new();
-    private readonly List<RunScope> _runs = [];
+    private readonly List<OpenRun> _runs = [];
     private readonly ChangeSignal _changed = new();
 
     public SeedServices Seed => seed;
@@ -16,12 +16,7 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     public CancellationToken Over => _over.Token;
 
     /// <summary>The runs that are offered to sites.</summary>
-    public IReadOnlyList<RunScope> Runs => _gate.Read<RunScope[]>(() => [.. _runs]);
-
-    /// <summary>
-    /// One lock for each schema, so that runs with the same columns compute their secure column sums one at a time.
-    /// </summary>
-    public ConcurrentDictionary<string, SemaphoreSlim> MaskedSums { get; } = new(StringComparer.Ordinal);
+    public IReadOnlyList<OpenRun> Runs => _gate.Read<OpenRun[]>(() => [.. _runs]);
 
     /// <summary>
     /// Completes when a run finishes or an operator sends a command. Read this property before reading the state that may
@@ -40,9 +35,9 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
         }
     }
 
-    public void Add(RunScope run) => WhileLeading(() => _runs.Add(run));
+    public void Add(OpenRun run) => WhileLeading(() => _runs.Add(run));
 
-    public void Remove(RunScope run)
+    public void Remove(OpenRun run)
     {
         _gate.Read(() => _runs.Remove(run));
         NotifyChanged();
@@ -87,11 +82,15 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
 
     private void RequireLease(bool isHeld)
     {
-        if (!isHeld)
+        if (isHeld)
         {
-            seed.Resign(epoch, $"epoch {epoch} has been superseded by a newer leader");
-            Over.WaitHandle.WaitOne();
-            Over.ThrowIfCancellationRequested();
+            return;
         }
+
+        // The term ends at once, so that nobody takes the refusal for a failure of one run.
+        string reason = $"epoch {epoch} has been superseded by a newer leader";
+        End(reason);
+        seed.Resign(epoch, reason);
+        Over.ThrowIfCancellationRequested();
     }
 }

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>A run that the leader has loaded.</summary>
-internal sealed record PlannedRun(FederationOptions Options)
+internal sealed record PlannedRun(FederationOptions Options, IRunKind Kind)
 {
     /// <summary>The run's model and strategy, if they have already been created.</summary>
     public SeedTask? Task { get; init; }
@@ -10,9 +10,12 @@ internal sealed record PlannedRun(FederationOptions Options)
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 
     /// <summary>In a region, the only step of the run.</summary>
-    public IRunStep? OnlyStep { get; init; }
+    public (RunStep Name, Func<StepContext, IRunStep> Create)? OnlyStep { get; init; }
 
-    public RunPlan ToPlan(Steering quorum, bool hasRounds) => new(ListSteps())
+    /// <inheritdoc cref="IRunKind.Open"/>
+    public Func<RunStep, IRunStep> Open(StepContext run) => OnlyStep is { } only ? _ => only.Create(run) : Kind.Open(run);
+
+    public RunPlan ToPlan(Steering quorum, bool hasRounds) => new(OnlyStep is { } only ? [only.Name] : Kind.ListSteps(Options))
     {
         Sites = Options.RequiredSites,
         SitesMin = SitesMin(quorum, hasRounds),
@@ -24,16 +27,18 @@ internal sealed record PlannedRun(FederationOptions Options)
         FollowsParent = OnlyStep is not null,
     };
 
-    public int SitesMin(Steering quorum, bool hasRounds)
+    public int SitesMin(Steering quorum, bool hasRounds) => CountSitesMin(Options, Valid(quorum).ApplyTo(Options.Run), hasRounds);
+
+    /// <param name="rounds">The run's rounds, with any change of the quorum.</param>
+    public static int CountSitesMin(FederationOptions run, RunOptions rounds, bool hasRounds)
     {
-        RunOptions run = Valid(quorum).ApplyTo(Options.Run);
-        if (Options.RequiredSites.Count > 0)
+        if (run.RequiredSites.Count > 0)
         {
-            return Options.RequiredSites.Count;
+            return run.RequiredSites.Count;
         }
 
-        int masksMin = Options is TrainingOptions ? Steering.MaskedMin(run) : 0;
-        return Math.Max(Math.Max(run.MembersNeeded(hasRounds), run.UploadsMin), masksMin);
+        int masksMin = run is TrainingOptions ? Steering.MaskedMin(rounds) : 0;
+        return Math.Max(Math.Max(rounds.MembersNeeded(hasRounds), rounds.UploadsMin), masksMin);
     }
 
     /// <summary>What a study's masks need depends on its sites' consent, so its first step reports that.</summary>
@@ -46,12 +51,4 @@ internal sealed record PlannedRun(FederationOptions Options)
     /// <summary>Drops stored changes that have become invalid because the run's settings were corrected.</summary>
     public Steering Valid(Steering quorum) =>
         quorum.Validate(Options.SteeredRun) is null ? quorum : quorum with { UploadsMin = null, Pacing = null };
-
-    private IReadOnlyList<RunStep> ListSteps() => Options switch
-    {
-        StudyOptions => OnlyStep is null ? RunPlan.OfAnalysis : [RunStep.Compute],
-        _ when OnlyStep is not null => [RunStep.Train],
-        { Model.IsShapeOnly: true } => [RunStep.Describe],
-        _ => RunPlan.OfTraining(Options.SitesAgreeOnColumns, Options.Validation is not null, ScoresRun.Follows(Options)),
-    };
 }

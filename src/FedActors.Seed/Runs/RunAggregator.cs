@@ -133,7 +133,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
 
     /// <summary>A site that has declined the run is owed no turn, and an operator's number of sites is final.</summary>
     private int CountTurns(SiteRoster roster) =>
-        (progress.IsQuorumGiven ? progress.Quorum.MembersMin : roster.Valid.Except(lane.Tables.Decisions.Lost).Count()) - LeftOut;
+        (progress.IsQuorumGiven ? progress.Quorum.MembersMin : roster.Valid.Except(progress.Decisions!.Lost).Count()) - LeftOut;
 
     private static LeaderTerms TermsOfQueries(LeaderTerms terms, QueryOptions cohort) => terms with
     {
@@ -157,7 +157,7 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             FollowUps = options.FollowUps,
             Signalled = options.IsMain && progress.Timeline is { } timeline ? timeline.Hear : null,
             MembersMin = rounds.FirstMembers,
-            Description = lane.Tables.DescriptionDigestFor,
+            Description = lane.Announcer.FindDigest,
             RequiresCode = federation.Model.Code is { IsRequired: true },
             Shape = task.Shape,
             Compression = rounds.Local.Compression,

@@ -30,6 +30,8 @@ internal sealed record SeedServices
     /// <summary>The identity that countersigns receipts; null if the kit cannot sign.</summary>
     public required ISiteTrust? Identity { get; init; }
 
+    public required RegisteredKinds Kinds { get; init; }
+
     public required IRunResults Results { get; init; }
 
     /// <summary>Gives up the lease of the given epoch, with a reason.</summary>
@@ -45,13 +47,13 @@ internal interface IRunKeeper
     void PollNow();
 
     /// <summary>Reopens a declined, failed or expired run. Returns false if it has not released its sites yet.</summary>
-    bool Resume(string run, string by);
+    Task<bool> ResumeAsync(string run, string by);
 
     /// <summary>Ends a waiting run as if its limit had passed. Has no effect if the run has stopped waiting.</summary>
-    void EndWait(string run, string by);
+    Task EndWaitAsync(string run, string by);
 
     /// <summary>Deletes an ended run's models and results. Returns false if it has not released its sites yet.</summary>
-    bool Delete(string run, string by);
+    Task<bool> DeleteAsync(string run, string by);
 }
 
 /// <summary>Settles and reports what an ended run delivers.</summary>

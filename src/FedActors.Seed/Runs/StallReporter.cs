@@ -3,7 +3,7 @@ namespace FedActors.Seed.Runs;
 /// <summary>
 /// Tells the life cycle when a run's step lacks sites and when it moves on, without repeating itself. Thread-safe.
 /// </summary>
-internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput> tell)
+internal sealed class StallReporter(string run, Lane lane, SiteDecisions decisions, Action<LifecycleInput> tell)
 {
     private readonly Lock _gate = new();
     private Func<SiteNeed?>? _ofAggregator;
@@ -48,7 +48,7 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
             {
                 case RunEvent.MemberJoined joined:
                     members.Add(joined.Client);
-                    lane.Tables.Decisions.Join(lane.NameOf(joined.Client));
+                    decisions.Join(lane.NameOf(joined.Client));
                     break;
                 case RunEvent.MemberLeft left: Array.ForEach([members, unfit, empty], each => each.Remove(left.Client)); break;
                 case RunEvent.MemberUnfit member: unfit.Add(member.Client); break;
@@ -77,14 +77,13 @@ internal sealed class StallReporter(string run, Lane lane, Action<LifecycleInput
                     Refresh();
                     break;
                 case RunEvent.SlotEnded { Outcome: SlotOutcome.Counted } slot when failing.Remove(slot.Client):
-                    lane.Tables.Decisions.Join(lane.NameOf(slot.Client));
+                    decisions.Join(lane.NameOf(slot.Client));
                     break;
                 case RunEvent.SlotEnded { Outcome: not SlotOutcome.Counted } slot when cohort is null:
                     failing.Add(slot.Client);
                     if (isMain && slot.Outcome == SlotOutcome.Declined && RefusesRun(TaskRefusal.Decode(slot.Detail ?? "")))
                     {
-                        lane.Tables.Decisions.Hear(
-                            new(lane.NameOf(slot.Client), Acceptance.Declined, DeclineCause.Policy, slot.Detail));
+                        decisions.Hear(new(lane.NameOf(slot.Client), Acceptance.Declined, DeclineCause.Policy, slot.Detail));
                     }
 
                     break;

@@ -4,32 +4,6 @@ namespace FedActors.Seed.Runs;
 internal static class StoredEnds
 {
     public const string ComputedDetail = "its analyses are complete";
-    public const string GrownDetail = "all trees have been trained";
-
-    /// <summary>Returns the detail of a study that has finished.</summary>
-    public static string DescribeEnd(StudyPlan plan) => plan switch
-    {
-        { TrainsTrees: true } => GrownDetail,
-        { TrainsModel: true, Privacy: not null } => "the private model has been trained",
-        { TrainsModel: true } => "the best candidate has been trained",
-        _ => ComputedDetail,
-    };
-
-    /// <summary>
-    /// Returns the summary of a finished boosted-tree run, or null for any other run or if the store is unavailable.
-    /// </summary>
-    public static TreeSummary? TreesOf(FederationStore store, FederationOptions options, RunEnd end)
-    {
-        try
-        {
-            return options is { Kind: RunKind.Trees, Run.IsRegion: false } && end.Reason == RunEndReason.TargetReached
-                && StoredColumns.Read(store, end.Model) is { } blob ? TreeSummary.Of(QueryBlob.Unpack(blob)) : null;
-        }
-        catch (Exception error) when (error is IOException or MalformedInputException or JsonException)
-        {
-            return null;
-        }
-    }
 
     /// <summary>
     /// Returns how the run ended under these options, or null if it has rounds left. Only the journal and the ledger

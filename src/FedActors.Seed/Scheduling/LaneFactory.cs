@@ -10,13 +10,15 @@ internal sealed class LaneFactory
 
     private readonly SeedOptions _options;
     private readonly NetworkMetrics _metrics;
+    private readonly OpenAnnouncer _openAnnouncer;
     private readonly ILogger _log;
     private readonly SpoolSpace _space;
     private readonly ConcurrentDictionary<string, UpdateSpool> _spools = new(StringComparer.Ordinal);
 
-    public LaneFactory(SeedOptions options, NetworkMetrics metrics, ILogger log)
+    public LaneFactory(SeedOptions options, NetworkMetrics metrics, OpenAnnouncer openAnnouncer, ILogger log)
     {
         (_options, _metrics, _log, _space) = (options, metrics, log, new SpoolSpace(options.Limits));
+        _openAnnouncer = openAnnouncer;
         Default = Create(new UpdateSpool(Root, options.Federation.Run.RunId, options.Limits, _space), log);
     }
 
@@ -59,6 +61,9 @@ internal sealed class LaneFactory
         Path.Combine(Root,
             $"{ConcurrentPrefix}{Sha256Digest.Of(System.Text.Encoding.UTF8.GetBytes(run).AsSpan()).ToString()[..16]}");
 
-    private Lane Create(UpdateSpool spool, ILogger log) =>
-        new(new SessionHub(spool, _options.Limits, _metrics, TimeProvider.System), log);
+    private Lane Create(UpdateSpool spool, ILogger log)
+    {
+        var sessions = new SessionHub(spool, _options.Limits, _metrics, TimeProvider.System);
+        return new Lane(sessions, _openAnnouncer(sessions, log), log);
+    }
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Scheduling;
 
-/// <summary>Performs the life cycle's effects on the store, the lanes and the log. Used on the leader's queue only.</summary>
+/// <summary>Performs the life cycle's effects on the store, the lanes and the log. Only the leader's actor uses it.</summary>
 internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<LifecycleInput> tell)
 {
     // How long an ended run keeps its named address, to notify nodes of its end and to receive their evaluations.
@@ -8,7 +8,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
 
     private readonly SeedServices _seed = term.Seed;
     private readonly ILogger _log = lanes.Default.Log;
-    private RunScope? _lastClosed;
+    private OpenRun? _lastClosed;
     private bool _isDefaultUsed, _hasEnded, _hasLastQueuedFailed, _hasConcurrentFailed;
 
     public void Store(LoadedRun run, RunRecord record)
@@ -26,7 +26,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
             || record with { State = before.State, Since = before.Since } != before)
         {
             term.Save(record);
-            SeedAudit.WriteChanges(_seed.Store, before, record, run.Scope?.Progress.Decisions?.Accepted);
+            SeedAudit.WriteChanges(_seed.Store, before, record, run.Open?.Context.Progress.Decisions?.Accepted);
         }
 
         run.Record = record;
@@ -36,7 +36,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
             term.WhileLeading(() => _seed.State.Add(run.Plan.Options, record).Resume(term.Epoch, null, run.Command.Wish));
         }
 
-        (run.Scope?.Progress ?? (record.IsConcurrent ? _seed.State.Find(record.Name) : null))?.Record = record;
+        (run.Open?.Context.Progress ?? (record.IsConcurrent ? _seed.State.Find(record.Name) : null))?.Record = record;
         term.NotifyChanged();
         if (record.ShortStart is { } start && start != before.ShortStart)
         {
@@ -62,7 +62,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         (string name, string? by, bool isDefault) = (run.Record.Name, run.Record.Owner, run.Record.Address == RunAddress.Default);
         try
         {
-            run.Scope = new RunScope(term, isDefault ? lanes.Default : lanes.Named(name), run.Plan, run.Record, tell, subject);
+            run.Open = new OpenRun(term, isDefault ? lanes.Default : lanes.Named(name), run.Plan, run.Record, tell, subject);
         }
         catch (Exception error) when (error is not StoreException)
         {
@@ -73,56 +73,33 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
 
         if (!isDefault)
         {
-            _seed.Router.Add(name, run.Scope.Lane.Sessions);
+            _seed.Router.Add(name, run.Open.Lane.Sessions);
         }
 
         _isDefaultUsed |= isDefault;
-        run.Scope.Change(run.Command.Quorum);
+        run.Open.Steering.Change(run.Command.Quorum);
         if (by is not null && run.Record.End is null)
         {
-            run.Scope.Log.Event(
+            run.Open.Lane.Log.Event(
                 LogLevel.Information, "next-run", $"starting run {name}, requested by {by}", ("run", name), ("by", by));
         }
     });
 
     public void Steer(LoadedRun run, LifecycleEffect.Steer steer)
     {
-        run.Scope?.Steer(steer);
+        run.Open?.Steering.Steer(steer);
         ListWaiting();
     }
 
-    public void Begin(LoadedRun run, RunStep step)
-    {
-        if (run.Scope is not { } scope)
-        {
-            tell(new LifecycleInput.StepEnded(run.Record.Name, LifecycleState.Ended.Of(RunEndReason.Failed, run.Failure)));
-            return;
-        }
-
-        term.WhileLeading(() => _seed.Router.SetNeedsSites(scope.Lane.Sessions, true));
-        scope.Begin(run.Plan.OnlyStep ?? CreateStep(step, scope.Options));
-    }
-
-    private static IRunStep CreateStep(RunStep step, FederationOptions options) => (options, step) switch
-    {
-        (StudyOptions study, RunStep.FixCohort) => new FixCohortStep(study),
-        (StudyOptions study, _) => new ComputeStep(study),
-        (_, RunStep.Describe) => new DescribeStep(),
-        (_, RunStep.SumColumns) => new SumColumnsStep(),
-        (_, RunStep.Validate) => new ValidateStep(),
-        (_, RunStep.Score) => new ScoreStep(),
-        _ => new TrainStep(),
-    };
-
     public void Announce(LoadedRun run)
     {
-        if (run.Scope is { Abandoned: null } scope)
+        if (run.Open is { Abandoned: null } open)
         {
-            scope.ReportEnd();
+            open.Ending.Report();
             return;
         }
 
-        run.Scope?.Progress.Exports.End(ExportOutcome.Stopped, model: "");
+        run.Open?.Context.Progress.Exports.End(ExportOutcome.Stopped, model: "");
         _seed.State.Forget(run.Record.Name);
         (RunRecord record, LifecycleState.Ended end) = (run.Record, run.Record.End!);
         RunEnd last = StoredEnds.AtLastRound(_seed.Store, record.Name, end.Reason, LifecycleText.ExplainEnd(end));
@@ -136,15 +113,15 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
     /// <summary>Releases a run's sites. The task completes when the run has no pending store operations.</summary>
     public Task ReleaseAsync(LoadedRun run)
     {
-        if (run.Scope is { Abandoned: null } scope)
+        if (run.Open is { Abandoned: null } open)
         {
-            scope.Release();
+            open.Ending.Release();
         }
 
         return Task.Run(async () =>
         {
-            await (run.Scope?.DrainAsync() ?? Task.CompletedTask);
-            if (run is { Scope.End: not null, Record: { Kind: RunKind.Training, End.Delivers: true } })
+            await (run.Open?.DrainAsync() ?? Task.CompletedTask);
+            if (run is { Open.Context.End: not null, Record: { Kind: RunKind.Training, End.Delivers: true } })
             {
                 _seed.Results.SayEnded(run.Record.Name);
             }
@@ -156,21 +133,21 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
         (_hasEnded, bool isFailed) = (true, run.Record.End!.IsResumable);
         _hasConcurrentFailed |= isFailed && run.Record.IsConcurrent;
         _hasLastQueuedFailed = run.Record.IsConcurrent ? _hasLastQueuedFailed : isFailed;
-        if (run.Scope is not { } scope)
+        if (run.Open is not { } open)
         {
             return;
         }
 
-        term.Remove(_lastClosed = scope);
+        term.Remove(_lastClosed = open);
         ListWaiting();
-        if (scope.Lane != lanes.Default)
+        if (open.Lane != lanes.Default)
         {
             lanes.KeepSpoolsOf([.. term.Runs.Select(other => other.Name)]);
-            _ = RemoveLaterAsync(scope.Lane.Sessions);
+            _ = RemoveLaterAsync(open.Lane.Sessions);
             if (!_isDefaultUsed)
             {
                 // Nodes that exit when the run ends listen at the default address.
-                term.WhileLeading(() => lanes.Default.AnnounceEnd(scope.Name, run.Record.End));
+                term.WhileLeading(() => lanes.Default.AnnounceEnd(open.Name, run.Record.End));
             }
         }
     }
@@ -195,7 +172,7 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
             }
             finally
             {
-                run.Scope?.Release();
+                run.Open?.Ending.Release();
                 Close(run);
             }
         }
@@ -217,15 +194,20 @@ internal sealed class OfferedRuns(LeaderTerm term, LaneFactory lanes, Action<Lif
     /// <summary>
     /// Waits until the sites have evaluated the last model, and returns the exit code. Null if no run has ended.
     /// </summary>
-    public HostExit? AwaitEnd()
+    public async Task<HostExit?> AwaitEndAsync()
     {
-        _lastClosed?.WaitForEvaluationsAsync().GetAwaiter().GetResult();
-        return !_hasEnded ? null : _hasLastQueuedFailed || _hasConcurrentFailed ? HostExit.Failed : HostExit.Done;
+        if (!_hasEnded)
+        {
+            return null;
+        }
+
+        await (_lastClosed?.Ending.AwaitSitesAsync() ?? Task.CompletedTask);
+        return _hasLastQueuedFailed || _hasConcurrentFailed ? HostExit.Failed : HostExit.Done;
     }
 
     private void ListWaiting() => term.WhileLeading(() =>
         _seed.Router.SetWaiting(
-            [.. term.Runs.Where(run => !run.HoldsPlace).Select(run => run.Lane == lanes.Default ? "" : run.Name)]));
+            [.. term.Runs.Where(run => !run.Steering.HoldsPlace).Select(run => run.Lane == lanes.Default ? "" : run.Name)]));
 
     private async Task RemoveLaterAsync(SessionHub sessions)
     {

@@ -109,12 +109,12 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
                 && StoredEnds.Of(_store, known, begun.Run, _seed.Clock()) is { } end
                 && !ShiftTurns.MayBeOwed(begun.Run, StoredEnds.LastOf(_store, record.Name))
                 ? Ended(LifecycleState.Ended.Of(end.Reason, end.Detail)) : record;
-            return (new PlannedRun(record.End is null ? options : begun) { Task = isOwn ? ownTask : null }, record);
+            return (_seed.Kinds.Plan(record.End is null ? options : begun) with { Task = isOwn ? ownTask : null }, record);
         }
         catch (Exception error) when (error is not StoreException)
         {
             string detail = $"it cannot be opened: {HostFailure.MessageOf(error).TrimEnd('.')}";
-            return (new PlannedRun(StartedRuns.Unreadable(record.Name)),
+            return (_seed.Kinds.Plan(StartedRuns.Unreadable(record.Name)),
                 Ended(LifecycleState.Ended.Of(RunEndReason.Failed, detail)));
         }
     }

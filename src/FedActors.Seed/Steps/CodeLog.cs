@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>Records the code of the sites that are present in a run's rounds, and logs a warning if it differs.</summary>
-internal sealed class CodeLog(RunScope run)
+internal sealed class CodeLog(StepContext run)
 {
     private readonly Lock _gate = new(), _saving = new();
     private readonly SiteCodes _codes = SiteCodes.Load(run.Store, run.Name);
@@ -49,7 +49,8 @@ internal sealed class CodeLog(RunScope run)
     private void AddJoined()
     {
         IReadOnlyList<string> declined = run.Progress.Decisions?.WithOtherCode ?? [];
-        int added = declined.Count(_codes.Declined.Add) + _joined.Count(site => _codes.Add(run.Lane.NameOf(site.Key), site.Value));
+        int added = declined.Count(_codes.Declined.Add)
+            + _joined.Count(site => _codes.Add(run.Sites.NameOf(site.Key), site.Value));
         _joined.Clear();
         if (added == 0 || (!run.Options.Model.IsKnownToSites && _codes.Sites.Keys.All(code => code.Length == 0)))
         {

@@ -5,36 +5,36 @@ internal static class MainRounds
 {
     /// <param name="lead">Starts an aggregator and waits for it to finish.</param>
     /// <exception cref="AggregatorCrashedException">The life cycle should restart the aggregator.</exception>
-    public static async Task LeadAsync(RunScope run, Func<Task<RunEnd>> lead, CancellationToken cancellation)
+    public static async Task<RunEnd> LeadAsync(StepContext run, Func<Task<RunEnd>> lead, CancellationToken cancellation)
     {
         try
         {
             RunEnd end = await lead();
-            run.End = end with { Detail = run.Lane.WithNames(end.Detail) };
+            return end with { Detail = run.Sites.WithNames(end.Detail) };
         }
         catch (Exception error) when (error is not (StoreException or RunAbandonedException) && !cancellation.IsCancellationRequested)
         {
             // Another seed node may have more memory or the right run file. Give way if a failover disturbs no other run.
-            if (run.Term.Runs.Count == 1 && (error is OutOfMemoryException
+            if (run.Lease.LeadsNoOtherRun && (error is OutOfMemoryException
                 || (error is MalformedInputException && run.Record.Owner is null && BegunRun.Conflict(run.Store, run.Options) is not null)))
             {
-                await run.ResignAsync(error.Message);
+                await run.Lease.ResignAsync(error.Message);
             }
 
-            run.LogFailure(error.Message + (error is InvariantBrokenException ? " This is a bug in FedActors." : ""));
+            run.Lease.LogFailure(error.Message + (error is InvariantBrokenException ? " This is a bug in FedActors." : ""));
             if (error is MalformedInputException)
             {
                 throw;
             }
 
             var notice = new RunNotice.AggregatorRestarts(error.Message);
-            run.Wait(notice);
+            run.Sites.Wait(notice);
             throw new AggregatorCrashedException(notice.Cause);
         }
     }
 
     /// <summary>Forwards the aggregator's events to the status, the log and the exporters.</summary>
-    public static AggregatorHostOptions Observed(RunScope run, AggregatorHostOptions options, Action<Instant, RunEvent> log)
+    public static AggregatorHostOptions Observed(StepContext run, AggregatorHostOptions options, Action<Instant, RunEvent> log)
     {
         (RunProgress progress, bool isHeld) = (run.Progress, false);
         return options with
@@ -54,7 +54,7 @@ internal static class MainRounds
             Observe = (now, happened) =>
             {
                 happened = happened is RunEvent.RoundFailed failed
-                    ? failed with { Reason = run.Lane.WithNames(failed.Reason) } : happened;
+                    ? failed with { Reason = run.Sites.WithNames(failed.Reason) } : happened;
                 progress.Hear(happened);
 
                 // The log has already said how long the run waits for a silent site.
@@ -62,7 +62,7 @@ internal static class MainRounds
                     && held.Sites.Where(site => !progress.IsSilent(site)).ToArray() is [_, ..] slow)
                 {
                     string sites = progress.OpenlySampledRun is null
-                        ? "some sites" : string.Join(", ", slow.Take(5).Select(run.Lane.NameOf));
+                        ? "some sites" : string.Join(", ", slow.Take(5).Select(run.Sites.NameOf));
                     var notice = new RunNotice.SlowSites(sites, held.Until - now);
                     progress.Note(notice);
                     run.Log.Event(LogLevel.Warning, "slow-sites", notice.Cause, ("run", run.Name), ("sites", sites));

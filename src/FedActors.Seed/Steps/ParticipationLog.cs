@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>Logs what the run's account concludes: who is a straggler, and who is left out of the model.</summary>
-internal sealed class ParticipationLog(RunScope run)
+internal sealed class ParticipationLog(StepContext run)
 {
     private const int WarnedMax = 10;
 
@@ -35,7 +35,7 @@ internal sealed class ParticipationLog(RunScope run)
         }.Shares([]))
         .Where(site => site.IsLeftOut);
 
-    private string NameOf(int site) => _registered.GetValueOrDefault(site) ?? run.Lane.NameOf(new ClientId(site));
+    private string NameOf(int site) => _registered.GetValueOrDefault(site) ?? run.Sites.NameOf(new ClientId(site));
 
     private void Warn(SiteShare site) => run.Log.Event(
         LogLevel.Warning, "left-out", $"{site.Finding}. {site.Fix}", ("run", run.Name), ("site", site.Name),

@@ -1,37 +1,77 @@
-using System.Runtime.ExceptionServices;
 using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Steps;
 
 /// <summary>Leads the rounds that train the run's model.</summary>
-/// <param name="above">The parent federation, if this federation is a region.</param>
-/// <param name="brief">The description of this step for nodes, if it cannot be derived from the run's own options.</param>
-internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) : IRunStep
+internal class TrainStep(StepContext run) : IRunStep
 {
-    /// <summary>Returns the run's options with the schema that its sites agreed on.</summary>
-    public static FederationOptions OptionsOf(RunScope run) =>
-        run.Columns is { } agreed ? run.Options with { Data = run.Options.Data with { AgreedSchema = agreed.Schema } } : run.Options;
+    protected StepContext Run => run;
 
-    /// <summary>Returns the step announcement that nodes need in order to train with these options.</summary>
-    public static RunBrief BriefOf(RunScope run, FederationOptions options) => new(options.Name, RunStage.Train)
+    /// <summary>The options of the next aggregator.</summary>
+    protected virtual FederationOptions Options => run.Options;
+
+    protected virtual Stage Stage => new Stage.Training(Options);
+
+    public virtual async Task<RunEnd?> RunAsync(CancellationToken cancellation)
     {
-        Schema = run.Columns is null ? options.Data.Schema : run.Columns.Schema,
-        IsUnscaled = run.Columns?.IsUnscaled == true,
-        Model = ModelTerms.Of(options.Model),
-        Rounds = options.Run.RoundsMax,
-        Settings = ChangedSettings.ForRegions(options),
-    };
-
-    public async Task RunAsync(RunScope run, CancellationToken cancellation)
-    {
-        var growth = new ModelGrowth(run);
-        FederationOptions options = growth.Options;
-        run.Term.WhileLeading(() => run.Lane.Tables.Newcomers = above is null ? growth : null);
-
         // Announce the training step first, so that nodes load their rows while this seed node opens the run.
-        run.CloseSessions(Lane.NotYet("the run is starting"));
-        run.Brief(brief ?? growth.CreateBrief());
-        SeedTask task = (run.Columns is null ? run.Plan.Task : null) ?? SeedTask.Create(options);
+        run.Sites.CloseSessions(Lane.NotYet("the run is starting"));
+        run.Sites.Announce(Stage);
+        SeedTask task = CreateTask();
+        LogStart(Options);
+
+        var code = new CodeLog(run);
+        RunMeasurement? measurement = run.Progress.OpenlySampledRun is null ? null : new(run, task.Shape.Dimension);
+        Task<RunEnd> rounds = MainRounds.LeadAsync(run, async () =>
+        {
+            RunEnd? end;
+            while ((end = await LeadAsync(Observe(task, code, measurement), cancellation)) is null)
+            {
+                run.Sites.Announce(Stage);
+                task = CreateTask();
+            }
+
+            return end;
+        }, cancellation);
+        RunEnd ended = await (measurement?.FollowAsync(rounds, cancellation) ?? rounds);
+        code.Save();
+        return ended;
+    }
+
+    protected virtual SeedTask CreateTask() => run.Plan.Task ?? SeedTask.Create(Options);
+
+    /// <summary>Starts an aggregator, and waits for the end of its rounds.</summary>
+    /// <returns>Null if the model has changed, so that another aggregator must go on.</returns>
+    protected virtual async Task<RunEnd?> LeadAsync(AggregatorHostOptions options, CancellationToken cancellation) =>
+        await run.Rounds.Start(options).Result.WaitAsync(cancellation);
+
+    /// <summary>Called on the aggregator's thread.</summary>
+    protected virtual void Hear(RunEvent happened)
+    {
+    }
+
+    private AggregatorHostOptions Observe(SeedTask task, CodeLog code, RunMeasurement? measurement)
+    {
+        var lines = new RunLines(run.Log, run.Sites.NameOf, run.Options.Run.RoundsMax)
+        {
+            ExplainOverdue = run.Progress.Meter is { } meter ? meter.ExplainOverdue : null,
+        };
+        return MainRounds.Observed(run, run.Rounds.OptionsFor(Options, task), (now, happened) =>
+        {
+            lines.Observe(now, happened);
+            measurement?.Hear(now, happened);
+            if (happened is RunEvent.RoundCommitted committed)
+            {
+                run.Progress.Rounds.Follow(committed.Record);
+            }
+
+            code.Hear(happened);
+            Hear(happened);
+        });
+    }
+
+    private void LogStart(FederationOptions options)
+    {
         if (Approximation.Of(RunCard.Describe(options)) is { } notice)
         {
             run.Log.Event(LogLevel.Information, "approximate", notice);
@@ -48,62 +88,25 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
         {
             run.Log.Event(LogLevel.Information, "validation", $"{automatic}", ("run", run.Name));
         }
+    }
+}
 
-        var code = new CodeLog(run);
-        RunMeasurement? measurement = run.Progress.OpenlySampledRun is null ? null : new(run, task.Shape.Dimension);
-        Task<RunEnd?> LeadUntilGrowthAsync()
-        {
-            var lines = new RunLines(run.Log, run.Lane.NameOf, run.Options.Run.RoundsMax)
-            {
-                ExplainOverdue = run.Progress.Meter is { } meter ? meter.ExplainOverdue : null,
-            };
-            AggregatorHostOptions observed = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, task), (now, happened) =>
-            {
-                lines.Observe(now, happened);
-                measurement?.Hear(now, happened);
-                if (happened is RunEvent.RoundCommitted committed)
-                {
-                    run.Progress.Rounds.Follow(committed.Record);
-                    growth.Follow(committed.Record);
-                }
+/// <summary>The only kind of run that the general runtime has: sites train the model that the run's settings describe.</summary>
+internal class TrainingKind : IRunKind
+{
+    public bool Handles(FederationOptions run) => run is TrainingOptions;
 
-                code.Hear(happened);
-                above?.Hear(happened);
-            });
-            return LeadAsync(run, observed, growth, cancellation);
-        }
+    public virtual IReadOnlyList<RunStep> ListSteps(FederationOptions run) => [RunStep.Train];
 
-        Task rounds = MainRounds.LeadAsync(run, async () =>
-        {
-            RunEnd? end;
-            while ((end = await LeadUntilGrowthAsync()) is null)
-            {
-                options = growth.Options;
-                run.Brief(growth.CreateBrief());
-                task = SeedTask.Create(options);
-            }
+    public virtual Func<RunStep, IRunStep> Open(StepContext run) => _ => new TrainStep(run);
 
-            return end;
-        }, cancellation);
-        await (measurement?.FollowAsync(rounds, cancellation) ?? rounds);
-        code.Save();
+    public RunDelivery Deliver(StepContext run, RunEnd end)
+    {
+        string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
+        return new RunDelivery(end.Model) { Clause = $"{rounds}model {end.Model}", Models = 1, IsEvaluatedBySites = true };
     }
 
-    private async Task<RunEnd?> LeadAsync(
-        RunScope run, AggregatorHostOptions options, ModelGrowth growth, CancellationToken cancellation)
+    public virtual void Delete(FederationStore store, string run)
     {
-        if (above is null)
-        {
-            options = options with { Asking = rounds => rounds with { BeginsInShifts = run.FirstShift is not null } };
-            return await growth.AwaitEndAsync(run.Aggregator.Start(options, growth.RefuseOutdated), cancellation);
-        }
-
-        // The parent's run announcement does not list the tensors, so a model mismatch is detected only after connecting to the
-        // parent.
-        var bridge = new RegionBridge();
-        AggregatorHost host = run.Aggregator.Start(options with { Above = bridge, Asking = run.Plan.Asking });
-        await using RegionLink link = above.Join(
-            options.Federation, options.Task, host.Actor, bridge, misfit => host.Fail(new RunAbandonedException(misfit)));
-        return await host.Result.WaitAsync(cancellation);
     }
 }

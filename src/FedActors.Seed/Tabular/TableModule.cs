@@ -10,6 +10,10 @@ internal static class TableModule
         .AddSingleton<IRunOperations, TableTrainingOperations>()
         .AddSingleton<ISeedEndpoint, ResultEndpoint>()
         .AddSingleton<ISeedEndpoint, ProjectEndpoint>()
+        .AddSingleton<IRunKind, TableTrainingKind>()
+        .AddSingleton<IRunKind, StudyKind>()
+        .AddSingleton<OpenAnnouncer>(BriefAnnouncer.Open)
+        .AddSingleton<FollowParent>((leader, above) => new RegionLane(leader, above).RunAsync())
         .AddSingleton<ISeedEndpoint, CatalogueEndpoint>()
         .AddSingleton<ISeedEndpoint, StatementEndpoint>();
 }

@@ -29,6 +29,7 @@ using FedActors.Seed.Registration;
 using FedActors.Seed.State;
 using FedActors.Seed.Tabular;
 using FedActors.Seed.Tabular.Briefs;
+using FedActors.Seed.Tabular.Parents;
 using FedActors.Sites.Terms;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
@@ -251,18 +252,19 @@ public sealed partial class AccessTests : IDisposable
     [Fact]
     public async Task A_site_outside_the_project_gets_no_description_session_or_model_although_it_claims_acceptance()
     {
-        TableRegistry tables = Offer(RunDescription.Of(Options("annas", "description = secret")), RunStage.Train);
+        BriefBoard board = Offer(RunDescription.Of(Options("annas", "description = secret")), RunStage.Train);
         foreach ((string site, bool isInside) in (ValueTuple<string, bool>[])[("west", false), ("south", true)])
         {
             (int status, string brief) = await Send(site, "PUT", AdminPaths.Brief, """{"decision":"accepted","run":"annas"}""");
-            tables.Decisions.Join(site);
+            board.Decisions.Join(site);
 
             Assert.Equal((200, isInside), (status, brief.Contains("secret", StringComparison.Ordinal)));
-            Assert.Equal(isInside, tables.RefusalOfOutsider(_federation.Load(site).Identity) is null);
+            Assert.Equal(
+                isInside, _network.Lanes.Default.Sessions.Tables!.RefusalOfOutsider(_federation.Load(site).Identity) is null);
             Assert.Equal(isInside ? 200 : 403, (await Send(site, "GET", $"{WirePaths.Blobs}{BlobOf("annas")}")).Status);
         }
 
-        Assert.Equal(["south"], tables.Decisions.Accepted);
+        Assert.Equal(["south"], board.Decisions.Accepted);
     }
 
     [Theory]
@@ -281,7 +283,7 @@ public sealed partial class AccessTests : IDisposable
         using var region = new RunAbove(
             SeedSettings.Defaults with { Upstream = [_network.Address] }, _federation.Load("north"), _log, stop);
 
-        Task following = region.NextAsync(null, _ => { }, done.Token);
+        Task following = new ParentBriefs(region, SeedSettings.Defaults.Federation, _log).NextAsync(null, _ => { }, done.Token);
         SiteVerdict first = await heard.Task.WaitAsync(done.Token);
         await done.CancelAsync();
 
@@ -366,13 +368,13 @@ public sealed partial class AccessTests : IDisposable
         Assert.Equal(drops, run.Status()!.Next!.Contains("--without north", StringComparison.Ordinal));
     }
 
-    private TableRegistry Offer(RunDescription run, RunStage stage, Action<SiteVerdict>? heard = null)
+    private BriefBoard Offer(RunDescription run, RunStage stage, Action<SiteVerdict>? heard = null)
     {
-        TableRegistry tables = _network.Lanes.Default.Tables;
-        tables.Begin(_state.Find(run.Run)!.Decisions = new(TimeProvider.System) { Subject = new(true, Heart), Changed = heard });
-        tables.Describe(run);
-        tables.Tell(new RunBrief(run.Run, stage));
-        return tables;
+        BriefBoard board = ((BriefAnnouncer)_network.Lanes.Default.Announcer).Board;
+        board.Begin(_state.Find(run.Run)!.Decisions = new(TimeProvider.System) { Subject = new(true, Heart), Changed = heard });
+        board.Describe(run);
+        board.Post(new RunBrief(run.Run, stage));
+        return board;
     }
 
     private static IEnumerable<(string Path, string Method, string[] Cells)> Table() =>

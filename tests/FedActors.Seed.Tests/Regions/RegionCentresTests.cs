@@ -4,6 +4,7 @@ using FedActors.Core.Rounds;
 using FedActors.Hocon;
 using FedActors.Seed.Registration;
 using FedActors.Seed.Regions;
+using FedActors.Seed.Tabular.Parents;
 using FedActors.Sites.Terms;
 
 namespace FedActors.Seed.Tests.Regions;
@@ -50,10 +51,10 @@ public sealed class RegionCentresTests
     public void Centres_with_tables_wait_for_a_schema_from_above()
     {
         var brief = new RunBrief("trial", RunStage.Train);
-        RunBrief told = RegionCentres.ForCentres(brief, Read("data.source = declared").Federation);
+        RunBrief told = ParentBriefs.ForCentres(brief, Read("data.source = declared").Federation);
         Assert.Equal((RunStage.Wait, true), (told.Stage, told.IsRefused));
         Assert.Contains("set data.schema in the run file", told.Detail, StringComparison.Ordinal);
-        Assert.Same(brief, RegionCentres.ForCentres(brief, Read("data.source = blobs").Federation));
+        Assert.Same(brief, ParentBriefs.ForCentres(brief, Read("data.source = blobs").Federation));
     }
 
     [Theory]

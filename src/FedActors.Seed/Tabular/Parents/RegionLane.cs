@@ -4,12 +4,15 @@ namespace FedActors.Seed.Tabular.Parents;
 /// Submits the parent federation's runs to a region's scheduler, one after another. A region does not request a
 /// specific run: it joins the parent's queued run or, if the parent's queue is idle, the oldest concurrent run.
 /// </summary>
-internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane, RunAbove above, StopRequest stop)
+internal sealed class RegionLane(Leader leader, RunAbove above)
 {
     private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(1);
 
-    private readonly SeedOptions _options = term.Seed.Options;
-    private readonly FederationStore _store = term.Seed.Store;
+    private readonly LeaderTerm _term = leader.Term;
+    private readonly Lane _lane = leader.DefaultLane;
+    private readonly SeedOptions _options = leader.Term.Seed.Options;
+    private readonly FederationStore _store = leader.Term.Seed.Store;
+    private readonly ParentBriefs _briefs = new(above, leader.Term.Seed.Options.Federation, leader.DefaultLane.Log);
 
     // Whether the nodes have been notified of a run's end. If not, they are sent the reason why the region is waiting.
     private bool _hasEndedRun;
@@ -18,21 +21,21 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
     {
         try
         {
-            RunScope last = await FollowAsync(LastLed());
-            await last.WaitForEvaluationsAsync();
-            stop.Ask("the run has ended", last.Record.End!.IsResumable ? HostExit.Failed : HostExit.Done);
+            OpenRun last = await FollowAsync(LastLed());
+            await last.Ending.AwaitSitesAsync();
+            leader.Stop.Ask("the run has ended", last.Context.Record.End!.IsResumable ? HostExit.Failed : HostExit.Done);
         }
         catch (Exception error)
         {
-            if (!term.Over.IsCancellationRequested)
+            if (!_term.Over.IsCancellationRequested)
             {
                 HostExit exit = error is MalformedInputException or RunAbandonedException ? HostExit.Refused : HostExit.Failed;
-                stop.Ask($"the region cannot take part in the parent run: {error.Message}", exit);
+                leader.Stop.Ask($"the region cannot take part in the parent run: {error.Message}", exit);
             }
         }
     }
 
-    private async Task<RunScope> FollowAsync(LastRun? last)
+    private async Task<OpenRun> FollowAsync(LastRun? last)
     {
         for (; ; last = null)
         {
@@ -40,24 +43,21 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
 
             // If the region's last run has ended in the parent federation, rejoin that run first, so that the parent sends the
             // run's final model.
-            bool isToEnd = last is not null && await above.HasEndedAsync(last, brief, term.Over);
+            bool isToEnd = last is not null && await _briefs.HasEndedAsync(last, brief, _term.Over);
             string name = isToEnd ? last!.Run.Name : brief.Run;
             try
             {
-                RunScope run = await (isToEnd ? LeadAsync(new PlannedRun(last!.Run), new TrainStep(above, last.Brief))
-                    : brief.Description is { Study: { } plan } described ? LeadAsync(new StudyAbove(above, described, plan))
-                    : LeadAsync(
-                        await PlanAsync(brief), new TrainStep(above, RegionCentres.ForCentres(brief, _options.Federation))));
+                OpenRun run = await (isToEnd ? TrainAsync(Plan(last!.Run), last.Brief) : JoinAsync(brief));
                 if (_options.ExitWhenRunEnds)
                 {
                     return run;
                 }
 
-                await Task.Delay(run.End!.Reason == RunEndReason.Failed ? RetryAfterFailure : TimeSpan.Zero, term.Over);
+                await Task.Delay(run.Context.End!.Reason == RunEndReason.Failed ? RetryAfterFailure : TimeSpan.Zero, _term.Over);
             }
             catch (RunAbandonedException left) when (left.IsOutdated)
             {
-                lane.Log.Event(LogLevel.Information, "above-changed", $"run {name}: {left.Message}", ("run", name));
+                _lane.Log.Event(LogLevel.Information, "above-changed", $"run {name}: {left.Message}", ("run", name));
             }
             catch (RunAbandonedException misfit) when (!_options.ExitWhenRunEnds)
             {
@@ -66,22 +66,37 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
         }
     }
 
-    private Task<RunScope> LeadAsync(StudyAbove study)
+    private async Task<OpenRun> JoinAsync(RunBrief brief)
     {
-        StudyOptions options = Planned(() => study.OptionsOf(_options.Federation));
-        return LeadAsync(new PlannedRun(options), new RegionStudyStep(above, study, options));
+        if (brief.Description is { Study: { } plan } described)
+        {
+            return await LeadAsync(new StudyAbove(above, _briefs, described, plan));
+        }
+
+        return await TrainAsync(await PlanAsync(brief), ParentBriefs.ForCentres(brief, _options.Federation));
     }
 
-    private async Task<RunScope> LeadAsync(PlannedRun plan, IRunStep step)
+    private Task<OpenRun> TrainAsync(PlannedRun plan, RunBrief brief) => LeadAsync(
+        plan with { OnlyStep = (RunStep.Train, run => new RegionTrainStep(run, above, new TableStage.Relayed(brief))) });
+
+    private PlannedRun Plan(FederationOptions options) => _term.Seed.Kinds.Plan(options);
+
+    private Task<OpenRun> LeadAsync(StudyAbove study)
+    {
+        StudyOptions options = Planned(() => study.OptionsOf(_options.Federation));
+        return LeadAsync(
+            Plan(options) with { OnlyStep = (RunStep.Compute, run => new RegionStudyStep(run, above, study, options)) });
+    }
+
+    private async Task<OpenRun> LeadAsync(PlannedRun plan)
     {
         _hasEndedRun = false;
-        RunScope run =
-            await host.LeadAsync(plan with { Asking = options => RegionCentres.Asking(_options, options), OnlyStep = step })
+        OpenRun run = await leader.LeadAsync(plan with { Asking = options => RegionCentres.Asking(_options, options) })
             ?? throw new RunAbandonedException("the run could not be offered to the region's sites");
         if (run.Abandoned is { } abandoned)
         {
-            run.CloseSessions(Lane.NotYet($"this region is skipping run {run.Name}", retryMilliseconds: 500));
-            term.Seed.State.Forget(null);
+            run.Context.Sites.CloseSessions(Lane.NotYet($"this region is skipping run {run.Name}", retryMilliseconds: 500));
+            _term.Seed.State.Forget(null);
             throw abandoned;
         }
 
@@ -93,9 +108,9 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
     {
         var code = new CodeAbove(above.Client, _store, Path.Combine(_options.State, "downloads"), ReportWait);
         FederationOptions options =
-            await code.CompleteAsync(Planned(() => above.OptionsOf(brief)), brief.Description?.Method, term.Over);
+            await code.CompleteAsync(Planned(() => _briefs.OptionsOf(brief)), brief.Description?.Method, _term.Over);
         options = AdaptedClients.AsBegun(options, _store.Runs.Find(brief.Run)?.Configuration);
-        return Planned(() => new PlannedRun(options) { Task = SeedTask.Create(options) });
+        return Planned(() => Plan(options) with { Task = SeedTask.Create(options) });
     }
 
     private static T Planned<T>(Func<T> plan)
@@ -113,28 +128,28 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
     private Task<RunBrief> NextAsync(string? last)
     {
         string? reported = null;
-        return above.NextAsync(last, detail =>
+        return _briefs.NextAsync(last, detail =>
         {
             if (detail != reported)
             {
                 reported = detail;
                 ReportWait(detail.TrimEnd('.'));
             }
-        }, term.Over);
+        }, _term.Over);
     }
 
     private void ReportWait(string detail)
     {
-        lane.Log.Event(LogLevel.Information, "above-waiting", $"the region is waiting for the parent run: {detail}",
+        _lane.Log.Event(LogLevel.Information, "above-waiting", $"the region is waiting for the parent run: {detail}",
             ("reason", detail));
         if (!_hasEndedRun)
         {
-            term.WhileLeading(() =>
+            _term.WhileLeading(() =>
             {
                 string waits = $"this region is waiting for the parent run: {detail}";
-                term.Seed.State.Idle.Wait(new RunNotice.NothingAbove(detail));
-                lane.Tables.Tell(new RunBrief(_options.Federation.Name, RunStage.Wait) { Detail = waits });
-                lane.Sessions.StepDown(Lane.NotYet(waits, retryMilliseconds: 500));
+                _term.Seed.State.Idle.Wait(new RunNotice.NothingAbove(detail));
+                _lane.Announcer.Announce(new Stage.Waiting(_options.Federation.Name, waits));
+                _lane.Sessions.StepDown(Lane.NotYet(waits, retryMilliseconds: 500));
             });
         }
     }
@@ -147,7 +162,7 @@ internal sealed class RegionLane(LeaderTerm term, LifecycleHost host, Lane lane,
         }
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
-            lane.Log.Event(LogLevel.Warning, "above-last-run",
+            _lane.Log.Event(LogLevel.Warning, "above-last-run",
                 "cannot read the region's last run from the store, so the region cannot resume it if the parent run has "
                 + $"already ended: {error.Message}",
                 ("reason", error.Message));

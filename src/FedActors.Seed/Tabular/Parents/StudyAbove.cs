@@ -4,7 +4,7 @@ namespace FedActors.Seed.Tabular.Parents;
 /// Handles a parent's analysis run before its first query: the region describes its sites to the parent and waits for the
 /// cohort to be fixed.
 /// </summary>
-internal sealed class StudyAbove(RunAbove above, RunDescription description, StudyPlan plan)
+internal sealed class StudyAbove(RunAbove above, ParentBriefs briefs, RunDescription description, StudyPlan plan)
 {
     private static readonly TimeSpan TellAgain = TimeSpan.FromMilliseconds(500);
 
@@ -81,7 +81,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description, Stu
                 : brief?.Stage == RunStage.Describe ? JsonSerializer.SerializeToUtf8Bytes(own, AgreementJson.Default.SiteTable)
                     : null;
             int known = said is null ? brief?.Version ?? -1 : -1;
-            brief = await above.TryAskAsync(said, known, waits: null, cancellation);
+            brief = await briefs.TryAskAsync(said, known, waits: null, cancellation);
             if (own is null)
             {
                 await Task.WhenAny(gathering, Task.Delay(TellAgain, cancellation));

@@ -1,21 +1,21 @@
 namespace FedActors.Seed.Tabular.Steps;
 
 /// <summary>Leads the rounds of an analysis run, from the first query or the journal's last record to the result.</summary>
-internal sealed class ComputeStep(StudyOptions options) : IRunStep
+internal sealed class ComputeStep(StepContext run, RunTables tables, StudyOptions options) : IRunStep
 {
-    public Task RunAsync(RunScope run, CancellationToken cancellation)
+    public async Task<RunEnd?> RunAsync(CancellationToken cancellation)
     {
-        (Study study, QueryOptions cohort) = (run.Cohort!.Study, run.Cohort.ToQueryOptions());
-        StudyNewcomers? newcomers = study.Core is null ? null : new(run, options, study);
+        (Study study, QueryOptions cohort) = (tables.Cohort!.Study, tables.Cohort.ToQueryOptions());
+        StudyNewcomers? newcomers = study.Core is null ? null : new(run, tables, options, study);
         if (newcomers is not null)
         {
             (study, cohort) = (study with { Widen = newcomers.Widen }, cohort with { FindNewcomer = newcomers.FindName });
         }
 
-        RunBrief brief = RunBrief.ForStudy(run.Name, study) with { Evidence = ListEvidence(run), LeftOut = run.Cohort.LeftOut };
-        run.Aggregator.LeftOut = run.Cohort.LeftOut?.Count ?? 0;
+        var stage = new TableStage.Computing(run.Name, study, ListEvidence(), tables.Cohort.LeftOut);
+        run.Rounds.LeftOut = tables.Cohort.LeftOut?.Count ?? 0;
         StudyLines? lines = null;
-        var clock = new OutlookClock(TimeProvider.System);
+        var clock = new OutlookClock(run.Time);
         IQuerySource source = options.QueriesFor(study with
         {
             Observe = report =>
@@ -31,59 +31,65 @@ internal sealed class ComputeStep(StudyOptions options) : IRunStep
             },
         });
         run.Progress.Fix(cohort);
-        run.Term.WhileLeading(() => Admit(run, study, newcomers));
+        run.Lease.WhileLeading(() => Admit(study, newcomers));
         RunMeasurement? measurement = options.Run.SelectsAll ? new(run, dimension: 0) : null;
-        Task rounds = MainRounds.LeadAsync(run, async () =>
+        Task<RunEnd> rounds = MainRounds.LeadAsync(run, async () =>
         {
             lines = new StudyLines(run, cohort);
-            AggregatorHostOptions hosting = MainRounds.Observed(run, run.Aggregator.OptionsFor(options, source, cohort),
+            AggregatorHostOptions hosting = MainRounds.Observed(run, run.Rounds.OptionsFor(options, source, cohort),
                 (now, happened) =>
                 {
                     lines.Observe(now, happened);
                     measurement?.Hear(now, happened);
                 });
-            AggregatorHost host = run.Aggregator.Start(hosting with
+            AggregatorHost host = run.Rounds.Start(hosting with
             {
-                FollowedUp = lines.Observe, Asking = own => PlanStart(run, own),
+                FollowedUp = lines.Observe, Asking = own => PlanStart(own),
             });
-            run.Brief(brief);
+            run.Sites.Announce(stage);
             RunEnd end = await host.Result.WaitAsync(cancellation);
-            string done = StoredEnds.DescribeEnd(options.Plan);
-            return end.Reason == RunEndReason.TargetReached ? end with { Detail = done } : end;
+            return end.Reason == RunEndReason.TargetReached ? end with { Detail = DescribeEnd() } : end;
         }, cancellation);
-        return measurement?.FollowAsync(rounds, cancellation) ?? rounds;
+        return await (measurement?.FollowAsync(rounds, cancellation) ?? rounds);
     }
+
+    private string DescribeEnd() => options.Plan switch
+    {
+        { TrainsTrees: true } => "all trees have been trained",
+        { TrainsModel: true, Privacy: not null } => "the private model has been trained",
+        { TrainsModel: true } => "the best candidate has been trained",
+        _ => StoredEnds.ComputedDetail,
+    };
 
     /// <summary>A masked study also names its own sites, whose keys the nodes remember for later runs.</summary>
-    private SiteEvidence[]? ListEvidence(RunScope run)
+    private SiteEvidence[]? ListEvidence()
     {
-        FixedCohort cohort = run.Cohort!;
+        FixedCohort cohort = tables.Cohort!;
         string[] concerned = [.. (cohort.Remembered ?? []).Union(cohort.Study.IsMasked ? cohort.Study.Sites : [])];
         return concerned is [] || options.Plan.Privacy is not null
-            ? null : new StoredStatements(run.Store, run.Term.Seed.Sites).ListEvidence(concerned);
+            ? null : new StoredStatements(run.Store, run.Sites.Directory).ListEvidence(concerned);
     }
 
-    private static RunOptions PlanStart(RunScope run, RunOptions own)
+    private RunOptions PlanStart(RunOptions own)
     {
-        own = own with { MembersExpected = own.MembersExpected - run.Aggregator.LeftOut };
-        int alike = run.Cohort!.SitesWithOneClass;
+        own = own with { MembersExpected = own.MembersExpected - run.Rounds.LeftOut };
+        int alike = tables.Cohort!.SitesWithOneClass;
         return own with
         {
-            BeginsInShifts = run.FirstShift is not null,
+            BeginsInShifts = tables.FirstShift is not null,
             MembersExpected = own.FirstMembers > alike ? own.MembersExpected : alike + 1,
         };
     }
 
-    private void Admit(RunScope run, Study study, StudyNewcomers? newcomers)
+    private void Admit(Study study, StudyNewcomers? newcomers)
     {
-        TableRegistry tables = run.Lane.Tables;
         if (newcomers is not null)
         {
-            tables.Newcomers = newcomers;
+            tables.Briefs.Newcomers = newcomers;
             return;
         }
 
-        tables.Decisions.Restrict(study.Sites);
-        tables.Newcomers = options.Plan is { TrainsModel: true, Privacy: null } ? new LateForTrees(run, study) : null;
+        run.Sites.Decisions.Restrict(study.Sites);
+        tables.Briefs.Newcomers = options.Plan is { TrainsModel: true, Privacy: null } ? new LateForTrees(run, study) : null;
     }
 }

@@ -4,12 +4,12 @@ namespace FedActors.Seed.Tabular.Steps;
 /// Waits until the sites of an analysis run have accepted it and described their columns, then fixes the cohort. A run never
 /// begins with fewer sites than its run file, its start command or an operator requires. Only an expectation can expire.
 /// </summary>
-internal sealed class FixCohortStep(StudyOptions options) : IRunStep
+internal sealed class FixCohortStep(StepContext run, RunTables tables, StudyOptions options) : IRunStep
 {
     // How long to wait for a connected site that has not responded, even if the run has enough sites without it.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(3), PollInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly long _began = TimeProvider.System.GetTimestamp();
+    private readonly long _began = run.Time.GetTimestamp();
     private (string Cause, long Since) _shown;
     private RunNotice? _logged;
     private int _promised, _sitesMax;
@@ -19,19 +19,19 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     /// <summary>The reason why the cohort is not fixed yet, as a clause; null if unknown.</summary>
     public string? WaitsFor => _logged?.Cause;
 
-    public async Task RunAsync(RunScope run, CancellationToken cancellation)
+    public async Task<RunEnd?> RunAsync(CancellationToken cancellation)
     {
-        await RequireSettingsAsync(run);
+        await RequireSettingsAsync();
         FixedCohort? cohort = FixedCohort.Find(run.Store, run.Name, options.Configuration);
         if (cohort is null)
         {
-            run.CloseSessions(TableRegistry.ColumnsFirst);
-            var heard = new ChangeWatch(run.Lane.Tables.Heard);
+            run.Sites.CloseSessions(BriefAnnouncer.ColumnsFirst);
+            ChangeWatch heard = run.Sites.Watch();
 
             // A region only sums responses, so it needs no analysis method.
             AnalysisNeeds? needs = options.Run.IsRegion ? null : InstalledMethods.NeedsOf(options);
             var successor = new SuccessorCheck(run);
-            while ((cohort = TryAgree(run, needs, successor)) is null)
+            while ((cohort = TryAgree(needs, successor)) is null)
             {
                 await heard.WaitAsync(PollInterval, cancellation);
             }
@@ -39,57 +39,58 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             // A formula that does not match the columns fails the run here, before any site computes.
             _ = needs is null ? null : options.QueriesFor(cohort.Study);
             cohort = cohort.Fix(run.Store, options);
-            LogFixed(run, cohort.Study);
-            KeepForNewcomers(run, cohort.Study);
-            KeepForForecasts(run, cohort.Study);
+            LogFixed(cohort.Study);
+            KeepForNewcomers(cohort.Study);
+            KeepForForecasts(cohort.Study);
         }
 
-        run.Cohort = cohort;
-        run.Term.WhileLeading(() => run.Lane.Tables.Describe(RunDescription.OfStudy(options, cohort.Promised)));
+        tables.Cohort = cohort;
+        run.Lease.WhileLeading(() => tables.Briefs.Board.Describe(RunDescription.OfStudy(options, cohort.Promised)));
+        return null;
     }
 
     /// <summary>
     /// Stops a run, before any site is contacted, that began with other settings than this seed node's file has.
     /// </summary>
-    private async Task RequireSettingsAsync(RunScope run)
+    private async Task RequireSettingsAsync()
     {
         if (!options.Run.IsRegion && BegunRun.Conflict(run.Store, options) is { } conflict)
         {
             // Another seed node may have the right file. Give way if a failover disturbs no other run.
-            await (run.Term.Runs.Count == 1 && run.Record.Owner is null ? run.ResignAsync(conflict) : Task.CompletedTask);
+            await (run.Lease.LeadsNoOtherRun && run.Record.Owner is null ? run.Lease.ResignAsync(conflict) : Task.CompletedTask);
             throw new MalformedInputException($"run {run.Name}", conflict);
         }
     }
 
     /// <returns>The cohort, or null if the run must wait.</returns>
-    private FixedCohort? TryAgree(RunScope run, AnalysisNeeds? needs, SuccessorCheck successor)
+    private FixedCohort? TryAgree(AnalysisNeeds? needs, SuccessorCheck successor)
     {
         IReadOnlyList<string> named = options.Run.Sites;
-        ReadDecisions(run);
-        int? needed = Needed(run);
+        ReadDecisions();
+        int? needed = Needed();
 
         // Secure aggregation is the default in a federation of three or more sites, whether or not they answer. An outage or a
         // refusal therefore never removes it.
         int masksMin = SecAggSetting.CohortMin;
-        int sites = named.Count > 0 ? named.Count : CountSites(run);
+        int sites = named.Count > 0 ? named.Count : CountSites();
         _sitesMax = Math.Max(_sitesMax, sites);
         bool isMasked = options.Run.Encryption is not null
             || (options.MasksByDefault && (needed is null || _sitesMax >= masksMin));
         int promised = Math.Max(needed ?? 1, isMasked ? masksMin : 1);
 
-        // Until the run is described, the registry has the tables of the previous run.
+        // Until the run is described, the reports have the tables of the previous run.
         ReportedTable[] ready = [];
         if (promised == _promised)
         {
-            ready = [.. successor.Admit(ListReady(run, isMasked, promised, sites))];
+            ready = [.. successor.Admit(ListReady(isMasked, promised, sites))];
         }
         else
         {
-            Describe(run, promised);
+            Describe(promised);
         }
 
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
-        int quorum = CountFewest(run, ready, isMasked);
+        int quorum = CountFewest(ready, isMasked);
         bool lacksClass = here.Length >= quorum && CountWithOneClass(ready, isMasked) == here.Length;
         int fewest = lacksClass ? here.Length + 1 : quorum, wanted = Math.Max(needed ?? 1, fewest);
         string[] missing = [.. named.Except(here)];
@@ -99,23 +100,23 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             _ when missing is not [] => new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, options),
             _ when lacksClass => new RunNotice.OneClass(here),
             _ when here.Length < wanted => new RunNotice.TooFewSites(here, wanted, fewest),
-            _ when named.Count == 0 && OthersMayCome(run, here) => new RunNotice.SitesPrepare(here.Length),
-            _ when needs is not null && KindRequest.IsPending(run, ready) => new RunNotice.SitesPrepare(here.Length),
+            _ when named.Count == 0 && OthersMayCome(here) => new RunNotice.SitesPrepare(here.Length),
+            _ when needs is not null && KindRequest.IsPending(run, tables, ready) => new RunNotice.SitesPrepare(here.Length),
             _ => null,
         };
 
         // The end of the wait may lower the expectation, but not what the masks, the classes or earlier runs demand.
-        CohortPlan plan = PlanCohort(run, ready, isMasked, promised);
+        CohortPlan plan = PlanCohort(ready, isMasked, promised);
         var need = new SiteNeed(here)
         {
             SitesMin = options.Run.SelectsAll ? fewest : promised, Core = (plan as CohortPlan.Wait)?.Absent ?? [],
         };
         switch (plan, notice)
         {
-            case (CohortPlan.Wait wait, _) when notice is null || wait.Absent.Except(Connected(run)).Any():
-                return Wait(run, new RunNotice.ConsentMissing(wait.Absent, wait.Exposed), need);
+            case (CohortPlan.Wait wait, _) when notice is null || wait.Absent.Except(Connected()).Any():
+                return Wait(new RunNotice.ConsentMissing(wait.Absent, wait.Exposed), need);
             case (_, not null):
-                return Wait(run, notice, need);
+                return Wait(notice, need);
             case (CohortPlan.Refuse refuse, _):
                 string next = options.Link is null ? " After that, start a new run." : "";
                 throw new MalformedInputException($"run {run.Name}", $"{_decisions.Explain(refuse.Objections)}.{next}");
@@ -125,21 +126,21 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
                 return null;
             default:
                 successor.RequireNewcomersFit(ready);
-                return Merge(run, needs, ready, need);
+                return Merge(needs, ready, need);
         }
     }
 
     /// <summary>A steward may decide while the run waits. Decisions matter only if a site has a history.</summary>
-    private void ReadDecisions(RunScope run)
+    private void ReadDecisions()
     {
-        if (run.Lane.Tables.Visitors.Any(site => site.Table?.FindTerms()?.History is not null))
+        if (tables.Reports.Visitors.Any(site => site.Table?.FindTerms()?.History is not null))
         {
-            _decisions = new StoredStatements(run.Store, run.Term.Seed.Sites).ReadDecisions(options);
+            _decisions = new StoredStatements(run.Store, run.Sites.Directory).ReadDecisions(options);
             _leftOut = [.. _leftOut.Where(site => !_decisions.Agrees(site))];
         }
     }
 
-    private CohortPlan PlanCohort(RunScope run, ReportedTable[] ready, bool isMasked, int promised)
+    private CohortPlan PlanCohort(ReportedTable[] ready, bool isMasked, int promised)
     {
         // The histories of a region's sites name the parent's sites, which only the parent run knows.
         if (options.Run.IsRegion)
@@ -147,9 +148,9 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             return new CohortPlan.Begin([]);
         }
 
-        SiteDecisions answers = run.Lane.Tables.Decisions;
+        SiteDecisions answers = run.Sites.Decisions;
         bool isNamed = options.Run.Sites is not [];
-        IEnumerable<string> invited = run.Term.Seed.Sites.Roster().Valid.Where(site => !answers.IsOutsider(site));
+        IEnumerable<string> invited = run.Sites.Directory.Roster().Valid.Where(site => !answers.IsOutsider(site));
         int sitesMin = options.Run.MembersExpected is null ? promised : Math.Max(options.Run.MembersMin, SecAggSetting.CohortMin);
         return new CohortPlanner(ListTerms(ready), _decisions, isMasked)
         {
@@ -162,19 +163,19 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     private static Dictionary<string, SiteConsent?> ListTerms(IEnumerable<ReportedTable> sites) =>
         sites.DistinctBy(site => site.Site).ToDictionary(site => site.Site, site => site.Table?.FindTerms());
 
-    private int CountSites(RunScope run)
+    private int CountSites()
     {
-        if (options.Run.SelectsAll && run.Lane.Tables.Decisions.Subject is { IsBinding: true, Project.Sites: { } listed })
+        if (options.Run.SelectsAll && run.Sites.Decisions.Subject is { IsBinding: true, Project.Sites: { } listed })
         {
             return listed.Count;
         }
 
-        int known = Math.Max(run.Record.SitesAtSubmission, run.Term.Seed.Sites.Roster().Valid.Count());
+        int known = Math.Max(run.Record.SitesAtSubmission, run.Sites.Directory.Roster().Valid.Count());
         return Math.Max(known, options.Run.MembersExpected ?? 0);
     }
 
     /// <summary>A site may describe its table in one shift and answer in the next, unless masks need all together.</summary>
-    private ReportedTable[] ListReady(RunScope run, bool isMasked, int promised, int sites)
+    private ReportedTable[] ListReady(bool isMasked, int promised, int sites)
     {
         RunOptions rounds = options.Run;
         ReportedTable[] Select(IEnumerable<ReportedTable> all) =>
@@ -182,16 +183,16 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
             .. all.Where(site => site.Table is not null && (rounds.Sites is [] || rounds.Sites.Contains(site.Site)))
                 .Where(site => !_leftOut.Contains(site.Site)),
         ];
-        ReportedTable[] present = Select(run.Lane.Tables.Present), visitors = Select(run.Lane.Tables.Visitors);
+        ReportedTable[] present = Select(tables.Reports.Present), visitors = Select(tables.Reports.Visitors);
         bool takeTurns = ChooseCore(visitors, isMasked) is { } core
             ? rounds.ShiftMin is not null && present.Length < promised && visitors.Length >= promised && core.Count < promised
             : !isMasked && promised >= sites && !rounds.IsRegion;
-        run.FirstShift = takeTurns ? present : null;
+        tables.FirstShift = takeTurns ? present : null;
         return takeTurns ? visitors : present;
     }
 
     /// <summary>Returns the number to which the wait for sites can be lowered, as far as the ready sites are concerned.</summary>
-    private int CountFewest(RunScope run, ReportedTable[] ready, bool isMasked)
+    private int CountFewest(ReportedTable[] ready, bool isMasked)
     {
         int masksMin = SecAggSetting.CountSitesMin(ChooseCore(ready, isMasked)?.Count);
         return Math.Max(run.Progress.Quorum.UploadsMin, isMasked ? masksMin : 1);
@@ -207,7 +208,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
         [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
 
     /// <summary>Returns the number of sites that the run waits for, or null if it is unspecified.</summary>
-    private int? Needed(RunScope run)
+    private int? Needed()
     {
         (int membersMin, int uploadsMin) = run.Progress.Quorum;
         int expected = options.Run.MembersExpected is null ? membersMin : membersMin - _leftOut.Count;
@@ -220,65 +221,65 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
         return count > 1 || run.Progress.IsQuorumGiven || options.Run.MembersExpected is not null ? count : null;
     }
 
-    private void Describe(RunScope run, int promised) => run.Term.WhileLeading(() =>
+    private void Describe(int promised) => run.Lease.WhileLeading(() =>
     {
         RunDescription description = RunDescription.OfStudy(options, promised);
-        run.Lane.Tables.Describe(description);
-        run.Lane.Tables.Decisions.Restrict(options.Run.Sites);
-        run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = description.Protection.IsMasked });
+        tables.Briefs.Board.Describe(description);
+        run.Sites.Decisions.Restrict(options.Run.Sites);
+        run.Sites.Announce(new TableStage.Describing(run.Name, description.Protection.IsMasked));
         _promised = promised;
     });
 
-    private bool OthersMayCome(RunScope run, string[] here) =>
-        (!run.Progress.IsQuorumGiven && run.Lane.Tables.Decisions.With(Acceptance.Considering) is [_, ..])
-        || (TimeProvider.System.GetElapsedTime(_began) < SilenceMax
-            && Connected(run).Except(here).Except(_leftOut).Except(run.Lane.Tables.Decisions.Objecting).Any());
+    private bool OthersMayCome(string[] here) =>
+        (!run.Progress.IsQuorumGiven && run.Sites.Decisions.With(Acceptance.Considering) is [_, ..])
+        || (run.Time.GetElapsedTime(_began) < SilenceMax
+            && Connected().Except(here).Except(_leftOut).Except(run.Sites.Decisions.Objecting).Any());
 
-    private static IEnumerable<string> Connected(RunScope run) => run.Term.Seed.Sites.Roster().Connected;
+    private IEnumerable<string> Connected() => run.Sites.Directory.Roster().Connected;
 
-    private FixedCohort? Merge(RunScope run, AnalysisNeeds? needs, ReportedTable[] sites, SiteNeed need)
+    private FixedCohort? Merge(AnalysisNeeds? needs, ReportedTable[] sites, SiteNeed need)
     {
         try
         {
-            (string Site, SiteTable)[] tables = ListTables(sites);
+            (string Site, SiteTable)[] described = ListTables(sites);
             bool isMasked = options.IsMaskedWith(_promised);
 
             // A region's parent merges the columns.
             Study study = needs is null
-                ? new Study([], [.. tables.Select(each => each.Site)]) { IsMasked = isMasked, Seed = options.Seed }
-                : new StudyAgreement(options, isMasked) { Decisions = _decisions }.Reach(needs, tables);
+                ? new Study([], [.. described.Select(each => each.Site)]) { IsMasked = isMasked, Seed = options.Seed }
+                : new StudyAgreement(options, isMasked) { Decisions = _decisions }.Reach(needs, described);
             study = study.AddFindings(
                 [.. _leftOut.Select(site => new Finding.NewcomerRefused(site, ChangeDecisions.ExplainNewcomer(site)))]);
             string[] remembered =
                 [.. ListTerms(sites).Values.SelectMany(terms => terms?.History?.ListSites() ?? []).Distinct()];
-            KindRequest.KeepTable(run, sites);
+            KindRequest.KeepTable(run, tables, sites);
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
                 SitesWithOneClass = CountWithOneClass(sites, isMasked),
                 LeftOut = _leftOut is [] ? null : _leftOut, Remembered = remembered is [] ? null : remembered,
-                Description = $"{run.Lane.Tables.DescriptionDigest}",
+                Description = $"{tables.Briefs.Board.DescriptionDigest}",
                 Permissions = needs is null ? default : StudyPolicy.Required(needs, study.IsMasked),
-                Table = needs is null ? StudyDescription.OfRegion(tables) : null,
+                Table = needs is null ? StudyDescription.OfRegion(described) : null,
             };
         }
         catch (AgreementException error)
         {
             return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
-                : Wait(run, new RunNotice.TablesDiffer(error.Message), need);
+                : Wait(new RunNotice.TablesDiffer(error.Message), need);
         }
     }
 
-    private FixedCohort? Wait(RunScope run, RunNotice notice, SiteNeed need)
+    private FixedCohort? Wait(RunNotice notice, SiteNeed need)
     {
-        run.Wait(notice, need with
+        run.Sites.Wait(notice, need with
         {
             Obstacle = notice switch { RunNotice.TablesDiffer => WaitReason.Tables, RunNotice.SitesNotCounted => WaitReason.Operator, _ => null },
         });
 
         // Connected sites respond quickly and each response changes the status notice, so log only notices that persist.
-        _shown = notice.Cause == _shown.Cause ? _shown : (notice.Cause, TimeProvider.System.GetTimestamp());
-        bool isLasting = notice is RunNotice.TablesDiffer || TimeProvider.System.GetElapsedTime(_shown.Since) > PollInterval;
+        _shown = notice.Cause == _shown.Cause ? _shown : (notice.Cause, run.Time.GetTimestamp());
+        bool isLasting = notice is RunNotice.TablesDiffer || run.Time.GetElapsedTime(_shown.Since) > PollInterval;
         if (isLasting && notice.Cause != _logged?.Cause)
         {
             _logged = notice;
@@ -289,14 +290,14 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
     }
 
     /// <summary>Stores what a newcomer's units are compared with, and says which sites the run cannot do without.</summary>
-    private void KeepForNewcomers(RunScope run, Study study)
+    private void KeepForNewcomers(Study study)
     {
         if (!options.Run.SelectsAll)
         {
             return;
         }
 
-        ReportedTable[] sites = [.. run.Lane.Tables.Visitors.Where(site => study.Sites.Contains(site.Site))];
+        ReportedTable[] sites = [.. tables.Reports.Visitors.Where(site => study.Sites.Contains(site.Site))];
         StoredChecks.Save(run.Store, run.Name, SiteChecks.Collect(ListTables([.. sites.Where(site => site.Table is not null)])));
         if (ExplainCore(study, sites) is { } sentence)
         {
@@ -304,11 +305,11 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
         }
     }
 
-    private void KeepForForecasts(RunScope run, Study study)
+    private void KeepForForecasts(Study study)
     {
         if (study.Privacy is null && !options.Run.IsRegion && options.Link is not { IsOfSuccessor: false })
         {
-            IEnumerable<ReportedTable> sites = run.Lane.Tables.Visitors.Where(site => study.Sites.Contains(site.Site));
+            IEnumerable<ReportedTable> sites = tables.Reports.Visitors.Where(site => study.Sites.Contains(site.Site));
             EarlierCohort.OfStudy(study, ListTerms(sites)).Save(run.Store, options);
         }
     }
@@ -329,7 +330,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
         };
     }
 
-    private void LogFixed(RunScope run, Study study)
+    private void LogFixed(Study study)
     {
         string sites = string.Join(", ", study.Sites);
         run.Log.Event(LogLevel.Information, "cohort",
@@ -342,7 +343,7 @@ internal sealed class FixCohortStep(StudyOptions options) : IRunStep
                 ("run", run.Name), ("without", site));
         }
 
-        IEnumerable<string> late = Connected(run).Except(study.Sites).Except(_leftOut).Order(StringComparer.Ordinal);
+        IEnumerable<string> late = Connected().Except(study.Sites).Except(_leftOut).Order(StringComparer.Ordinal);
         if (options.Run.Sites.Count == 0 && study.Core is null && string.Join(", ", late) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "cohort",

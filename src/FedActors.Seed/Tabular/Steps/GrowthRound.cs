@@ -10,10 +10,9 @@ internal static class GrowthRound
     /// <param name="awaited">The sites that will load their rows again.</param>
     /// <returns>The record, or null if this seed node no longer leads.</returns>
     public static RoundRecord? Commit(
-        RunScope run, FederationOptions before, RoundRecord last, IReadOnlyList<NewWord> words, IEnumerable<ClientId> awaited)
+        StepContext run, FederationOptions before, RoundRecord last, IReadOnlyList<NewWord> words, IEnumerable<ClientId> awaited)
     {
-        (SeedServices seed, Epoch epoch) = (run.Term.Seed, run.Term.Epoch);
-        Instant began = seed.Clock();
+        Instant began = run.Clock();
         AddedWord[] added = [.. words.Select(word => word.AddIn(last.Round.Next.Value))];
         FederationOptions after = StoredColumns.Grow(before, added);
         (SeedTask narrow, SeedTask wide) =
@@ -21,10 +20,7 @@ internal static class GrowthRound
         var widening = new ModelWidening(
             narrow.Shape, wide.Shape, SchemaGrowth.MapFeatures(before.Data.AgreedSchema!, after.Data.AgreedSchema!));
 
-        IModelStore OpenModels(SeedTask task) =>
-            run.Store.OpenModels(run.Name, task.Shape, seed.Self, epoch, seed.Options.ModelsKept);
-        IModelStore OpenVectors(SeedTask task) =>
-            run.Store.OpenServerVectors(run.Name, SharedLayout.ServerOf(task.Shape.Dimension, task.Strategy), seed.Self, epoch);
+        IModelStore OpenModels(SeedTask task) => run.Lease.OpenModels(run.Name, task.Shape);
         ModelVector Load(IModelStore store, Sha256Digest digest) => store.Find(digest) ?? throw new MalformedInputException(
             $"run {run.Name}", $"round {last.Round} is committed, but its blob {digest.Short} is not in the store.");
 
@@ -37,16 +33,17 @@ internal static class GrowthRound
         // The decisions of automatic training carry over. The ring's scales have the narrow shape.
         RoundRecord record = last with
         {
-            Round = last.Round.Next, Attempt = 1, Epoch = epoch, Previous = last.Hash, Model = last.NextModel,
+            Round = last.Round.Next, Attempt = 1, Epoch = run.Lease.Epoch, Previous = last.Hash, Model = last.NextModel,
             NextModel = Widen(last.NextModel),
             ServerVectors = last.ServerVectors is not { } vectors ? null
-                : OpenVectors(wide).Put(widening.WidenServerVectors(Load(OpenVectors(narrow), vectors), wide.Strategy)),
+                : run.Lease.OpenServerVectors(wide).Put(
+                    widening.WidenServerVectors(Load(run.Lease.OpenServerVectors(narrow), vectors), wide.Strategy)),
             Added = [.. last.Added ?? [], .. added],
             Awaited = [.. awaited.Union(last.Awaited ?? []).Order()],
             Cohort = [], Accepted = [], Stragglers = [], Dropouts = [], Refused = [], Sized = [], SumDigest = default,
             Best = best, Encoding = null, ReceiptsRoot = null, Metrics = new RoundMetrics(),
-            StartedAt = began, ClosedAt = seed.Clock(),
+            StartedAt = began, ClosedAt = run.Clock(),
         };
-        return run.Store.OpenJournal(seed.Self).Append(record) == CommitOutcome.Committed ? record : null;
+        return run.Lease.OpenJournal().Append(record) == CommitOutcome.Committed ? record : null;
     }
 }

@@ -4,9 +4,9 @@ namespace FedActors.Seed.Tabular.Steps;
 internal static class KindRequest
 {
     /// <summary>Asks the sites to read by the settled kinds. Returns true until all of these sites have done so.</summary>
-    public static bool IsPending(RunScope run, IEnumerable<ReportedTable> sites)
+    public static bool IsPending(StepContext run, RunTables tables, IEnumerable<ReportedTable> sites)
     {
-        ColumnTable? asked = run.Lane.Tables.Settled;
+        ColumnTable? asked = tables.Briefs.Board.Settled;
         if (KindAgreement.Settle(run.Options, asked, ListTables(sites)) is not { } table)
         {
             return false;
@@ -16,7 +16,7 @@ internal static class KindRequest
         {
             // Every later leader must announce the same kinds.
             StoredTables.SaveSettled(run.Store, run.Name, table);
-            run.Term.WhileLeading(() => run.Lane.Tables.ReadBy(table));
+            run.Lease.WhileLeading(() => tables.Briefs.Board.ReadBy(table));
             foreach (string note in KindAgreement.Describe(asked ?? run.Options.Data.Request.Table, table))
             {
                 run.Log.Event(LogLevel.Information, "columns", note, ("run", run.Name));
@@ -26,9 +26,9 @@ internal static class KindRequest
         return true;
     }
 
-    public static void KeepTable(RunScope run, IEnumerable<ReportedTable> sites)
+    public static void KeepTable(StepContext run, RunTables tables, IEnumerable<ReportedTable> sites)
     {
-        ColumnTable table = KindAgreement.Conclude(run.Options, run.Lane.Tables.Settled, [.. ListTables(sites)]);
+        ColumnTable table = KindAgreement.Conclude(run.Options, tables.Briefs.Board.Settled, [.. ListTables(sites)]);
         if (table.Entries is not [] && run.Options is not ScoringOptions)
         {
             StoredTables.SaveAgreed(run.Store, run.Name, table);

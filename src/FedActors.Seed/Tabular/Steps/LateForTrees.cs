@@ -1,12 +1,12 @@
 namespace FedActors.Seed.Tabular.Steps;
 
 /// <summary>Tells the operator how to include a site that connects while a model with fixed sites is being trained.</summary>
-internal sealed class LateForTrees(RunScope run, Study study) : INewcomers
+internal sealed class LateForTrees(StepContext run, Study study) : INewcomers
 {
     private readonly Lock _gate = new();
 
     // A site that was connected at the start has declined, or was left out on purpose.
-    private readonly HashSet<string> _known = [.. study.Sites, .. run.Term.Seed.Sites.Roster().Connected];
+    private readonly HashSet<string> _known = [.. study.Sites, .. run.Sites.Directory.Roster().Connected];
 
     public RunBrief Brief(string site, RunBrief brief)
     {

@@ -4,12 +4,12 @@ namespace FedActors.Seed.Tabular.Steps;
 /// Takes newcomers' classes and categories into a training run, between two aggregators. A node repeats its offer until the
 /// schema has its words or they are refused, so offers need not survive a failover.
 /// </summary>
-internal sealed class ModelGrowth(RunScope run) : INewcomers
+internal sealed class ModelGrowth(StepContext run, RunTables tables) : INewcomers
 {
     // A node that matches columns by position never asks for the schema. It must get far enough to see the other tensors.
     private const int TurnedAwayMax = 3;
 
-    private static readonly Refusal Grown = TableRegistry.ColumnsFirst with
+    private static readonly Refusal Grown = BriefAnnouncer.ColumnsFirst with
     {
         Detail = "the model has gained classes or categories; connect again.",
     };
@@ -26,15 +26,12 @@ internal sealed class ModelGrowth(RunScope run) : INewcomers
     private bool _hasUnsavedRefusals;
 
     /// <summary>The run's options with the schema in force.</summary>
-    public FederationOptions Options => StoredColumns.Grow(TrainStep.OptionsOf(run), Added);
+    public FederationOptions Options => StoredColumns.Grow(tables.AgreedOptions, Added);
+
+    public Stage Stage => tables.Columns is { } columns
+        ? new TableStage.TrainingOnColumns(tables.AgreedOptions, columns, Added) : new Stage.Training(run.Options);
 
     private IReadOnlyList<AddedWord>? Added => _last?.Added;
-
-    public RunBrief CreateBrief()
-    {
-        RunBrief first = TrainStep.BriefOf(run, TrainStep.OptionsOf(run));
-        return first with { Schema = first.Schema?.Append(Added), Added = Added };
-    }
 
     public void Follow(RoundRecord committed) => _last = committed;
 
@@ -102,7 +99,7 @@ internal sealed class ModelGrowth(RunScope run) : INewcomers
                 continue;
             }
 
-            await run.Aggregator.StopAsync("the model is growing");
+            await run.Rounds.StopAsync("the model is growing");
             if (!host.Result.IsCompleted)
             {
                 await GrowAsync(cancellation);
@@ -115,8 +112,8 @@ internal sealed class ModelGrowth(RunScope run) : INewcomers
 
     private async Task GrowAsync(CancellationToken cancellation)
     {
-        ClientId[] connected = [.. run.Lane.Connected];
-        _last = run.Store.OpenJournal(run.Term.Seed.Self).Last(run.Name);
+        ClientId[] connected = [.. run.Sites.InSession];
+        _last = run.Lease.OpenJournal().Last(run.Name);
         (ClientId newcomer, IReadOnlyList<NewWord> words) = TakeOffer();
         if (words.Count == 0)
         {
@@ -126,7 +123,8 @@ internal sealed class ModelGrowth(RunScope run) : INewcomers
         if (_last is null)
         {
             // Until a round is committed, the run simply begins with another schema.
-            run.Columns = run.Columns! with { Schema = run.Columns.Schema!.Append([.. words.Select(word => word.AddIn(0))]) };
+            tables.Columns =
+                tables.Columns! with { Schema = tables.Columns.Schema!.Append([.. words.Select(word => word.AddIn(0))]) };
         }
         else if (GrowthRound.Commit(run, Options, _last, words, [.. connected, newcomer]) is { } record)
         {
@@ -135,12 +133,12 @@ internal sealed class ModelGrowth(RunScope run) : INewcomers
         }
         else
         {
-            await run.ResignAsync("the store refused the grown model, because another seed node leads");
+            await run.Lease.ResignAsync("the store refused the grown model, because another seed node leads");
             await Task.Delay(Timeout.Infinite, cancellation);
         }
 
         AgreedShapes.Forget(run.Store, run.Plan.Options);
-        run.CloseSessions(Grown, Lane.NotYet("the model is growing"));
+        run.Sites.CloseSessions(Grown, Lane.NotYet("the model is growing"));
         run.Log.Event(LogLevel.Information, "model-grown",
             $"the model gains {SchemaMerge.Names(words.Select(word => $"{word}"))} in round {_last?.Round.Value ?? 0}",
             ("run", run.Name), ("round", _last?.Round.Value ?? 0), ("words", words.Count));

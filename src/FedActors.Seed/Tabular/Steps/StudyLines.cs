@@ -4,12 +4,12 @@ namespace FedActors.Seed.Tabular.Steps;
 /// Logs the rounds of an analysis run. Each line states the round's purpose, because these rounds have no loss. Called on the
 /// aggregator's thread.
 /// </summary>
-internal sealed class StudyLines(RunScope run, QueryOptions cohort)
+internal sealed class StudyLines(StepContext run, QueryOptions cohort)
 {
     // Training boosted trees takes hundreds of rounds, so only some rounds are logged.
     private static readonly TimeSpan TreesInterval = TimeSpan.FromSeconds(2);
 
-    private readonly RunLines _others = new(run.Log, run.Lane.NameOf, roundsMax: 0);
+    private readonly RunLines _others = new(run.Log, run.Sites.NameOf, roundsMax: 0);
     private string? _purpose;
     private int _queries;
     private long? _loggedAt;
@@ -17,7 +17,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
     private volatile TimeLeft? _left;
     private RunCost? _cost;
 
-    public static void LogWait(RunScope run, RunNotice notice)
+    public static void LogWait(StepContext run, RunNotice notice)
     {
         string next = notice.Next.Render(run.Name);
         run.Log.Event(LogLevel.Warning, "waiting", $"run {run.Name}: {notice.Cause.TrimEnd('.')}. What to do: {next}",
@@ -92,8 +92,8 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
     private void LogRound(RoundRecord record)
     {
         bool isRoutine = run.Options.TrainsModel && _loggedAt is { } at
-            && TimeProvider.System.GetElapsedTime(at) < TreesInterval;
-        _loggedAt = isRoutine ? _loggedAt : TimeProvider.System.GetTimestamp();
+            && run.Time.GetElapsedTime(at) < TreesInterval;
+        _loggedAt = isRoutine ? _loggedAt : run.Time.GetTimestamp();
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
         run.Log.Event(isRoutine ? LogLevel.Debug : LogLevel.Information, "round",
             $"round {record.Round}  {_purpose}  {Figures.Count(record.Accepted.Count, "answer")}  {Figures.Seconds(seconds)}"

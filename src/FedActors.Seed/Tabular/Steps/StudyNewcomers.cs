@@ -5,7 +5,7 @@ namespace FedActors.Seed.Tabular.Steps;
 /// leader knows each site that the journal lists.
 /// </summary>
 /// <param name="study">The study with which the run began.</param>
-internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study study) : INewcomers
+internal sealed class StudyNewcomers(StepContext run, RunTables tables, StudyOptions options, Study study) : INewcomers
 {
     private readonly Lock _gate = new();
     private volatile Newcomer[] _answered = Newcomer.Load(run.Store, run.Name);
@@ -39,7 +39,7 @@ internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study s
             run.Log.Event(LogLevel.Warning, "columns", finding.Describe(), ("run", run.Name), ("node", node.Name));
         }
 
-        run.Lane.Tables.Repeat();
+        tables.Briefs.Board.Repeat();
     }
 
     public RunBrief Brief(string site, RunBrief brief)
@@ -68,7 +68,7 @@ internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study s
         };
     }
 
-    private bool IsLeftOut(string site) => run.Cohort?.LeftOut?.Contains(site) == true;
+    private bool IsLeftOut(string site) => tables.Cohort?.LeftOut?.Contains(site) == true;
 
     /// <summary>The site needs the levels to withhold its other words. A site that does not take part gets none.</summary>
     private Dictionary<string, string[]>? ListLevels(string site)
@@ -78,14 +78,14 @@ internal sealed class StudyNewcomers(RunScope run, StudyOptions options, Study s
             return null;
         }
 
-        return run.Lane.Tables.Decisions.Excludes(site) ? [] : StudyWords.ListLevels(study);
+        return run.Sites.Decisions.Excludes(site) ? [] : StudyWords.ListLevels(study);
     }
 
     private Newcomer Review(string site, int client, SiteTable table)
     {
         try
         {
-            ChangeDecisions decisions = new StoredStatements(run.Store, run.Term.Seed.Sites).ReadDecisions(options);
+            ChangeDecisions decisions = new StoredStatements(run.Store, run.Sites.Directory).ReadDecisions(options);
             StudyAddition addition = new StudyAgreement(options, study.IsMasked) { Decisions = decisions }.ReviewNewcomer(
                 study, StoredChecks.Load(run.Store, run.Name), Admitted.Select(each => each.Site), site, table);
             return new Newcomer(site, client, addition);

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Tabular.Steps;
 
 /// <summary>Applies <see cref="InheritedColumns"/> to a run that succeeds another. It leaves all other runs alone.</summary>
-internal sealed class SuccessorCheck(RunScope run)
+internal sealed class SuccessorCheck(StepContext run)
 {
     private readonly InheritedColumns? _columns = run.Options.Predecessor is { } earlier
         ? new(earlier, StoredOutlines.ListUsedColumns(run.Store, earlier), StoredOutlines.Load(run.Store, earlier))
@@ -16,7 +16,7 @@ internal sealed class SuccessorCheck(RunScope run)
             return sites;
         }
 
-        Require(sites.Where(site => !_columns.IsNewcomer(site.Site)), run.Lane.Tables.Decisions.ListUndecided());
+        Require(sites.Where(site => !_columns.IsNewcomer(site.Site)), run.Sites.Decisions.ListUndecided());
         return [.. sites.Select(site => site.Table is { } table ? site with { Table = _columns.Restrict(table) } : site)];
     }
 

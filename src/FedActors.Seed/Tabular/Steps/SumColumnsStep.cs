@@ -4,25 +4,31 @@ namespace FedActors.Seed.Tabular.Steps;
 /// Aggregates the counts, means and sums of squares of the sites' columns in two rounds, and adds the resulting scaling to the
 /// schema.
 /// </summary>
-internal sealed class SumColumnsStep : IRunStep
+/// <param name="turns">One lock for each leadership term and schema, which all runs share.</param>
+internal sealed class SumColumnsStep(StepContext run, RunTables tables, ConcurrentDictionary<string, SemaphoreSlim> turns)
+    : IRunStep
 {
     private static readonly TimeSpan SumMax = TimeSpan.FromMinutes(2);
 
-    public async Task RunAsync(RunScope run, CancellationToken cancellation)
+    private static readonly Refusal SumsFirst = new(
+        Reasons.ColumnsFirst, "the sites are still computing their column statistics; connect again.", Retryable: true,
+        RetryAfterMilliseconds: 200);
+
+    public async Task<RunEnd?> RunAsync(CancellationToken cancellation)
     {
-        while (run.Columns is { Draft: { } draft, Giving: var giving })
+        while (tables.Columns is { Draft: { } draft, Giving: var giving })
         {
             try
             {
-                run.Columns = new AgreedColumns(await CompleteAsync(run, draft, giving, cancellation));
+                tables.Columns = new AgreedColumns(await CompleteAsync(draft, giving, cancellation));
             }
             catch (SiteDeclinedException error)
             {
                 // Start again without the site that declined, so that it does not affect the schema or the scales.
                 run.Log.Event(LogLevel.Warning, "columns", $"restarting the comparison of the sites' columns: {error.Message}",
                     ("reason", error.Message));
-                _ = run.Aggregator.StopAsync("the comparison of the sites' columns is restarting");
-                await new DescribeStep(isAgain: true).RunAsync(run, cancellation);
+                _ = run.Rounds.StopAsync("the comparison of the sites' columns is restarting");
+                await new DescribeStep(run, tables, isAgain: true).RunAsync(cancellation);
                 continue;
             }
             catch (Exception error) when (error is not StoreException && !cancellation.IsCancellationRequested)
@@ -31,41 +37,43 @@ internal sealed class SumColumnsStep : IRunStep
                     $"the sites' column statistics cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numeric "
                     + "columns using only its own rows.",
                     ("reason", error.Message));
-                run.Columns = AgreedColumns.Unscaled(draft);
+                tables.Columns = AgreedColumns.Unscaled(draft);
             }
 
-            run.CloseSessions(
+            run.Sites.CloseSessions(
                 new Refusal(Reasons.RunEnded, "the column sums are complete", Retryable: true,
                     RetryAfterMilliseconds: 100),
                 Lane.NotYet("the run is starting"));
         }
+
+        return null;
     }
 
-    private async Task<Schema> CompleteAsync(RunScope run, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
+    private async Task<Schema> CompleteAsync(SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
         CancellationToken cancellation)
     {
         int wanted = giving.Count;
         var scaling = new ColumnScaling(draft, [.. giving.Select(site => site.Table!)]);
         int restarts = Enumerable.Range(0, int.MaxValue)
-            .First(count => run.Store.Records.Find(SumsRun.NameFor(run.Name, run.Term.Epoch, count)) is null);
+            .First(count => run.Store.Records.Find(SumsRun.NameFor(run.Name, run.Lease.Epoch, count)) is null);
         FederationOptions sums =
-            SumsRun.For(run.Options, draft, run.Term.Epoch, wanted, restarts) with { CellMin = scaling.RowsMin };
-        run.AddSubRun(sums.Name, RunKind.ColumnSums);
-        run.Wait(new RunNotice.ColumnsAreAdded());
+            SumsRun.For(run.Options, draft, run.Lease.Epoch, wanted, restarts) with { CellMin = scaling.RowsMin };
+        run.Lease.AddSubRun(sums.Name, RunKind.ColumnSums);
+        run.Sites.Wait(new RunNotice.ColumnsAreAdded());
 
         ModelVector totals = await (sums.Run.Encryption is null
-            ? TotalsAsync(run, sums, draft, giving, cancellation)
-            : MaskedTotalsAsync(run, sums, draft, giving, cancellation));
+            ? TotalsAsync(sums, draft, giving, cancellation)
+            : MaskedTotalsAsync(sums, draft, giving, cancellation));
         FederationStatistics found = scaling.Read(totals.Values);
         int counted = StoredColumns.SitesOf(run.Store, sums.Run.RunId);
-        string asked = run.FirstShift is null ? "all sites" : "the sites of the present shift";
+        string asked = tables.FirstShift is null ? "all sites" : "the sites of the present shift";
         string sites = counted < wanted ? $"{counted} of {wanted} sites (the others were late)" : asked;
         run.Log.Event(counted < wanted ? LogLevel.Warning : LogLevel.Information, "columns",
             $"the column statistics cover {found.Rows} rows from {sites}; numeric columns are scaled by the pooled means and "
             + "standard deviations", ("rows", found.Rows),
             ("run", sums.Name));
         Schema scaled = found.Complete(draft.Schema);
-        scaled = run.FirstShift is null ? scaled : ScaleConstants(scaled, found, draft.Schema);
+        scaled = tables.FirstShift is null ? scaled : ScaleConstants(scaled, found, draft.Schema);
         scaled = found.UniteVectors(scaled, run.Options.Model);
         if (scaling.FindClipping(totals.Values, scaled, run.Options.Model.Kind) is { } clipping)
         {
@@ -88,11 +96,11 @@ internal sealed class SumColumnsStep : IRunStep
     /// so runs with the same columns compute their sums one at a time. If the first round shows that the tables are unchanged,
     /// the second round's result is reused from the store.
     /// </summary>
-    private static async Task<ModelVector> MaskedTotalsAsync(
-        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
+    private async Task<ModelVector> MaskedTotalsAsync(
+        FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
         CancellationToken cancellation)
     {
-        SemaphoreSlim turn = run.Term.MaskedSums.GetOrAdd(SchemaJson.Write(draft.Schema), _ => new SemaphoreSlim(1));
+        SemaphoreSlim turn = turns.GetOrAdd($"{run.Lease.Epoch} {SchemaJson.Write(draft.Schema)}", _ => new SemaphoreSlim(1));
         await turn.WaitAsync(cancellation);
         try
         {
@@ -100,11 +108,11 @@ internal sealed class SumColumnsStep : IRunStep
             if (StoredColumns.IsRepeated(sums, run.Store))
             {
                 Sha256Digest first =
-                    await SumAsync(run, sums with { Run = sums.Run with { RoundsMax = 1 } }, draft, giving, cancellation);
+                    await SumAsync(sums with { Run = sums.Run with { RoundsMax = 1 } }, draft, giving, cancellation);
                 known = StoredColumns.SumsBefore(sums, first, run.Store);
             }
 
-            return known ?? await TotalsAsync(run, sums, draft, giving, cancellation);
+            return known ?? await TotalsAsync(sums, draft, giving, cancellation);
         }
         finally
         {
@@ -112,27 +120,26 @@ internal sealed class SumColumnsStep : IRunStep
         }
     }
 
-    private static async Task<ModelVector> TotalsAsync(
-        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
+    private async Task<ModelVector> TotalsAsync(
+        FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
         CancellationToken cancellation) =>
-        StoredColumns.Read(run.Store, await SumAsync(run, sums, draft, giving, cancellation))
+        StoredColumns.Read(run.Store, await SumAsync(sums, draft, giving, cancellation))
             ?? throw new IOException("the sums are not in the store");
 
     /// <summary>Leads the rounds that sum the columns, and returns the digest of the totals.</summary>
     /// <exception cref="SiteDeclinedException">One of the sites no longer takes part.</exception>
-    private static async Task<Sha256Digest> SumAsync(
-        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
+    private async Task<Sha256Digest> SumAsync(
+        FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
         CancellationToken cancellation)
     {
-        TableRegistry tables = run.Lane.Tables;
         string? byPolicy = null;
-        AggregatorHostOptions options = run.Aggregator.OptionsFor(sums, AddingRun.TaskOf(sums)) with
+        AggregatorHostOptions options = run.Rounds.OptionsFor(sums, AddingRun.TaskOf(sums)) with
         {
             Observe = (_, happened) =>
             {
                 if (happened is RunEvent.RoundFailed failed)
                 {
-                    var notice = new RunNotice.ColumnsNotAdded(run.Lane.WithNames(failed.Reason));
+                    var notice = new RunNotice.ColumnsNotAdded(run.Sites.WithNames(failed.Reason));
                     run.Progress.Wait(notice);
                     byPolicy = failed.Refusal is { IsOfPolicy: true } ? notice.Reason : byPolicy;
                     run.Log.Event(failed.Attempt == 1 ? LogLevel.Warning
@@ -140,12 +147,13 @@ internal sealed class SumColumnsStep : IRunStep
                 }
             },
         };
-        Task<RunEnd> ending = run.Aggregator.Start(options, tables.RefusalOf).Result;
-        run.Brief(new RunBrief(sums.Name, RunStage.Sum) { Schema = draft.Schema, RowsUnit = draft.RowsUnit });
-        var heard = new ChangeWatch(tables.Heard);
-        long began = TimeProvider.System.GetTimestamp();
-        while (!ending.IsCompleted && tables.AllGiveSums(giving)
-            && SumMax - TimeProvider.System.GetElapsedTime(began) is { Ticks: > 0 } left)
+        Task<RunEnd> ending =
+            run.Rounds.Start(options, node => tables.Reports.GivesSums(node.Client!.Value) ? null : SumsFirst).Result;
+        run.Sites.Announce(new TableStage.SummingColumns(sums.Name, draft));
+        ChangeWatch heard = run.Sites.Watch();
+        long began = run.Time.GetTimestamp();
+        while (!ending.IsCompleted && tables.Reports.AllGiveSums(giving)
+            && SumMax - run.Time.GetElapsedTime(began) is { Ticks: > 0 } left)
         {
             await Task.WhenAny(ending, heard.WaitAsync(left, cancellation));
             cancellation.ThrowIfCancellationRequested();
@@ -153,7 +161,7 @@ internal sealed class SumColumnsStep : IRunStep
 
         // Also check for refusals by policy, because nodes of earlier releases report them only when they receive a task.
         bool isDone = ending is { IsCompletedSuccessfully: true, Result.Reason: RunEndReason.RoundsDone };
-        if (!isDone && (byPolicy is not null || !tables.AllGiveSums(giving)))
+        if (!isDone && (byPolicy is not null || !tables.Reports.AllGiveSums(giving)))
         {
             throw new SiteDeclinedException(byPolicy ?? "a site withdrew while the columns were being summed");
         }

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Regions;
+namespace FedActors.Seed.Runs;
 
 /// <summary>
 /// The journal of a region's run. The first record determines which of the parent's models the run starts from.
