@@ -13,6 +13,14 @@ internal static class SeedAudit
             HashChain.LineAfter(HashChain.DigestIn(Encoding.UTF8.GetBytes(last ?? "")) ?? default, json)).TrimEnd('\n'));
     }
 
+    /// <summary>Writes a command that the seed node has given itself.</summary>
+    public static void WriteCommand(FederationStore store, RunRecord run, string by, string command) =>
+        Write(store, Entry(SiteLogEvent.Request, "command", run, by, command));
+
+    /// <summary>Writes the start of the run in a seed node's own file, which has brought code.</summary>
+    public static void WriteOwnStart(FederationStore store, string run, string seed, Sha256Digest code) =>
+        Write(store, Entry(SiteLogEvent.Request, "run", null, seed, $"start with code {code}") with { Run = run });
+
     /// <summary>Writes the sites' decisions and the end that distinguish a run's record from its previous one.</summary>
     /// <param name="sites">The sites that this leader has seen accept, for a record that does not list them.</param>
     public static void WriteChanges(FederationStore store, RunRecord before, RunRecord run, IReadOnlyList<string>? sites)

@@ -193,7 +193,7 @@ internal sealed class LoadedRuns(Leader leader, RunPlanner planner)
             ? Store.Records.EndedBefore(_seed.Clock() + -kept, DeletedAtOnceMax) : [])
         {
             Delete(old, "seed-node.retention");
-            SeedAudit.Write(Store, SeedAudit.Entry(SiteLogEvent.Request, "command", old, "seed-node.retention", "delete"));
+            SeedAudit.WriteCommand(Store, old, "seed-node.retention", "delete");
         }
     }
 

@@ -24,8 +24,7 @@ internal sealed class RunPlanner(LeaderTerm term, SeedTask? ownTask, ILogger log
             && _store.Records.Find(own.Name) is not { IsDeleted: true })
         {
             _store.KeepUpload(code, blob => blob.Write(CodeArchive.Open(file, code).Bytes.Span));
-            SeedAudit.Write(_store, SeedAudit.Entry(SiteLogEvent.Request, "run", null, _seed.Self.Name, $"start with code {code}")
-                with { Run = own.Name });
+            SeedAudit.WriteOwnStart(_store, own.Name, _seed.Self.Name, code);
         }
 
         if (_store.Runs.Find(own.Name) is not { } known)
