@@ -9,10 +9,8 @@ public sealed class SeedThreadTests
     private static readonly Regex Blocking = new(
         @"\.Wait(One|Any|All)\(|\.Wait\((?!\s*(notice|new RunNotice))|GetResult\(\)|Thread\.Sleep|SpinWait|[tT]hread\.Join\(");
 
-    private static readonly string[] Pending = ["Seed/Operations/RunControl"];
-
     [Fact]
     public void Nothing_in_the_seed_node_blocks() => Assert.Empty(SourceTree.Sources
         .Where(file => SourceTree.ProjectOf(file.Path) == "Seed" && Blocking.IsMatch(file.Text))
-        .Select(file => file.Path).Where(path => !Pending.Any(folder => TabularModule.Covers(folder, path))));
+        .Select(file => file.Path));
 }

@@ -31,37 +31,36 @@ internal sealed class RunControl(
         return started;
     }
 
-    /// <inheritdoc cref="ISeedView.Restart"/>
-    public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem)
+    /// <inheritdoc cref="ISeedView.RestartAsync"/>
+    public async Task<(RunRow? Row, Problem? Problem)> RestartAsync(string run, RestartOrder order, string by)
     {
-        if ((problem = Problems.NotLeading(state)) is not null || Find(run) is not { } known)
+        Problem? notLeading = Problems.NotLeading(state);
+        if (notLeading is not null || Find(run) is not { } known)
         {
-            return null;
+            return (null, notLeading);
         }
 
-        RunRow? started = StartAgain(known, order, by, out problem);
+        (RunRow? started, Problem? problem) = await StartAgainAsync(known, order, by);
         bool endsWait = problem is { Reason: Reasons.BadSettings } && parent is null && order.With is null
             && runs.FindSnapshot(run)?.BuildView() is { } view && !order.Without.Except(view.State.Absent).Any();
-        return endsWait ? EndWait(run, by, problem!, out problem) : started;
+        return endsWait ? await EndWaitAsync(run, by, problem!) : (started, problem);
     }
 
     /// <summary>Ends the wait of a run that cannot be restarted without its absent sites.</summary>
-    private RunRow? EndWait(string run, string by, Problem refusal, out Problem? problem)
+    private async Task<(RunRow? Row, Problem? Problem)> EndWaitAsync(string run, string by, Problem refusal)
     {
         Audit.Command(run, by, "end the wait");
-        leader?.EndWaitAsync(run, by).GetAwaiter().GetResult();
+        await (leader?.EndWaitAsync(run, by) ?? Task.CompletedTask);
         if (runs.StatusOf(run) is not { Outcome: not null } ended)
         {
-            problem = Problems.BadSettings($"Run {run} has not ended yet; its sites may be back. See `fedactors status`.");
-            return null;
+            return (null, Problems.BadSettings($"Run {run} has not ended yet; its sites may be back. See `fedactors status`."));
         }
 
-        problem = null;
         bool needsRestart = runs.FindOptions(run)?.Restart is not null;
-        return runs.RowOf(run) with { Next = ended.Next, Warnings = needsRestart ? [refusal.Detail] : null };
+        return (runs.RowOf(run) with { Next = ended.Next, Warnings = needsRestart ? [refusal.Detail] : null }, null);
     }
 
-    private RunRow? StartAgain(RegisteredRun known, RestartOrder order, string by, out Problem? problem)
+    private async Task<(RunRow? Row, Problem? Problem)> StartAgainAsync(RegisteredRun known, RestartOrder order, string by)
     {
         string run = known.RunId;
         try
@@ -71,19 +70,18 @@ internal sealed class RunControl(
 
             // Stop the current run only after the new run is accepted.
             RunRecord? record = runs.RecordOf(run);
-            RunRow? started = Start(settings, by, record is { IsConcurrent: true }, out problem, isRestart: true);
+            RunRow? started = Start(settings, by, record is { IsConcurrent: true }, out Problem? problem, isRestart: true);
             if (started is not null && record?.End is null)
             {
-                SetWish(run, RunWish.Stop, by, out _);
+                await SetWishAsync(run, RunWish.Stop, by);
             }
 
             return WarnOfRestart(run, started?.Sites, without).ToArray() is [_, ..] warnings
-                ? started! with { Warnings = [.. warnings, .. started.Warnings ?? []] } : started;
+                ? (started! with { Warnings = [.. warnings, .. started.Warnings ?? []] }, problem) : (started, problem);
         }
         catch (MalformedInputException error)
         {
-            problem = Problems.BadSettings(error.Message);
-            return null;
+            return (null, Problems.BadSettings(error.Message));
         }
     }
 
@@ -101,28 +99,27 @@ internal sealed class RunControl(
         }
     }
 
-    /// <inheritdoc cref="ISeedView.Resume"/>
-    public bool Resume(string run, Steering change, string by, out Problem? problem)
+    /// <inheritdoc cref="ISeedView.ResumeAsync"/>
+    public async Task<(bool Exists, Problem? Problem)> ResumeAsync(string run, Steering change, string by)
     {
-        problem = null;
         if (Find(run) is not { } known)
         {
-            return false;
+            return (false, null);
         }
 
         string? error = FindQuorumRefusal(known, change);
-        problem = Refusal(known, RunWish.Run)
+        Problem? problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
         {
-            return true;
+            return (true, problem);
         }
 
         runs.Store.Steering.Change(run, change);
         Audit.Command(run, by, $"set {change}");
         log.Event(LogLevel.Information, "wish", $"{by} asked run {run} to continue with {change}", ("run", run),
             ("wish", $"{change}"), ("by", by));
-        return SetWish(run, RunWish.Run, by, out problem);
+        return await SetWishAsync(run, RunWish.Run, by);
     }
 
     /// <inheritdoc cref="ISeedView.Steer"/>
@@ -151,29 +148,27 @@ internal sealed class RunControl(
         return runs.Store.Steering.Of(run) with { Note = SteeringCheck.Note(runs.Reader.ReadStored(known), change) };
     }
 
-    /// <inheritdoc cref="ISeedView.SetWish"/>
-    public bool SetWish(string run, RunWish wish, string by, out Problem? problem)
+    /// <inheritdoc cref="ISeedView.SetWishAsync"/>
+    public async Task<(bool Exists, Problem? Problem)> SetWishAsync(string run, RunWish wish, string by)
     {
-        problem = null;
         if (Find(run) is not { } known)
         {
-            return false;
+            return (false, null);
         }
 
         if (wish == RunWish.Stop && parent is not null)
         {
-            problem = new Problem(
+            return (true, new Problem(
                 409, Reasons.BadSettings,
                 $"This federation is a region, so its parent decides when the run ends: stop the run at {parent}, or pause the "
                 + "run here so that the region stops taking part.",
-                Retryable: false);
-            return true;
+                Retryable: false));
         }
 
-        problem = Refusal(known, wish);
+        Problem? problem = Refusal(known, wish);
         if (problem is not null)
         {
-            return true;
+            return (true, problem);
         }
 
         // Another operator may stop the run concurrently. In that case, the run stays stopped and the store ignores this
@@ -182,7 +177,7 @@ internal sealed class RunControl(
         known = runs.Find(run)!;
         (wish == RunWish.Stop ? state.Find(run) : null)?.Seal();
         problem = Refusal(known, wish) ?? (wish == RunWish.Run && runs.RecordOf(run)?.End is not null
-            ? AtLeader(run, keeper => keeper.ResumeAsync(run, by)) : null);
+            ? await AtLeaderAsync(run, keeper => keeper.ResumeAsync(run, by)) : null);
         if (problem is null)
         {
             Audit.Command(run, by, wish == RunWish.Run ? "resume" : RunFilter.WordFor(wish));
@@ -192,27 +187,27 @@ internal sealed class RunControl(
             leader?.PollNow();
         }
 
-        return true;
+        return (true, problem);
     }
 
-    /// <inheritdoc cref="ISeedView.Delete"/>
-    public RunRow? Delete(string run, string by, out Problem? problem)
+    /// <inheritdoc cref="ISeedView.DeleteAsync"/>
+    public async Task<(RunRow? Row, Problem? Problem)> DeleteAsync(string run, string by)
     {
         RunRecord? record = runs.Find(run) is null ? null : runs.RecordOf(run);
-        problem = record switch
+        Problem? problem = record switch
         {
             null => Problems.NotLeading(state),
             { Parent: { } main } => Problems.BadSettings($"{run} is a step of run {main}; delete that run."),
             { End: null } => Problems.BadSettings($"Run {run} has not ended. `{new NextStep.Stop().Render(run)}` ends it."),
-            _ => AtLeader(run, keeper => keeper.DeleteAsync(run, by)),
+            _ => await AtLeaderAsync(run, keeper => keeper.DeleteAsync(run, by)),
         };
         if (record is null || problem is not null)
         {
-            return null;
+            return (null, problem);
         }
 
         Audit.Command(run, by, "delete");
-        return Caller.Filter(runs.RowOf(run));
+        return (Caller.Filter(runs.RowOf(run)), null);
     }
 
     private string? FindQuorumRefusal(RegisteredRun known, Steering change)
@@ -243,8 +238,8 @@ internal sealed class RunControl(
         return runs.Find(run);
     }
 
-    private Problem? AtLeader(string run, Func<IRunKeeper, Task<bool>> change) =>
-        Problems.NotLeading(state) ?? (leader is not null && change(leader).GetAwaiter().GetResult()
+    private async Task<Problem?> AtLeaderAsync(string run, Func<IRunKeeper, Task<bool>> change) =>
+        Problems.NotLeading(state) ?? (leader is not null && await change(leader)
         ? null : new Problem(409, Reasons.NoResult, $"Run {run} is still releasing its sites; try again.", Retryable: true));
 
     /// <summary>

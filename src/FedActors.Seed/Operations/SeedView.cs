@@ -174,7 +174,7 @@ internal sealed class SeedView : ISeedView, IRunResults
             ? AuditFetch(place, run, "model", place?.Digest) : place;
     }
 
-    public RunRow? Delete(string run, string by, out Problem? problem) => Control.Delete(run, by, out problem);
+    public Task<(RunRow? Row, Problem? Problem)> DeleteAsync(string run, string by) => Control.DeleteAsync(run, by);
 
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => Results.Rounds(run, from, countMax);
 
@@ -189,8 +189,8 @@ internal sealed class SeedView : ISeedView, IRunResults
     public LifecycleState.Ended Conclude(RunRecord record, FederationOptions run) =>
         Catalog.FindOperations(run).Conclude(this, record, run);
 
-    public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem) =>
-        Control.Restart(run, order, by, out problem);
+    public Task<(RunRow? Row, Problem? Problem)> RestartAsync(string run, RestartOrder order, string by) =>
+        Control.RestartAsync(run, order, by);
 
     public bool Report(string run, ClientId client, CentreReport report, out Problem? problem) =>
         Results.Report(run, client, report, out problem);
@@ -208,10 +208,11 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public Problem? KeepCode(Sha256Digest digest, Stream file, string by) => _uploads.KeepCode(digest, file, by);
 
-    public bool SetWish(string run, RunWish wish, string by, out Problem? problem) => Control.SetWish(run, wish, by, out problem);
+    public Task<(bool Exists, Problem? Problem)> SetWishAsync(string run, RunWish wish, string by) =>
+        Control.SetWishAsync(run, wish, by);
 
-    public bool Resume(string run, Steering change, string by, out Problem? problem) =>
-        Control.Resume(run, change, by, out problem);
+    public Task<(bool Exists, Problem? Problem)> ResumeAsync(string run, Steering change, string by) =>
+        Control.ResumeAsync(run, change, by);
 
     /// <summary>Adds an answer that a caller gets to the audit log, and returns it.</summary>
     public T? AuditFetch<T>(T? answer, string run, string kind, string? digest = null)

@@ -23,11 +23,8 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public Refusal? RefusalOfOlder(PeerIdentity node, int version) => version < ProtocolVersion.Queries ? ToOlder : null;
 
-    public RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem)
-    {
-        problem = null;
-        return null;
-    }
+    public Task<(RunRow? Row, Problem? Problem)> RestartAsync(string run, RestartOrder order, string by) =>
+        Task.FromResult<(RunRow?, Problem?)>((null, null));
 
     public List<(string Run, RunWish Wish, string By)> Wishes { get; } = [];
 
@@ -75,11 +72,8 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public AuditPage Audit(int after) => new([], after);
 
-    public RunRow? Delete(string run, string by, out Problem? problem)
-    {
-        problem = null;
-        return null;
-    }
+    public Task<(RunRow? Row, Problem? Problem)> DeleteAsync(string run, string by) =>
+        Task.FromResult<(RunRow?, Problem?)>((null, null));
 
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => run == "run-1" ? [] : null;
 
@@ -108,11 +102,11 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 
     public Problem? KeepCode(Sha256Digest digest, Stream file, string by) => null;
 
-    public bool SetWish(string run, RunWish wish, string by, out Problem? problem)
+    public Task<(bool Exists, Problem? Problem)> SetWishAsync(string run, RunWish wish, string by)
     {
-        problem = HasEnded ? new Problem(409, Reasons.RunEnded, "the run was stopped.", Retryable: false) : null;
+        Problem? problem = HasEnded ? new Problem(409, Reasons.RunEnded, "the run was stopped.", Retryable: false) : null;
         Wishes.Add((run, wish, by));
-        return run == "run-1";
+        return Task.FromResult((run == "run-1", problem));
     }
 
     public Steering? Steer(string run, Steering change, string by, out Problem? problem)
@@ -127,8 +121,8 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return null;
     }
 
-    public bool Resume(string run, Steering change, string by, out Problem? problem) =>
-        SetWish(run, RunWish.Run, by, out problem);
+    public Task<(bool Exists, Problem? Problem)> ResumeAsync(string run, Steering change, string by) =>
+        SetWishAsync(run, RunWish.Run, by);
 
     public Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation) =>
         Task.FromResult<(byte[]?, Problem?)>(("{}"u8.ToArray(), null));

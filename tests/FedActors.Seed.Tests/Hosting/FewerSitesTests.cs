@@ -74,22 +74,23 @@ public sealed class FewerSitesTests : IDisposable
     [InlineData("aggregation.rule = krum", 4, 4, "needs 5 updates")]
     [InlineData("", null, 7, "at most 6 updates")]
     [InlineData("", 0, null, "at least 1 site")]
-    public void A_change_that_would_weaken_a_promise_or_have_no_effect_is_refused(string settings, int? members, int? uploads, string reason)
+    public async Task A_change_that_would_weaken_a_promise_or_have_no_effect_is_refused(string settings, int? members, int? uploads, string reason)
     {
-        Assert.True(View(Seed(settings)).Resume(Records.Run, new Steering(members, uploads), "olga", out Problem? problem));
+        (bool exists, Problem? problem) = await View(Seed(settings)).ResumeAsync(Records.Run, new Steering(members, uploads), "olga");
+        Assert.True(exists);
         Assert.Contains(reason, problem?.Detail);
         Assert.Equal(Steering.None, _store.Store.Steering.Of(Records.Run));
     }
 
     [Fact]
-    public void A_change_is_kept_in_the_store_even_while_the_run_waits_for_its_first_sites()
+    public async Task A_change_is_kept_in_the_store_even_while_the_run_waits_for_its_first_sites()
     {
         SeedView view = View(Seed("run.uploads-min = 6"));
-        view.Resume(Records.Run, new Steering(5, 4), "olga", out _);
-        view.Resume(Records.Run, new Steering(4, null), "olga", out Problem? problem);
+        await view.ResumeAsync(Records.Run, new Steering(5, 4), "olga");
+        (_, Problem? problem) = await view.ResumeAsync(Records.Run, new Steering(4, null), "olga");
         Assert.Null(problem);
         Assert.Equal(new Steering(4, 4), _store.Store.Steering.Of(Records.Run));
-        Assert.False(view.Resume("other", new Steering(4, null), "olga", out _));
+        Assert.False((await view.ResumeAsync("other", new Steering(4, null), "olga")).Exists);
     }
 
     [Fact]

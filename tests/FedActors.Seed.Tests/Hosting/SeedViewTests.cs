@@ -94,31 +94,34 @@ public sealed class SeedViewTests : IDisposable
     }
 
     [Fact]
-    public void A_stopped_run_is_not_resumed()
+    public async Task A_stopped_run_is_not_resumed()
     {
         Open();
-        Assert.True(_view.SetWish("trial", RunWish.Pause, "olga", out Problem? problem));
+        (bool exists, Problem? problem) = await _view.SetWishAsync("trial", RunWish.Pause, "olga");
+        Assert.True(exists);
         Assert.Null(problem);
-        Assert.True(_view.SetWish("trial", RunWish.Stop, "olga", out problem));
+        (exists, problem) = await _view.SetWishAsync("trial", RunWish.Stop, "olga");
+        Assert.True(exists);
         Assert.Null(problem);
         foreach (RunWish late in (RunWish[])[RunWish.Run, RunWish.Pause])
         {
-            _view.SetWish("trial", late, "olga", out problem);
+            (_, problem) = await _view.SetWishAsync("trial", late, "olga");
             Assert.Equal((409, Reasons.RunEnded, false), (problem!.Status, problem.Reason, problem.Retryable));
             Assert.Contains("was stopped by an operator", problem.Detail, StringComparison.Ordinal);
         }
 
         Assert.Equal(RunWish.Stop, Assert.Single(_view.Runs(new RunFilter())!).Wish);
-        Assert.True(_view.SetWish("trial", RunWish.Stop, "olga", out problem));
+        (exists, problem) = await _view.SetWishAsync("trial", RunWish.Stop, "olga");
+        Assert.True(exists);
         Assert.Null(problem);
     }
 
     [Fact]
-    public void A_run_that_has_ended_by_itself_is_not_resumed()
+    public async Task A_run_that_has_ended_by_itself_is_not_resumed()
     {
         Open();
         End("trial", LifecycleState.Ended.Of(RunEndReason.RoundsDone, "all 10 rounds are committed"));
-        _view.SetWish("trial", RunWish.Run, "olga", out Problem? problem);
+        (_, Problem? problem) = await _view.SetWishAsync("trial", RunWish.Run, "olga");
         Assert.Contains("all 10 rounds are committed", problem!.Detail, StringComparison.Ordinal);
     }
 
@@ -128,33 +131,35 @@ public sealed class SeedViewTests : IDisposable
     [InlineData(RunEndReason.TargetReached, "change run.target-accuracy")]
     [InlineData(RunEndReason.TimeSpent, "raise run.time-budget")]
     [InlineData(RunEndReason.Stopped, "cannot be resumed; to start another run, change the name")]
-    public void A_run_that_is_over_is_refused_with_what_makes_it_go_on(RunEndReason reason, string expected)
+    public async Task A_run_that_is_over_is_refused_with_what_makes_it_go_on(RunEndReason reason, string expected)
     {
         Open();
         End("trial", LifecycleState.Ended.Of(reason, "nobody came."));
-        _view.SetWish("trial", RunWish.Pause, "olga", out Problem? problem);
+        (_, Problem? problem) = await _view.SetWishAsync("trial", RunWish.Pause, "olga");
         Assert.Equal((409, Reasons.RunEnded, false), (problem!.Status, problem.Reason, problem.Retryable));
         Assert.Contains(expected, problem.Detail, StringComparison.Ordinal);
         Assert.Equal(reason == RunEndReason.Stopped, problem.Detail.Contains("cannot be resumed", StringComparison.Ordinal));
 
         // A run that is stopped after it has failed or finished cannot be resumed.
-        Assert.True(_view.SetWish("trial", RunWish.Stop, "olga", out problem));
+        (bool exists, problem) = await _view.SetWishAsync("trial", RunWish.Stop, "olga");
+        Assert.True(exists);
         Assert.Null(problem);
-        _view.SetWish("trial", RunWish.Run, "olga", out problem);
+        (_, problem) = await _view.SetWishAsync("trial", RunWish.Run, "olga");
         Assert.Contains("cannot be resumed", problem!.Detail, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(RunWish.Run)]
     [InlineData(RunWish.Pause)]
-    public void A_wish_that_comes_just_after_a_stop_is_not_answered_as_done(RunWish wish)
+    public async Task A_wish_that_comes_just_after_a_stop_is_not_answered_as_done(RunWish wish)
     {
         Open();
         var view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System, Tables)
         {
             Registry = new StoppedMeanwhile(_door.Store.Runs),
         };
-        Assert.True(view.SetWish("trial", wish, "olga", out Problem? problem));
+        (bool exists, Problem? problem) = await view.SetWishAsync("trial", wish, "olga");
+        Assert.True(exists);
         Assert.Equal((409, Reasons.RunEnded), (problem!.Status, problem.Reason));
         Assert.Equal(RunWish.Stop, Assert.Single(view.Runs(new RunFilter())!).Wish);
     }
@@ -184,10 +189,11 @@ public sealed class SeedViewTests : IDisposable
     }
 
     [Fact]
-    public void A_run_that_nobody_knows_is_none()
+    public async Task A_run_that_nobody_knows_is_none()
     {
         Open();
-        Assert.False(_view.SetWish("other", RunWish.Stop, "olga", out Problem? problem));
+        (bool exists, Problem? problem) = await _view.SetWishAsync("other", RunWish.Stop, "olga");
+        Assert.False(exists);
         Assert.Null(problem);
         Assert.Null(_view.Model("other", null, null, out problem));
         Assert.Null(problem);

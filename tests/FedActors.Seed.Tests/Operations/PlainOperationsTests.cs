@@ -58,7 +58,7 @@ public sealed class PlainOperationsTests : IDisposable
     }
 
     [Fact]
-    public void A_network_is_started_listed_steered_and_stopped()
+    public async Task A_network_is_started_listed_steered_and_stopped()
     {
         Assert.Null(Start(Network));
         Assert.Equal(RunPhase.Queued, Assert.Single(_view.Runs(new RunFilter())!).State);
@@ -67,7 +67,7 @@ public sealed class PlainOperationsTests : IDisposable
         Assert.Null(_view.Steer("plain", new Steering(UploadsMin: 0), "olga", out Problem? refusal));
         Assert.StartsWith("The run was not changed", refusal!.Detail, StringComparison.Ordinal);
 
-        _view.SetWish("plain", RunWish.Stop, "olga", out _);
+        await _view.SetWishAsync("plain", RunWish.Stop, "olga");
         Assert.Equal(RunWish.Stop, Assert.Single(_view.Runs(new RunFilter())!).Wish);
     }
 

@@ -52,7 +52,7 @@ public sealed class SeveralRunsTests : IDisposable
         _view = new SeedView(options, _state, _store, _federation.Load("seed-1"), _log, TimeProvider.System, Tables);
         _epoch = _store.Store.Lease.Claim(new LeaseClaim(_self, "https://seed-1:7443", TimeSpan.FromHours(1))).Epoch;
         _state.Lead("seed-1", "https://seed-1:7443", _epoch);
-        _view.SetWish("trial", RunWish.Run, "olga", out _);
+        _view.SetWishAsync("trial", RunWish.Run, "olga").GetAwaiter().GetResult();
         Offer("trial");
     }
 
@@ -148,28 +148,28 @@ public sealed class SeveralRunsTests : IDisposable
     }
 
     [Fact]
-    public void Wishes_and_quorums_reach_only_the_run_that_is_named()
+    public async Task Wishes_and_quorums_reach_only_the_run_that_is_named()
     {
         Lead("a");
         Lead("b");
-        _view.SetWish("a", RunWish.Pause, "olga", out _);
-        _view.Resume("b", new Steering(1, null), "olga", out _);
+        await _view.SetWishAsync("a", RunWish.Pause, "olga");
+        await _view.ResumeAsync("b", new Steering(1, null), "olga");
 
         Assert.Equal([RunWish.Run, RunWish.Pause, RunWish.Run], _view.Runs(new RunFilter())!.Select(run => run.Wish));
         Assert.Equal([null, null, 1], _view.Runs(new RunFilter())!.Select(run => _store.Store.Steering.Of(run.RunId).MembersMin));
     }
 
     [Fact]
-    public void A_wish_for_the_ended_run_of_the_queue_names_the_runs_under_way()
+    public async Task A_wish_for_the_ended_run_of_the_queue_names_the_runs_under_way()
     {
         Lead("a");
         End(_state.Current, Done);
-        _view.SetWish("trial", RunWish.Pause, "olga", out Problem? problem);
+        (_, Problem? problem) = await _view.SetWishAsync("trial", RunWish.Pause, "olga");
         Assert.EndsWith("Active runs: a; select one with --run.", problem!.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_next_leader_knows_how_a_concurrent_run_ended_and_does_not_resume_a_finished_one()
+    public async Task The_next_leader_knows_how_a_concurrent_run_ended_and_does_not_resume_a_finished_one()
     {
         End(Lead("done"), Done);
         End(Lead("failed"), new RunEnd(RunEndReason.Failed, 4, default, "nobody came"));
@@ -180,7 +180,7 @@ public sealed class SeveralRunsTests : IDisposable
         Assert.Contains("`fedactors resume --run failed` then continues with round 1", failed.Next, StringComparison.Ordinal);
         Assert.Equal([RunPhase.Waiting, RunPhase.Ended, RunPhase.Failed], _view.Runs(new RunFilter())!.Select(run => run.State));
 
-        _view.SetWish("done", RunWish.Run, "olga", out Problem? over);
+        (_, Problem? over) = await _view.SetWishAsync("done", RunWish.Run, "olga");
         Assert.Equal(Reasons.RunEnded, over?.Reason);
     }
 

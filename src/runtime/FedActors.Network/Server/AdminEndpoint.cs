@@ -91,11 +91,16 @@ internal sealed class AdminEndpoint(ISeedView view)
                 AdminJson.Default.IReadOnlyListRunRow);
     }
 
-    internal Task<Problem?> Delete(HttpContext context) => Ask(
-        context,
-        () => For(context).Delete(RunOf(context), NameOf(context), out Problem? problem) is { } row
-            ? (row, null) : (null, problem ?? NoSuchRun(RunOf(context))),
-        AdminJson.Default.RunRow);
+    internal Task<Problem?> Delete(HttpContext context)
+    {
+        async Task<(RunRow?, Problem?)> DeleteAsync()
+        {
+            (RunRow? row, Problem? problem) = await For(context).DeleteAsync(RunOf(context), NameOf(context));
+            return row is null ? (null, problem ?? NoSuchRun(RunOf(context))) : (row, null);
+        }
+
+        return _store.AnswerCommand(context, DeleteAsync, AdminJson.Default.RunRow);
+    }
 
     /// <summary>Applies a route's policy to the run that the request names. Returns null if the caller may go on.</summary>
     internal async ValueTask<Problem?> RefusalOfRun(HttpContext context, Operation operation)
@@ -136,9 +141,8 @@ internal sealed class AdminEndpoint(ISeedView view)
     internal async Task<Problem?> Restart(HttpContext context) =>
         await Read(context, AdminJson.Default.RestartOrder) is { } order
             && order is { Without: [_, ..], With: null } or { Without: [], With: [_, ..] }
-            ? await Ask(context,
-                () => (For(context).Restart(RunOf(context), order, NameOf(context), out Problem? problem), problem),
-                AdminJson.Default.RunRow)
+            ? await _store.AnswerCommand(
+                context, () => For(context).RestartAsync(RunOf(context), order, NameOf(context)), AdminJson.Default.RunRow)
             : Malformed("The request body must be {\"without\": [\"SITE\"]} with at least one site, or "
                 + "{\"without\": [], \"with\": [\"SITE\"]}.");
 
@@ -230,20 +234,26 @@ internal sealed class AdminEndpoint(ISeedView view)
     {
         WishOrder? order = await Read(context, AdminJson.Default.WishOrder);
         RunWish? wish = order?.Wish switch { "run" => RunWish.Run, "pause" => RunWish.Pause, "stop" => RunWish.Stop, _ => null };
-        if (new Steering(order?.MembersMin, order?.UploadsMin) is var change && change != Steering.None)
+        var change = new Steering(order?.MembersMin, order?.UploadsMin);
+        if (change != Steering.None && wish != RunWish.Run)
         {
-            return wish != RunWish.Run ? Malformed("membersMin and uploadsMin can only be set together with {\"wish\": "
-                + "\"run\"}.") : await Ask(
-                context, () => (For(context).Resume(RunOf(context), change, NameOf(context), out Problem? problem)
-                    ? order : null, problem),
-                    AdminJson.Default.WishOrder);
+            return Malformed("membersMin and uploadsMin can only be set together with {\"wish\": \"run\"}.");
         }
 
-        return wish is { } known
-            ? await Ask(context, () => (For(context).SetWish(RunOf(context), known, NameOf(context), out Problem? problem)
-                ? order : null, problem),
-                AdminJson.Default.WishOrder)
-            : Malformed("The request body must be {\"wish\": \"run\"}, {\"wish\": \"pause\"} or {\"wish\": \"stop\"}.");
+        if (wish is not { } known)
+        {
+            return Malformed("The request body must be {\"wish\": \"run\"}, {\"wish\": \"pause\"} or {\"wish\": \"stop\"}.");
+        }
+
+        async Task<(WishOrder?, Problem?)> ApplyAsync()
+        {
+            (bool exists, Problem? problem) = change == Steering.None
+                ? await For(context).SetWishAsync(RunOf(context), known, NameOf(context))
+                : await For(context).ResumeAsync(RunOf(context), change, NameOf(context));
+            return (exists ? order : null, problem);
+        }
+
+        return await _store.AnswerCommand(context, ApplyAsync, AdminJson.Default.WishOrder);
     }
 
     /// <summary>

@@ -24,8 +24,8 @@ internal interface ISeedView
     /// <summary>Returns the matching runs, or null if <see cref="RunFilter.Before"/> names no run.</summary>
     IReadOnlyList<RunRow>? Runs(RunFilter filter);
 
-    /// <summary>Deletes an ended run's models and results. Returns null if the run does not exist.</summary>
-    RunRow? Delete(string run, string by, out Problem? problem);
+    /// <summary>Deletes an ended run's models and results. Returns neither a row nor a problem if it does not exist.</summary>
+    Task<(RunRow? Row, Problem? Problem)> DeleteAsync(string run, string by);
 
     /// <summary>Returns the view whose lists, defaults and messages contain only what the caller may see.</summary>
     ISeedView For(PeerIdentity caller);
@@ -54,10 +54,9 @@ internal interface ISeedView
 
     /// <summary>
     /// Stops a run and restarts it with other sites. If a run waits for the removed ones and cannot be restarted, ends its
-    /// wait and returns that run. Returns null if the run does not exist.
+    /// wait and returns that run. Returns neither a row nor a problem if the run does not exist.
     /// </summary>
-    /// <param name="problem">The reason for refusing the restart; otherwise null.</param>
-    RunRow? Restart(string run, RestartOrder order, string by, out Problem? problem);
+    Task<(RunRow? Row, Problem? Problem)> RestartAsync(string run, RestartOrder order, string by);
 
     /// <summary>Stores a site's evaluation report. Returns false if there is no such run.</summary>
     /// <param name="problem">Set if the report refers to a model that the run has not produced yet; otherwise null.</param>
@@ -75,14 +74,14 @@ internal interface ISeedView
     /// <summary>Stores the archive with a run's code. Returns the reason for a refusal, or null.</summary>
     Problem? KeepCode(Sha256Digest digest, Stream file, string by);
 
-    /// <summary>Records a run's desired state. Returns false if there is no such run.</summary>
+    /// <summary>Records a run's desired state.</summary>
     /// <param name="by">The operator's name, for the log.</param>
-    /// <param name="problem">The reason why the run cannot enter the desired state; otherwise null.</param>
-    bool SetWish(string run, RunWish wish, string by, out Problem? problem);
+    /// <returns>Whether the run exists, and the reason if it cannot enter the desired state.</returns>
+    Task<(bool Exists, Problem? Problem)> SetWishAsync(string run, RunWish wish, string by);
 
-    /// <summary>Resumes a run with a different quorum. Returns false if the run does not exist.</summary>
-    /// <inheritdoc cref="SetWish"/>
-    bool Resume(string run, Steering change, string by, out Problem? problem);
+    /// <summary>Resumes a run with a different quorum.</summary>
+    /// <inheritdoc cref="SetWishAsync"/>
+    Task<(bool Exists, Problem? Problem)> ResumeAsync(string run, Steering change, string by);
 
     /// <summary>Changes a run's quorum or pacing. Returns all changes in effect, or null if there is no such run.</summary>
     Steering? Steer(string run, Steering change, string by, out Problem? problem);

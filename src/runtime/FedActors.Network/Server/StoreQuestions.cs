@@ -21,8 +21,37 @@ internal sealed class StoreQuestions(ISeedView view)
     /// <summary>Runs one query.</summary>
     /// <param name="longer">Additional time to allow beyond the usual timeout.</param>
     /// <returns>The answer or the problem; both are null if the requested item does not exist.</returns>
-    public async Task<(TAnswer? Answer, Problem? Problem)> Ask<TAnswer>(
+    public Task<(TAnswer? Answer, Problem? Problem)> Ask<TAnswer>(
         Func<(TAnswer? Answer, Problem? Problem)> ask, CancellationToken cancellation, TimeSpan longer = default)
+        where TAnswer : class => Perform(() => Task.FromResult(ask()), cancellation, longer);
+
+    /// <summary>Runs one query and sends its answer. Returns the problem if there is no answer.</summary>
+    public Task<Problem?> Answer<TAnswer>(
+        HttpContext context, Func<(TAnswer? Answer, Problem? Problem)> ask, JsonTypeInfo<TAnswer> type)
+        where TAnswer : class => AnswerCommand(context, () => Task.FromResult(ask()), type);
+
+    /// <summary>Runs a command that may wait for the leader, and sends its answer. Returns the problem if there is none.</summary>
+    public async Task<Problem?> AnswerCommand<TAnswer>(
+        HttpContext context, Func<Task<(TAnswer? Answer, Problem? Problem)>> command, JsonTypeInfo<TAnswer> type)
+        where TAnswer : class
+    {
+        (TAnswer? answer, Problem? problem) = await Perform(command, context.RequestAborted, longer: default);
+        return problem ?? (answer is not null ? await AdminEndpoint.Tell(context, answer, type)
+            : new Problem(404, Reasons.NotFound, "There is no such run, round or resource; `fedactors runs` (/v1/runs) lists "
+                + "the runs.", Retryable: false));
+    }
+
+    /// <summary>Returns the opening clause of an error message, which states when the store stopped responding.</summary>
+    public static string Silence(StoreStatus store)
+    {
+        string failure = store.IsUnconfirmed ? "has not had its commits confirmed by replication" : "has not answered";
+        return $"The {store.Kind} store {failure}{(store.Since is { } moment ? $" since {moment:u}" : "")}";
+    }
+
+    public static Problem Unavailable(string detail) => new(503, Reasons.StoreUnavailable, detail, Retryable: true, RetryAfterMilliseconds: 1000);
+
+    private async Task<(TAnswer? Answer, Problem? Problem)> Perform<TAnswer>(
+        Func<Task<(TAnswer? Answer, Problem? Problem)>> ask, CancellationToken cancellation, TimeSpan longer)
         where TAnswer : class
     {
         if (StoreAway() is { } known)
@@ -48,28 +77,9 @@ internal sealed class StoreQuestions(ISeedView view)
         return await asked;
     }
 
-    /// <summary>Runs one query and sends its answer. Returns the problem if there is no answer.</summary>
-    public async Task<Problem?> Answer<TAnswer>(
-        HttpContext context, Func<(TAnswer? Answer, Problem? Problem)> ask, JsonTypeInfo<TAnswer> type)
-        where TAnswer : class
-    {
-        (TAnswer? answer, Problem? problem) = await Ask(ask, context.RequestAborted);
-        return problem ?? (answer is not null ? await AdminEndpoint.Tell(context, answer, type)
-            : new Problem(404, Reasons.NotFound, "There is no such run, round or resource; `fedactors runs` (/v1/runs) lists "
-                + "the runs.", Retryable: false));
-    }
-
-    /// <summary>Returns the opening clause of an error message, which states when the store stopped responding.</summary>
-    public static string Silence(StoreStatus store)
-    {
-        string failure = store.IsUnconfirmed ? "has not had its commits confirmed by replication" : "has not answered";
-        return $"The {store.Kind} store {failure}{(store.Since is { } moment ? $" since {moment:u}" : "")}";
-    }
-
-    public static Problem Unavailable(string detail) => new(503, Reasons.StoreUnavailable, detail, Retryable: true, RetryAfterMilliseconds: 1000);
-
     /// <summary>Waits for a free slot and holds it until the store answers, even if the caller has stopped waiting.</summary>
-    private async Task<(TAnswer? Answer, Problem? Problem)> InTurn<TAnswer>(Func<(TAnswer? Answer, Problem? Problem)> ask, CancellationToken cancellation)
+    private async Task<(TAnswer? Answer, Problem? Problem)> InTurn<TAnswer>(
+        Func<Task<(TAnswer? Answer, Problem? Problem)>> ask, CancellationToken cancellation)
         where TAnswer : class
     {
         await _asking.WaitAsync(cancellation);
