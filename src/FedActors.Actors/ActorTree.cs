@@ -6,6 +6,7 @@ namespace FedActors.Actors;
 /// Starts the actors of a seed node or node.
 /// <code>
 /// /user/aggregator              RunSupervisor (AggregatorProxy on a cluster member)
+/// /user/aggregator/_leader      LeaderActor (in FedActors.Seed)
 /// /user/aggregator/_scheduler   SchedulerActor
 /// /user/aggregator/RUN          one AggregatorActor per run
 /// /user/client                  RunSupervisor (ClientSupervisor on a cluster member)
