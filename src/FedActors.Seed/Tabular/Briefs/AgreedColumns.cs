@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Tabular.Steps;
+namespace FedActors.Seed.Tabular.Briefs;
 
 /// <summary>Describes how the sites read their tables in a run.</summary>
 /// <param name="Schema">The agreed schema, or null if columns are matched by position.</param>
