@@ -10,7 +10,7 @@ public sealed class StructureTests
 
     [Fact]
     public void Only_the_projects_that_run_Akkas_analyzers_use_Akka() => Assert.Equal(
-        ["Actors", "Cluster", "Hosting", "Node"],
+        ["Actors", "Cluster", "Hosting", "Node", "Seed"],
         SourceTree.Sources.Where(file => file.Text.Contains("using Akka", StringComparison.Ordinal))
             .Select(file => SourceTree.ProjectOf(file.Path)).Distinct().Order());
 
