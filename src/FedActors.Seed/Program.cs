@@ -79,7 +79,10 @@ internal static class SeedProgram
                 stop.AskWhenInputEnds();
             }
 
-            using var log = new HostLog(options.Log, Console.Out, TimeProvider.System) { IsTerminal = !Console.IsOutputRedirected };
+            using var log = new HostLog(options.Log, Console.Out, TimeProvider.System)
+            {
+                IsTerminal = !Console.IsOutputRedirected,
+            };
             using IDisposable? telemetry = Telemetry.Start(
                 "fedactors-seed", () => SiteKit.Load(options.Kit).Identity.Name, Environment.GetEnvironmentVariable, log);
             return ServiceProcess.Run(

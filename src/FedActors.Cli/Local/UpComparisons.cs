@@ -98,9 +98,15 @@ internal sealed class UpComparisons(LocalFederation federation, LocalProcesses p
     private string[] ListModels(Kit[] kits, string run)
     {
         ModelFolder[] folders = [.. kits.SelectMany(kit => kit.Records.Models.FindLatest(run))];
-        if (isBrief && folders is [var first, ..] && folders.All(folder => ModelFolderText.DescribeLack(folder) is null))
+        if (isBrief && folders.FirstOrDefault(folder => ModelFolderText.DescribeLack(folder) is null) is { } first)
         {
-            return [$"  Each site keeps its model, as in {Path.GetRelativePath(".", first.ModelFile)}."];
+            return
+            [
+                $"  Each site keeps its model, as in {Path.GetRelativePath(".", first.ModelFile)}.",
+                .. from kit in kits
+                   from lack in kit.Records.Models.FindLatest(run).Select(ModelFolderText.DescribeLack).OfType<string>()
+                   select $"  {kit.Site}: {lack}",
+            ];
         }
 
         string[] lines =

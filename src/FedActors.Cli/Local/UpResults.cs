@@ -12,7 +12,8 @@ internal sealed class UpResults(
         CentresSummary? scores =
             run is { IsStudy: false, Committed: > 0 } ? new ClusterRun(connection, run.RunId).WaitForScores(stop) : null;
         RunStatus shown = run.IsFailing ? run : run with { Next = null };
-        Print(["", .. new RunStatusText(shown, scores, StatusCommand.BestOf(connection, run, scores)).Render()]);
+        var text = new RunStatusText(shown, scores, StatusCommand.BestOf(connection, run, scores)) { IsBrief = isBrief };
+        Print(["", .. text.Render()]);
         try
         {
             if (run is { IsDeleted: false, Committed: > 0 } and ({ IsFailing: false } or { Partial: not null }))

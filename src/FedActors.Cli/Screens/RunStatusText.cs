@@ -7,6 +7,9 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
 {
     private const int SharesShownMax = 10;
 
+    /// <summary>Whether to leave out the spread of the sites' scores and their times, which the report has.</summary>
+    public bool IsBrief { get; init; }
+
     /// <summary>Returns a headline, followed by the details.</summary>
     public string[] Render() =>
     [
@@ -141,7 +144,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
 
     private IEnumerable<string> DescribeSites()
     {
-        if (sites?.MeasuredOn is not null)
+        if (sites?.MeasuredOn is not null && !IsBrief)
         {
             yield return $"sites: {SiteScoreText.Line(sites)}";
         }
@@ -169,7 +172,8 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
             yield return $"share of {(run.IsStudy ? "" : "data / ")}work: {string.Join(", ", shares.Select(Describe))}";
         }
 
-        foreach (string line in TimeReport.Lines(sites?.Time ?? run.Time).Concat(ParticipationReport.Lines(sites?.Participation)))
+        IEnumerable<string> times = IsBrief ? [] : TimeReport.Lines(sites?.Time ?? run.Time);
+        foreach (string line in times.Concat(ParticipationReport.Lines(sites?.Participation)))
         {
             yield return line;
         }
@@ -218,7 +222,8 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
         var open =>
         [
             $"round {open.Round}{(open.Attempt > 1 ? $", attempt {open.Attempt}" : "")}: {open.Counted} of {open.Wanted} updates "
-            + $"are in, {open.Asked} nodes asked{(open.IsPaced ? "" : $"; the deadline is in {Figures.Seconds(open.SecondsLeft)}")}",
+            + $"are in, {open.Asked} nodes asked"
+            + $"{(open.IsPaced ? "" : $"; the deadline is in {Figures.Seconds(open.SecondsLeft)}")}",
         ],
     };
 }

@@ -124,7 +124,8 @@ internal static class SeedComposition
             provider.GetRequiredService<SeedOptions>().Lease with { JitterSeed = BitConverter.ToUInt64(self.Boot.ToByteArray()) };
         return new LeadershipDriver(
             new LeadershipMachine(self, lease), provider.GetRequiredService<StoreConnection>().Store.Lease, self,
-            provider.GetRequiredService<SeedNetwork>().Address, lease.TimeToLive, provider.GetRequiredService<StandstillWatch>().Now);
+            provider.GetRequiredService<SeedNetwork>().Address, lease.TimeToLive,
+            provider.GetRequiredService<StandstillWatch>().Now);
     }
 
     private static LeaderWatch CreateWatch(IServiceProvider provider)

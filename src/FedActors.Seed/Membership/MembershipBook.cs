@@ -21,9 +21,9 @@ internal sealed class MembershipBook
     public int Count { get; private set; }
 
     /// <param name="inRuns">The last that any run has reported of each site.</param>
-    /// <param name="hasActiveRun">Whether a run may still take in a node that has arrived.</param>
+    /// <param name="runReadyAt">When the active runs were last preparing to take in nodes; null if no run is active.</param>
     public List<MembershipChange> Review(
-        Instant now, IEnumerable<SeenNode> nodes, IReadOnlyDictionary<ClientId, RunMembership> inRuns, bool hasActiveRun)
+        Instant now, IEnumerable<SeenNode> nodes, IReadOnlyDictionary<ClientId, RunMembership> inRuns, Instant? runReadyAt)
     {
         List<MembershipChange> changes = [];
         foreach (SeenNode node in nodes.OrderBy(node => node.FirstSeen))
@@ -39,7 +39,7 @@ internal sealed class MembershipBook
 
             if (!known.IsPresent)
             {
-                ReviewAbsent(now, node, known, hasActiveRun, changes);
+                ReviewAbsent(now, node, known, runReadyAt, changes);
             }
 
             if (known.IsPresent)
@@ -51,7 +51,7 @@ internal sealed class MembershipBook
         return changes;
     }
 
-    private void ReviewAbsent(Instant now, SeenNode node, Known known, bool hasActiveRun, List<MembershipChange> changes)
+    private void ReviewAbsent(Instant now, SeenNode node, Known known, Instant? runReadyAt, List<MembershipChange> changes)
     {
         // The connection of a frozen node outlasts its membership in a run, so only a new request shows a return.
         if (now + -node.SinceLastRequest <= known.OldRequestsEnd)
@@ -60,7 +60,8 @@ internal sealed class MembershipBook
         }
 
         known.NoticedAt ??= now;
-        if (hasActiveRun && node.Departure is null && now - known.NoticedAt < RunPrecedence)
+        bool mayJoin = runReadyAt is { } ready && (now - known.NoticedAt < RunPrecedence || now - ready < RunPrecedence);
+        if (mayJoin && node.Departure is null)
         {
             return;
         }

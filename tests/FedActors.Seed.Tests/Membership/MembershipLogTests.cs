@@ -20,7 +20,7 @@ public sealed class MembershipLogTests : IDisposable
     private readonly MembershipBook _book = new();
     private readonly MembershipLines _lines;
     private readonly HostLog _log;
-    private Instant _now;
+    private Instant _now, _readyAt;
     private bool _hasActiveRun, _isFrozen;
 
     public MembershipLogTests() => _lines = new MembershipLines(_log = new HostLog(_entries.Add));
@@ -82,6 +82,16 @@ public sealed class MembershipLogTests : IDisposable
     }
 
     [Fact]
+    public void A_run_that_needs_long_to_prepare_still_logs_its_nodes_alone()
+    {
+        (_hasActiveRun, _readyAt) = (true, _now + TimeSpan.FromSeconds(40));
+        SetAnna(null, seconds: 42);
+        HearRun(isMember: true, seconds: 60);
+
+        Assert.Empty(Shown);
+    }
+
+    [Fact]
     public void A_thousand_nodes_are_counted_instead_of_named()
     {
         for (int site = 0; site < 1000; site++)
@@ -138,7 +148,7 @@ public sealed class MembershipLogTests : IDisposable
             {
                 Departure = node.Value.Departure, SinceLastRequest = _now - node.Value.AskedAt,
             });
-            List<MembershipChange> changes = _book.Review(_now, seen, _inRuns, _hasActiveRun);
+            List<MembershipChange> changes = _book.Review(_now, seen, _inRuns, _hasActiveRun ? _readyAt : null);
             _lines.Write(_now, changes, _book.Count);
         }
     }

@@ -61,7 +61,8 @@ public sealed class StandstillTests
     [Fact]
     public void A_pause_changes_neither_the_measured_speeds_nor_the_rounds_durations()
     {
-        Played calm = Play(draw: 5, _ => { }), paused = Play(draw: 5, _ => { }, "{ at = 9300ms, kind = seed-pause, duration = 45s }");
+        Played calm = Play(draw: 5, _ => { });
+        Played paused = Play(draw: 5, _ => { }, "{ at = 9300ms, kind = seed-pause, duration = 45s }");
         double FindLongest(Played run) => run.Rows.Max(row => row.ClosedSeconds - row.StartedSeconds);
 
         Assert.InRange(FindLongest(paused), 0, 1.1 * FindLongest(calm));
@@ -77,7 +78,8 @@ public sealed class StandstillTests
         List<string> lines = [];
         log.Changed = happened => lines.AddRange(watch.Follow(happened).Select(news => news.Describe(log.NameSite!)));
 
-        Played played = Play(log, "run.deadline = auto", "fleet.sites = [{ name = north, slowdowns = [\"8s..30s x10\"] }]");
+        Played played = Play(
+            log, "run.deadline = auto", "fleet.sites = [{ name = north, slowdowns = [\"8s..30s x10\"] }]");
 
         Assert.StartsWith("stragglers: north ", Assert.Single(SiteEvents.Lines(played.Summary.Centres!.Participation)));
         Assert.Collection(
@@ -92,7 +94,8 @@ public sealed class StandstillTests
         return (random.Next(4000, 20_000), (int)(1300 * Math.Pow(1500, random.NextDouble())));
     }
 
-    private static Played Play(int draw, Action<RunEvent> hear, params string[] faults) => Play(draw, hear, faults, "cluster.seeds = 1");
+    private static Played Play(int draw, Action<RunEvent> hear, params string[] faults) =>
+        Play(draw, hear, faults, "cluster.seeds = 1");
 
     private static Played Play(int draw, Action<RunEvent> hear, string[] faults, string cluster) => Play(
         new RunLog(() => 0) { Changed = hear }, $"seed = {draw}", Pacings[draw % Pacings.Length], cluster,

@@ -64,7 +64,8 @@ internal sealed class StragglerWatch
         {
             bool isNews = site is not { IsNamed: true };
             _sites[number] = new Site(last, CountRounds(number)) { IsNamed = true, Recoveries = site?.Recoveries ?? 0 };
-            return isNews ? new StragglerNews([number], last.Cause == IncidentCause.Overdue ? IncidentCause.Late : last.Cause) : null;
+            IncidentCause cause = last.Cause == IncidentCause.Overdue ? IncidentCause.Late : last.Cause;
+            return isNews ? new StragglerNews([number], cause) : null;
         }
 
         if (!site.IsNamed || CountRounds(number) - site.Counted < CalmRoundsFirst << site.Recoveries)
@@ -96,8 +97,8 @@ internal sealed record StragglerNews(IReadOnlyList<int> Sites, IncidentCause? Ca
 {
     private const int NamedMax = 5;
 
-    public string NameSites(Func<int, string> nameOf) =>
-        string.Join(", ", Sites.Take(NamedMax).Select(nameOf)) + (Sites.Count > NamedMax ? $" and {Sites.Count - NamedMax} more" : "");
+    public string NameSites(Func<int, string> nameOf) => string.Join(", ", Sites.Take(NamedMax).Select(nameOf))
+        + (Sites.Count > NamedMax ? $" and {Sites.Count - NamedMax} more" : "");
 
     public string Describe(Func<int, string> nameOf)
     {

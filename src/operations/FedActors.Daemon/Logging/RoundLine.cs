@@ -7,19 +7,24 @@ internal static partial class RoundLine
 {
     public const int Columns = 120;
 
-    /// <summary>Leaves out the longest parts until the line fits. The round and the count of its updates stay.</summary>
+    /// <summary>
+    /// Leaves out the longest parts until the line fits, beginning with those after the count of updates. The round and that
+    /// count stay.
+    /// </summary>
     public static string Fit(string line)
     {
-        List<string> parts = [.. PartStart().Split(line)];
-        while (parts.Sum(part => part.Length) > Columns && parts.Skip(1).Where(IsOptional).MaxBy(part => part.Length) is { } longest)
+        string[] parts = PartStart().Split(line);
+        int counted = Array.FindIndex(parts, part => part.StartsWith("  counted ", StringComparison.Ordinal));
+        int length = line.Length;
+        foreach (int at in Enumerable.Range(1, parts.Length - 1).Where(at => at != counted)
+            .OrderByDescending(at => (at > counted, parts[at].Length)).TakeWhile(_ => length > Columns))
         {
-            parts.Remove(longest);
+            length -= parts[at].Length;
+            parts[at] = "";
         }
 
         return string.Concat(parts);
     }
-
-    private static bool IsOptional(string part) => !part.StartsWith("  counted ", StringComparison.Ordinal);
 
     [GeneratedRegex("(?=  [^ ]|; )")]
     private static partial Regex PartStart();

@@ -286,7 +286,8 @@ public sealed class RoundMachine
         {
             AnswerWithoutFold(input, UpdateAnswer.RefusedUnknownTask, null);
         }
-        else if (Phase == RoundPhase.Collecting && Slots.OutcomeOf(input.Key.Slot) == SlotOutcome.Asked && _sum.Pending is not null)
+        else if (Phase == RoundPhase.Collecting && Slots.OutcomeOf(input.Key.Slot) == SlotOutcome.Asked
+            && _sum.Pending is not null)
         {
             // The update was masked for an earlier leader's attempt with the same key. The site has yet to read its new task.
             Emit(new RoundEffect.DropBody(input.Client, input.Note.Body));

@@ -8,7 +8,8 @@ internal sealed record StandstillRow(DateTimeOffset EndedAt, double Seconds)
 
     /// <summary>Returns the words of the log, <c>status</c> and the dashboard.</summary>
     public static string Describe(double seconds, string when = "") =>
-        $"the seed node stood still for {Figures.Seconds(seconds)}{when} (its process or machine was paused); no site is at fault";
+        $"the seed node stood still for {Figures.Seconds(seconds)}{when} (its process or machine was paused); "
+        + "no site is at fault";
 
     /// <summary>Returns one line for all standstills, which describes the last, or no line.</summary>
     public static string[] Summarise(IReadOnlyList<StandstillRow>? all, DateTimeOffset now)

@@ -28,8 +28,9 @@ internal sealed class LinkWords(TimeProvider time)
                 _told.Clear();
                 WelcomeTerms terms = connected.Terms;
                 return new LinkLine(News, "connected",
-                    $"connected to {Address(connected.Seed)}: run {terms.RunId}, epoch {terms.Epoch}; this is {terms.Client}, "
-                    + $"incarnation {terms.Incarnation}",
+                    $"connected to {Address(connected.Seed)}: run {terms.RunId}"
+                    + (terms.Epoch.Value > 1 ? $", epoch {terms.Epoch}" : "")
+                    + (terms.Incarnation.Value > 1 ? $"; this is incarnation {terms.Incarnation} of the site's node" : ""),
                     ("seed", Address(connected.Seed)), ("run", terms.RunId), ("epoch", terms.Epoch.Value), ("client", terms.Client.Value), ("incarnation", terms.Incarnation.Value));
             // Not logged here, because the refusal event that follows reports it.
             case LinkEvent.Lost { Refusal.Reason: Reasons.RunEnded or Reasons.ScoresFirst }: return null;

@@ -91,7 +91,7 @@ internal sealed class SitePresence(TimeProvider time)
         }
     }
 
-    /// <summary>Only a cluster member has a connection that it closes when it stops. Others merely abort their requests.</summary>
+    /// <summary>Only a cluster member closes a connection when it stops. Other nodes merely abort their requests.</summary>
     private Departure? FindDeparture(Site site)
     {
         bool IsAmongLast(long end) => end != 0 && time.GetElapsedTime(end, Volatile.Read(ref site.LeftAt)) < PauseMax;

@@ -89,12 +89,15 @@ internal static class StudyText
             return [];
         }
 
+        // In a short summary, a warning replaces the possible causes that a note goes on to list.
         var text = SummaryText.Of(summary);
+        bool shortensNotes = !hasTables && text.Warnings.Any() && summary.Sites < summary.SitesInRun;
+        IEnumerable<string> notes = text.Notes.Select(note => shortensNotes ? $"{note.Split(". ")[0].TrimEnd('.')}." : note);
         return
         [
             "", SummaryText.Title, .. Paragraph(text.Lead),
             .. hasTables ? text.Tables.SelectMany(table => Lines(table, table.Title)) : [],
-            .. text.Notes.SelectMany(Paragraph), .. text.Warnings.Select(warning => $"warning: {warning}"),
+            .. notes.SelectMany(Paragraph), .. text.Warnings.Select(warning => $"warning: {warning}"),
         ];
     }
 
