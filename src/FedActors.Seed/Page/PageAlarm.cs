@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Page;
 
 /// <summary>An alarm as the dashboard shows it. Text between backticks is a command.</summary>
-internal sealed record PageAlarm(string Cause, string Concerns, string Next)
+/// <param name="Next">Null if the run's own advice, which the dashboard shows above, covers the alarm.</param>
+internal sealed record PageAlarm(string Cause, string Concerns, string? Next)
 {
     private const int NamedMax = 5;
 
@@ -19,8 +20,6 @@ internal sealed record PageAlarm(string Cause, string Concerns, string Next)
             return [];
         }
 
-        string named = string.Join("; ", missing.Take(NamedMax).Select(site => $"{site.Name}: {site.Status.Text}"));
-        string others = missing.Length > NamedMax ? $"; {Figures.Count(missing.Length - NamedMax, "more site")}" : "";
         string impact = run switch
         {
             { AwaitsSilentSite: true } => "The round is waiting for a silent site",
@@ -30,11 +29,23 @@ internal sealed record PageAlarm(string Cause, string Concerns, string Next)
         IEnumerable<string> restarts = missing.Select(site => site.IsRegion
             ? "`fedactors seed --kit DIR` restarts a region's seed node" : "`fedactors node --kit DIR` restarts a node");
         string fix = $"check the site's machine and network; {string.Join(", and ", restarts.Distinct())}";
-        return [new($"Missing: {named}{others}", impact, fix)];
+        bool isAdvised = run.Next is not null && (run.AwaitsSilentSite || run.IsFailing || run.Phase == RunPhase.Waiting);
+        return [new(DescribeMissing(missing), impact, isAdvised ? null : fix)];
     }
 
     public static PageAlarm Of(LeakWarning leak) => new(leak.Finding, leak.Suspicion, leak.Fix);
 
     public static PageAlarm Of(CodeWarning code) =>
         new(code.Finding, "The model may not be the one that was meant", $"if that is not intended, {code.Fix}");
+
+    private static string DescribeMissing(PageSite[] missing)
+    {
+        if (missing is [var only])
+        {
+            return $"Site {only.Name} is missing: {only.Status.Text}";
+        }
+
+        string named = string.Join(", ", missing.Take(NamedMax).Select(site => site.Name));
+        return $"Sites {named}{(missing.Length > NamedMax ? $" and {missing.Length - NamedMax} more" : "")} are missing";
+    }
 }

@@ -56,6 +56,18 @@ public sealed class AccountTests
     }
 
     [Fact]
+    public void A_frozen_site_gets_no_second_piece_of_advice_below_that_of_the_run()
+    {
+        PageSite[] sites = [Site(0, "anna", 47, 0.1) with { Status = new("silent", Attention.Missing), HasOutage = true }];
+        RunStatus waiting = Running with { AwaitsSilentSite = true, Next = "check the machine" };
+
+        Assert.Equal(
+            new PageAlarm("Site anna is missing: silent", "The round is waiting for a silent site", Next: null),
+            Assert.Single(PageAlarm.ListMissing(waiting, sites)));
+        Assert.NotNull(Assert.Single(PageAlarm.ListMissing(Running, sites)).Next);
+    }
+
+    [Fact]
     public void Rows_explain_the_slowest_site_and_a_missing_site_is_not_called_slow()
     {
         var delay = new PageDelay(Client: 1, Seconds: 3.6, Share: 0.52, Rounds: 12, Last: 11);

@@ -99,7 +99,7 @@ function drawAlarms() {
   $('alarms').querySelector('ul').replaceChildren(...data.alarms.map(alarm => holding(
     element('li'), holding(element('strong'), ...richText(sentence(alarm.cause))),
     element('span', sentence(alarm.concerns), { class: 'soft' }),
-    holding(element('span'), ...richText(sentence(`What to do: ${alarm.next}`))))));
+    ...alarm.next ? [holding(element('span'), ...richText(sentence(`What to do: ${alarm.next}`)))] : [])));
 }
 
 // Each fact is a name, a value, a note and optionally a fraction for a bar.
