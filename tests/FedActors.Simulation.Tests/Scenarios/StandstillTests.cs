@@ -79,7 +79,7 @@ public sealed class StandstillTests
         log.Changed = happened => lines.AddRange(watch.Follow(happened).Select(news => news.Describe(log.NameSite!)));
 
         Played played = Play(
-            log, "run.deadline = auto", "fleet.sites = [{ name = north, slowdowns = [\"8s..30s x10\"] }]");
+            log, "run.deadline = 60s", "fleet.sites = [{ name = north, slowdowns = [\"8s..60s x10\"] }]");
 
         Assert.StartsWith("stragglers: north ", Assert.Single(SiteEvents.Lines(played.Summary.Centres!.Participation)));
         Assert.Collection(
