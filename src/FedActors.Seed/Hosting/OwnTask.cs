@@ -5,19 +5,9 @@ namespace FedActors.Seed.Hosting;
 internal sealed record OwnTask(SeedTask? Task)
 {
     /// <exception cref="MalformedInputException">This seed node cannot lead the run.</exception>
-    public static OwnTask Create(SeedOptions options, ILogger log)
+    public static OwnTask Create(SeedOptions options, RegisteredKinds kinds, ILogger log)
     {
-        if (options.Federation is StudyOptions study)
-        {
-            InstalledMethods.NeedsOf(study);
-            if (study.Data.IsTable)
-            {
-                log.Event(LogLevel.Warning, "setting", "a seed node does not read a table for analyses, and does not send the "
-                    + "data.csv or data.sql settings to the sites. Set table options such as \"categorical\", \"missing\", "
-                    + "\"spellings\" and \"group\" in each node's configuration file; they have no effect here.");
-            }
-        }
-
+        kinds.Plan(options.Federation).Kind.CheckOwnRun(options.Federation, log);
         if (options is not { HasRun: true, Federation: TrainingOptions })
         {
             return new OwnTask(Task: null);

@@ -25,7 +25,7 @@ internal static class SeedComposition
             .AddSingleton(TimeProvider.System)
             .AddSingleton(new StandstillWatch(new WallClock(TimeProvider.System).Now))
             .AddSingleton<BackgroundWork>()
-            .AddSingleton(_ => OwnTask.Create(options, log))
+            .AddSingleton(provider => OwnTask.Create(options, provider.GetRequiredService<RegisteredKinds>(), log))
             .AddSingleton(_ => new DailyCheck(kit.Warnings, log, TimeProvider.System))
             .AddSingleton(_ => CreateStore(store, options, kit, log))
             .AddSingleton(provider => CreateState(options, provider.GetRequiredService<StandstillWatch>(), log))

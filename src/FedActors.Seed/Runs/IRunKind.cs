@@ -5,6 +5,12 @@ internal interface IRunKind
 {
     bool Handles(FederationOptions run);
 
+    /// <summary>Checks the run in a seed node's own file when the process starts.</summary>
+    /// <exception cref="MalformedInputException">This seed node cannot lead the run.</exception>
+    void CheckOwnRun(FederationOptions run, ILogger log)
+    {
+    }
+
     /// <summary>Returns the run's steps in order. The last one before any scoring must end the run.</summary>
     IReadOnlyList<RunStep> ListSteps(FederationOptions run) => [RunStep.Compute];
 

@@ -82,7 +82,8 @@ internal sealed class RunInStore(
     /// site has corrected its table.
     /// </summary>
     private bool ReadsTablesAlike(RegisteredRun known) => options.Data.AgreedSchema is not { } agreed
-        || (StoredColumns.SchemaOf(known).Schema is { } stored && SchemaJson.Write(stored) == SchemaJson.Write(agreed));
+        || (options.Reader.FindStored(known) is { } begun && RunCard.Describe(begun).Schema is { } stored
+            && SchemaJson.Write(stored) == SchemaJson.Write(agreed));
 
     /// <summary>
     /// Stores the initial model and builds the run's registration record. The model is stored first, so that a crash in between

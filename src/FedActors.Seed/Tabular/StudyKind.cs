@@ -5,6 +5,17 @@ internal sealed class StudyKind : IRunKind
 {
     public bool Handles(FederationOptions run) => run is StudyOptions;
 
+    public void CheckOwnRun(FederationOptions run, ILogger log)
+    {
+        InstalledMethods.NeedsOf((StudyOptions)run);
+        if (run.Data.IsTable)
+        {
+            log.Event(LogLevel.Warning, "setting", "a seed node does not read a table for analyses, and does not send the "
+                + "data.csv or data.sql settings to the sites. Set table options such as \"categorical\", \"missing\", "
+                + "\"spellings\" and \"group\" in each node's configuration file; they have no effect here.");
+        }
+    }
+
     public IReadOnlyList<RunStep> ListSteps(FederationOptions run) => RunPlan.OfAnalysis;
 
     public Func<RunStep, IRunStep> Open(StepContext run)

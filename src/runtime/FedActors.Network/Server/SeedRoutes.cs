@@ -37,14 +37,14 @@ internal static class SeedRoutes
             {
                 Path = $"{WirePaths.Updates}{{round}}.{{attempt}}.{{slot}}/{{digest}}",
             });
+        var briefs = new BriefEndpoint(seed.Lanes);
+        app.MapGet(WirePaths.ConcurrentRuns, Handler(briefs.ListRuns)).RequireAuthorization(Access.Nodes)
+            .WithMetadata(new RouteShape(AdminJson.Default.ConcurrentRunList, null, "after", WirePaths.ProtocolQuery));
         if (seed.Lanes.Queue.Tables is not null)
         {
-            var briefs = new BriefEndpoint(seed.Lanes);
             app.MapMethods(AdminPaths.Brief, ["GET", "PUT"], Handler(briefs.Brief)).RequireAuthorization(Access.Nodes)
                 .WithMetadata(new RouteShape(
                     RouteBody.AnyObject, RouteBody.AnyObject, WirePaths.RunQuery, "after", WirePaths.ProtocolQuery));
-            app.MapGet(WirePaths.ConcurrentRuns, Handler(briefs.ListRuns)).RequireAuthorization(Access.Nodes)
-                .WithMetadata(new RouteShape(AdminJson.Default.ConcurrentRunList, null, "after", WirePaths.ProtocolQuery));
         }
 
         if (seed.Admin is { } admin)
