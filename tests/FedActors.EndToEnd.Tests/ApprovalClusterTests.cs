@@ -179,7 +179,12 @@ public sealed class ApprovalClusterTests
 
     private static string[] Data(string files, int site) => PatientTables.Data(string.Format(CultureInfo.InvariantCulture, files, site));
 
-    private static SiteLogEntry[] Released(string kit) => [.. SiteLog.Read(Path.Combine(kit, "state")).Where(entry => entry.Event == SiteLogEvent.Release)];
+    private static SiteLogEntry[] Released(string kit) =>
+    [
+        // A node reports its machine whatever the site decides about a run.
+        .. SiteLog.Read(Path.Combine(kit, "state"))
+            .Where(entry => entry is { Event: SiteLogEvent.Release } and not { Kind: "presence", Run: null }),
+    ];
 
     private static string[] InPostgres(IEnumerable<Patient> patients)
     {

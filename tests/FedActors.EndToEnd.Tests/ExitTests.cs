@@ -6,6 +6,7 @@ using FedActors.Core.Metrics;
 using FedActors.Core.Policy;
 using FedActors.Core.Protocol;
 using FedActors.Daemon.Logging;
+using FedActors.Network.Admin;
 using FedActors.Network.Wire;
 using FedActors.Node.Exit;
 using FedActors.Sites.Exit;
@@ -62,6 +63,11 @@ public sealed partial class ExitTests
         [typeof(JudgedModel)] =
             "CellMin Classes GroupSize HasEnoughRows HasFourthPowers HasGroups HasMetrics IsReversed Magnitudes Outputs",
         [typeof(FedActors.Configuration.Tabular.ColumnMagnitude)] = "Column IsLabel Magnitude",
+        [typeof(MachineReport)] = "Machine Runs Software",
+        [typeof(MachineFacts)] = "Cores Device MemoryBytes",
+        [typeof(RunTimes)] = "Run Tasks",
+        [typeof(FedActors.Core.Pacing.TaskTimes)] =
+            "ExamplesPerSecond ReplySeconds TrainingSeconds TransferSeconds WaitingSeconds",
         [typeof(SiteDecision)] = "Cause Decision Failure Flaw HasOwnData Run Threshold",
     };
 

@@ -76,7 +76,8 @@ public sealed class StalledRunTests
         Assert.Equal("declined", seed.Until("run-ended").GetProperty("outcome").GetString());
         Assert.False(seed.HasSaid("columns"));
         Assert.Contains("node-1 has declined the run: policy: runs", RunOf(cluster.Operator()).GetProperty("detail").GetString(), StringComparison.Ordinal);
-        Assert.Equal(["message"], SiteLog.Read(Path.Combine(cluster.KitOf("node-1"), "state")).Where(entry => entry.Event == SiteLogEvent.Release).Select(entry => entry.Kind).Distinct());
+        Assert.Equal(["message"], SiteLog.Read(Path.Combine(cluster.KitOf("node-1"), "state"))
+            .Where(entry => entry is { Event: SiteLogEvent.Release } and not { Kind: "presence", Run: null }).Select(entry => entry.Kind).Distinct());
     }
 
     private static JsonElement RunOf(string kit) => OperatorCommand.Ask("status", "--kit", kit).GetProperty("run");

@@ -125,6 +125,8 @@ internal static class Catalogue
         new("churn-drawn", "the exported model after two or three drawn faults, in 300 scenarios", DrawnFaultsBench.Run),
         new("account", "whether the result names the injected faults of 200 drawn scenarios", AccountBench.Run),
         new("churn-studies", "the same for trees, auto, forecasts and private models, and with stragglers", StudyChurnBench.Run),
+        new("slow-nodes", "whether a slow node's cause is named in 400 drawn scenarios, and on real processes",
+            SlowNodesBench.Simulated, SlowNodesBench.Real) { QuickParts = 1 },
         new("demo", "20 demos in a row, half of them beside two busy processes, and one with a CNN",
             DemoBench.Stories, DemoBench.Cnn) { QuickParts = 1 },
         new("actors", "messages between actors of one process", ActorsBench.Throughput),

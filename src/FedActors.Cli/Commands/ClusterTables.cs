@@ -6,7 +6,7 @@ internal static class ClusterTables
     private const int RoundsDefault = 20;
 
     public static Command BuildMembers() => new DocumentedCommand("members", "List every site that has joined, with its "
-        + "current state.", "fedactors members --kit kits/olga",
+        + "current state and, for operators, its machine and speed.", "fedactors members --kit kits/olga",
         "fedactors members --run quick --kit kits/olga") { Options.Run }.Asks((connection, parsed) =>
     {
         string? run = parsed.GetValue(Options.Run);
@@ -33,6 +33,7 @@ internal static class ClusterTables
         }
 
         table.WriteOr("no site has connected yet");
+        PrintNodes(members);
         SeedStatus status = connection.Status();
         IEnumerable<string> refused = members.Where(member => member.RefusedFor is not null).Select(member =>
             $"last refusal of {member.Name}: {member.RefusedFor}");
@@ -91,6 +92,23 @@ internal static class ClusterTables
         ?? throw new UsageException($"there is no run '{run}'; use `fedactors runs` to list the runs.");
 
     internal static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
+
+    /// <summary>Prints nothing for other people than operators, or for a seed node of an earlier release.</summary>
+    private static void PrintNodes(IReadOnlyList<MemberRow> members)
+    {
+        MemberRow[] known = [.. members.Where(member => member.Node?.Release is not null)];
+        var table = new FittedTable(NodeTable.Columns);
+        Array.ForEach(known, member => table.Add(NodeTable.ListCells(member.Name, member.Node!)));
+        if (known is not [])
+        {
+            table.Write(Screen.For(wantsJson: false).Out);
+        }
+
+        foreach (string note in NodeTable.ListNotes(members))
+        {
+            Console.Out.WriteLine(Screen.Printable(note));
+        }
+    }
 
     /// <summary>
     /// Lists a site's concurrent runs, excluding the displayed run. If there are more than two, returns only the number of

@@ -14,6 +14,11 @@ internal sealed record SiteShare(
     /// <summary>One of computing, link, absence or refusal; null if there is no finding.</summary>
     public string? Cause { get; init; }
 
+    /// <summary>Why the site is slow; null unless it is a straggler in a cluster now.</summary>
+    [JsonConverter(typeof(RecordConverters.Word<SlowCause>))]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SlowCause? SlowCause { get; init; }
+
     public string? Finding { get; init; }
 
     public string? Fix { get; init; }

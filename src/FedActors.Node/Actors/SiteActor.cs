@@ -22,6 +22,8 @@ internal sealed class SiteActor(SiteRuns site) : ExecutorActor<SiteInput>(site.I
         // The first input makes the life cycle follow the default address.
         site.Inbox.Tell(new SiteInput.TimerFired());
         site.Background.Start(() => site.List.WatchAsync(site.Background.Stopping));
+        site.Background.Start(
+            () => site.Sessions.Machine.WatchAsync(site.Guard, site.Options.Federation.Device, site.Background.Stopping));
     }
 
     /// <summary>Leaves all runs, drains the background work, and stops the actors.</summary>

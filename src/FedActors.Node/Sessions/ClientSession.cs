@@ -39,6 +39,7 @@ internal sealed class ClientSession
         var executor = new ClientExecutor(client.Machine, port, _training.Service, OnEffect, _finished, client.KeepReceipt)
         {
             Watch = _failures.Observe,
+            Stepped = (input, effects) => Measure(input, client.Machine.Phase, effects),
         };
         _client = node.Tree.StartClient(guard.Run ?? plan.Step, executor, new ActorLimits(_work, MailboxMax, OnCrash));
     }
@@ -137,6 +138,7 @@ internal sealed class ClientSession
         }
 
         await _client.StopAsync(EndMax);
+        _node.Machine.Forget(_training.Meter);
         await _guard.DisposeAsync();
         if (_hasRunEnded)
         {
@@ -148,6 +150,16 @@ internal sealed class ClientSession
     }
 
     private void End() => _over.TrySetResult();
+
+    /// <summary>Sums of statistics and scores say nothing about the run's own tasks.</summary>
+    private void Measure(ClientInput input, ClientPhase phase, IReadOnlyList<ClientEffect> effects)
+    {
+        if (_guard.Run is { } run && (_plan.Trains || _plan.Work is SessionWork.Queries))
+        {
+            _node.Machine.Follow(run, _training.Meter);
+            _training.Meter.Observe(input, phase, effects);
+        }
+    }
 
     private void OnLink(LinkEvent happened)
     {

@@ -7,6 +7,8 @@ internal sealed record SessionServices(
 {
     public required TrainingQueue Slots { get; init; }
 
+    public MachineWatch Machine { get; } = new(Time);
+
     /// <summary>Null if the node is no member of the cluster.</summary>
     public IClusterMembership? Cluster { get; init; }
 

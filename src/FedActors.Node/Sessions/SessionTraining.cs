@@ -12,11 +12,14 @@ internal sealed class SessionTraining
     public SessionTraining(SessionServices node, IRunHost run, SessionPlan plan, ISessionGuard guard)
     {
         MachineProfile machine = plan.Options.Emulate;
+        var wait = new TrainingWait(hasProcesses: plan.Task?.Processes is not null, node.Time);
+        var clock = new WallClock(node.Time);
+        Meter = new TaskMeter(clock.Now, wait.Begin);
         if (plan.Work is SessionWork.Queries queries)
         {
             Answerer = machine.CanSlow && queries.Examples is { } examples
                 ? new EmulatedAnswerer(queries.Answerer, examples, machine, node.Time) : queries.Answerer;
-            var answering = new QueryWork(Answerer, queries.Approved.IsMasked);
+            ISiteWork answering = wait.Watch(new QueryWork(Answerer, queries.Approved.IsMasked));
             _pool = new TrainingPool(_ => answering, threads: 1, waitingMax: 4);
             return;
         }
@@ -27,14 +30,16 @@ internal sealed class SessionTraining
         bool needsSlot = plan.Work is SessionWork.Training;
         ITrainer own = needsSlot && machine.CanSlow ? new EmulatedTrainer(_task.Trainer, machine, node.Time) : _task.Trainer;
         Trainer = new TimedTrainer(guard.Protect(own), run.Log, node.Time, guard.Metrics);
-        LocalCentre site =
-            guard.CreateCentre(needsSlot ? new QueuedTrainer(Trainer, node.Slots, run.Lane.Name, run.Log) : Trainer);
+        ISiteWork site = wait.Watch(
+            guard.CreateCentre(needsSlot ? new QueuedTrainer(Trainer, node.Slots, wait, run.Lane.Name, run.Log) : Trainer));
 
         // Tasks run one at a time. The second thread lets the next task start while a cancelled one is still stopping.
         _pool = new TrainingPool(_ => site, threads: 2, waitingMax: 4);
     }
 
     public ITrainingService Service => _pool;
+
+    public TaskMeter Meter { get; }
 
     /// <summary>Null if the session answers queries.</summary>
     public TimedTrainer? Trainer { get; }

@@ -1,7 +1,8 @@
 namespace FedActors.Node.Training;
 
 /// <summary>A trainer that holds one of the node's training slots for the duration of each task.</summary>
-internal sealed class QueuedTrainer(ITrainer trainer, TrainingQueue queue, string lane, ILogger log) : ITrainer
+internal sealed class QueuedTrainer(ITrainer trainer, TrainingQueue queue, TrainingWait wait, string lane, ILogger log)
+    : ITrainer
 {
     public long Examples => trainer.Examples;
 
@@ -9,7 +10,7 @@ internal sealed class QueuedTrainer(ITrainer trainer, TrainingQueue queue, strin
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
-        using IDisposable slot = queue.Enter(lane, () => LogWait(task.Round), cancellation);
+        using IDisposable slot = wait.Queue(() => queue.Enter(lane, () => LogWait(task.Round), cancellation));
         return trainer.Train(task, model, update, cancellation);
     }
 

@@ -49,6 +49,7 @@ internal sealed class SeedNetwork : IAsyncDisposable
                 }
 
                 new FailureEndpoint(view).Map(app);
+                new MachineEndpoint(view.Machines).Map(app);
                 new ModelFileEndpoint(view).Map(app);
             },
             Limits = options.Limits,

@@ -3,8 +3,11 @@ namespace FedActors.Seed.Operations;
 /// <summary>
 /// Presents what a run has measured of its sites: who is in the model, and a scenario for the simulator.
 /// </summary>
-internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirectory directory)
+internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirectory directory, MachineView view)
 {
+    /// <summary>Returns the same measurements with what only operators may learn.</summary>
+    public MeasuredSites ForOperators() => new(state, runs, directory, MachineView.Shown);
+
     /// <summary>Adds the sites' shares, the sites that are missing, and where the time went.</summary>
     /// <inheritdoc cref="Shares"/>
     public CentresSummary AddAccount(string run, CentresSummary sites, Func<string, double?>? findWork = null) =>
@@ -30,7 +33,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
         var report = new ParticipationReport(fleet, options, site => site < 0 ? unnumbered[~site] : registered(site))
         {
             SteerCommand = command, Excluded = excluded, AsksQueries = OptionsOf(run) is { Kind.TrainsInRounds: false },
-            FindWork = site => findWork?.Invoke(site), Failures = record?.Failures,
+            FindWork = site => findWork?.Invoke(site), Failures = record?.Failures, Machines = view,
         };
 
         // A newcomer that the run has refused is not absent, and has a finding of its own.
@@ -88,6 +91,9 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
             ? null : new(MeasuredScenario.Of(options, fleet!, NamesOf(runs.Store.Sites.All())));
     }
 
+    /// <summary>Returns null before the run's first round, and if its sampling is secret.</summary>
+    public FleetEstimate? FleetOf(string run) => state.Find(run)?.Meter?.Fleet ?? runs.Store.Steering.FleetOf(run);
+
     public static Func<int, string> NamesOf(IReadOnlyList<RegisteredSite> sites)
     {
         Dictionary<int, string> names = sites.ToDictionary(site => site.Site.Client.Value, site => site.Site.Name);
@@ -96,8 +102,6 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
 
     public RunTimeline? FindTimeline(string run) =>
         state.Find(run)?.Timeline?.Snapshot() ?? TimelineCodec.Read(runs.Store.Timelines.Find(run));
-
-    private FleetEstimate? FleetOf(string run) => state.Find(run)?.Meter?.Fleet ?? runs.Store.Steering.FleetOf(run);
 
     private FederationOptions? OptionsOf(string run) =>
         runs.OptionsOf(run) is { } options ? options with { Run = runs.Store.Steering.Of(run).ApplyTo(options.Run) } : null;

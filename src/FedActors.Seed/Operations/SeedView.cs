@@ -31,6 +31,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         Blobs = new BlobAccess(state, Catalog, options.ModelsKept);
         Sites = new SiteDirectory(new SitePresence(time), kit.Anchors, options.Sites);
         _members = new MemberList(state, Catalog, participation, Sites.Presence);
+        Machines = new NodeMachines(state);
         Expiries = new ExpiryWatch(kit);
         _uploads = new RunUploads(Catalog, Blobs);
         _starter = new RunStarter(state, Catalog, Sites, _uploads, options.Federation, options.Limits.RunsMax, log);
@@ -51,9 +52,11 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public BlobAccess Blobs { get; }
 
-    public MeasuredSites Measured => new(State, Catalog, Sites);
+    public MeasuredSites Measured => new(State, Catalog, Sites, MachineView);
 
     public SiteDirectory Sites { get; }
+
+    public NodeMachines Machines { get; }
 
     public ExpiryWatch Expiries { get; }
 
@@ -91,6 +94,9 @@ internal sealed class SeedView : ISeedView, IRunResults
     public Caller Caller => CallerOf(_caller ?? _kit.Identity);
 
     public RunControl Control => new(State, Catalog, _starter, this, Above?.Address, Leader, _log) { Registry = Registry };
+
+    /// <summary>What the seed node prepares without a caller, such as the dashboard, goes to several readers.</summary>
+    private MachineView MachineView => _caller?.May(Operation.Administer) == true ? MachineView.Shown : MachineView.Hidden;
 
     ISeedView ISeedView.For(PeerIdentity caller) => For(caller);
 
@@ -148,7 +154,10 @@ internal sealed class SeedView : ISeedView, IRunResults
         bool Sees(string other) => _caller is not null && caller.Sees(other);
         IReadOnlyList<MemberRow>? sites = caller.SeesAll ? _members.Of(run, cluster, Sees)
             : (run ?? caller.CurrentRun()) is { } seen ? _members.Of(seen, cluster, Sees) : _members.WithoutRun(cluster);
-        return sites?.Select(caller.Filter).ToArray();
+        MemberRow[]? rows = sites?.Select(caller.Filter).ToArray();
+        string shown = run ?? State.Current.RunId;
+        return rows is null || MachineView == MachineView.Hidden ? rows
+            : Machines.Describe(rows, Measured.FleetOf(shown), Measured.Shares(shown));
     }
 
     public IReadOnlyList<RunRow>? Runs(RunFilter filter)

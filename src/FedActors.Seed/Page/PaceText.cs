@@ -50,6 +50,11 @@ internal sealed class PaceText(RunStatus run, PagePacing pacing, IReadOnlyList<P
             return "The region's own dashboard shows which of its sites is slow.";
         }
 
+        if (site.SlowCause is SlowCause.Link or SlowCause.BusyMachine)
+        {
+            return Explain(site.SlowCause.Value);
+        }
+
         PageSite? next = sites.Where(other => other.Client != site.Client && other.Examples > 0)
             .MaxBy(other => other.TaskSeconds);
         double? rows = (double?)site.Examples / next?.Examples, time = site.TaskSeconds / next?.TaskSeconds;
@@ -60,6 +65,12 @@ internal sealed class PaceText(RunStatus run, PagePacing pacing, IReadOnlyList<P
                 + $"{Figures.Seconds(others)} at {next.Name}.";
         }
 
-        return "Check its machine and its network connection.";
+        return site.SlowCause is { } cause ? Explain(cause) : "Check its machine and its network connection.";
+    }
+
+    private static string Explain(SlowCause cause)
+    {
+        string words = Slowness.Describe(cause);
+        return $"{char.ToUpperInvariant(words[0])}{words[1..]}. {Slowness.Advise(cause)}";
     }
 }

@@ -120,6 +120,9 @@ internal sealed record PageData
     /// <summary>The site that is slowing down the rounds, or null. Sent to operators only.</summary>
     public PageDelay? Delay { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PageNodes? Nodes { get; init; }
+
     /// <summary>The number of sites. Sent to operators only.</summary>
     public int SiteCount { get; init; }
 

@@ -6,7 +6,7 @@ internal sealed record PageFile(byte[] Html, string Policy)
     // The script files share one JavaScript scope and run in this order.
     private static readonly string[] Scripts =
         ["format.js", "state.js", "summary.js", "chart.js", "trial.js", "sites.js", "rounds.js", "report.js", "controls.js",
-            "catalogue.js", "timeline.js", "poll.js"];
+            "nodes.js", "catalogue.js", "timeline.js", "poll.js"];
 
     /// <summary>Assembles the page from this assembly's resources, so that a browser needs only one request.</summary>
     public static PageFile Load()

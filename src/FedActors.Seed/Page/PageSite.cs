@@ -25,6 +25,10 @@ internal sealed record PageSite(
     [JsonIgnore]
     public bool IsStraggler { get; init; }
 
+    /// <inheritdoc cref="SiteShare.SlowCause"/>
+    [JsonIgnore]
+    public SlowCause? SlowCause { get; init; }
+
     [JsonIgnore]
     public bool HasOutage { get; init; }
 

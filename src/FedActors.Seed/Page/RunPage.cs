@@ -131,12 +131,16 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             }
 
             IReadOnlyList<string> queued = status.Run is null ? [] : view.Catalog.Queued();
+            IReadOnlyList<SiteShare>? shares =
+                status.Run is { MeasuresSites: true } ? view.Measured.ForOperators().Shares(shown.RunId) : null;
+            bool namesCause = shares?.Any(site => site.SlowCause is not null || site.Cause is not null) == true;
             return _last = new Look(status, members, ResultOf(status))
             {
                 Heard = _sites.Heard,
                 Timeline = timeline,
                 Late = [.. timeline?.Timeline.Rows.Where(row => row.IsLate && !shown.HasEnded).Select(row => row.Site) ?? []],
-                Shares = status.Run is { MeasuresSites: true } ? view.Measured.Shares(shown.RunId) : null, Queued = queued,
+                Shares = namesCause ? view.Measured.Shares(shown.RunId) : shares, OperatorShares = shares, Queued = queued,
+                Nodes = IsInactive ? null : PageNodes.Create(view.Machines.Describe(members, shown.Meter?.Fleet, shares)),
                 Inactive = inactive.Refresh(status),
             };
         }
@@ -212,7 +216,9 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     {
         (IReadOnlyList<string> measures, string? measure) = MeasuresOf(look, wanted, null);
         string run = look.Status.Run?.RunId ?? "";
-        Dictionary<int, SiteShare>? shares = look.Shares?.ToDictionary(site => site.Centre);
+        bool seesMachines = who.May(Operation.Administer);
+        IReadOnlyList<SiteShare>? account = seesMachines ? look.OperatorShares : look.Shares;
+        Dictionary<int, SiteShare>? shares = account?.ToDictionary(site => site.Centre);
         return Base(look, "", after, measures, measure, isOperator: true) with
         {
             MayWish = who.May(Operation.Start),
@@ -226,18 +232,19 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                 [.. who.May(Operation.Audit) ? view.Alarms().Select(PageAlarm.Of) : [],
                 .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[],
                 .. look.Result?.CodeWarning is { } code ? [PageAlarm.Of(code)] : (PageAlarm[])[],
-                .. ParticipationReport.Findings(look.Shares).Where(site => site is { IsLeftOut: true, Missed: > 1 }).Take(3)
+                .. ParticipationReport.Findings(account).Where(site => site is { IsLeftOut: true, Missed: > 1 }).Take(3)
                 .Select(PageAlarm.Of)],
             MetricsProblem = look.Status.Run?.Measured?.Problem,
             Result = PageResult.Of(look.Result, measure),
             Quality = look.Result?.Summary is { } summary ? SummaryText.Of(summary) : null,
-            News = IsInactive ? [] : view.News?.Lines() ?? [],
+            News = IsInactive ? [] : [.. view.News?.Lines().Where(line => seesMachines || !line.IsForOperators) ?? []],
             Judged = measure is { } drawn ? Together(look, run, drawn, after) : [],
             JudgedBy = look.Status.Run?.Measured?.TestedSites ?? (SummedOf(look) is null ? _sites.Pooled(run) : 0),
             Spent = shown.Spending?.Most(look.Members),
             SitesHidden = shown.SitesHidden,
             Delay = shown.IsAsynchronous ? null : _sites.Delay(run),
-            Events = [.. SiteEvents.Lines(look.Shares)],
+            Events = [.. SiteEvents.Lines(account)],
+            Nodes = seesMachines ? look.Nodes : null,
             SiteCount = look.Members.Count,
             SilentCount = look.Members.Count(member => member.State is "away" or "suspected"),
             Sites = [.. Shown(look.Members)
@@ -362,6 +369,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             IsRegion = member.Centres is not null, SilentSince = member.SilentSince, Objection = member.Objection,
             IsLate = look.Late.Contains(member.Client),
             Status = status,
+            SlowCause = share?.SlowCause,
             IsStraggler = share?.State?.Kind == IncidentKind.Straggler,
 
             // Without an account, a registered site may never have been in the run.
@@ -413,6 +421,11 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         public HashSet<int> Late { get; init; } = [];
 
         public IReadOnlyList<SiteShare>? Shares { get; init; }
+
+        /// <summary>The same account, with what it knows of the machines.</summary>
+        public IReadOnlyList<SiteShare>? OperatorShares { get; init; }
+
+        public PageNodes? Nodes { get; init; }
 
         public IReadOnlyList<string> Queued { get; init; } = [];
 

@@ -123,7 +123,7 @@ internal sealed class LeaderTimeline(string run, FederationStore store, Epoch ep
     private TimelineRecorder Load()
     {
         RunTimeline? stored = TimelineCodec.Read(store.Timelines.Find(run));
-        var recorder = new TimelineRecorder(stored) { HasTransfers = true, Bytes = Bytes };
+        var recorder = new TimelineRecorder(stored) { HasTransfers = true, HasRealNodes = true, Bytes = Bytes };
         foreach (RoundRecord record in RoundsAfter(stored?.LastRound ?? 0).Take(RecalledMax)
             .TakeWhile(record => record.Epoch != epoch || record.StartedAt < _began))
         {

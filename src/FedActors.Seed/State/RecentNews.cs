@@ -30,7 +30,10 @@ internal sealed class RecentNews(TimeProvider time)
             }
 
             _lines.Add(new PageNews(
-                time.GetUtcNow(), entry.Text, entry.Level >= LogLevel.Warning, entry.Level >= LogLevel.Error, earlier + 1));
+                time.GetUtcNow(), entry.Text, entry.Level >= LogLevel.Warning, entry.Level >= LogLevel.Error, earlier + 1)
+            {
+                IsForOperators = entry.Name is "slow-cause" or "left-out",
+            });
         }
     }
 

@@ -115,6 +115,8 @@ internal sealed class RunProgress
             .Order(StringComparer.Ordinal),
     ];
 
+    public Capabilities? FindStated(ClientId site) => _gate.Read(() => _siteStates.Stated.GetValueOrDefault(site));
+
     /// <summary>Whether the current round sends this model or query to its sites.</summary>
     public bool Asks(Sha256Digest blob) => _gate.Read(() => _activity.OpenRound?.Model == blob);
 
@@ -127,13 +129,19 @@ internal sealed class RunProgress
     public bool IsSilent(ClientId client) => _gate.Read(() => _siteStates.Silent.ContainsKey(client));
 
     public TaskKey? TaskOf(ClientId client) =>
-        _gate.Read<TaskKey?>(() => _siteStates.Working.TryGetValue(client, out TaskKey key) ? key : null);
+        OpenlySampledRun is null ? null
+            : _gate.Read<TaskKey?>(() => _siteStates.Working.TryGetValue(client, out TaskKey key) ? key : null);
 
     /// <summary>Returns a connected node's state: connected, idle, working, suspected or not selected.</summary>
     public string StateOf(ClientId client, Incarnation incarnation)
     {
         lock (_gate)
         {
+            if (OpenlySampledRun is null)
+            {
+                return _siteStates.DescribeAbility(client, incarnation) ?? "connected";
+            }
+
             // While an analysis waits for other sites, a node is shown alike before and after the cohort is fixed.
             string withoutTask = _activity.Notice is RunNotice.SitesMissing ? "connected" : "idle";
             return _siteStates.DescribeState(client, incarnation) ?? withoutTask;

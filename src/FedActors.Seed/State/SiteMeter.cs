@@ -36,6 +36,16 @@ internal sealed class SiteMeter(string run, FederationStore store, int dimension
         }
     }
 
+    /// <summary>Takes the times that a node has reported of its latest tasks.</summary>
+    public void Hear(ClientId site, IReadOnlyList<TaskTimes> tasks, RunOptions options)
+    {
+        lock (_gate)
+        {
+            Slowness.Record(_tracker.Fleet, options, site.Value, tasks);
+            _isChanged = true;
+        }
+    }
+
     /// <summary>Stores the measurements. A failover loses the times and failed attempts since the last call.</summary>
     public void Save(bool isFinal = false)
     {

@@ -68,6 +68,10 @@ internal sealed class SiteStates
         return FindLack(site) is { } lack ? $"not selected: {lack}" : null;
     }
 
+    /// <summary>Like <see cref="DescribeState"/>, but without the tasks and silences that show who was selected.</summary>
+    public string? DescribeAbility(ClientId site, Incarnation incarnation) =>
+        _working.ContainsKey(site) || _silent.ContainsKey(site) ? null : DescribeState(site, incarnation);
+
     public void Assign(ClientId site, TaskKey task) => _working[site] = task;
 
     public void ClearTasks() => _working.Clear();

@@ -6,6 +6,7 @@ internal sealed class ParticipationLog(StepContext run)
     private const int WarnedMax = 10;
 
     private readonly HashSet<int> _warned = [];
+    private readonly HashSet<(int Site, SlowCause? Cause)> _explained = [];
 
     // A site that left before a failover has never had a session with this seed node.
     private readonly Dictionary<int, string> _registered =
@@ -17,8 +18,11 @@ internal sealed class ParticipationLog(StepContext run)
 
     public void Check(FleetEstimate fleet)
     {
+        SiteShare[] shares = ListShares(fleet, new NextStep.Steer().Render(run.Name));
+        Explain(shares, fleet);
+
         // The log already reports joins, departures and refusals.
-        foreach (SiteShare site in LeftOut(fleet, new NextStep.Steer().Render(run.Name))
+        foreach (SiteShare site in LeftOut(shares)
             .Where(site => site.Missed > 1 && fleet.Sites[site.Centre].Late > site.Counted && _warned.Count < WarnedMax && _warned.Add(site.Centre)))
         {
             Warn(site);
@@ -26,14 +30,32 @@ internal sealed class ParticipationLog(StepContext run)
     }
 
     public void End(FleetEstimate fleet, bool isResumable) =>
-        LeftOut(fleet, isResumable ? new NextStep.Steer().Render(run.Name) : null).Take(WarnedMax).ToList().ForEach(Warn);
+        LeftOut(ListShares(fleet, isResumable ? new NextStep.Steer().Render(run.Name) : null)).Take(WarnedMax).ToList()
+            .ForEach(Warn);
 
-    private IEnumerable<SiteShare> LeftOut(FleetEstimate fleet, string? command) => ParticipationReport.Findings(
+    private static IEnumerable<SiteShare> LeftOut(SiteShare[] shares) =>
+        ParticipationReport.Findings(shares).Where(site => site.IsLeftOut);
+
+    /// <summary>Logs each cause of a straggler once. The cause of a node that reports its times may still become known.</summary>
+    private void Explain(SiteShare[] shares, FleetEstimate fleet)
+    {
+        bool IsSettled(SiteShare site) => site.SlowCause != SlowCause.Unknown || fleet.Sites[site.Centre].Tasks is null or [];
+        SiteShare[] news = [.. shares.Where(site => site.SlowCause is not null && IsSettled(site))
+            .Where(site => _explained.Add((site.Centre, site.SlowCause)))];
+        foreach (IGrouping<SlowCause, SiteShare> alike in news.GroupBy(site => site.SlowCause!.Value))
+        {
+            string sites = new StragglerNews([.. alike.Select(site => site.Centre)], Cause: null).NameSites(NameOf);
+            run.Log.Event(LogLevel.Information, "slow-cause", $"straggler {sites}: {Slowness.Describe(alike.Key)}",
+                ("run", run.Name), ("sites", sites), ("cause", SiteEvents.Name(alike.Key)));
+        }
+    }
+
+    private SiteShare[] ListShares(FleetEstimate fleet, string? command) =>
         new ParticipationReport(fleet, run.Progress.Run, NameOf)
         {
             SteerCommand = command, Excluded = run.Record.Excluded, Failures = run.Record.Failures,
-        }.Shares([]))
-        .Where(site => site.IsLeftOut);
+            Machines = MachineView.Shown,
+        }.Shares([]) ?? [];
 
     private string NameOf(int site) => _registered.GetValueOrDefault(site) ?? run.Sites.NameOf(new ClientId(site));
 

@@ -11,6 +11,7 @@ using FedActors.Network.Identity;
 using FedActors.Network.Server;
 using FedActors.Reports.Pages;
 using FedActors.Reports.Summaries;
+using FedActors.Reports.Charts;
 using FedActors.Reports.Timeline;
 using FedActors.Seed.Page;
 using FedActors.Seed.State;
@@ -24,6 +25,29 @@ namespace FedActors.Seed.Tests.Page;
 public sealed class TimelineTests
 {
     private static readonly PeerIdentity Operator = new("trial", PeerRole.Operator, "olga", null, "1");
+
+    [Fact]
+    public void A_node_that_is_slow_to_take_up_its_task_is_not_drawn_as_downloading()
+    {
+        var recorder = new TimelineRecorder { HasTransfers = true, HasRealNodes = true };
+        recorder.Hear(At(0), Started(1, sites: 1));
+        recorder.Hear(At(3), new TaskSignal(new ClientId(0), TaskSignalKind.Accepted));
+        recorder.Hear(At(4), Ended(1, 0, SlotOutcome.Counted));
+
+        RunTimeline stored = TimelineCodec.Read(TimelineCodec.Write(recorder.Snapshot()))!;
+        Assert.Equal("round 1: waiting to start 3.0 s, training 1.0 s", TimelineText.Describe(stored.Rows[0].Tasks[0]));
+    }
+
+    [Fact]
+    public void A_timeline_of_the_first_format_keeps_its_activities()
+    {
+        // One row with one task, which downloads for 2, trains for 3 and uploads for 4 microseconds.
+        byte[] first = [1, 0, 9, 1, 0, 1, 0, 1, 0, 9, 1, 0, 1, 0, 0, 0, 2, 3, 0, 0, 0, 4, 0, 0, 0, 0];
+
+        TimelineSpan task = TimelineCodec.Read(Convert.ToBase64String(first))!.Rows.Single().Tasks.Single();
+
+        Assert.Equal([0, 2, 3, 0, 0, 0, 4, 0], Enum.GetValues<SiteActivity>().Select(activity => task[activity]));
+    }
 
     [Fact]
     public void A_late_task_has_its_three_phases_and_lasts_until_its_update_arrives()

@@ -56,6 +56,15 @@ async function checkLayout() {
 }
 
 const scenes = {
+  async 'what a node says about its machine stays text, and only a response with nodes has their table'() {
+    await look();
+    equal(true, find('#nodes').hidden);
+    seed.nodes = { heads: ['node', 'device'], rows: [['anna', hostile]], notes: [`straggler ${hostile}: its machine is busy`] };
+    await look();
+    equal(hostile, find('#nodes td:last-child').textContent);
+    says('#node-notes', 'its machine is busy');
+    equal(null, find('img'));
+  },
   async 'the timeline and the widest table of sites fit a laptop and a phone'() {
     seed.runs = [Object.assign(seed.run, { runId: hostile })];
     for (const one of seed.sites) Object.assign(one, { shares: [0.33, 0.33], testRows: 12345, asked: 1000, counted: 1000 });

@@ -13,6 +13,7 @@ function draw() {
   drawTimeline();
   drawChart(lines);
   drawSites();
+  drawNodes();
   drawTrial();
   drawPace();
   drawRounds(lines);

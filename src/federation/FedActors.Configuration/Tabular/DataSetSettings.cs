@@ -64,6 +64,10 @@ internal static class DataSetSettings
                 + "shows who did. A filter reveals for free whether a column exists, unless data.csv.ignored hides it. "
                 + "Such counts pass approval, require-project, "
                 + "runs and analyses, and also count towards node.example-privacy. This setting does not enable the policy.")
+        .Set("tell-machine", Flag, o => o.TellsMachine,
+            "Whether the node reports its cores, memory and device, and the speed and times of its tasks, for the operators' "
+                + "view of nodes. If it is false for any data set, the report has only the release. Sessions still state "
+                + "threads, memory and link speeds, so selection does not change. This setting does not enable the policy.")
         .Set("permissions", PermissionList, o => PermissionNames.Of(o.Permissions),
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
             "The higher-risk results that analyses may compute at this site. Disclosure thresholds and secure aggregation do "
@@ -129,7 +133,7 @@ internal static class DataSetSettings
     private static string[] StandingRules =>
     [
         "cell-min", "cell-min-scope", "approval", "permissions", "require-project", "colluders", "sites-per-person",
-        "count-offer",
+        "count-offer", "tell-machine",
     ];
 
     private static string AlwaysApplied => $"{string.Join(", ", StandingRules[..^1])} and {StandingRules[^1]}";

@@ -21,7 +21,7 @@ internal static class TimelineStyle
         .timeline rect:hover { fill: #fff5; }
         .t-downloading { --fill: #8fd0f5; } .t-training { --fill: #1479b8; } .t-uploading { --fill: #2fbf8f; }
         .t-shortened { --fill: #cc79a7; } .t-late { --fill: #e69f00; } .t-untimed { --fill: #1479b877; }
-        .t-absent { --fill: #9aa3ad; } .t-gap { --fill: var(--ink); opacity: .1; }
+        .t-starting { --fill: #d9d2b0; } .t-absent { --fill: #9aa3ad; } .t-gap { --fill: var(--ink); opacity: .1; }
         .t-commit { --fill: var(--soft); } .t-deadline { --fill: #c46a00; } .t-leader { --fill: var(--ink); }
         .t-lost, .t-failure { --fill: var(--bad); }
         .t-commit, .t-deadline, .t-failure, .t-leader, .t-lost { stroke: var(--fill); stroke-width: 2; }

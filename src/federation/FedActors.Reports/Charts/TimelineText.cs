@@ -34,6 +34,7 @@ internal static class TimelineText
 
     private static string NameOf(SiteActivity activity) => activity switch
     {
+        SiteActivity.Starting => "waiting to start",
         SiteActivity.Downloading => "downloading",
         SiteActivity.Training => "training",
         SiteActivity.Shortened => "training (shortened)",

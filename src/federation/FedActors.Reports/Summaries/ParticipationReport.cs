@@ -10,10 +10,14 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     // A study's site is named if it takes this many times as long as the usual one, and has cost the run this long.
     private const double LagMin = 3, LostSecondsMin = 5;
 
-    private enum Cause { Computing, Link, Outage, Absence, Refusal, Objection, Failure }
+    private readonly Slowness _slowness = new(fleet, run);
+
+    private enum Cause { Slowness, Outage, Absence, Refusal, Objection, Failure }
 
     /// <summary>The command that changes the run, without its options; null if the run cannot be changed any more.</summary>
     public string? SteerCommand { get; init; }
+
+    public MachineView Machines { get; init; }
 
     /// <summary>Whether each round is a query, which waits for all of its sites.</summary>
     public bool AsksQueries { get; init; } = run.Queries is not null;
@@ -66,10 +70,19 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
 
         double rows = sites.Values.Sum(site => site.Examples);
         int median = sites.Values.Select(site => site.Counted).Order().ElementAt(sites.Count / 2);
-        SiteEstimate[] timed = [.. sites.Values.Where(site => site.TimedTasks > 1).OrderBy(site => site.RecentSeconds)];
-        SiteEstimate? usual = timed.ElementAtOrDefault((timed.Length - 1) / 2);
-        return [.. sites.Select(site => WithDelay(ShareOf(site.Key, site.Value, rows, median), site.Value, usual))];
+        return
+        [
+            .. sites.Select(site => WithDelay(ShareOf(site.Key, site.Value, rows, median), site.Value, _slowness.Usual))
+                .Select(AddSlowCause),
+        ];
     }
+
+    private SiteShare AddSlowCause(SiteShare share) =>
+        Machines != MachineView.Modelled && share.State?.Kind == IncidentKind.Straggler
+            ? share with { SlowCause = _slowness.Explain(share.Centre, Machines) } : share;
+
+    /// <summary>Returns a value of <see cref="SiteShare.Cause"/>, which has no word for a cause that is not known.</summary>
+    private static string NameCause(SlowCause cause) => cause == SlowCause.Link ? "link" : "computing";
 
     /// <summary>Names a site that does its work, but whose link makes the others wait.</summary>
     /// <param name="usual">The site with the median task time.</param>
@@ -85,9 +98,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             return NoteLag(share, site, usual);
         }
 
-        double delay = Math.Min(
-            site.RecentSeconds - usual.RecentSeconds, TransferSeconds(fleet, site, run) - TransferSeconds(fleet, usual, run));
-        if (delay < Math.Max(DelaySecondsMin, usual.RecentSeconds / 2))
+        if (!_slowness.IsDelayedByTransfers(site) || _slowness.Explain(share.Centre, Machines) != SlowCause.Link)
         {
             // Quasi-Newton steps wait for a slow machine, as a study does.
             return run.Automatic is { FitsConvex: true } ? NoteLag(share, site, usual) : share;
@@ -105,7 +116,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     }
 
     /// <summary>The mean finds a site that was slow for long, and the recent time one that has become slow.</summary>
-    private static SiteShare NoteLag(SiteShare share, SiteEstimate site, SiteEstimate usual)
+    private SiteShare NoteLag(SiteShare share, SiteEstimate site, SiteEstimate usual)
     {
         bool isSlow = site.MeanSeconds > LagMin * usual.MeanSeconds
             && (site.MeanSeconds - usual.MeanSeconds) * (site.TimedTasks - 1) >= LostSecondsMin;
@@ -121,12 +132,13 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         }
 
         (double own, double others) = isSlow ? (site.MeanSeconds, usual.MeanSeconds) : (site.RecentSeconds, usual.RecentSeconds);
+        SlowCause cause = _slowness.Explain(share.Centre, Machines);
         return share with
         {
-            Cause = site.UploadBytesPerSecond * LagMin < usual.UploadBytesPerSecond ? "link" : "computing",
+            Cause = NameCause(cause),
             Finding = $"{share.Name} is a straggler: the others wait {Figures.Seconds(own)} for an answer that usually takes "
                 + $"{Figures.Seconds(others)}",
-            Fix = "A faster machine or link at that site would shorten the run.",
+            Fix = Slowness.Advise(cause),
         };
     }
 
@@ -173,16 +185,14 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             return share;
         }
 
-        bool isOnLink = 2 * site.LateOnLink > site.Late
-            || 2 * TransferSeconds(fleet, site, run) > Math.Max(site.MeanSeconds, site.OverdueSeconds);
-        Cause cause = !share.IsLeftOut || site.Late >= Math.Max(site.Absent, site.Refused) ? isOnLink
-            ? Cause.Link : Cause.Computing
+        SlowCause slow = _slowness.Explain(number, Machines);
+        Cause cause = !share.IsLeftOut || site.Late >= Math.Max(site.Absent, site.Refused) ? Cause.Slowness
             : site.Absent < site.Refused ? Cause.Refusal
             : Excluded.Contains(share.Name) ? Cause.Objection
             : site is { Counted: 0, Refused: > 0 } ? Cause.Refusal
             : 2 * site.Unreachable > site.Absent ? Cause.Outage : Cause.Absence;
         NodeFailure failure = default;
-        if (cause is not (Cause.Computing or Cause.Link) && Failures?.TryGetValue(share.Name, out failure) == true)
+        if (cause != Cause.Slowness && Failures?.TryGetValue(share.Name, out failure) == true)
         {
             cause = Cause.Failure;
         }
@@ -192,19 +202,25 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
             : $"its tasks were shortened to {Figures.Percent(share.TaskShare)} on average";
         return share with
         {
-            Cause = (cause switch { Cause.Outage => Cause.Link, Cause.Objection or Cause.Failure => Cause.Refusal, _ => cause })
-                .ToString().ToLowerInvariant(),
+            Cause = cause switch
+            {
+                Cause.Slowness => NameCause(slow),
+                Cause.Outage => "link",
+                Cause.Absence => "absence",
+                _ => "refusal",
+            },
             Finding = $"{share.Name} {data}did {Figures.Percent(share.WorkShare)} of the counted work: {what}, because " + cause switch
             {
-                Cause.Computing => "its training is too slow",
-                Cause.Link => "its link is too slow",
+                Cause.Slowness when slow == SlowCause.Unknown => $"it is too slow; {Slowness.Describe(slow)}",
+                Cause.Slowness => Slowness.Describe(slow),
                 Cause.Outage => "its link was silent or interrupted",
                 Cause.Absence => "it was absent",
                 Cause.Failure => failure.Describe(),
                 Cause.Objection => "it has declined the run or has not approved it",
                 _ => "it declined its tasks or sent invalid updates",
             },
-            Fix = FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
+            Fix = (cause, slow) is (Cause.Slowness, SlowCause.BusyMachine) ? Slowness.Advise(slow)
+                : FixFor(cause, share, isBack: site.Presence.Count % 2 == 1),
         };
     }
 

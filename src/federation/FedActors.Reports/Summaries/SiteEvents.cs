@@ -45,20 +45,21 @@ internal static class SiteEvents
     {
         foreach (IncidentKind kind in Enum.GetValues<IncidentKind>())
         {
-            (string Name, SiteEvent[] Events)[] affected =
+            (string Name, SiteEvent[] Events, SlowCause? Cause)[] affected =
             [
                 .. from site in sites ?? []
                    let events = (site.Events ?? []).Where(each => each.Kind == kind).ToArray()
                    where events.Length > 0
                    orderby events[^1].IsCurrent descending, events.Sum(each => each.LastRound - each.FirstRound + 1) descending
-                   select (site.Name, events),
+                   select (site.Name, events, kind == IncidentKind.Straggler ? site.SlowCause : null),
             ];
             if (affected is [])
             {
                 continue;
             }
 
-            string named = string.Join("; ", affected.Take(NamedMax).Select(site => $"{site.Name} {Describe(site.Events)}"));
+            string named = string.Join("; ", affected.Take(NamedMax).Select(site =>
+                $"{site.Name} {Describe(site.Events)}{(site.Cause is { } cause ? $": {Slowness.Describe(cause)}" : "")}"));
             string others = affected.Length > NamedMax ? $"; {Figures.Count(affected.Length - NamedMax, "more site")}" : "";
             yield return $"{NameAll(kind)}: {named}{others}";
         }

@@ -1,11 +1,10 @@
 namespace FedActors.Reports.Timeline;
 
-/// <summary>A task in progress. It counts as a download until the site has both the task and its model.</summary>
+/// <summary>A task in progress. Only a transfer that was seen, or that follows from a measured speed, is a download.</summary>
 /// <param name="model">The model to train; null if it is unknown.</param>
 internal sealed class OpenTask(long from, int round, Sha256Digest? model)
 {
-    private long? _trainingFrom, _uploadFrom;
-    private bool _hasDownload;
+    private long? _downloadFrom, _trainingFrom, _uploadFrom;
 
     public long From => from;
 
@@ -16,6 +15,9 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
 
     /// <summary>The previous round's encoding, which predicts how much smaller than float32 the transfers are.</summary>
     public RoundEncoding? Encoding { get; set; }
+
+    /// <summary>Whether only the link can delay the task's start, as in the simulator.</summary>
+    public bool StartsOnArrival { get; set; }
 
     public bool IsShortened { get; set; }
 
@@ -43,8 +45,8 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
         switch (signal.Kind)
         {
             // A small model arrives with its task. A repeated task is accepted again.
-            case TaskSignalKind.Accepted when !_hasDownload: _trainingFrom ??= now; break;
-            case TaskSignalKind.DownloadBegan: (_trainingFrom, _hasDownload) = (null, true); break;
+            case TaskSignalKind.Accepted when _downloadFrom is null: _trainingFrom ??= now; break;
+            case TaskSignalKind.DownloadBegan: (_trainingFrom, _downloadFrom) = (null, _downloadFrom ?? now); break;
             case TaskSignalKind.DownloadEnded: _trainingFrom = now; break;
             case TaskSignalKind.UploadBegan: _uploadFrom = now; break;
         }
@@ -65,7 +67,12 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
 
         if (link.Download > 2 * (training - from) && link.Download < upload - from)
         {
-            _trainingFrom = from + (long)link.Download;
+            (_downloadFrom, _trainingFrom) = (from, from + (long)link.Download);
+        }
+        else if (_downloadFrom is null && link.Download > 0)
+        {
+            // The model came with the task.
+            _downloadFrom = Math.Max(from, training - (long)link.Download);
         }
     }
 
@@ -75,7 +82,9 @@ internal sealed class OpenTask(long from, int round, Sha256Digest? model)
         SiteActivity kind = Work;
         var span = new TimelineSpan { From = from, To = now, Round = Round };
         (span.Late, span.Shortened) = (kind == SiteActivity.Late ? 1 : 0, IsShortened ? 1 : 0);
-        span.Times[(int)SiteActivity.Downloading] = training - from;
+        long download = StartsOnArrival ? from : Math.Min(_downloadFrom ?? training, training);
+        span.Times[(int)SiteActivity.Starting] = download - from;
+        span.Times[(int)SiteActivity.Downloading] = training - download;
         span.Times[(int)kind] = upload - training;
         span.Times[(int)SiteActivity.Uploading] = now - upload;
         return span;

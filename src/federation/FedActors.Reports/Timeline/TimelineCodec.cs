@@ -3,7 +3,8 @@ namespace FedActors.Reports.Timeline;
 /// <summary>The stored form of a timeline: variable-length integers in Base64, with times as differences.</summary>
 internal static class TimelineCodec
 {
-    private const int Format = 1;
+    // The first format lacks SiteActivity.Starting.
+    private const int FirstFormat = 1, Format = 2;
 
     public static string Write(RunTimeline timeline)
     {
@@ -32,7 +33,12 @@ internal static class TimelineCodec
         try
         {
             using var reader = new BinaryReader(new MemoryStream(Convert.FromBase64String(text ?? "")));
-            return text is not null && reader.Read7BitEncodedInt64() == Format ? Read(reader.Read7BitEncodedInt64) : null;
+            return (text is null ? 0 : reader.Read7BitEncodedInt64()) switch
+            {
+                FirstFormat => Read(reader.Read7BitEncodedInt64, SiteActivity.Downloading),
+                Format => Read(reader.Read7BitEncodedInt64, SiteActivity.Starting),
+                _ => null,
+            };
         }
         catch (Exception error) when (error is FormatException or EndOfStreamException)
         {
@@ -40,10 +46,10 @@ internal static class TimelineCodec
         }
     }
 
-    private static RunTimeline Read(Func<long> next)
+    private static RunTimeline Read(Func<long> next, SiteActivity first)
     {
         (long from, long to, long epoch, bool isPartial) = (next(), next(), next(), next() == 1);
-        TimelineRow[] rows = Repeat(next(), () => new TimelineRow((int)next(), ReadSpans(next), ReadSpans(next)));
+        TimelineRow[] rows = Repeat(next(), () => new TimelineRow((int)next(), ReadSpans(next, first), ReadSpans(next, first)));
         long skipped = next();
         TimelineMark[] marks = Repeat(next(), () => new TimelineMark((MarkKind)next(), from + next(), (int)next(), next()));
         return new RunTimeline(from, to, epoch, rows, marks, isPartial, skipped);
@@ -62,7 +68,7 @@ internal static class TimelineCodec
         }
     }
 
-    private static TimelineSpan[] ReadSpans(Func<long> next)
+    private static TimelineSpan[] ReadSpans(Func<long> next, SiteActivity first)
     {
         long end = 0;
         return Repeat(next(), () =>
@@ -72,7 +78,7 @@ internal static class TimelineCodec
                 From = end += next(), To = end += next(), Round = (int)next(), IsMerged = next() == 1,
                 Tasks = (int)next(), Shortened = (int)next(), Late = (int)next(), Lost = (int)next(),
             };
-            for (int i = 0; i < ActivityTimes.Count; i++)
+            for (int i = (int)first; i < ActivityTimes.Count; i++)
             {
                 span.Times[i] = next();
             }

@@ -40,6 +40,9 @@ internal sealed class TimelineRecorder
     /// <summary>Whether a transport sends <see cref="TaskSignal"/>s. Without one, a task is all training.</summary>
     public bool HasTransfers { get; set; }
 
+    /// <summary>Whether the signals come from real nodes, which may wait for a core before they take up a task.</summary>
+    public bool HasRealNodes { get; init; }
+
     /// <summary>The sizes of a model and an update in transit; 0 if the signals are exact.</summary>
     public (double Download, double Upload) Bytes { get; init; }
 
@@ -202,7 +205,7 @@ internal sealed class TimelineRecorder
     private void Ask(ClientId client, OpenTask task)
     {
         _from ??= _now;
-        task.Encoding = _encoding;
+        (task.Encoding, task.StartsOnArrival) = (_encoding, !HasRealNodes);
         Site(client)?.Begin(task);
         if (!HasTransfers)
         {

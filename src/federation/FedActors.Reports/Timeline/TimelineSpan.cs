@@ -3,6 +3,8 @@ namespace FedActors.Reports.Timeline;
 /// <summary>What a site spends its time on. The values are stored, and a task passes through them in ascending order.</summary>
 internal enum SiteActivity
 {
+    /// <summary>The node has not taken up its task yet, because the task is in transit or a process waits for a core.</summary>
+    Starting,
     Downloading,
     Training,
 

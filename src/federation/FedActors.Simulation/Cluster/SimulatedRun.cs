@@ -120,6 +120,9 @@ internal sealed class SimulatedRun
 
     public Action<TaskSignal>? Signalled { get; set; }
 
+    /// <summary>Sees each step of each client, as a node's <see cref="TaskMeter"/> does.</summary>
+    public Action<ClientMachine, ClientInput, IReadOnlyList<ClientEffect>>? Stepped { get; set; }
+
     public Action<AggregatorProcess, ClientMessage>? Speaks { get; set; }
 
     /// <summary>

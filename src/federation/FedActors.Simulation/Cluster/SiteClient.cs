@@ -34,7 +34,11 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         // A region does not save finished updates, because each of its sites saves its own update. Answers to queries are
         // recomputed instead of saved.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
-        _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
+        var executor = new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk)
+        {
+            Stepped = (input, effects) => run.Stepped?.Invoke(_machine, input, effects),
+        };
+        _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, executor.Take, cluster.Fail);
         _followUps = run.FollowUps is null ? null : new SiteFollowUps(this);
         if (!cluster.Options.OnDemand)
         {

@@ -30,6 +30,9 @@ internal interface ISiteGuard
     /// <param name="list">The answer to the last request for the list; null if there was none.</param>
     Task RefreshAsync(ConcurrentRunList? list, CancellationToken cancellation);
 
+    /// <summary>Sends as much of the report as the site allows, if it has news. It never faults.</summary>
+    Task ReportMachineAsync(MachineReport report, CancellationToken cancellation) => Task.CompletedTask;
+
     /// <summary>Creates the guard and the steps for one address. It must not block.</summary>
     RunServices Follow(IRunHost host);
 

@@ -100,6 +100,10 @@ internal sealed class SiteExit(
         JsonSerializer.SerializeToUtf8Bytes(new StatementUpload(signed.Text), AgreementJson.Default.StatementUpload),
         AgreementJson.Default.StatementReceipt, cancellation);
 
+    /// <summary>Sends a report that <see cref="MachineRelease"/> has filtered and logged.</summary>
+    public Task SendMachineAsync(MachineReport report, CancellationToken cancellation) =>
+        _seeds.ReportMachineAsync(report, cancellation);
+
     /// <summary>Requests the projects that include this site. The request carries no data.</summary>
     public Task<IReadOnlyList<Project>> ProjectsAsync(CancellationToken cancellation) => _seeds.ProjectsAsync(cancellation);
 

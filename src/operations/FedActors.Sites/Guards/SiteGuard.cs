@@ -10,11 +10,13 @@ internal sealed class SiteGuard : ISiteGuard, IDisposable
     private readonly Func<RunGuard, RunServices> _register;
     private readonly ProjectWatch _projects;
     private readonly StatementWatch _statement;
+    private readonly MachineRelease _machine;
 
     /// <param name="register">Adds the steps to the guard of an address.</param>
     public SiteGuard(SiteServices node, Func<RunGuard, RunServices> register)
     {
         (_node, _register, _projects, _statement) = (node, register, new ProjectWatch(node), new StatementWatch(node));
+        _machine = new MachineRelease(node.Site, node.Exit, node.Log);
         string state = node.Options.State;
         NodeLane.Tidy(node.Log, () => Array.ForEach(NodeLane.ListDirectories(state), run => FileCentreMemory.Adopt(run, state)));
         node.Models.Resume();
@@ -27,6 +29,7 @@ internal sealed class SiteGuard : ISiteGuard, IDisposable
 
     public async Task RefreshAsync(ConcurrentRunList? list, CancellationToken cancellation)
     {
+        _machine.Follow(list);
         if (list is null)
         {
             _node.Settings.Refresh();
@@ -39,6 +42,9 @@ internal sealed class SiteGuard : ISiteGuard, IDisposable
         _node.Settings.Refresh();
         await _statement.RefreshAsync(cancellation);
     }
+
+    public Task ReportMachineAsync(MachineReport report, CancellationToken cancellation) =>
+        _machine.SendAsync(report, cancellation);
 
     public RunServices Follow(IRunHost host) => _register(new RunGuard(_node, host));
 

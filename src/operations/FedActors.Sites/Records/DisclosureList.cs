@@ -101,11 +101,17 @@ internal static class DisclosureList
                 + "site out"),
     ];
 
+    private static readonly DisclosedItem OfMachine = new(new("Any run", _ => true), None,
+        "unless node.policy.tell-machine is false, the machine's cores, memory and device, and the speed and times of its tasks")
+    {
+        Remark = "The machine is also reported without a run. See [the view of nodes](monitoring.md#the-view-of-nodes)",
+    };
+
     private static readonly Dictionary<SumTopic, DisclosedItem> OfSums =
         Enum.GetValues<SumTopic>().ToDictionary(topic => topic, Describe);
 
     public static IReadOnlyList<DisclosedItem> All { get; } =
-        [.. OfRounds, .. BeforeSums, .. Enum.GetValues<SumTopic>().Select(topic => OfSums[topic])];
+        [.. OfRounds, .. BeforeSums, .. Enum.GetValues<SumTopic>().Select(topic => OfSums[topic]), OfMachine];
 
     /// <summary>Returns everything that a run may send from this site.</summary>
     public static IEnumerable<string> ListFor(SiteRequest request) =>

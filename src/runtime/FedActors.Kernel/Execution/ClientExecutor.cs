@@ -33,6 +33,9 @@ public sealed class ClientExecutor(
     /// <summary>Sees each input before the state machine does.</summary>
     internal Action<ClientInput>? Watch { get; init; }
 
+    /// <summary>Sees each input, and the effects that are about to be performed.</summary>
+    internal Action<ClientInput, IReadOnlyList<ClientEffect>>? Stepped { get; init; }
+
     private IStreamingPort? Streaming => port is IStreamingPort { Streams: true } streaming ? streaming : null;
 
     /// <summary>Processes one input.</summary>
@@ -42,6 +45,7 @@ public sealed class ClientExecutor(
         _isStoring &= message is not ClientInput.Stored;
         _effects.Clear();
         machine.Step(message, _effects);
+        Stepped?.Invoke(message, _effects);
         foreach (ClientEffect effect in _effects)
         {
             Perform(effect, host);

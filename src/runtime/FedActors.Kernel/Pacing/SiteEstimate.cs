@@ -75,6 +75,14 @@ internal sealed record SiteEstimate
 
     public double? DownloadBytesPerSecond { get; set; }
 
+    /// <summary>The latest tasks as the node has timed them, oldest first; null if it has reported none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<TaskTimes>? Tasks { get; set; }
+
+    /// <summary>What those tasks showed when the site was last a straggler.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SlowCause? LastSlowCause { get; set; }
+
     public double UsefulSeconds { get; set; }
 
     public double WastedSeconds { get; set; }

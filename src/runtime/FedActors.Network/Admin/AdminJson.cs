@@ -10,6 +10,8 @@ namespace FedActors.Network.Admin;
 [JsonSerializable(typeof(IReadOnlyList<MemberRow>))]
 [JsonSerializable(typeof(IReadOnlyList<RunRow>))]
 [JsonSerializable(typeof(IReadOnlyList<RoundRow>))]
+[JsonSerializable(typeof(MachineReport))]
+[JsonSerializable(typeof(MachineReceipt))]
 [JsonSerializable(typeof(ModelPlace))]
 [JsonSerializable(typeof(ConcurrentRunList))]
 [JsonSerializable(typeof(WishOrder))]

@@ -5,6 +5,7 @@ internal static class AdminPaths
     public const string Status = "/v1/status";
     public const string Members = "/v1/members";
     public const string Catalogue = "/v1/catalogue";
+    public const string Machine = "/v1/machine";
     public const string Statement = "/v1/statement";
     public const string Runs = "/v1/runs";
     public const string Results = "/v1/results";

@@ -34,6 +34,10 @@ internal sealed record MemberRow(
     /// <summary>The concurrent runs in which the site has a session; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<MemberRun>? ConcurrentRuns { get; init; }
+
+    /// <summary>Null unless the caller is an operator.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodeRow? Node { get; init; }
 }
 
 /// <summary>A site's state in one run.</summary>

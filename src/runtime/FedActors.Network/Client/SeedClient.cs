@@ -158,6 +158,11 @@ internal sealed class SeedClient
     public Task<ConcurrentRunList> ConcurrentRunsAsync(int after, CancellationToken cancellation = default) =>
         AskLeaderAsync(WithProtocol(WirePaths.ConcurrentRuns, after), null, AdminJson.Default.ConcurrentRunList, cancellation);
 
+    public Task<MachineReceipt> ReportMachineAsync(MachineReport report, CancellationToken cancellation = default) =>
+        AskAsync(LeaderFirst, HttpMethod.Put, AdminPaths.Machine,
+            JsonSerializer.SerializeToUtf8Bytes(report, AdminJson.Default.MachineReport), AdminJson.Default.MachineReceipt,
+            cancellation);
+
     /// <summary>Queues a run, which starts after the current run has ended.</summary>
     public Task<RunRow> StartAsync(string settings, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Post, AdminPaths.Runs, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder), AdminJson.Default.RunRow, cancellation);

@@ -136,7 +136,8 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     private ISeedView For(HttpContext context) => view.For(Peer.Of(context).Identity);
 
-    internal Task<Problem?> Centres(HttpContext context) => Ask(context, () => view.Centres(RunOf(context)), AdminJson.Default.CentresSummary);
+    internal Task<Problem?> Centres(HttpContext context) =>
+        Ask(context, () => For(context).Centres(RunOf(context)), AdminJson.Default.CentresSummary);
 
     internal async Task<Problem?> Restart(HttpContext context) =>
         await Read(context, AdminJson.Default.RestartOrder) is { } order

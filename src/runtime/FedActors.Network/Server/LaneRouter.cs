@@ -14,6 +14,9 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 
     private readonly Lock _gate = new();
 
+    // Each process knows only the machines that were reported to it.
+    private readonly int _machinesVersion = Random.Shared.Next();
+
     // List versions start at a random value, so that a node does not mistake another seed node's run list for the list that it
     // already has.
     private volatile Snapshot _now = new(Random.Shared.Next(1 << 30), [], QueueSince: 0, SessionHub.JustStarted);
@@ -135,6 +138,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
             : (new ConcurrentRunList(found.Version, found.Listed)
             {
                 Waiting = found.Waiting is [] ? null : found.Waiting, ProjectsVersion = found.ProjectsVersion,
+                MachinesVersion = _machinesVersion,
             }, null);
     }
 

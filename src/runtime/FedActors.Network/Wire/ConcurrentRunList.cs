@@ -15,6 +15,12 @@ internal sealed record ConcurrentRunList(int Version, IReadOnlyList<string> Runs
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ProjectsVersion { get; init; }
 
+    /// <summary>
+    /// Changes when nodes must report their machines again. Null from seed nodes of earlier releases, which take no reports.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MachinesVersion { get; init; }
+
     /// <summary>The first step of each run that was listed while the request waited, which saves the node a round trip.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, JsonElement>? Briefs { get; init; }

@@ -1,0 +1,40 @@
+namespace FedActors.Node.Machine;
+
+/// <summary>Gives the site's guard a fresh report on the machine and its tasks at short intervals. Thread-safe.</summary>
+internal sealed class MachineWatch(TimeProvider time)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<string, TaskMeter> _meters = new(StringComparer.Ordinal);
+
+    /// <summary>Reports a session's tasks under its run's name.</summary>
+    public void Follow(string run, TaskMeter meter)
+    {
+        if (_meters.GetValueOrDefault(run) != meter)
+        {
+            Forget(meter);
+            meter.Clear();
+            _meters[run] = meter;
+        }
+    }
+
+    public void Forget(TaskMeter meter)
+    {
+        foreach (KeyValuePair<string, TaskMeter> followed in _meters.Where(each => each.Value == meter))
+        {
+            _meters.TryRemove(followed);
+        }
+    }
+
+    public async Task WatchAsync(ISiteGuard guard, TrainingDevice device, CancellationToken stopping)
+    {
+        var machine = new MachineFacts(
+            Environment.ProcessorCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, DeviceName.Find(device));
+        while (!stopping.IsCancellationRequested)
+        {
+            RunTimes[] runs = [.. _meters.Select(run => new RunTimes(run.Key, run.Value.List())).Where(run => run.Tasks is not [])];
+            await guard.ReportMachineAsync(new MachineReport(HostSoftware.Name, machine, runs), stopping);
+            await Task.Delay(Interval, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}
