@@ -47,25 +47,25 @@ public sealed class WithoutModuleTests : IDisposable
     {
         RequireLibtorch();
         IReadOnlyList<string> kits = _federation.Nodes(4);
-        using var hasDoraTrained = new ManualResetEventSlim();
         Task<HostExit> seed = StartSeed();
-
-        // Until the newcomer has had a task, anna does not answer, so the fifth round cannot close without it.
-        Task anna = StartNode(kits, Anna, (round, cancelled) => WaitIf(round == 5, hasDoraTrained.WaitHandle, cancelled));
-        Task ben = StartNode(kits, Ben, (round, cancelled) => WaitIf(round == 2, cancelled.WaitHandle, cancelled));
+        Task anna = StartNode(kits, Anna, (_, _) => { });
+        Task ben = StartNode(kits, Ben, (round, cancelled) => HangIf(round == 2, cancelled));
         Task carla = StartNode(kits, Carla, (round, cancelled) =>
         {
             if (round == 4)
             {
                 _stops[Carla].Ask("the machine is switched off", HostExit.Done);
-                WaitIf(true, cancelled.WaitHandle, cancelled);
             }
+
+            HangIf(round == 4, cancelled);
         });
         Task dora = Task.CompletedTask;
         try
         {
             await carla.WaitAsync(Patience, TestContext.Current.CancellationToken);
-            dora = StartNode(kits, Dora, (_, _) => hasDoraTrained.Set());
+
+            // The run needs three sites, so its fifth round waits for the newcomer.
+            dora = StartNode(kits, Dora, (_, _) => { });
             Assert.Equal(HostExit.Done, await seed.WaitAsync(Patience, TestContext.Current.CancellationToken));
         }
         finally
@@ -77,11 +77,11 @@ public sealed class WithoutModuleTests : IDisposable
         RoundRecord[] rounds = ReadRounds();
         int[] ListCounted(int round) => [.. rounds[round - 1].Accepted.Select(update => update.Client.Value).Order()];
         Assert.Equal(10, rounds.Length);
-        Assert.Contains(Ben, rounds[1].Stragglers);
+        Assert.Equal(Ben, rounds[1].Cohort[Assert.Single(rounds[1].Stragglers)].Value);
         Assert.Equal([Anna, Carla], ListCounted(2));
-        Assert.Equal([Anna, Ben], ListCounted(4).Except([Dora]));
-        Assert.DoesNotContain(Dora, ListCounted(3));
-        Assert.Contains(Dora, ListCounted(10));
+        Assert.Equal(Carla, rounds[3].Cohort[Assert.Single(rounds[3].Dropouts)].Value);
+        Assert.Equal([Anna, Ben], ListCounted(4));
+        Assert.Equal([Anna, Ben, Dora], ListCounted(5));
         Assert.InRange(rounds[^1].Metrics.TrainLoss!.Value, 0, rounds[0].Metrics.TrainLoss!.Value / 2);
     }
 
@@ -97,11 +97,11 @@ public sealed class WithoutModuleTests : IDisposable
         }
     }
 
-    private static void WaitIf(bool waits, WaitHandle until, CancellationToken cancelled)
+    private static void HangIf(bool hangs, CancellationToken cancelled)
     {
-        if (waits)
+        if (hangs)
         {
-            WaitHandle.WaitAny([until, cancelled.WaitHandle]);
+            cancelled.WaitHandle.WaitOne();
         }
 
         cancelled.ThrowIfCancellationRequested();
@@ -111,7 +111,7 @@ public sealed class WithoutModuleTests : IDisposable
     {
         SeedOptions options = FederationReader.Plain.ReadSeed(Read("seed", $$"""
             data { source = declared, declared { picture = [1, 8, 8], classes = 3 } }
-            run { rounds = 10, cohort = 4, members-min = 3, uploads-min = 2, deadline = 5s }
+            run { rounds = 10, cohort = 4, members-min = 3, uploads-min = 2, deadline = 15s }
             seed-node { listen = "127.0.0.1:{{_port}}", kit = "{{_federation.Seed()}}", store = "sqlite:store", state = state }
             seed-node.exit-when-run-ends = true
             """));
