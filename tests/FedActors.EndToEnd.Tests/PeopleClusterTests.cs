@@ -3,6 +3,7 @@ using FedActors.Core.Projects;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
+using FedActors.Network.Tabular;
 using static FedActors.EndToEnd.Tests.OperatorCommand;
 using static FedActors.EndToEnd.Tests.StandingCluster;
 

@@ -4,8 +4,8 @@ namespace FedActors.Seed.Operations;
 /// <param name="installed">The seed node's own options, which have its strategies and methods.</param>
 /// <param name="runsMax">The number of runs that may compute at once.</param>
 internal sealed class RunStarter(
-    SeedState state, RunCatalog runs, SiteDirectory sites, RunUploads uploads, FederationOptions installed, int runsMax,
-    ILogger log)
+    SeedState state, RunCatalog runs, SiteDirectory sites, RunUploads uploads, RegisteredKinds kinds,
+    FederationOptions installed, int runsMax, ILogger log)
 {
     // Serialises the starts that compete for the last place.
     private readonly Lock _gate = new();
@@ -99,6 +99,8 @@ internal sealed class RunStarter(
     /// <exception cref="MalformedInputException">The run cannot be started.</exception>
     private AdmittedRun Admit(SeedView view, FederationOptions submitted)
     {
+        // Refuse a run without steps now, and not when it reaches the front of the queue.
+        _ = kinds.Plan(submitted);
         IRunOperations kind = runs.FindOperations(submitted);
         AdmittedRun admitted = kind.Admit(view, submitted);
         if (submitted is not { Project: null, SignedRequest: null } && view.Caller.MayStartIn(submitted.Project))

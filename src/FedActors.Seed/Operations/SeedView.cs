@@ -19,7 +19,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <param name="operations">The operations that the module has registered for its kinds of run.</param>
     public SeedView(
         SeedOptions options, SeedState state, StoreConnection store, SiteKit kit, ILogger log, TimeProvider time,
-        IEnumerable<IRunOperations> operations, RunAbove? above = null, RecentNews? news = null)
+        RegisteredKinds kinds, IEnumerable<IRunOperations> operations, RunAbove? above = null, RecentNews? news = null)
     {
         (Above, News) = (above, news);
         (State, _store, _kit, _log, _time, _startedAt) = (state, store, kit, log, time, time.GetUtcNow());
@@ -34,7 +34,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         Machines = new NodeMachines(state);
         Expiries = new ExpiryWatch(kit);
         _uploads = new RunUploads(Catalog, Blobs);
-        _starter = new RunStarter(state, Catalog, Sites, _uploads, options.Federation, options.Limits.RunsMax, log);
+        _starter = new RunStarter(state, Catalog, Sites, _uploads, kinds, options.Federation, options.Limits.RunsMax, log);
         OwnRun = options.HasRun ? options.Federation : null;
         Sites.Presence.Connected = () => Leader?.PollNow();
     }

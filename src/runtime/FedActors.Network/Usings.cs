@@ -6,4 +6,5 @@ global using FedActors.Network.Client;
 global using FedActors.Network.Hosting;
 global using FedActors.Network.Identity;
 global using FedActors.Network.Server;
+global using FedActors.Network.Tabular;
 global using FedActors.Network.Wire;

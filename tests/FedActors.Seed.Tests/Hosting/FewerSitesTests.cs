@@ -15,7 +15,7 @@ using FedActors.Seed.Hosting;
 using FedActors.Seed.Registration;
 using FedActors.Seed.Operations;
 using FedActors.Seed.State;
-using FedActors.Seed.Tabular.Results;
+using FedActors.Seed.Tests.Operations;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;
@@ -139,7 +139,7 @@ public sealed class FewerSitesTests : IDisposable
 
     private SeedView View(SeedOptions options) => new(
         options, new SeedState(() => new Instant(0), options.Federation), _store, _federation.Load("seed-1"), _log,
-        TimeProvider.System, [new StudyOperations(), new TableTrainingOperations()])
+        TimeProvider.System, TableKinds.Steps, TableKinds.Operations)
     {
         OwnRun = options.Federation,
     };

@@ -18,6 +18,7 @@ using FedActors.Seed.Hosting;
 using FedActors.Seed.Operations;
 using FedActors.Seed.State;
 using FedActors.Seed.Tabular.Results;
+using FedActors.Seed.Tests.Operations;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;
@@ -27,8 +28,6 @@ namespace FedActors.Seed.Tests.Hosting;
 public sealed class SeedViewTests : IDisposable
 {
     private static readonly SeedOptions NoRun = SeedSettings.Defaults with { HasRun = false };
-
-    private static readonly IRunOperations[] Tables = [new StudyOperations(), new TableTrainingOperations()];
 
     private readonly TestFederation _federation = new();
     private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
@@ -41,7 +40,8 @@ public sealed class SeedViewTests : IDisposable
         _federation.Seed();
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
         _door = new StoreConnection($"{address}", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
-        _view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System, Tables);
+        _view = new SeedView(
+            NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System, TableKinds.Steps, TableKinds.Operations);
     }
 
     public void Dispose()
@@ -154,7 +154,8 @@ public sealed class SeedViewTests : IDisposable
     public async Task A_wish_that_comes_just_after_a_stop_is_not_answered_as_done(RunWish wish)
     {
         Open();
-        var view = new SeedView(NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System, Tables)
+        var view = new SeedView(
+            NoRun, _state, _door, _federation.Load("seed-1"), _log, TimeProvider.System, TableKinds.Steps, TableKinds.Operations)
         {
             Registry = new StoppedMeanwhile(_door.Store.Runs),
         };
@@ -255,7 +256,9 @@ public sealed class SeedViewTests : IDisposable
         secret.Add(
             NoRun.Federation with { Run = NoRun.Federation.Run with { RunId = "trial", Privacy = privacy } }, record: null);
         Assert.Equal([(1, null, null), (4, null, null), (5, null, null)],
-            Told(new SeedView(NoRun, secret, _door, _federation.Load("seed-1"), _log, TimeProvider.System, Tables)));
+            Told(new SeedView(
+                NoRun, secret, _door, _federation.Load("seed-1"), _log, TimeProvider.System, TableKinds.Steps,
+                TableKinds.Operations)));
     }
 
     [Fact]

@@ -19,6 +19,7 @@ using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
 using FedActors.Network.Server;
+using FedActors.Network.Tabular;
 using FedActors.Network.Wire;
 using FedActors.Reports.Views;
 using FedActors.Seed.Hosting;

@@ -1,6 +1,8 @@
 using Contracts;
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
+using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Lifecycle;
@@ -30,24 +32,9 @@ public sealed class PlainOperationsTests : IDisposable
     private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
     private readonly StopRequest _stop = new();
     private readonly SeedIncarnation _self = new("seed-1", Guid.NewGuid());
-    private readonly ServiceProvider _services;
-    private readonly SeedView _view;
-    private readonly Epoch _epoch;
-
-    public PlainOperationsTests()
-    {
-        _federation.Seed();
-        SeedOptions options = SeedSettings.Defaults with
-        {
-            HasRun = false, Kit = _federation.KitOf("seed-1"), State = Path.Combine(_federation.Path, "state"),
-            Store = $"sqlite:{Path.Combine(_federation.Path, "store")}",
-        };
-        _services = new ServiceCollection().AddSeed(new SeedNodeSetup(options, _log, _stop)).BuildServiceProvider();
-        Assert.True(_services.GetRequiredService<StoreConnection>().TryOpen());
-        _view = _services.GetRequiredService<SeedView>();
-        _epoch = Store.Lease.Claim(new LeaseClaim(_self, "https://localhost:7443", TimeSpan.FromHours(1))).Epoch;
-        _view.State.Lead("seed-1", "https://localhost:7443", _epoch);
-    }
+    private ServiceProvider _services = null!;
+    private SeedView _view = null!;
+    private Epoch _epoch;
 
     private FederationStore Store => _view.Catalog.Store;
 
@@ -60,6 +47,7 @@ public sealed class PlainOperationsTests : IDisposable
     [Fact]
     public async Task A_network_is_started_listed_steered_and_stopped()
     {
+        Lead(FederationReader.Plain);
         Assert.Null(Start(Network));
         Assert.Equal(RunPhase.Queued, Assert.Single(_view.Runs(new RunFilter())!).State);
 
@@ -74,6 +62,7 @@ public sealed class PlainOperationsTests : IDisposable
     [Fact]
     public void An_ended_network_has_a_report_and_a_model_file_that_describes_it()
     {
+        Lead(FederationReader.Plain);
         Assert.Null(Start(Network));
         TensorFile trained = TensorFile.Of(SeedTask.Create(_view.Catalog.OptionsOf("plain")!).InitialModel());
         Store.KeepUpload(trained.Digest(), file => trained.Write(file.Write));
@@ -95,8 +84,39 @@ public sealed class PlainOperationsTests : IDisposable
     [Fact]
     public void A_run_that_names_a_project_is_refused()
     {
+        Lead(TabularSettings.Reader);
+
         Assert.Contains("has no projects", Start($"{Network}, project = heart")?.Detail, StringComparison.Ordinal);
         Assert.Empty(_view.Runs(new RunFilter())!);
+    }
+
+    [Theory]
+    [InlineData("analyses.table { kind = describe }", "analysis")]
+    [InlineData("model.kind = trees, data.label = sick", "trees")]
+    public void A_run_that_can_be_read_but_has_no_steps_is_refused_by_its_kind(string settings, string kind)
+    {
+        Lead(TabularSettings.Reader);
+
+        Problem refusal = Start($"name = other, data.source = declared, run.sites = [north, south], {settings}")!;
+
+        Assert.Equal(Reasons.BadSettings, refusal.Reason);
+        Assert.EndsWith($"this seed node has no steps for a run of the kind {kind}.", refusal.Detail, StringComparison.Ordinal);
+        Assert.Empty(_view.Runs(new RunFilter())!);
+    }
+
+    private void Lead(FederationReader reader)
+    {
+        _federation.Seed();
+        SeedOptions options = reader.ReadSeed(ConfigurationLoader.Parse("", "seed.conf", [])) with
+        {
+            HasRun = false, Kit = _federation.KitOf("seed-1"), State = Path.Combine(_federation.Path, "state"),
+            Store = $"sqlite:{Path.Combine(_federation.Path, "store")}",
+        };
+        _services = new ServiceCollection().AddSeed(new SeedNodeSetup(options, _log, _stop)).BuildServiceProvider();
+        Assert.True(_services.GetRequiredService<StoreConnection>().TryOpen());
+        _view = _services.GetRequiredService<SeedView>();
+        _epoch = Store.Lease.Claim(new LeaseClaim(_self, "https://localhost:7443", TimeSpan.FromHours(1))).Epoch;
+        _view.State.Lead("seed-1", "https://localhost:7443", _epoch);
     }
 
     private Problem? Start(string settings)

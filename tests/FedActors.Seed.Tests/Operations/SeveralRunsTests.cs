@@ -20,7 +20,6 @@ using FedActors.Seed.Membership;
 using FedActors.Seed.Operations;
 using FedActors.Seed.Page;
 using FedActors.Seed.State;
-using FedActors.Seed.Tabular.Results;
 using FedActors.Storage;
 using FedActors.Storage.Opening;
 using Shared;
@@ -31,8 +30,6 @@ namespace FedActors.Seed.Tests.Operations;
 public sealed class SeveralRunsTests : IDisposable
 {
     private static readonly RunEnd Done = new(RunEndReason.RoundsDone, 10, default, "all 10 rounds are committed");
-
-    private static readonly IRunOperations[] Tables = [new StudyOperations(), new TableTrainingOperations()];
 
     private readonly TestFederation _federation = new();
     private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
@@ -49,7 +46,8 @@ public sealed class SeveralRunsTests : IDisposable
         _store = new StoreConnection($"{address}", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
         Assert.True(_store.TryOpen());
         SeedOptions options = SeedSettings.Defaults with { Federation = Options("trial"), Limits = new() { RunsMax = 3 } };
-        _view = new SeedView(options, _state, _store, _federation.Load("seed-1"), _log, TimeProvider.System, Tables);
+        _view = new SeedView(
+            options, _state, _store, _federation.Load("seed-1"), _log, TimeProvider.System, TableKinds.Steps, TableKinds.Operations);
         _epoch = _store.Store.Lease.Claim(new LeaseClaim(_self, "https://seed-1:7443", TimeSpan.FromHours(1))).Epoch;
         _state.Lead("seed-1", "https://seed-1:7443", _epoch);
         _view.SetWishAsync("trial", RunWish.Run, "olga").GetAwaiter().GetResult();

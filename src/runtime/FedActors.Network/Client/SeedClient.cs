@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using System.Net;
 using System.Text.Json.Serialization.Metadata;
-using FedActors.Core.Projects;
 
 namespace FedActors.Network.Client;
 
@@ -72,15 +71,6 @@ internal sealed class SeedClient
     /// <summary>Returns a run's status. If the run has not ended, the seed node first waits briefly for a change.</summary>
     public Task<RunStatus> NextStatusAsync(string run, CancellationToken cancellation = default) =>
         AskAsync($"{AdminPaths.StatusOf(run)}?wait=true", AdminJson.Default.RunStatus, cancellation);
-
-    /// <summary>Returns the projects that the caller may see.</summary>
-    public Task<IReadOnlyList<Project>> ProjectsAsync(CancellationToken cancellation = default) =>
-        AskAsync(AdminPaths.Projects, ProjectJson.Default.IReadOnlyListProject, cancellation);
-
-    /// <summary>Creates a project, or replaces the project with the same name.</summary>
-    public Task<Project> SaveProjectAsync(Project project, CancellationToken cancellation = default) => AskAsync(
-        Seeds, HttpMethod.Post, AdminPaths.Projects, Encoding.UTF8.GetBytes(project.ToJson()), ProjectJson.Default.Project,
-        cancellation);
 
     public Task<AuditPage> AuditAsync(int after) =>
         AskAsync(After(AdminPaths.Audit, after), AdminJson.Default.AuditPage, default);
@@ -268,7 +258,10 @@ internal sealed class SeedClient
     public Task<T> PutStatementAsync<T>(byte[] body, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
         AskAsync(Seeds, HttpMethod.Put, AdminPaths.Statement, body, type, cancellation);
 
-    private Task<T> AskAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
+    public Task<T> PostAsync<T>(string path, byte[] body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
+        AskAsync(Seeds, HttpMethod.Post, path, body, type, cancellation);
+
+    public Task<T> AskAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         AskAsync(Seeds, HttpMethod.Get, path, null, type, cancellation);
 
     private Task<T> AskAsync<T>(
