@@ -21,8 +21,13 @@ public sealed class NextStepTests
     });
 
     [Fact]
-    public void The_list_has_every_kind_but_the_start_of_a_node_which_is_another_program() => Assert.Equal(
-        [typeof(NextStep.StartNode)], typeof(NextStep).GetNestedTypes().Except(Steps.Select(step => step.GetType())));
+    public void The_command_line_accepts_the_restoring_of_a_node_which_needs_no_kit() =>
+        Assert.Empty(CommandLine.Build().Parse(new NextStep.RestoreNode("my trial", "anna").ListArguments("a")).Errors);
+
+    [Fact]
+    public void The_list_has_every_kind_but_those_for_nodes() => Assert.Equal(
+        [typeof(NextStep.RestoreNode), typeof(NextStep.StartNode)],
+        typeof(NextStep).GetNestedTypes().Except(Steps.Select(step => step.GetType())));
 
     [Fact]
     public void A_name_is_quoted_for_the_shell() =>

@@ -27,7 +27,9 @@ internal static class ClusterTables
         foreach (MemberRow member in members)
         {
             table.Add(
-                $"{member.Client}", member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, member.State, member.Cluster ?? (member.State == "away" ? "-" : "non-member"), member.Task ?? "-",
+                $"{member.Client}", member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name,
+                member.State == MemberStates.Silent ? SiteEvents.Name(IncidentKind.Silent) : member.State,
+                member.Cluster ?? (member.State == MemberStates.Away ? "-" : "non-member"), member.Task ?? "-",
                 OtherRuns(member, run),
                 Number(member.Asked), Number(member.Counted), Number(member.Examples), $"{member.Refused ?? 0}", $"{member.Incarnation}", Moment(member.Since), Moment(member.FirstSeen), member.Software ?? "-");
         }
@@ -118,7 +120,7 @@ internal static class ClusterTables
     {
         null or [] => "-",
         { Length: <= 2 } few => string.Join(", ", few.Select(run => $"{run.RunId} ({run.State.Split(':')[0]})")),
-        var many => $"{many.Length} ({many.Count(run => run.State == "working")} working)",
+        var many => $"{many.Length} ({many.Count(run => run.State == MemberStates.Working)} working)",
     };
 
     private static string Number(long? number) => number is { } known ? $"{known}" : "-";

@@ -50,7 +50,9 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
             ? ("FedActors.Seed", "seed-node") : ("FedActors.Node", "node");
         End(_leaving.FindAll(process => process.Names.Contains(name)));
         IEnumerable<string> set = settings.Append($"{section}.log.format=json").SelectMany(setting => new[] { "--set", setting });
-        Launch(HostProgram.Start(program, [.. Control, "--kit", federation.KitOf(name), .. set]), name);
+        ProcessStartInfo start = HostProgram.Start(program, [.. Control, "--kit", federation.KitOf(name), .. set]);
+        start.Environment[LocalNodes.Variable] = ControlsNodes ? federation.Root : null;
+        Launch(start, name);
     }
 
     /// <param name="sharesProcess">

@@ -107,7 +107,7 @@ internal static class SeedComposition
             trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble)));
         return new SeedState(clock.Now, options.Federation, options.IsRehearsal ? RunExports.Muted : OpenExports)
         {
-            Standstills = () => clock.All,
+            Standstills = () => clock.All, LocalNodes = LocalNodes.Find(),
         };
     }
 

@@ -41,8 +41,8 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         {
             Participation? part = isOpen ? book.Of(site.Site.Client.Value) : null;
             string? status = members.GetValueOrDefault(site.Site.Name);
-            string outside = declining.Contains(site.Site.Name) ? "not selected: it has declined the run"
-                : undecided.Contains(site.Site.Name) ? "not selected: it has not approved the run yet"
+            string outside = declining.Contains(site.Site.Name) ? MemberStates.NotSelected("it has declined the run")
+                : undecided.Contains(site.Site.Name) ? MemberStates.NotSelected("it has not approved the run yet")
                 : StateBetweenRuns(seen.GetValueOrDefault(site.Site.Name), status);
             MemberRow row = Row(site, asked, lanes, part, outside, sees);
             return row with { Cluster = status, Objection = objections.GetValueOrDefault(site.Site.Client) };
@@ -54,16 +54,27 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
     [
         .. Of(null, cluster, _ => false)!.Select(site => site with
         {
-            State = site.State is "away" or "suspected" ? site.State : "connected", Examples = null, Task = null, Since = null,
-            Asked = null, Counted = null,
+            State = MemberStates.IsMissing(site.State) || site.State == MemberStates.Reconnecting
+                ? site.State : MemberStates.Connected,
+            Examples = null, Task = null, Since = null, Asked = null, Counted = null,
         }),
     ];
 
     /// <summary>Returns what a new run would find of a site. Nodes ask only the leader for runs.</summary>
-    private string StateBetweenRuns(SeenNode? node, string? clusterStatus) =>
-        !state.IsLeading || node is null ? clusterStatus == "up" ? "connected" : "away"
-        : !node.IsConnected || clusterStatus == "away" ? "away"
-        : node.AsksForRuns ? "connected" : "suspected";
+    private string StateBetweenRuns(SeenNode? node, string? clusterStatus)
+    {
+        if (!state.IsLeading || node is null)
+        {
+            return clusterStatus == "up" ? MemberStates.Connected : MemberStates.Away;
+        }
+
+        if (!node.IsConnected || clusterStatus == "away")
+        {
+            return state.MayBeReconnecting(node.Absence) ? MemberStates.Reconnecting : MemberStates.Away;
+        }
+
+        return node.AsksForRuns ? MemberStates.Connected : MemberStates.Silent;
+    }
 
     private static MemberRow Row(
         RegisteredSite site, Lane? asked, Lane[] lanes, Participation? part, string betweenRuns, Func<string, bool> sees)
@@ -76,8 +87,8 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         Lane? holding = asked?.Progress.HasEnded != false ? null
             : lanes.FirstOrDefault(lane => lane.Progress.Sessions?.IsOnlyLaneOf(client) == true);
         string doing = asked?.StateOf(client) ?? (holding?.Progress.RunId is { } other
-            ? $"busy: in {(sees(other) ? $"run {other}" : "another run")}, and limited to one run at a time"
-            : anySession is not null ? "connected" : betweenRuns);
+            ? MemberStates.Busy(sees(other) ? $"run {other}" : "another run")
+            : anySession is not null ? MemberStates.Connected : betweenRuns);
         long? examples = session?.Examples is { } told and not UpdateNote.ExamplesOpen ? told
             : part?.Examples > 0 ? part?.Examples : null;
         (long refused, string? reason) = hub?.RefusedOf(client) ?? default;
@@ -91,7 +102,7 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
             anySession?.Software, site.FirstSeen, anySession?.ConnectedAt ?? hub?.LeftAt(client), part?.Asked, part?.Counted,
             Cluster: null, refused > 0 ? refused : null, reason, anySession?.Centres ?? hub?.CentresOf(client))
         {
-            SilentSince = doing == "suspected" ? session?.HeardAt : null,
+            SilentSince = doing == MemberStates.Silent ? session?.HeardAt : null,
             ConcurrentRuns = concurrent.Length > 0 ? concurrent : null,
         };
     }

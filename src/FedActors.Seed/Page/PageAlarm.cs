@@ -12,7 +12,7 @@ internal sealed record PageAlarm(string Cause, string Concerns, string? Next)
         new($"Site {site.Name} is mostly left out of the model.", $"Site {site.Finding}.", site.Fix!);
 
     /// <summary>Returns one alarm for all sites that are silent or have dropped out, or none.</summary>
-    public static PageAlarm[] ListMissing(RunStatus run, IReadOnlyList<PageSite> sites)
+    public static PageAlarm[] ListMissing(RunStatus run, IReadOnlyList<PageSite> sites, LocalNodes? local = null)
     {
         PageSite[] missing = [.. sites.Where(site => site is { Status.Attention: Attention.Missing, HasOutage: true })];
         if (missing is [])
@@ -26,9 +26,7 @@ internal sealed record PageAlarm(string Cause, string Concerns, string? Next)
             { Phase: RunPhase.Collecting, Detail: null } => $"Rounds continue without {(missing.Length > 1 ? "them" : "it")}",
             _ => "No round is completing",
         };
-        IEnumerable<string> restarts = missing.Select(site => site.IsRegion
-            ? "`fedactors seed --kit DIR` restarts a region's seed node" : "`fedactors node --kit DIR` restarts a node");
-        string fix = $"check the site's machine and network; {string.Join(", and ", restarts.Distinct())}";
+        string fix = local?.AdviseRestore([.. missing.Select(site => site.Name)]).Render(run.RunId) ?? AdviseRestart(missing);
         bool isAdvised = run.Next is not null && (run.AwaitsSilentSite || run.IsFailing || run.Phase == RunPhase.Waiting);
         return [new(DescribeMissing(missing), impact, isAdvised ? null : fix)];
     }
@@ -37,6 +35,13 @@ internal sealed record PageAlarm(string Cause, string Concerns, string? Next)
 
     public static PageAlarm Of(CodeWarning code) =>
         new(code.Finding, "The model may not be the one that was meant", $"if that is not intended, {code.Fix}");
+
+    private static string AdviseRestart(PageSite[] missing)
+    {
+        IEnumerable<string> restarts = missing.Select(site => site.IsRegion
+            ? "`fedactors seed --kit DIR` restarts a region's seed node" : "`fedactors node --kit DIR` restarts a node");
+        return $"check the site's machine and network; {string.Join(", and ", restarts.Distinct())}";
+    }
 
     private static string DescribeMissing(PageSite[] missing)
     {

@@ -56,7 +56,8 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                 Timeline = PageTimeline.Of(look.Timeline, who, part),
                 Badge = PageBadge.Choose(PageRun.Of(seen), missing),
                 TimeLeft = look.Status.Run?.TimeLeft?.ToString(),
-                Alarms = isOperator ? [.. PageAlarm.ListMissing(seen, data.Sites), .. data.Alarms] : data.Alarms,
+                Alarms =
+                    isOperator ? [.. PageAlarm.ListMissing(seen, data.Sites, view.State.LocalNodes), .. data.Alarms] : data.Alarms,
                 Slowest = isOperator ? new PaceText(seen, pacing, data.Sites).Describe(data.Delay) : null,
                 CurveEnds = isOperator ? [.. CurveEnds.Explain(seen, data.Measure, data.Sites)] : [],
             };
@@ -219,6 +220,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
         bool seesMachines = who.May(Operation.Administer);
         IReadOnlyList<SiteShare>? account = seesMachines ? look.OperatorShares : look.Shares;
         Dictionary<int, SiteShare>? shares = account?.ToDictionary(site => site.Centre);
+        IReadOnlyList<StandstillRow>? standstills = IsInactive ? null : look.Status.Standstills;
         return Base(look, "", after, measures, measure, isOperator: true) with
         {
             MayWish = who.May(Operation.Start),
@@ -243,10 +245,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
             Spent = shown.Spending?.Most(look.Members),
             SitesHidden = shown.SitesHidden,
             Delay = shown.IsAsynchronous ? null : _sites.Delay(run),
-            Events = [.. SiteEvents.Lines(account)],
+            Events = [.. SiteEvents.Lines(account), .. StandstillRow.Summarise(standstills, time.GetUtcNow())],
             Nodes = seesMachines ? look.Nodes : null,
             SiteCount = look.Members.Count,
-            SilentCount = look.Members.Count(member => member.State is "away" or "suspected"),
+            SilentCount = look.Members.Count(member => MemberStates.IsMissing(member.State)),
             Sites = [.. Shown(look.Members)
                 .Select(member => SiteOf(look, member, measure, after, shares?.GetValueOrDefault(member.Client)))],
         };
@@ -299,7 +301,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
 
     /// <summary>Returns all sites or, in a very large federation, the missing ones and those with the most updates.</summary>
     private static IEnumerable<MemberRow> Shown(IReadOnlyList<MemberRow> members) =>
-        members.Count <= SitesMax ? members : members.OrderByDescending(member => member.State is "away" or "suspected")
+        members.Count <= SitesMax ? members : members.OrderByDescending(member => MemberStates.IsMissing(member.State))
             .ThenByDescending(member => member.Counted ?? 0).ThenBy(member => member.Client).Take(SitesMax);
 
     /// <summary>
@@ -387,8 +389,15 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
     /// Returns a site's state at the time when the round's updates were counted, so that the state is consistent with the
     /// count.
     /// </summary>
-    internal static string StateOf(MemberRow member, OpenRound? round) =>
-        round is null || member.State is not ("working" or "idle") ? member.State : round.Working.Contains(new ClientId(member.Client)) ? "working" : "idle";
+    internal static string StateOf(MemberRow member, OpenRound? round)
+    {
+        if (round is null || member.State is not (MemberStates.Working or MemberStates.Idle))
+        {
+            return member.State;
+        }
+
+        return round.Working.Contains(new ClientId(member.Client)) ? MemberStates.Working : MemberStates.Idle;
+    }
 
     private static double?[] ListShares(SiteShare share) =>
         [share.DataShare is { } data ? Math.Round(data, 3) : null, Math.Round(share.WorkShare, 3)];

@@ -44,14 +44,13 @@ internal sealed record SiteStatus(
             return new($"{SiteEvents.Name(state.Kind)}{SiteEvents.Explain(state)}", Attention.Warning);
         }
 
-        bool isExcluded = member.State.StartsWith("not selected", StringComparison.Ordinal);
-        return new(member.State, isExcluded ? Attention.Warning : Attention.None);
+        return new(member.State, MemberStates.IsNotSelected(member.State) ? Attention.Warning : Attention.None);
     }
 
     /// <summary>Without an account, only the site's session is known.</summary>
     private static string? DescribeMissing(MemberRow member, SiteEvent? state, DateTimeOffset now)
     {
-        DateTimeOffset? since = member.State == "away" ? member.Since : member.SilentSince;
+        DateTimeOffset? since = member.State == MemberStates.Away ? member.Since : member.SilentSince;
         string duration = now - since is { } time ? $" for {Figures.Seconds(Math.Max(1, Math.Round(time.TotalSeconds)))}" : "";
         if (state is { IsOutage: true, Cause: not IncidentCause.Unanswered })
         {
@@ -60,9 +59,9 @@ internal sealed record SiteStatus(
 
         return member.State switch
         {
-            "suspected" => $"{SiteEvents.Name(IncidentKind.Silent)}{duration}",
-            "away" when member.Since is null => "not connected",
-            "away" => $"{SiteEvents.Name(IncidentKind.Dropout)}{duration}",
+            MemberStates.Silent => $"{SiteEvents.Name(IncidentKind.Silent)}{duration}",
+            MemberStates.Away when member.Since is null => "not connected",
+            MemberStates.Away => $"{SiteEvents.Name(IncidentKind.Dropout)}{duration}",
             _ => null,
         };
     }

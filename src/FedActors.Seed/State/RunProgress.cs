@@ -43,6 +43,9 @@ internal sealed class RunProgress
 
     public RunExports Exports { get; }
 
+    /// <inheritdoc cref="ClusterFacts.LocalNodes"/>
+    public LocalNodes? LocalNodes { get; init; }
+
     public ScoreWait Scores { get; }
 
     public CommittedRounds Rounds { get; } = new();
@@ -132,18 +135,18 @@ internal sealed class RunProgress
         OpenlySampledRun is null ? null
             : _gate.Read<TaskKey?>(() => _siteStates.Working.TryGetValue(client, out TaskKey key) ? key : null);
 
-    /// <summary>Returns a connected node's state: connected, idle, working, suspected or not selected.</summary>
+    /// <summary>Returns a connected node's state, as one of the <see cref="MemberStates"/>.</summary>
     public string StateOf(ClientId client, Incarnation incarnation)
     {
         lock (_gate)
         {
             if (OpenlySampledRun is null)
             {
-                return _siteStates.DescribeAbility(client, incarnation) ?? "connected";
+                return _siteStates.DescribeAbility(client, incarnation) ?? MemberStates.Connected;
             }
 
             // While an analysis waits for other sites, a node is shown alike before and after the cohort is fixed.
-            string withoutTask = _activity.Notice is RunNotice.SitesMissing ? "connected" : "idle";
+            string withoutTask = _activity.Notice is RunNotice.SitesMissing ? MemberStates.Connected : MemberStates.Idle;
             return _siteStates.DescribeState(client, incarnation) ?? withoutTask;
         }
     }
@@ -333,7 +336,7 @@ internal sealed class RunProgress
             {
                 Cohort = _cohort?.NamesOf(_attending ?? _cohort.Cohort), Core = _cohort?.Core?.Select(_cohort.NameOf).ToArray(),
                 Verdicts = verdicts, Refusing = refusing, Awaited = FindAwaited(findName), Iteration = _iteration,
-                Cost = _outlook.Cost, TimeLeft = _outlook.Left,
+                Cost = _outlook.Cost, TimeLeft = _outlook.Left, LocalNodes = LocalNodes,
             };
             return new RunSnapshot(_activity, AddAbsences(cluster, findName), FindAnnouncedRecord(), _clock())
             {

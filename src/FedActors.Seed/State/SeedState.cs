@@ -59,8 +59,8 @@ internal sealed class SeedState : IDisposable, IAsyncDisposable
     /// <inheritdoc cref="RoundPorts.Standstills"/>
     public Func<IReadOnlyList<Standstill>> Standstills { get; init; } = () => [];
 
-    /// <summary>Whether nodes may still be reconnecting after a standstill, so that a missing session says nothing.</summary>
-    public bool IsRecovering => Now is var now && Standstills() is [.., var last] && now < last.ReturnsEnd;
+    /// <inheritdoc cref="ClusterFacts.LocalNodes"/>
+    public LocalNodes? LocalNodes { get; init; }
 
     public TimeProvider Time { get; }
 
@@ -80,6 +80,11 @@ internal sealed class SeedState : IDisposable, IAsyncDisposable
         .. Runs.SelectMany(run => run.Exports.Alarms).Distinct().Select(trouble => new Alarm.Export(trouble)),
     ];
 
+    /// <summary>Whether a node may still be reconnecting after a standstill, so that its missing session says nothing.</summary>
+    /// <param name="absence">The time since its last request ended.</param>
+    public bool MayBeReconnecting(TimeSpan absence) =>
+        Now is var now && Standstills() is [.., var last] && now < last.ReturnsEnd && absence < now - last.From;
+
     public RunProgress? Find(string runId) => Runs.FirstOrDefault(run => run.RunId == runId);
 
     /// <summary>Adds a run, replacing any earlier entry with that name.</summary>
@@ -87,7 +92,7 @@ internal sealed class SeedState : IDisposable, IAsyncDisposable
     {
         lock (_gate)
         {
-            var added = new RunProgress(_clock, Time, options, _openExports()) { Record = record };
+            var added = new RunProgress(_clock, Time, options, _openExports()) { Record = record, LocalNodes = LocalNodes };
             added.Lead(_epoch);
             IEnumerable<RunProgress> ended = _runs.Where(old => old.HasEnded && old != Current).OrderBy(old => old.Record?.Since);
             Remove([.. ended.SkipLast(EndedKeptMax).Union(_runs.Where(old => old.RunId == added.RunId))]);

@@ -52,20 +52,20 @@ internal sealed class SiteStates
         if (!_known.TryGetValue(site, out (Incarnation Incarnation, bool IsMember) known) || known.Incarnation != incarnation)
         {
             // This incarnation has sent no heartbeat yet.
-            return "connected";
+            return MemberStates.Connected;
         }
 
         if (!known.IsMember || _silent.ContainsKey(site))
         {
-            return "suspected";
+            return MemberStates.Silent;
         }
 
         if (_working.ContainsKey(site))
         {
-            return "working";
+            return MemberStates.Working;
         }
 
-        return FindLack(site) is { } lack ? $"not selected: {lack}" : null;
+        return FindLack(site) is { } lack ? MemberStates.NotSelected(lack) : null;
     }
 
     /// <summary>Like <see cref="DescribeState"/>, but without the tasks and silences that show who was selected.</summary>

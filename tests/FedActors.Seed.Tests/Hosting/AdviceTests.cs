@@ -87,6 +87,23 @@ public sealed class AdviceTests
         Assert.Equal([new NextStep.StartNode(), new NextStep.ListMembers()], advice.Steps);
     }
 
+    [Fact]
+    public void Under_up_every_wait_for_a_missing_node_advises_to_restore_it()
+    {
+        var cluster = new ClusterFacts(TabularSettings.Reader.Defaults) { Departed = ["anna"] };
+        RunNotice[] notices =
+        [
+            new RunNotice.SilentSites(["anna"], TimeSpan.FromSeconds(5)), new RunNotice.NodesMissing(1, 2),
+            new RunNotice.SitesMissing(["anna", "ben"], 3, IsFixed: true),
+        ];
+        NextStep FindFirstStep(RunNotice notice, ClusterFacts facts) =>
+            RunView.Build(new RunFacts(new RunActivity { Committed = 3, Notice = notice }) { Cluster = facts }).NextSteps.First();
+
+        ClusterFacts local = cluster with { LocalNodes = new LocalNodes("trial") };
+        Assert.All(notices, notice => Assert.Equal(new NextStep.RestoreNode("trial", "anna"), FindFirstStep(notice, local)));
+        Assert.Equal(new NextStep.StartNode(), FindFirstStep(notices[1], cluster));
+    }
+
     private static RunView Build(LifecycleState state, int committed) => RunView.Build(
         new RunFacts(new RunActivity { Committed = committed })
         {

@@ -230,6 +230,18 @@ public sealed class SeedStateTests : IDisposable
         Assert.Equal("idle", _state.Current.StateOf(new ClientId(1), default));
     }
 
+    [Theory]
+    [InlineData(150, 3, true), InlineData(150, 49, true), InlineData(150, 60, false), InlineData(176, 3, false)]
+    public void Only_a_node_that_left_in_a_recent_standstill_may_be_reconnecting(int now, int absence, bool mayBe)
+    {
+        using var state = new SeedState(() => new Instant(now * 1_000_000L), Options("trial"))
+        {
+            Standstills = () => [new Standstill(100_000_000, 145_000_000)],
+        };
+
+        Assert.Equal(mayBe, state.MayBeReconnecting(TimeSpan.FromSeconds(absence)));
+    }
+
     public void Dispose() => _state.Dispose();
 
     private SeedStatus Status() => _state.Status("seed-1", "fedactors 0", DateTimeOffset.UnixEpoch, 0, "sqlite", []);

@@ -65,6 +65,9 @@ public sealed class AccountTests
             new PageAlarm("Site anna is missing: silent", "The round is waiting for a silent site", Next: null),
             Assert.Single(PageAlarm.ListMissing(waiting, sites)));
         Assert.NotNull(Assert.Single(PageAlarm.ListMissing(Running, sites)).Next);
+        Assert.Equal(
+            "restore anna with `fedactors local trial restore anna`",
+            Assert.Single(PageAlarm.ListMissing(Running, sites, new LocalNodes("trial"))).Next);
     }
 
     [Fact]

@@ -83,6 +83,12 @@ internal abstract record NextStep
         public override IReadOnlyList<string> ListArguments(string run) => ["start", "FILE.conf"];
     }
 
+    /// <param name="Folder">The federation's folder, as <c>up</c> was given it.</param>
+    public sealed record RestoreNode(string Folder, string Site) : NextStep
+    {
+        public override IReadOnlyList<string> ListArguments(string run) => ["local", Folder, "restore", Site];
+    }
+
     public sealed record StartNode : NextStep
     {
         public override IReadOnlyList<string> ListArguments(string run) => ["node", "--kit", "DIR"];

@@ -45,7 +45,25 @@ internal sealed class OperatorAdvice(RunFacts facts, ClusterFacts cluster, RunCo
                 + $"it with `fedactors site log`. {new NextStep.Stop()} ends the run";
         }
 
-        return notice.Next;
+        return AdviseLocally(notice) ?? notice.Next;
+    }
+
+    /// <summary>Returns null unless the notice is about missing nodes that <c>up</c> can restore.</summary>
+    private Advice? AdviseLocally(RunNotice notice)
+    {
+        if (cluster.LocalNodes is not { } nodes)
+        {
+            return null;
+        }
+
+        return notice switch
+        {
+            RunNotice.SilentSites silent => nodes.AdviseRestore(silent.Sites),
+            RunNotice.RoundShortage when cluster.Departed.Count > 0 => nodes.AdviseRestore(cluster.Departed),
+            RunNotice.SitesMissing { IsFixed: true, Sites.Count: > 0 } missing =>
+                missing.Advise(nodes.AdviseRestore(missing.Sites)),
+            _ => null,
+        };
     }
 
     /// <summary>Whether a site will join without anybody's help.</summary>

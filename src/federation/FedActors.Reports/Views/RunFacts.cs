@@ -46,6 +46,9 @@ internal sealed record ClusterFacts(FederationOptions Options)
 
     /// <summary>The sites that have left the run.</summary>
     public IReadOnlyList<string> Departed { get; init; } = [];
+
+    /// <summary>Null unless <c>up</c> runs the federation.</summary>
+    public LocalNodes? LocalNodes { get; init; }
 }
 
 internal sealed record SiteProblem(string Site, string Reason);

@@ -133,11 +133,14 @@ internal abstract partial record RunNotice
             _ => $"{string.Join(", ", Core)} must be in every sum, to hide those that have not granted \"own-sums\"",
         };
 
-        public override Advice Next => FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) switch
+        public override Advice Next => Advise(Recall);
+
+        /// <param name="recall">How to bring the missing nodes back.</param>
+        public Advice Advise(Advice recall) => FewerSites.AdviseRestart(Sites, All, Run, hasAnswers: IsFixed) switch
         {
             _ when AreOnlyLate => $"wait; the run leaves a late site out once its time is up and a quorum has answered",
-            { } restart => $"{Recall}. {restart}",
-            _ => Recall,
+            { } restart => $"{recall}. {restart}",
+            _ => recall,
         };
 
         public static SitesMissing Create(QueryOptions cohort, IEnumerable<ClientId> missing, FederationOptions run) =>

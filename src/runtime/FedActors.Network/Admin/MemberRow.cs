@@ -1,10 +1,7 @@
 namespace FedActors.Network.Admin;
 
 /// <summary>The status of a site that has joined at least once.</summary>
-/// <param name="State">
-/// One of: away; connected (not in any run); idle; working; "busy: " followed by a run name, for an older node that can join
-/// only one run; or "not selected: " followed by the reason, such as a missing capability.
-/// </param>
+/// <param name="State">One of the <see cref="MemberStates"/>.</param>
 /// <param name="Since">
 /// When the site connected or disconnected; null if it disconnected before the responding seed node became leader.
 /// </param>

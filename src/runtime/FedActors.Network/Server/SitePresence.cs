@@ -26,6 +26,7 @@ internal sealed class SitePresence(TimeProvider time)
     {
         IsConnected = IsConnected(site), AsksForRuns = AsksForRuns(site), Departure = FindDeparture(site),
         SinceLastRequest = time.GetElapsedTime(Volatile.Read(ref site.BeganAt)),
+        Absence = Volatile.Read(ref site.Requests) > 0 ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref site.LeftAt)),
     });
 
     /// <summary>Returns the certificate whose serial number <see cref="All"/> lists, in base64.</summary>
@@ -139,4 +140,7 @@ internal sealed record SeenNode(SiteName Site, DateTimeOffset FirstSeen)
 
     /// <summary>The time since the node last began a request.</summary>
     public TimeSpan SinceLastRequest { get; init; }
+
+    /// <summary>The time since the node last had a request open.</summary>
+    public TimeSpan Absence { get; init; }
 }
