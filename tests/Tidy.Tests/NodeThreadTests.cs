@@ -13,7 +13,8 @@ public sealed class NodeThreadTests
     // The entry point, the trainer's own threads, and the delays of node.emulate. Each lock there states its reason.
     [Fact]
     public void Only_these_files_block_or_lock() => Assert.Equal(
-        ["EmulatedAnswerer", "EmulatedLink", "EmulatedTrainer", "Program", "TrainingQueue"], ListFiles(Blocking));
+        ["EmulatedAnswerer", "EmulatedLink", "EmulatedTrainer", "Program", "TrainingQueue", "TrainingWait"],
+        ListFiles(Blocking));
 
     [Fact]
     public void Only_the_entry_points_choose_the_clock() =>

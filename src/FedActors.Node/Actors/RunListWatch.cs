@@ -3,7 +3,8 @@ namespace FedActors.Node.Actors;
 /// <summary>Long-polls the leader for the runs with named addresses, and tells <see cref="SiteActor"/> each list.</summary>
 /// <param name="unfinished">The addresses that an earlier process has not finished.</param>
 internal sealed class RunListWatch(
-    ISiteGuard guard, RunInbox<SiteInput> site, IReadOnlyList<string> unfinished, ILogger log, TimeProvider time)
+    ISiteGuard guard, RunInbox<SiteInput> site, MachineWatch machine, IReadOnlyList<string> unfinished, ILogger log,
+    TimeProvider time)
 {
     private static readonly TimeSpan RetryFirst = TimeSpan.FromMilliseconds(250), RetryMax = TimeSpan.FromSeconds(2);
 
@@ -26,6 +27,7 @@ internal sealed class RunListWatch(
             await guard.RefreshAsync(list, stopping);
             if (list is not null)
             {
+                machine.HearLeader();
                 (known, pause) = (list.Version, RetryFirst);
                 continue;
             }

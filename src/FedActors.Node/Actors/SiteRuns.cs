@@ -15,7 +15,8 @@ internal sealed class SiteRuns
         Clock = new WallClock(sessions.Time);
         var limits = ActorLimits.ForLifecycle(Fail, sessions.Time);
         Inbox = new RunInbox<SiteInput>(limits, sessions.Tree.Clients, "_site", SiteActor.Wrap);
-        List = new RunListWatch(guard, Inbox, NodeLane.ListUnfinished(options.State, log), log, sessions.Time);
+        List = new RunListWatch(
+            guard, Inbox, sessions.Machine, NodeLane.ListUnfinished(options.State, log), log, sessions.Time);
     }
 
     public NodeOptions Options { get; }

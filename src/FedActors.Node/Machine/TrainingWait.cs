@@ -7,6 +7,7 @@ internal sealed class TrainingWait(bool hasProcesses, TimeProvider time)
     // Listing the processes takes longer than a short task.
     private static readonly TimeSpan ListInterval = TimeSpan.FromSeconds(1);
 
+    // The training threads add themselves and their waits, while the actor and the report read them.
     private readonly Lock _gate = new();
 
     // The counts of each training thread when it began its first task, by its folder.

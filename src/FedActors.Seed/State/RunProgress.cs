@@ -132,8 +132,8 @@ internal sealed class RunProgress
     public bool IsSilent(ClientId client) => _gate.Read(() => _siteStates.Silent.ContainsKey(client));
 
     public TaskKey? TaskOf(ClientId client) =>
-        OpenlySampledRun is null ? null
-            : _gate.Read<TaskKey?>(() => _siteStates.Working.TryGetValue(client, out TaskKey key) ? key : null);
+        _gate.Read<TaskKey?>(
+            () => OpenlySampledRun is not null && _siteStates.Working.TryGetValue(client, out TaskKey key) ? key : null);
 
     /// <summary>Returns a connected node's state, as one of the <see cref="MemberStates"/>.</summary>
     public string StateOf(ClientId client, Incarnation incarnation)

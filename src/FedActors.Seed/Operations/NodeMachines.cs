@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Membership;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Keeps what each node has last said about its machine. Nodes repeat it to a new seed node. Thread-safe.</summary>
 internal sealed class NodeMachines(SeedState state)
