@@ -71,10 +71,12 @@ public sealed class NodeViewTests : IDisposable
     {
         _federation.Seed();
         Array.ForEach([0, 1, 2], site => _federation.Node(site, "node.emulate.overhead=1s"));
-        _federation.Start("secret", """
+        (int code, string errors) = _federation.Start("secret", """
+            data.schema { label = died, classes = [no, yes], columns = [{ name = age, kind = number, mean = 60, deviation = 15 }] }
             model.kind = logistic, data.label = died, run { rounds = 1000, cohort = 2, uploads-min = 1, members-min = 3 }
             privacy { mechanism = central, noise-multiplier = 100, epsilon = 50, delta = 1e-3 }
             """);
+        Assert.True(code == 0, errors);
 
         Until("four rounds", () =>
         {

@@ -124,7 +124,7 @@ public sealed partial class PageTests
         string text = Tags().Replace(await shown.StandardOutput.ReadToEndAsync(Stop), " ");
         await shown.WaitForExitAsync(Stop);
         Assert.All(["federation hospitals", "node-0", "node-1", "Round", "of 100,000", "Accuracy"], word => Assert.Contains(word, text, StringComparison.Ordinal));
-        Assert.Matches("round 2: waiting to start [0-9.]+ s, training [0-9.]+ s, uploading", text);
+        Assert.Matches("round 2: (waiting to start [0-9.]+ s, )?downloading [0-9.]+ s, training [0-9.]+ s, uploading", text);
         Assert.DoesNotContain("Content Security Policy", await complaints, StringComparison.Ordinal);
     }
 

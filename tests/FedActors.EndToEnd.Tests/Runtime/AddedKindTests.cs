@@ -53,12 +53,11 @@ public sealed class AddedKindTests : IDisposable
     }
 
     [Fact]
-    public async Task A_run_whose_kind_has_no_steps_here_fails_by_name()
+    public async Task A_run_whose_kind_has_no_steps_here_is_refused_by_name()
     {
-        RunStatus ended = await RunCensusAsync(services => services);
+        ProblemException refusal = await Assert.ThrowsAsync<ProblemException>(() => RunCensusAsync(services => services));
 
-        Assert.Equal(RunOutcome.Failed, ended.Outcome);
-        Assert.Contains("run count: this seed node has no steps for a run of the kind analysis", ended.Detail);
+        Assert.Equal("run count: this seed node has no steps for a run of the kind analysis.", refusal.Problem.Detail);
     }
 
     private async Task<RunStatus> RunCensusAsync(Func<IServiceCollection, IServiceCollection> addKind)
