@@ -229,9 +229,9 @@ internal sealed class UpMonitor(
             ? $"the nodes are already started; if the wait lasts, read their logs in {federation.Logs}, and see "
                 + CommandText.Of("status", "--run", run.RunId, "--kit", federation.OperatorKit)
             : run.Next;
-        if (run.WaitsFor?.Parties.Intersect(processes.ListStruck()).FirstOrDefault() is { } struck)
+        if (run.WaitsFor?.Parties.Intersect(processes.ListStruck()).ToArray() is [_, ..] struck)
         {
-            next = $"restore {struck} with {FormatRestore(struck)}";
+            next = $"restore {string.Join(", and ", struck.Select(site => $"{site} with {FormatRestore(site)}"))}";
         }
 
         bool isStalled = run is { Lifecycle: LifecycleKind.Waiting or LifecycleKind.Paused, Detail: not null };

@@ -51,7 +51,7 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
         End(_leaving.FindAll(process => process.Names.Contains(name)));
         IEnumerable<string> set = settings.Append($"{section}.log.format=json").SelectMany(setting => new[] { "--set", setting });
         ProcessStartInfo start = HostProgram.Start(program, [.. Control, "--kit", federation.KitOf(name), .. set]);
-        start.Environment[LocalNodes.Variable] = ControlsNodes ? federation.Root : null;
+        start.Environment[LocalNodes.Variable] = ControlsNodes ? Path.GetFullPath(federation.Root) : null;
         Launch(start, name);
     }
 

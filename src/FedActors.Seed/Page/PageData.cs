@@ -19,6 +19,9 @@ internal sealed record PageData
     /// <summary>The seed node's leadership state: leading, following or no-leader.</summary>
     public required string Standing { get; init; }
 
+    /// <summary>Whether this seed node leads, and has no run to show.</summary>
+    public bool IsIdle { get; init; }
+
     /// <summary>The leader's https address, if another seed node is the leader.</summary>
     public string? LeaderAddress { get; init; }
 

@@ -12,7 +12,7 @@ internal sealed record PageNodes(IReadOnlyList<string> Heads, IReadOnlyList<stri
         string[][] rows =
         [
             .. from site in sites.OrderBy(site => site.Node?.SlowCause is null).Take(RowsMax)
-               select (string[])[.. NodeTable.ListCells(site.Name, site.Node!), site.State.Split(':')[0]],
+               select (string[])[.. NodeTable.ListCells(site.Name, site.Node!), MemberStates.Describe(site.State).Split(':')[0]],
         ];
         int[] filled = [.. Enumerable.Range(0, heads.Length).Where(column => rows.Any(row => row[column] != "-"))];
         string[] more = sites.Count > RowsMax ? [$"`fedactors members` lists {sites.Count - RowsMax} more"] : [];

@@ -338,6 +338,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, InactiveRuns ina
                 MayWish = false,
                 Now = time.GetUtcNow(),
                 Standing = look.Status.Standing,
+                IsIdle = look.Status.IsIdle,
                 LeaderAddress = look.Status.Standing == "following" ? look.Status.LeaderAddress : null,
                 Measures = measures,
                 Measure = measure,

@@ -108,6 +108,19 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public void A_standstill_of_the_seed_node_is_no_part_of_a_task()
+    {
+        var history = new SiteHistory();
+        (TaskKey key, ClientId site) = (new TaskKey(new RoundNumber(1), 1, 0), new ClientId(0));
+
+        history.Hear("trial", default, new RunEvent.ClientAsked(key, site));
+        history.Hear("trial", new Instant(46_000_000), new RunEvent.Postponed(TimeSpan.FromSeconds(45), Plan: null));
+        history.Hear("trial", new Instant(47_000_000), new RunEvent.SlotEnded(key, site, SlotOutcome.Counted, null));
+
+        Assert.Equal(2, Assert.Single(history.ListTasks("trial", site)).Seconds);
+    }
+
+    [Fact]
     public void The_site_that_is_usually_last_is_named_from_the_third_round_on_although_another_started_slowly()
     {
         var waits = new RoundWaits();

@@ -74,10 +74,16 @@ function detailText() {
   ].filter(Boolean).join(' ');
 }
 
+function chooseBadge() {
+  if (data.run) return [data.badge.label, data.badge.colour];
+  if (data.standing === 'following') return ['Standby', ''];
+  if (data.standing !== 'leading') return ['No leader', 'bad'];
+  return data.isIdle ? ['No run', ''] : ['Starting', 'warn'];
+}
+
 function drawHead() {
   const shown = data.run;
-  const [label, colour] = shown ? [data.badge.label, data.badge.colour] : data.standing === 'following' ? ['Standby', '']
-    : data.standing === 'leading' ? ['Starting', 'warn'] : ['No leader', 'bad'];
+  const [label, colour] = chooseBadge();
   $('title').textContent = run ?? data.federation;
   filled($('state'), label, { class: `state ${colour}` }).hidden = false;
   $('as-of').textContent = `Updated ${new Date().toLocaleTimeString()}`;

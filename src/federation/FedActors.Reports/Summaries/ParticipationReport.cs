@@ -251,7 +251,7 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
         Cause.Absence when isBack && !AsksQueries => "It has returned since, so more rounds raise its share.",
         Cause.Absence when isBack || SteerCommand is null => "To include it in every round, repeat the run while it is connected.",
         Cause.Absence => "Start its node, and check that it accepts the run.",
-        Cause.Outage => isBack ? "Its node kept running, so check the site's network."
+        Cause.Outage => isBack ? "Its node was not restarted, so check the site's network, and whether its machine was paused."
             : "Check the site's network, and that its machine is running.",
         Cause.Objection or Cause.Failure => "Ask the site's steward; the node's log has the details.",
         Cause.Refusal => "The log has the reason for each refusal.",

@@ -1,7 +1,7 @@
 namespace FedActors.Reports.Views;
 
 /// <summary>The nodes of a federation that <c>up</c> runs. They have no machine or network of their own to check.</summary>
-/// <param name="Folder">The federation's folder, as <c>up</c> was given it.</param>
+/// <param name="Folder">The full path of the federation's folder, because the advice can be read in any directory.</param>
 internal sealed record LocalNodes(string Folder)
 {
     /// <summary>The environment variable in which <c>up</c> gives its seed node the folder.</summary>

@@ -14,7 +14,7 @@ internal abstract record NextStep
 
     private static string QuoteForShell(string argument)
     {
-        bool isPlain = argument.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_' or '.');
+        bool isPlain = argument.All(letter => char.IsLetterOrDigit(letter) || letter is '-' or '_' or '.' or '/');
         return isPlain ? argument : $"'{argument.Replace("'", "'\\''", StringComparison.Ordinal)}'";
     }
 
@@ -83,7 +83,6 @@ internal abstract record NextStep
         public override IReadOnlyList<string> ListArguments(string run) => ["start", "FILE.conf"];
     }
 
-    /// <param name="Folder">The federation's folder, as <c>up</c> was given it.</param>
     public sealed record RestoreNode(string Folder, string Site) : NextStep
     {
         public override IReadOnlyList<string> ListArguments(string run) => ["local", Folder, "restore", Site];

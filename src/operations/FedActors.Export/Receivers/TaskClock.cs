@@ -19,10 +19,20 @@ internal sealed class TaskClock
             case RunEvent.RoundStarted started: Ask(started.Plan, 0, now); break;
             case RunEvent.ClientsInvited invited: Ask(invited.Plan, invited.FirstSlot, now); break;
             case RunEvent.ClientAsked asked: _asked[asked.Key] = now; break;
+            case RunEvent.Postponed moved: Postpone(moved.Delay, now); break;
             case RunEvent.SlotEnded ended when _asked.Remove(ended.Key, out Instant since): return now - since;
         }
 
         return null;
+    }
+
+    /// <summary>A standstill of the seed node is no part of a site's task.</summary>
+    private void Postpone(TimeSpan delay, Instant now)
+    {
+        foreach ((TaskKey key, Instant since) in _asked.ToArray())
+        {
+            _asked[key] = since + delay < now ? since + delay : now;
+        }
     }
 
     private void Ask(RoundPlan plan, int firstSlot, Instant now)

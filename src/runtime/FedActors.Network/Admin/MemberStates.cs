@@ -8,7 +8,7 @@ internal static class MemberStates
     /// <summary>The node has no connection, but the seed node has just stood still.</summary>
     public const string Reconnecting = "reconnecting";
 
-    /// <summary>The node is connected, but is not heard. Screens call it silent.</summary>
+    /// <summary>The node is connected, but is not heard.</summary>
     public const string Silent = "suspected";
 
     /// <summary>The node is not in the run.</summary>
@@ -24,6 +24,9 @@ internal static class MemberStates
     public static string Busy(string run) => $"busy: in {run}, and limited to one run at a time";
 
     public static bool IsNotSelected(string state) => state.StartsWith(NotSelectedPrefix, StringComparison.Ordinal);
+
+    /// <summary>Returns a state in the words of the screens.</summary>
+    public static string Describe(string state) => state == Silent ? "silent" : state;
 
     public static bool IsMissing(string state) => state is Away or Silent;
 }

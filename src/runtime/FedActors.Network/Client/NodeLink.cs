@@ -323,7 +323,7 @@ internal sealed class NodeLink : IClientPort, IStreamingPort, IAsyncDisposable
         {
             // The exception type depends on when the connection broke, so report all of these types in the same way.
             reason = error is WebSocketException or IOException or SocketException ? "it broke without a close frame; the seed "
-                + "node has crashed, or the network is down" : _transport.Explain(error, seed);
+                + "node has crashed, the network is down, or this process was paused" : _transport.Explain(error, seed);
         }
         finally
         {
