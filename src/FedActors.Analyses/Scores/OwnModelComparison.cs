@@ -83,6 +83,7 @@ internal static class OwnModelComparison
     public static PairedScore[] Pair(HeldOut one, HeldOut other, int[] groups, bool isSmall = true)
     {
         List<PairedScore> scores = [];
+        int people = groups.Distinct().Count();
         foreach ((Measure first, Measure second) in Measure.All(one).Zip(Measure.All(other)))
         {
             double variance = groups.Index()
@@ -93,7 +94,7 @@ internal static class OwnModelComparison
                 variance = Math.Max(variance, ExpectVariance(one, other));
             }
 
-            int units = Math.Min(first.UnitsMax, groups.Distinct().Count());
+            int units = Math.Min(first.UnitsMax, people);
             variance *= isSmall ? Math.Pow(Distributions.Student95(units - 1) / Distributions.Normal95, 2) : 1;
 
             // The scores for which higher is better lie between 0 and 1.
@@ -188,21 +189,32 @@ internal static class OwnModelComparison
                 return null;
             }
 
-            var placements = new double[rows.Rows];
+            double[] scores = [.. rows.Values], placements = new double[rows.Rows];
+            int[] order = [.. Enumerable.Range(0, rows.Rows)];
+            Array.Sort(scores, order);
+            (List<int> caseCounts, List<int> otherCounts) = ([], []);
             double casesAbove = cases, othersBelow = 0;
-            foreach (int[] tied in Enumerable.Range(0, rows.Rows).OrderBy(row => rows.Values[row])
-                .GroupBy(row => rows.Values[row])
-                .Select(group => group.ToArray()))
+            for (int first = 0, end = 0; first < order.Length; first = end)
             {
-                double tiedCases = tied.Sum(row => rows.Outcomes[row]), tiedOthers = tied.Length - tiedCases;
-                double ofCase = (othersBelow + (tiedOthers / 2)) / others, ofOther = (casesAbove - (tiedCases / 2)) / cases;
-                Array.ForEach(tied, row => placements[row] = rows.Outcomes[row] == 1 ? ofCase : ofOther);
+                int tiedCases = 0;
+                for (; end < order.Length && scores[end].Equals(scores[first]); end++)
+                {
+                    tiedCases += (int)rows.Outcomes[order[end]];
+                }
+
+                int tiedOthers = end - first - tiedCases;
+                double ofCase = (othersBelow + (tiedOthers / 2.0)) / others, ofOther = (casesAbove - (tiedCases / 2.0)) / cases;
+                foreach (int row in order.AsSpan(first..end))
+                {
+                    placements[row] = rows.Outcomes[row] == 1 ? ofCase : ofOther;
+                }
+
                 (casesAbove, othersBelow) = (casesAbove - tiedCases, othersBelow + tiedOthers);
+                caseCounts.Add(tiedCases);
+                otherCounts.Add(tiedOthers);
             }
 
-            ILookup<bool, double> scores =
-                Enumerable.Range(0, rows.Rows).ToLookup(row => rows.Outcomes[row] == 1, row => rows.Values[row]);
-            double auc = RocArea.ComputeFromScores(cases: scores[true], others: scores[false])!.Value;
+            double auc = RocArea.Compute<int>([.. caseCounts], [.. otherCounts])!.Value;
             double Scale(int row) => Math.Sqrt(rows.Outcomes[row] == 1 ? cases * (cases - 1) : others * (others - 1));
             return new("auc", "AUC", 1, auc, [.. placements.Select((placement, row) => (placement - auc) / Scale(row))])
             {

@@ -25,11 +25,17 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
     private readonly MarginKind _kind = rows.Model.Link.Kind;
     private readonly int _width = Math.Max(1, own.Classes.Length);
 
+    /// <summary>The global model's centred margins of the own model's rows.</summary>
+    private double[] GlobalMargins => field ??= rows.CentreMargins(own.Rows, own.Classes);
+
+    /// <summary>The value of each of those rows, or a flag for each class.</summary>
+    private double[] Truths => field ??= ListTruths();
+
     public Blend Choose()
     {
         bool hasFolds = own.Validated is not [];
         int[] scored = hasFolds ? own.Validated : own.Rows;
-        double[] shift = FitShift(), truths = ListTruths(scored), global = Add(rows.CentreMargins(scored, own.Classes), shift);
+        double[] shift = FitShift(), truths = SelectRows(Truths, scored), global = Add(SelectRows(GlobalMargins, scored), shift);
         double[] means = Predict(hasFolds ? [.. global.Zip(own.OutOfFold, (one, other) => (one + other) / 2)] : global);
         var count = CaseCount.Count(rows, split, own.Rows);
         double noise = MeasureDispersion(truths, means) * own.Rows.Length / count.People;
@@ -64,24 +70,35 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
             : throw new AnalysisException("the global model's errors on this site's rows are all zero, or are not finite");
     }
 
-    private static double[] Add(double[] margins, double[] shift) =>
-        [.. margins.Select((each, at) => each + shift[at % shift.Length])];
+    private static double[] Add(double[] margins, double[] shift)
+    {
+        var sums = new double[margins.Length];
+        for (int first = 0; first < margins.Length; first += shift.Length)
+        {
+            for (int output = 0; output < shift.Length; output++)
+            {
+                sums[first + output] = margins[first + output] + shift[output];
+            }
+        }
+
+        return sums;
+    }
 
     private static double[] Subtract(double[] left, double[] right) => [.. left.Zip(right, (one, other) => one - other)];
 
     /// <summary>Returns the offsets with which the mean prediction equals the mean label, by iterative scaling.</summary>
     private double[] FitShift()
     {
-        double[] global = rows.CentreMargins(own.Rows, own.Classes), wanted = AverageRows(ListTruths(own.Rows));
+        double[] wanted = AverageRows(Truths);
         if (_kind == MarginKind.Value)
         {
-            return Subtract(wanted, AverageRows(global));
+            return Subtract(wanted, AverageRows(GlobalMargins));
         }
 
-        var shift = new double[_width];
+        double[] shift = new double[_width], predicted = Predict(GlobalMargins);
         for (int step = 0; step < ShiftSteps; step++)
         {
-            shift = Add(shift, [.. wanted.Zip(AverageRows(Predict(Add(global, shift))), (goal, mean) => Math.Log(goal / mean))]);
+            shift = Add(shift, [.. wanted.Zip(AverageShifted(predicted, shift), (goal, mean) => Math.Log(goal / mean))]);
         }
 
         // A common offset would move the classes that the site lacks.
@@ -91,10 +108,37 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
     /// <summary>With few cases, the likelihood ratio is more reliable than the shift's standard error.</summary>
     private double MeasureDevianceSaved(double[] shift)
     {
-        double[] global = rows.CentreMargins(own.Rows, own.Classes), truths = ListTruths(own.Rows);
-        double MeasureDeviance(double[] margins) =>
-            -2 * Predict(margins).Zip(truths, (mean, truth) => truth * Math.Log(Math.Max(mean, double.Epsilon))).Sum();
-        return Math.Max(0, MeasureDeviance(global) - MeasureDeviance(Add(global, shift)));
+        double MeasureDeviance(double[] margins)
+        {
+            double[] chances = Predict(margins);
+            return -2 * own.Labels.Select((label, row) => chances[(row * _width) + (int)label])
+                .Sum(chance => Math.Log(Math.Max(chance, double.Epsilon)));
+        }
+
+        return Math.Max(0, MeasureDeviance(GlobalMargins) - MeasureDeviance(Add(GlobalMargins, shift)));
+    }
+
+    /// <summary>Returns the mean prediction after a shift. Scaling the predictions saves an exponential for each.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private double[] AverageShifted(double[] predicted, double[] shift)
+    {
+        double[] factors = Array.ConvertAll(shift, Math.Exp), sums = new double[_width];
+        for (int first = 0; first < predicted.Length; first += _width)
+        {
+            double total = 0;
+            for (int output = 0; output < _width; output++)
+            {
+                total += predicted[first + output] * factors[output];
+            }
+
+            double scale = _kind == MarginKind.Logits ? 1 / total : 1;
+            for (int output = 0; output < _width; output++)
+            {
+                sums[output] += predicted[first + output] * factors[output] * scale;
+            }
+        }
+
+        return Array.ConvertAll(sums, sum => sum / own.Rows.Length);
     }
 
     private double[] AverageRows(double[] values)
@@ -108,12 +152,32 @@ internal sealed class BlendChoice(ModelRows rows, RowSplit split, OwnFit own)
         return means;
     }
 
-    /// <summary>Returns each row's value, or a flag for each class.</summary>
-    private double[] ListTruths(int[] chosen)
+    private double[] ListTruths()
     {
-        double[] labels = Array.ConvertAll(chosen, row => own.Labels[Array.BinarySearch(own.Rows, row)]);
-        IEnumerable<double> Flag(double label) => Enumerable.Range(0, _width).Select(at => at == label ? 1.0 : 0);
-        return _kind == MarginKind.Logits ? [.. labels.SelectMany(Flag)] : labels;
+        if (_kind != MarginKind.Logits)
+        {
+            return own.Labels;
+        }
+
+        var flags = new double[own.Labels.Length * _width];
+        foreach ((int row, double label) in own.Labels.Index())
+        {
+            flags[(row * _width) + (int)label] = 1;
+        }
+
+        return flags;
+    }
+
+    /// <param name="values">Those of all the own model's rows.</param>
+    private double[] SelectRows(double[] values, int[] chosen)
+    {
+        var selected = new double[chosen.Length * _width];
+        foreach ((int at, int row) in chosen.Index())
+        {
+            Array.Copy(values, Array.BinarySearch(own.Rows, row) * _width, selected, at * _width, _width);
+        }
+
+        return selected;
     }
 
     private double[] Predict(double[] margins) => _kind switch

@@ -39,8 +39,7 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
             return result;
         }
 
-        Dictionary<string, double> statistics =
-            OwnModelComparison.ListStatistics(tested.Pair(tested.Global, tested.Own), tested.Own.Rows);
+        Dictionary<string, double> statistics = OwnModelComparison.ListStatistics(tested.GlobalAgainstOwn, tested.Own.Rows);
         List<IReadOnlyList<string>> lines = [];
         foreach (PairedScore score in tested.Pair(tested.Combined, tested.Own))
         {
@@ -59,7 +58,7 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
         Method = $"Use the {$"{assessment.Recommended}".ToLowerInvariant()} model. {why}",
     };
 
-    private static string DescribeGlobal(Trial? tested) => tested?.Pair(tested.Global, tested.Own)[^1].Sign switch
+    private static string DescribeGlobal(Trial? tested) => tested?.GlobalAgainstOwn[^1].Sign switch
     {
         > 0 => "The global model predicts this site's rows better than the site's own model.",
         < 0 => "This site's own model predicts its rows better than the global model.",
@@ -129,6 +128,8 @@ internal sealed class JoiningReview(ModelRows rows, RowSplit split, OwnFit own, 
     /// <summary>The three models' predictions for the same rows.</summary>
     private sealed record Trial(HeldOut Own, HeldOut Global, HeldOut Combined, int[] People)
     {
+        public PairedScore[] GlobalAgainstOwn => field ??= Pair(Global, Own);
+
         public PairedScore[] Pair(HeldOut first, HeldOut second) => OwnModelComparison.Pair(first, second, People);
 
         public bool BeatsBlend(HeldOut other) =>
