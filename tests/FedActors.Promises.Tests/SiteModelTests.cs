@@ -62,6 +62,30 @@ public sealed class SiteModelTests
         Assert.InRange(combined / Measure(result.Model, fresh), 0.99, 1.01);
     }
 
+    [Theory]
+    [InlineData(630, 24, 630, true, 630, 5)]
+    [InlineData(90, 1000, 90, true, 90, 5)]
+    [InlineData(675, 300, 675, true, 675, 2)]
+    [InlineData(4500, 10, 4500, true, 4500, 1)]
+    [InlineData(4500, 10, 225, true, 4500, 5)]
+    [InlineData(30_000, 10, 30_000, true, 25_000, 1)]
+    [InlineData(80_000, 10, 80_000, true, 40_000, 1)]
+    [InlineData(80_000, 10, 4000, true, 80_000, 2)]
+    [InlineData(225_000, 10, 100_000, false, 56_250, 1)]
+    [InlineData(100_000_000, 10, 100_000, true, 100_000, 1)]
+    public void The_budget_takes_folds_and_then_rows_but_spares_small_sites_and_rare_outcomes(
+        int rows, int cellsPerRow, int people, bool growsTrees, int sample, int folds) =>
+        Assert.Equal((sample, folds), new OwnBudget(rows, cellsPerRow, growsTrees).Allot(people));
+
+    [Fact]
+    public void A_large_unlike_site_comes_close_to_the_truth_with_a_sample_and_says_so()
+    {
+        SiteModel site = Build(Save(Train(Stays, Draw(1, 300)).Model), Draw(2, 30_000, level: 4, slope: -1));
+
+        Assert.Contains("To bound the work, the own model learnt from 25", Assert.Single(site.Result.Warnings!));
+        Assert.InRange(site.Result.Statistics!["squaredErrorCombined"], 0.9, 1.1);
+    }
+
     [Fact]
     public void Test_labels_do_not_change_the_combined_model()
     {

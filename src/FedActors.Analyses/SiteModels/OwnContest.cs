@@ -33,11 +33,8 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
 {
     private const int PeopleMin = 20, PeopleOfClassMin = 3;
 
-    // The work is rows times columns times outputs. A text counts as this many columns.
-    private const int WorkMax = 1_000_000, TextColumns = 20, SampleMin = 1000;
-
-    // A cell of the sample takes about 40 bytes, and most of a small heap holds the site's table.
-    private const int HeapBytesPerCell = 250;
+    // In the budget, a text counts as this many columns.
+    private const int TextColumns = 20;
 
     private readonly TableModel _global = rows.Model;
     private readonly SchemaLabel _label = rows.Model.Schema.Label;
@@ -45,9 +42,10 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
     /// <exception cref="AnalysisException">The rows allow no model.</exception>
     public OwnFit Fit(CancellationToken cancellation)
     {
-        int[] sample = DrawSample(), classes = ChooseClasses(sample);
+        (int[] sample, int foldsMax) = ApplyBudget();
+        int[] classes = ChooseClasses(sample);
         int[] used = classes is [] ? sample : Array.FindAll(sample, row => classes.Contains((int)rows.Outcomes[row]));
-        (ContestProblem problem, SiteData data) = (CreateProblem(classes), CreateData(used, classes));
+        (ContestProblem problem, SiteData data) = (CreateProblem(classes, foldsMax), CreateData(used, classes));
         (ContestState.Decided end, Func<int, PlannedModel> assembleFold) = LocalContest.Run(problem, data, cancellation);
         var file = new AutoModelFile(problem.PlanOf(end.Setup), problem.Load(end.Model, ContestJson.Default.PlannedModel), []);
 
@@ -72,13 +70,14 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
     private double[] ComputeMargins(AutoModelFile file, int[] chosen) =>
         PlannedModels.Load(file, _global.Schema).ComputeMargins(rows.Select(chosen));
 
-    private int[] DrawSample()
+    private (int[] Sample, int FoldsMax) ApplyBudget()
     {
         int columns = _global.Schema.Columns.Count + (TextColumns * _global.Features.WrittenColumns.Length);
         int outputs = _label.Classes.Count > 2 ? _label.Classes.Count : 1;
-        int work = (int)Math.Min(WorkMax, heapBytes / HeapBytesPerCell);
-        int count = Math.Max(SampleMin, work / Math.Max(1, columns) / outputs);
-        return [.. split.Training.OrderBy(row => ContentHash.Mix((ulong)row)).Take(count).Order()];
+        var budget = new OwnBudget(split.Training.Length, Math.Max(1, columns) * outputs, growsTrees) { HeapBytes = heapBytes };
+        int[] drawn = [.. split.Training.OrderBy(row => ContentHash.Mix((ulong)row)).Take(budget.RowsMax)];
+        (int count, int folds) = budget.Allot(drawn is [] ? 0 : CaseCount.Count(rows, split, drawn).EffectivePeople);
+        return ([.. drawn.Take(count).Order()], folds);
     }
 
     private int[] ChooseClasses(int[] sample)
@@ -105,7 +104,7 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
             $"this site has too few training rows of a second class (it needs {PeopleOfClassMin} {split.People.Unit})");
     }
 
-    private ContestProblem CreateProblem(int[] classes)
+    private ContestProblem CreateProblem(int[] classes, int foldsMax)
     {
         StudyColumn[] columns =
         [
@@ -116,6 +115,7 @@ internal sealed class OwnContest(ModelRows rows, RowSplit split, bool growsTrees
         var options = new AutoOptions(_label.Name, IsRegression: !_label.IsClass)
         {
             Candidates = growsTrees ? [AutoOptions.Linear, AutoOptions.Trees] : [AutoOptions.Linear],
+            FoldsMax = foldsMax,
             LabelKind = _global.Link.Kind switch
             {
                 MarginKind.Logits => LabelKind.Class,
