@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using FedActors.Cli.Processes;
 using FedActors.Federation.Programs;
 using FedActors.Federation.Tests.Tasks;
@@ -124,6 +125,35 @@ public sealed class InitImagesTests : IDisposable
         Run("init --to study a=a b=b --model mlp --set model.hidden=[8] --set training.automatic=false");
 
         Assert.Matches(@"(?s)damaged\.png.*accuracy 100\.0 %", Run("simulate study --rounds 40").Output);
+    }
+
+    [Fact]
+    public void A_site_trains_its_network_alone_only_on_request_and_only_on_the_examples_of_the_run()
+    {
+        const string Init = "init p=p q=qq --model mlp --set model.hidden=[8] --set data.test-share=0.5 --set run.rounds=3";
+        Draw("p", 8, 8, "red", "green", "blue");
+        Draw("qq", 8, 8, "red", "green", "blue");
+        Run($"{Init} --to asked --port {FreePorts.Take()}");
+        Run($"{Init} --to set --port {FreePorts.Take()} --set trainer.compare-alone=true");
+        JsonNode Read(CliOutcome results) => JsonNode.Parse(results.Output)!["results"]!.AsArray().Single()!["result"]!;
+
+        string asked = Run("up asked --exit-when-run-ends").Output, set = Run("up set --exit-when-run-ends").Output;
+        Assert.Matches("worth joining: .*site results --kit asked.kits.p", asked);
+        Assert.DoesNotContain("Federated", asked);
+        Assert.Contains("Federated", set);
+
+        CliOutcome first = Run("site results --kit asked/kits/p --json"), second = Run("site results --kit asked/kits/p --json");
+        Assert.NotNull(Read(first)["statistics"]!["brierOwn"]);
+        Assert.Equal($"{Read(Run("site results --kit set/kits/p --json"))}", $"{Read(second)}");
+        Assert.Contains("training this site's own network", first.Errors);
+        Assert.Empty(second.Errors);
+
+        Assert.Contains("Federated", Run("simulate asked --set trainer.compare-alone=true").Output);
+
+        File.Delete(_directory["qq/red/0.png"]);
+        CliOutcome changed = Run("site results --kit asked/kits/q --json");
+        Assert.Matches(@"differ\s+from\s+those", changed.Errors);
+        Assert.Equal("offered-comparison", $"{Read(changed)["kind"]}");
     }
 
     [Fact]

@@ -47,6 +47,19 @@ public sealed class OwnModelTests : IDisposable
         Assert.Contains(expected, Run("simulate run.conf"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_simulation_trains_the_sites_own_networks_only_with_the_setting_that_it_names()
+    {
+        File.WriteAllText(_directory["run.conf"],
+            "model { kind = mlp, hidden = [4] }, run { rounds = 2, cohort = 3 }, data { source = synthetic, centres = 3 }");
+
+        string usual = Run("simulate run.conf");
+
+        Assert.Contains("trainer.compare-alone=true", usual, StringComparison.Ordinal);
+        Assert.DoesNotContain("Federated", usual, StringComparison.Ordinal);
+        Assert.Contains("Federated", Run("simulate run.conf --set trainer.compare-alone=true"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("model.kind = linear, run { rounds = 2, cohort = 3 }")]
     [InlineData("model { kind = trees, trees.count = 2 }")]

@@ -39,7 +39,7 @@ internal static class TimeToNetworkBench
         predictions = images.PathOf("predictions.csv");
         DateTime began = DateTime.UtcNow;
         Programs.Execute(["up", study, "--no-browser", "--exit-when-run-ends"]);
-        double comparing = (DateTime.UtcNow - File.GetLastWriteTimeUtc(model)).TotalSeconds;
+        double closing = (DateTime.UtcNow - File.GetLastWriteTimeUtc(model)).TotalSeconds;
         Programs.Execute(["predict", "--model", model, "--data", images.PathOf("fresh"), "--to", predictions]);
         double own = (DateTime.UtcNow - began).TotalSeconds;
 
@@ -50,7 +50,7 @@ internal static class TimeToNetworkBench
 
         report.Ours(
             "CNN: from up to predictions", own, "s", note: $"accuracy {LinkTrainingBench.ReadAccuracy(predictions):0.0} %");
-        report.Ours("CNN: of that, after the model file was written", comparing, "s", note: "the sites train their own models");
+        report.Ours("CNN: of that, after the model file was written", closing, "s", note: "the sites fetch the final model");
         report.Peer("CNN: PyTorch on the pooled images", pooled, "s",
             $"accuracy {double.Parse(printed, CultureInfo.InvariantCulture):0.0} %");
         report.Ours("CNN: over pooled", own / pooled, "times", atMost: 2);

@@ -86,13 +86,16 @@ internal sealed class UpComparisons(LocalFederation federation, LocalProcesses p
             return [];
         }
 
-        if (isBrief)
+        string NameCommand(SiteComparison at) => CommandText.Of("site", "results", "--kit", federation.KitOf(at.Site));
+        if (Array.Find(found, each => each.Result.Kind == TestComparison.OfferedKind) is { } offered)
         {
-            return SiteComparisons.Summarise(found);
+            return SiteComparisons.Lines(found.Where(each => each.Result.Kind != TestComparison.OfferedKind))
+                .Concat(["", $"To train a site's network alone, and see whether it was worth joining: {NameCommand(offered)}"]);
         }
 
-        string command = CommandText.Of("site", "results", "--kit", federation.KitOf(first.Site));
-        return SiteComparisons.Lines(found).Append($"Each site keeps its comparison: {command}");
+        return isBrief
+            ? SiteComparisons.Summarise(found)
+            : SiteComparisons.Lines(found).Append($"Each site keeps its comparison: {NameCommand(first)}");
     }
 
     private string[] ListModels(Kit[] kits, string run)

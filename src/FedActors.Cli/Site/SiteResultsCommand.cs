@@ -10,7 +10,7 @@ internal static class SiteResultsCommand
         Option<string?> run = Options.Text("--run", "NAME", "Show only this run.");
         return new DocumentedCommand(
             "results", "Show this site's model files, and the results that are kept only here: whether it was worth joining, "
-                + "and whether to switch to a new model.",
+                + "and whether to switch to a new model. After a run of a built-in network, this first trains the site's own.",
             "fedactors site results --kit kits/anna", "fedactors site results --kit kits/anna --run heart-study --json")
         {
             run,
@@ -20,6 +20,7 @@ internal static class SiteResultsCommand
     /// <param name="run">Null for all runs.</param>
     private static void Print(SiteRecords site, string? run, ParseResult parsed)
     {
+        CompleteOffered(site, run);
         IReadOnlyList<SiteResult> all = site.Results();
         SiteResult[] chosen = [.. all.Where(each => run is null || each.Run == run)];
         ModelFolder[] models = [.. site.Models.List().Where(each => run is null || each.Record.Run == run)];
@@ -31,6 +32,27 @@ internal static class SiteResultsCommand
                 .And("models", JsonAnswer.List(models, ToJson)),
             chosen.SelectMany(Lines).Concat(ListModels(site, models)).Skip(1).DefaultIfEmpty(None(run, all))
                 .Select(SafeText.Visible));
+    }
+
+    /// <summary>Trains the site's own network of one run, if that waits for a request. A failure hides no other result.</summary>
+    /// <param name="run">Null for the latest run.</param>
+    private static void CompleteOffered(SiteRecords site, string? run)
+    {
+        run ??= site.Results() is [.., var latest] ? latest.Run : null;
+        if (run is null || new SiteResults(site.State).Find(run, TestComparison.Name)?.Result.Kind != TestComparison.OfferedKind)
+        {
+            return;
+        }
+
+        try
+        {
+            RequestedComparison.Complete(site, run, announce: () => Terminal.Errors.Note(
+                $"training this site's own network to compare it with that of run {SafeText.Line(run)}; this is done once"));
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            ErrorLine.Warn([$"this site's own network was not compared: {HostFailure.MessageOf(error)}"]);
+        }
     }
 
     private static JsonNode ToJson(ModelFolder folder) => folder.ListChoices().Aggregate(

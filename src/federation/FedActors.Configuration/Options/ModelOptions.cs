@@ -180,6 +180,8 @@ internal sealed record TrainerOptions
 
     public int Threads { get; init; } = 1;
 
+    public bool ComparesAlone { get; init; }
+
     /// <summary>The options with which torchrun starts an installed script; empty for a single process.</summary>
     public IReadOnlyList<string> Torchrun { get; init; } = [];
 

@@ -265,6 +265,10 @@ internal static class TrainerSettings
             "The number of CPU threads of each trainer process. With more than one, the last digits of the model can depend on "
             + "this number.")
             .In(OrAnyNode(Process))
+        .Set("compare-alone", Flag, o => o.ComparesAlone,
+            "Whether each site also trains a built-in network alone at the end of a run, only to compare it with the run's. If "
+            + "false, fedactors site results does that on request. A table's combined model does not depend on this setting.")
+            .OmittedIfUsual().In(OrAnyNode(Model(ModelKind.Mlp, ModelKind.Cnn, ModelKind.Resnet18, ModelKind.Lstm)))
         .Set("torchrun", Texts, o => o.Torchrun,
             "The options with which PyTorch's torchrun starts this site's installed script as several processes, such as "
             + "[--standalone, \"--nproc-per-node=4\"]. They count as one site. Code that a run brings stays a single process.")

@@ -43,6 +43,15 @@ internal static class LocalComparisons
             return summary with { ComparisonNote = Omitted(obstacle) };
         }
 
+        string Name(int site) => run.NameOf?.Invoke(site) ?? task.SiteNames?[site] ?? $"site {site}";
+        if (models is null && networks.AwaitsRequest)
+        {
+            const string Advice = $"own networks are trained only on request. Add --set {NetworkComparisons.Setting}=true";
+            SiteComparison Decline(int site) =>
+                new(Name(site), TestComparison.None(networks.FindObstacle(site, task.Strategy) ?? Advice));
+            return summary with { Comparisons = [.. sites.Select(Decline)] };
+        }
+
         if (task.Processes is not null)
         {
             run.Log.Noted?.Invoke(Progress);
@@ -52,8 +61,8 @@ internal static class LocalComparisons
         {
             Comparisons = Run(
                 models?.Comparisons ??
-                [.. sites.Select(site => (run.NameOf?.Invoke(site) ?? task.SiteNames?[site] ?? $"site {site}",
-                    networks.Of(site, task.Strategy, model, options.Seed, options.Run.Local.ClassWeights)))],
+                [.. sites.Select(site =>
+                    (Name(site), networks.Of(site, task.Strategy, model, options.Seed, options.Run.Local.ClassWeights)))],
                 summary.Threads, stop),
         };
     }

@@ -3,8 +3,14 @@ namespace FedActors.Federation.Tabular;
 /// <summary>Prepares each site's comparison of a built-in network with one that the site trains alone.</summary>
 internal sealed class NetworkComparisons(FederationOptions options, SiteExamples examples)
 {
+    public const string Setting = "trainer.compare-alone";
+
     // Parameters do not measure the work of convolutions and recurrences, so the bound for TorchSharp counts examples.
     private const int TorchExamplesMax = 20_000;
+
+    /// <summary>Whether the own model is trained only if someone asks. A model without hidden layers costs little.</summary>
+    public bool AwaitsRequest =>
+        !options.Trainer.ComparesAlone && (options.Model.IsBuiltInNetwork || options.Model.Kind == ModelKind.Mlp);
 
     /// <inheritdoc cref="TaskInputs.Start"/>
     private TrainerMessage.Start? Start { get; init; }
@@ -20,6 +26,31 @@ internal sealed class NetworkComparisons(FederationOptions options, SiteExamples
         : examples.Train[0].TargetCount > 1 ? "the model predicts several numbers" : null;
 
     public bool HasTestRows(int site) => examples.OwnTestOf(site).Rows.Count > 0;
+
+    /// <summary>Returns why one site cannot compare, or null. It trains nothing.</summary>
+    public string? FindObstacle(int site, Strategy strategy)
+    {
+        (ExampleSet own, (ExampleSet test, int[]? groups)) = (examples.Train[site], examples.OwnTestOf(site));
+        return Obstacle(strategy) ?? TestComparison.FindObstacle(
+            TrainedFolds.TargetOf(own.ClassCount), own.ListOutcomes(), test.ListOutcomes(),
+            groups ?? [.. Enumerable.Range(0, test.Count)]);
+    }
+
+    /// <summary>Returns a number that changes with any example of a site, and with its side of the split.</summary>
+    public ulong HashExamples(int site)
+    {
+        ulong hash = 0;
+        foreach (ExampleSet side in (ExampleSet[])[examples.Train[site], examples.OwnTestOf(site).Rows])
+        {
+            hash = ContentHash.Mix(hash + (ulong)side.Count);
+            foreach ((int row, double outcome) in side.ListOutcomes().Index())
+            {
+                hash = ContentHash.Mix(hash ^ side.HashRow(row, outcome));
+            }
+        }
+
+        return hash;
+    }
 
     public DeferredComparison Of(int site, Strategy strategy, ModelVector exported, ulong seed, ClassWeights? weights)
     {

@@ -226,7 +226,7 @@ internal sealed class Scenario
         return run with
         {
             Rehearsed = sites,
-            Trainer = first.Trainer,
+            Trainer = first.Trainer with { ComparesAlone = first.Trainer.ComparesAlone || run.Trainer.ComparesAlone },
             Model = run.Model with { Script = installed.Script, Assembly = installed.Assembly, Class = installed.Class },
         };
     }

@@ -29,12 +29,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
             Model = description is null || !options.Federation.Model.IsOfSiteCode ? options.Federation.Model
                 : ScriptInputs.Over(description.Method.Script, options.Federation.Model),
             Protection = description?.Offer(),
-            Data = Data?.Rows?.Data ?? (options.Federation.Data is var own && description?.Data is { } asked
-                ? own with
-                {
-                    Request = own.Request with { TestShare = asked.TestShare ?? own.Request.TestShare },
-                    Split = asked.Shuffled == true ? SplitKind.Shuffled : own.Split,
-                } : own),
+            Data = Data?.Rows?.Data ?? ApplySplit(options.Federation.Data, description?.Data),
         },
     };
 
@@ -124,6 +119,13 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
 
     /// <summary>The rows of a training run if people have several, which raises the threshold of sums and scores.</summary>
     private SiteRows? RepeatingRows => !IsOpen && Data?.Rows is { People.Repeat: true } rows ? rows : null;
+
+    /// <summary>Applies a run's test fraction and split method to data that are not the site's own table.</summary>
+    public static DataOptions ApplySplit(DataOptions own, DataRequest? asked) => asked is null ? own : own with
+    {
+        Request = own.Request with { TestShare = asked.TestShare ?? own.Request.TestShare },
+        Split = asked.Shuffled == true ? SplitKind.Shuffled : own.Split,
+    };
 
     /// <summary>Returns why the run's project forbids a sum with these sites, as a clause, or null.</summary>
     public string? ValidatePeers(IEnumerable<string> sites) =>

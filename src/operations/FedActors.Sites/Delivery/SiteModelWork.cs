@@ -12,8 +12,7 @@ namespace FedActors.Sites.Delivery;
 internal sealed class SiteModelWork(SiteContext site, ModelFolder folder)
 {
     private readonly ModelRecord _record = folder.Record;
-    private readonly DataRequest _request =
-        folder.Record.Data! with { SharesHoldOut = folder.Record.SharesHoldOut, Table = folder.Record.Columns };
+    private readonly DataRequest _request = folder.Record.RestoreRequest()!;
     private readonly NodeOptions _options = site.OpenDataSet(folder.Record.Data!.Set)
         ?? throw new MalformedInputException("node.data-sets", "the node no longer offers the run's data set.");
 

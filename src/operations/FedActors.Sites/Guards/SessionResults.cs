@@ -10,6 +10,9 @@ internal sealed class SessionResults(RunGuard run, SessionPlan plan, RunGate gat
     // The joined run, if the site compares its model with its own. Cross-validation does that itself, on more rows.
     private volatile string? _comparedRun;
 
+    // The folder for the joined run's model; null if the site gets none, so that it cannot compare later.
+    private volatile ModelFolder? _joinedFolder;
+
     // The models of the joined run, until the site's part in it is over.
     private IReadOnlyList<ModelFolder> _expected = [];
 
@@ -41,6 +44,8 @@ internal sealed class SessionResults(RunGuard run, SessionPlan plan, RunGate gat
         {
             _expected = _node.Models.Expect(part);
         }
+
+        _joinedFolder = _expected is [var only] ? only : null;
     }
 
     public void Observe(ClientEffect effect)
@@ -77,10 +82,22 @@ internal sealed class SessionResults(RunGuard run, SessionPlan plan, RunGate gat
 
     private void Compare(string name, Strategy strategy, ModelVector exported, TrainingTask last)
     {
-        if (_comparedRun is not null)
+        if (_comparedRun is null)
         {
-            NetworkComparisons own = NetworkComparisons.Find(plan.Task!.Inputs)!;
-            _node.Comparisons.Add(name, own.Of(plan.Task.Part, strategy, exported, last.RunSeed, last.Local.ClassWeights));
+            return;
         }
+
+        NodeTask task = plan.Task!;
+        NetworkComparisons own = NetworkComparisons.Find(task.Inputs)!;
+        if (!own.AwaitsRequest || _joinedFolder is not { } folder)
+        {
+            _node.Comparisons.Add(name, own.Of(task.Part, strategy, exported, last.RunSeed, last.Local.ClassWeights));
+            return;
+        }
+
+        AnalysisResult result = own.FindObstacle(task.Part, strategy) is { } reason
+            ? TestComparison.None(reason)
+            : RequestedComparison.Offer(folder, task, last);
+        _node.Site.Keep(name, result, run.Log);
     }
 }

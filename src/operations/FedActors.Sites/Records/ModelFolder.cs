@@ -29,6 +29,8 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
 
     private string ResultFile => Path.Combine(Root, "result.json");
 
+    private string ComparisonFile => Path.Combine(Root, "comparison.json");
+
     /// <summary>Returns null if the folder has no record. A damaged record becomes the folder's problem.</summary>
     public static ModelFolder? Read(string root)
     {
@@ -60,6 +62,24 @@ internal sealed record ModelFolder(string Root, ModelRecord Record)
     /// <inheritdoc cref="SiteResults.Find"/>
     public SiteResult? FindResult() =>
         Record.Stage == ModelStage.Complete && File.Exists(ResultFile) ? SiteResults.Read(ResultFile) : null;
+
+    /// <exception cref="MalformedInputException">The file is damaged.</exception>
+    public ComparisonTerms? FindComparisonTerms()
+    {
+        try
+        {
+            return File.Exists(ComparisonFile)
+                ? JsonSerializer.Deserialize(DurableFile.ReadAllBytes(ComparisonFile), AgreementJson.Default.ComparisonTerms)
+                : null;
+        }
+        catch (JsonException)
+        {
+            throw new MalformedInputException(ComparisonFile, "this file is damaged. Restore it.");
+        }
+    }
+
+    public void SaveComparisonTerms(ComparisonTerms terms) =>
+        Write(ComparisonFile, JsonSerializer.SerializeToUtf8Bytes(terms, AgreementJson.Default.ComparisonTerms));
 
     /// <param name="recall">See <see cref="EarlierSiteModel.Recall"/>.</param>
     public EarlierSiteModel ReadAsEarlier(Func<TestRowsOf, RowPast> recall) => new(

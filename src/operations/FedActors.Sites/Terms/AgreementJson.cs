@@ -23,4 +23,5 @@ namespace FedActors.Sites.Terms;
 [JsonSerializable(typeof(StatementUpload))]
 [JsonSerializable(typeof(StatementReceipt))]
 [JsonSerializable(typeof(ModelRecord))]
+[JsonSerializable(typeof(ComparisonTerms))]
 internal sealed partial class AgreementJson : JsonSerializerContext;

@@ -48,6 +48,9 @@ internal sealed record ModelRecord(string Run, ModelStage Stage, DateTimeOffset 
 
     /// <summary>Why the work has stopped at this stage, in sentences.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Returns <see cref="Data"/> with the parts that its JSON omits.</summary>
+    public DataRequest? RestoreRequest() => Data is null ? null : Data with { SharesHoldOut = SharesHoldOut, Table = Columns };
 }
 
 internal enum ModelStage
