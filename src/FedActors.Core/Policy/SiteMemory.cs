@@ -31,6 +31,24 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     public Func<SpentPrivacy, bool>? Affords { get; init; }
 
     /// <summary>
+    /// Asks the host to call <see cref="Flush"/> shortly. A commit then waits for the next save, which precedes the site's next
+    /// task. A kill in between is like the loss of the message, which is never acknowledged. Null saves each commit at once.
+    /// </summary>
+    public Action? FlushSoon { get; set; }
+
+    /// <summary>Saves the changes that are waiting, if there are any.</summary>
+    public void Flush()
+    {
+        lock (_gate)
+        {
+            if (_unsaved > 0)
+            {
+                Change(_state, mustBeSaved: false);
+            }
+        }
+    }
+
+    /// <summary>
     /// Batches the saving of a run's round numbers until the returned object is disposed. This suits query rounds, which take
     /// milliseconds and disclose nothing new if repeated. Changes to limits, cohorts and detected contradictions are still
     /// saved immediately.
@@ -212,7 +230,13 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
 
             (string RunId, SeenRun Seen)[] runs = [.. _state.Runs];
             runs[index] = (runId, after);
-            Change(_state with { Runs = runs }, mustBeSaved: false, mayWait: after.Flaw is null && _batched.Contains(runId));
+            bool isBatched = _batched.Contains(runId), mayWait = after.Flaw is null && (isBatched || FlushSoon is not null);
+            Change(_state with { Runs = runs }, mustBeSaved: false, mayWait);
+            if (mayWait && !isBatched)
+            {
+                FlushSoon?.Invoke();
+            }
+
             return seen.Flaw is null ? after.Flaw : null;
         }
     }
@@ -249,9 +273,9 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
         {
             lock (memory._gate)
             {
-                if (memory._batched.Remove(runId) && memory._unsaved > 0)
+                if (memory._batched.Remove(runId))
                 {
-                    memory.Change(memory._state, mustBeSaved: false);
+                    memory.Flush();
                 }
             }
         }

@@ -32,6 +32,31 @@ public sealed class FileSiteMemoryTests : IDisposable
     }
 
     [Fact]
+    public void A_commit_is_saved_with_the_next_task_or_by_the_timer_and_a_contradiction_at_once()
+    {
+        var time = new HeldTimer();
+        SiteMemory memory = FileSiteMemory.Open(_directory["state"], () => default, _troubles.Add, time: time);
+        void Commit(int round, string record) =>
+            memory.Commit("a", new(new RoundNumber(round), null, Sha256Digest.Of(System.Text.Encoding.UTF8.GetBytes(record))));
+        int ReadCommitted() => Open().Find("a")!.Committed.Value;
+
+        memory.Begin("a", new RoundNumber(1), perDayMax: null);
+        Commit(1, "first");
+        Assert.Equal(0, ReadCommitted());
+        memory.Begin("a", new RoundNumber(2), perDayMax: null);
+        Assert.Equal(1, ReadCommitted());
+
+        time.FireIfSet();
+        Commit(2, "second");
+        Assert.Equal(1, ReadCommitted());
+        time.FireIfSet();
+        Assert.Equal(2, ReadCommitted());
+
+        Commit(2, "another");
+        Assert.NotNull(Open().Find("a")!.Flaw);
+    }
+
+    [Fact]
     public void Openings_are_counted_by_their_model_over_lives_and_a_file_that_knows_none_is_read()
     {
         Sha256Digest model = Sha256Digest.Of("model"u8);
@@ -101,4 +126,31 @@ public sealed class FileSiteMemoryTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     private SiteMemory Open() => FileSiteMemory.Open(_directory["state"], () => new DateOnly(2026, 11, 23), _troubles.Add);
+
+    private sealed class HeldTimer : TimeProvider, ITimer
+    {
+        private Action? _callback;
+        private bool _isSet;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _callback = () => callback(state);
+            return this;
+        }
+
+        public bool Change(TimeSpan dueTime, TimeSpan period) => _isSet = dueTime != Timeout.InfiniteTimeSpan;
+
+        public void FireIfSet()
+        {
+            if (_isSet)
+            {
+                _isSet = false;
+                _callback!();
+            }
+        }
+
+        public void Dispose() => _isSet = false;
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
 }

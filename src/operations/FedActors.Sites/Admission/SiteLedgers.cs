@@ -30,7 +30,7 @@ internal sealed class SiteLedgers(ILogger log)
     /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public SiteMemory Memory(NodeOptions options) => Open(options, () => FileSiteMemory.Open(
         options.State, Today, trouble => log.Event(LogLevel.Warning, "memory", trouble), options.Rules.Policy,
-        ReportWriteFailure));
+        ReportWriteFailure, TimeProvider.System));
 
     /// <exception cref="MalformedInputException">The ledger file is damaged.</exception>
     public ExampleLedger Examples(NodeOptions options) =>

@@ -4,7 +4,7 @@ namespace FedActors.Sites.Guards;
 internal static class NodeClient
 {
     /// <param name="metrics">The metrics that the site may disclose in addition to updates.</param>
-    public static ClientMachine Create(RunGuard guard, SessionPlan plan, MetricsPolicy metrics, SiteRun? part)
+    public static ClientMachine Create(RunGuard guard, SessionPlan plan, MetricsPolicy metrics, SiteRun? part, SiteMemory memory)
     {
         (NodeOptions options, NodeTask? task) = (plan.Options, plan.Task);
         QuerySite? queries = (plan.Work as SessionWork.Queries)?.Approved;
@@ -14,7 +14,7 @@ internal static class NodeClient
             Trust = TrustOf(guard)?.Among(queries?.Peers),
             Policy = options.Rules.Policy,
             Metrics = metrics,
-            Memory = guard.Node.Site.Ledgers.Memory(options),
+            Memory = memory,
             Dimension = task?.Shape.Dimension,
             Queries = queries,
         };

@@ -10,6 +10,7 @@ internal sealed class SessionGuard(RunGuard run, SessionPlan plan, SessionTerms 
         plan.Task is { } task ? new GuardedTraining(run, plan.Options, task, terms) : null;
     private readonly SessionResults _results = new(run, plan, terms.Gate);
     private ExitSession? _exit;
+    private SiteMemory? _memory;
 
     public string? Run => Part?.Run;
 
@@ -44,7 +45,8 @@ internal sealed class SessionGuard(RunGuard run, SessionPlan plan, SessionTerms 
             _results.Review(_training.CreateModels(), _exit);
         }
 
-        ClientMachine machine = NodeClient.Create(run, plan, _exit.Metrics, Part);
+        _memory = _ledgers.Memory(plan.Options);
+        ClientMachine machine = NodeClient.Create(run, plan, _exit.Metrics, Part, _memory);
         if (machine.Sum is QueryClient sums && answerer is not null)
         {
             _exit.FollowUps = new(
@@ -100,6 +102,7 @@ internal sealed class SessionGuard(RunGuard run, SessionPlan plan, SessionTerms 
         run.Exit.WriteFailed -= OnWriteFailed;
         _ledgers.WriteFailed -= OnWriteFailed;
         _results.StopReview();
+        _memory?.Flush();
         WriteReceipts();
         await Exit.DisposeAsync();
         _results.CollectModels();

@@ -4,6 +4,10 @@ namespace FedActors.Sites.State;
 /// Stores a site's finished update in a directory: the values in their safetensors wire format, and the task as JSON. An update
 /// that is damaged, or was trained on other data or by another trainer, is reported and discarded.
 /// </summary>
+/// <remarks>
+/// The files survive a kill of the process. They are not flushed, because most are deleted within seconds, and the operating
+/// system writes the others by itself. The digest detects damage from a power failure, after which the site trains again.
+/// </remarks>
 internal sealed class FileFinishedUpdates : IFinishedUpdates
 {
     private readonly string _values;
@@ -18,6 +22,7 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
     /// </param>
     public FileFinishedUpdates(string directory, string setting, Action<string> report)
     {
+        directory = Path.GetFullPath(directory);
         DurableFile.CreateDirectory(directory);
         _values = Path.Combine(directory, "finished.safetensors");
         _question = Path.Combine(directory, "finished.json");
@@ -29,8 +34,10 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
         lock (_lock)
         {
             // Write the task file last. The values are ignored unless a matching task file exists.
-            DurableFile.Replace(_values, file => Write(file, update.Update));
-            DurableFile.Replace(_question, file => JsonSerializer.Serialize(file, Kept.Of(update, _setting), StateJson.Default.Kept));
+            Drop();
+            WriteValues(update.Update);
+            byte[] task = JsonSerializer.SerializeToUtf8Bytes(Kept.Of(update, _setting), StateJson.Default.Kept);
+            DurableFile.Replace(_question, file => file.Write(task), isDurable: false);
         }
     }
 
@@ -57,6 +64,22 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
         {
             File.Delete(_question);
             File.Delete(_values);
+        }
+    }
+
+    private void WriteValues(LocalUpdate.Ready update)
+    {
+        try
+        {
+            // Linux's ext4 would start to write the file to disk if it were truncated, or renamed over another.
+            using var file = new FileStream(_values, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0);
+            Write(file, update);
+        }
+        catch (IOException)
+        {
+            // A part of the values is useless, and may have filled the disk.
+            DurableFile.Discard(_values);
+            throw;
         }
     }
 

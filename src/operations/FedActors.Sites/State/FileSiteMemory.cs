@@ -11,15 +11,20 @@ internal static class FileSiteMemory
     // A copy of the client-level cost, which must outlast a history that is deleted to restart a run.
     private const string SpentName = "client-ledger.json";
 
+    // The next task usually arrives together with a commit, and one write then saves both.
+    private static readonly TimeSpan CommitWaitMax = TimeSpan.FromMilliseconds(100);
+
     /// <param name="policy">The site's policy, whose <c>total-epsilon-max</c> limits the spending of all runs together.</param>
     /// <param name="writeFailed">Called with each error that <paramref name="report"/> describes.</param>
+    /// <param name="time">Lets a commit wait briefly for the next write. The caller must flush before it ends.</param>
     public static SiteMemory Open(
         string directory, Func<DateOnly> today, Action<string> report, SitePolicy? policy = null,
-        Action<Exception>? writeFailed = null)
+        Action<Exception>? writeFailed = null, TimeProvider? time = null)
     {
         DurableFile.CreateDirectory(directory);
+        SiteState state = (Load(Path.Combine(directory, FileName)) ?? SiteState.Empty) with { Spent = ReadSpent(directory) };
+        directory = Path.GetFullPath(directory);
         string path = Path.Combine(directory, FileName), copy = Path.Combine(directory, SpentName);
-        SiteState state = (Load(path) ?? SiteState.Empty) with { Spent = ReadSpent(directory) };
         SpentPrivacy copied = default;
         bool SaveBoth(SiteState next)
         {
@@ -31,10 +36,16 @@ internal static class FileSiteMemory
             return Save(path, next, report, writeFailed) && copied == next.Spent;
         }
 
-        return new SiteMemory(today, state, SaveBoth)
+        var memory = new SiteMemory(today, state, SaveBoth)
         {
             Affords = policy?.TotalEpsilonMax is { } most ? spent => spent.Epsilon(policy.TotalDelta) <= most : null,
         };
+        if (time?.CreateTimer(_ => memory.Flush(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan) is { } timer)
+        {
+            memory.FlushSoon = () => timer.Change(CommitWaitMax, Timeout.InfiniteTimeSpan);
+        }
+
+        return memory;
     }
 
     /// <summary>Returns what client-level privacy has cost so far, without changing the directory.</summary>

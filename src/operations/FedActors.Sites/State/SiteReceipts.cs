@@ -14,7 +14,7 @@ internal sealed class SiteReceipts
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(countMax, 1);
         DurableFile.CreateDirectory(directory);
-        (_directory, _countMax) = (directory, countMax);
+        (_directory, _countMax) = (Path.GetFullPath(directory), countMax);
         _kept = new Queue<string>(new DirectoryInfo(directory).EnumerateFiles("*.json").OrderBy(file => file.LastWriteTimeUtc).ThenBy(file => file.Name, StringComparer.Ordinal).Select(file => file.FullName));
     }
 
