@@ -103,6 +103,22 @@ public sealed class BlobEndpointTests
     }
 
     [Fact]
+    public async Task A_large_blob_is_looked_up_once_for_all_sites_and_again_if_its_file_is_gone()
+    {
+        await using SeedFixture seed = await SeedFixture.Start();
+        byte[] bytes = Bytes(BlobLookup.SmallBytesMax + 1);
+        Sha256Digest digest = seed.Blobs.Add(bytes);
+        using HttpClient first = seed.Http(), second = seed.Http("hospital-b");
+
+        Assert.Equal(bytes, await Body(await first.Get(WirePaths.Blob(digest))));
+        Assert.Equal(bytes, await Body(await second.Get(WirePaths.Blob(digest))));
+        Assert.Equal(1, seed.Blobs.Lookups);
+
+        seed.Blobs.Delete(digest);
+        Assert.Equal(Reasons.UnknownBlob, (await (await first.Ask(HttpMethod.Get, WirePaths.Blob(digest))).Problem()).Reason);
+    }
+
+    [Fact]
     public async Task Lookups_beyond_the_bound_are_refused_and_may_be_tried_again()
     {
         await using SeedFixture seed = await SeedFixture.Start();

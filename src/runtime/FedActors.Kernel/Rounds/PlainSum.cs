@@ -20,7 +20,12 @@ internal sealed class PlainSum : ISumProtocol
 
     private sealed class Work(IRangeRunner? ranges) : ISumWork
     {
+        // One thread adds fewer values than this in about the time that it takes to wake another and to wait for it.
+        private const int SharedValuesMin = 1 << 18;
+
         private ModelSum? _sum;
+
+        private IRangeRunner? Ranges => _sum!.Dimension < SharedValuesMin ? null : ranges;
 
         public bool IsIntact => _sum!.IsIntact;
 
@@ -31,7 +36,7 @@ internal sealed class PlainSum : ISumProtocol
         }
 
         public string? Add(FoldOrder order, IUpdateSource body) =>
-            (order.IsRegion ? _sum!.Add(body, order.Weight, ranges) : _sum!.Fold(body, order.Weight, ranges)).Refusal;
+            (order.IsRegion ? _sum!.Add(body, order.Weight, Ranges) : _sum!.Fold(body, order.Weight, Ranges)).Refusal;
 
         public IClosedSum Total() => _sum!;
     }

@@ -6,11 +6,11 @@ namespace FedActors.Network.Server;
 
 /// <summary>
 /// Serves immutable blobs by digest, whole or in ranges. Large blobs are streamed from files, and small ones are cached in
-/// memory.
+/// memory. All sites of a round ask for the same blob, so only the first request looks it up in the store.
 /// </summary>
 internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
 {
-    private const int SmallMax = 16;
+    private const int RecentMax = 16;
 
     // The maximum number of attempts to open a blob, because a cached file can be evicted between being looked up and being
     // opened.
@@ -18,7 +18,7 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
 
     private static readonly TimeSpan LookupWait = TimeSpan.FromMilliseconds(200);
 
-    private readonly ConcurrentDictionary<Sha256Digest, byte[]> _small = new();
+    private readonly ConcurrentDictionary<Sha256Digest, FoundBlob> _recent = new();
     private readonly BlobLookup _lookup = new(blobs);
 
     /// <summary>Returns whether operators are denied access to a blob.</summary>
@@ -86,7 +86,7 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
         {
             if (lane.Attachments.Find(digest) is { } attachment)
             {
-                return await Send(context, digest, attachment);
+                return await Send(context, digest, new MemoryStream(attachment, writable: false));
             }
         }
 
@@ -110,9 +110,9 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             return Unknown(digest);
         }
 
-        if (_small.TryGetValue(digest, out byte[]? bytes))
+        if (OpenRecent(digest) is { } recent)
         {
-            return await Send(context, digest, bytes);
+            return await Send(context, digest, recent);
         }
 
         for (int attempt = 1; ; attempt++)
@@ -133,13 +133,8 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
                     return Unknown(digest);
                 }
 
-                if (found.Small is { } small)
-                {
-                    Keep(digest, small);
-                    return await Send(context, digest, small);
-                }
-
-                return await Send(context, digest, new FileStream(FoundBlob.OpenFile(found.Path), FileAccess.Read, bufferSize: 0));
+                Keep(digest, found);
+                return await Send(context, digest, found.Open());
             }
             catch (FileNotFoundException) when (attempt < OpeningsMax)
             {
@@ -157,17 +152,28 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
         404, Reasons.UnknownBlob, $"There is no blob {digest.Short} in the store; models of old rounds are not kept.",
         Retryable: false);
 
-    private void Keep(Sha256Digest digest, byte[] bytes)
+    private void Keep(Sha256Digest digest, FoundBlob found)
     {
-        if (_small.Count >= SmallMax)
+        if (_recent.Count >= RecentMax)
         {
-            _small.Clear();
+            _recent.Clear();
         }
 
-        _small.TryAdd(digest, bytes);
+        _recent[digest] = found;
     }
 
-    private Task<Problem?> Send(HttpContext context, Sha256Digest digest, byte[] bytes) => Send(context, digest, new MemoryStream(bytes, writable: false));
+    /// <returns>Null if the blob must be looked up, for example because its file has been evicted.</returns>
+    private Stream? OpenRecent(Sha256Digest digest)
+    {
+        try
+        {
+            return _recent.GetValueOrDefault(digest)?.Open();
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
 
     private async Task<Problem?> Send(HttpContext context, Sha256Digest digest, Stream blob)
     {

@@ -110,6 +110,9 @@ internal sealed class BlobLookup(IBlobStore blobs)
 /// <param name="Small">The content if the blob is small; otherwise null.</param>
 internal sealed record FoundBlob(string Path, byte[]? Small)
 {
+    public Stream Open() => Small is { } bytes
+        ? new MemoryStream(bytes, writable: false) : new FileStream(OpenFile(Path), FileAccess.Read, bufferSize: 0);
+
     /// <summary>Opens the file in a mode that allows it to be deleted while open.</summary>
     public static SafeFileHandle OpenFile(string path) =>
         File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, FileOptions.SequentialScan);

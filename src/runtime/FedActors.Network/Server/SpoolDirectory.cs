@@ -17,7 +17,7 @@ internal sealed class SpoolDirectory
     /// <param name="place">Creates a file, given its initial path and its path when complete.</param>
     public SpoolDirectory(string root, Func<string, string, SpoolPlace> place)
     {
-        (_root, _place) = (root, place);
+        (_root, _place) = (Path.GetFullPath(root), place);
         try
         {
             Directory.CreateDirectory(root);
