@@ -36,7 +36,7 @@ public sealed record AggregatorPorts : RoundPorts
     /// <summary>
     /// Whether the next model overwrites the current one in place, so that a round needs no memory beyond the model and the
     /// sum. The model store must then keep no references to the model's array, and must be able to reload the current model if
-    /// an attempt fails.
+    /// an attempt fails. The same holds for <see cref="ServerVectors"/>.
     /// </summary>
     public bool ClosesInPlace { get; init; }
 

@@ -8,10 +8,14 @@ internal sealed class ServerMemory(AggregatorPorts ports)
 {
     private ModelVector? _present;
     private ModelVector? _next;
+    private RoundRecord? _last;
+    private int _sharedLength;
+    private bool _isOverwritten;
 
     /// <summary>Loads the vectors of the last committed round, or initialises them.</summary>
     public void Open(int sharedLength, RoundRecord? last)
     {
+        (_sharedLength, _last) = (sharedLength, last);
         if (last is null || ports.Strategy.ServerVectors.Count == 0)
         {
             _present = SharedLayout.InitialServer(SharedLayout.ModelLength(sharedLength, ports.Strategy), ports.Strategy);
@@ -29,19 +33,28 @@ internal sealed class ServerMemory(AggregatorPorts ports)
     }
 
     /// <summary>
-    /// Returns a working copy for the round being closed, float32[d] per vector; empty if the strategy has none.
+    /// Returns the vectors that the round being closed may change, float32[d] each; empty if the strategy has none. If a round
+    /// closes in place, these are the present vectors, and an attempt that is not committed makes the next one load them again.
     /// </summary>
     public Span<float> Begin()
     {
-        _next = _present?.Copy();
+        if (_isOverwritten)
+        {
+            _present = _next = null;
+            Open(_sharedLength, _last);
+        }
+
+        _isOverwritten = ports.ClosesInPlace;
+        _next = _isOverwritten ? _present : _present?.Copy();
         return _next is null ? default : _next.Values;
     }
 
-    /// <summary>Stores the working copy durably and returns its digest, or null if there is none.</summary>
+    /// <summary>Stores the changed vectors durably and returns its digest, or null if there is none.</summary>
     public Sha256Digest? Put() => _next is null ? null : Store().Put(_next);
 
-    /// <summary>Makes the working copy current, once the round is committed.</summary>
-    public void Commit() => (_present, _next) = (_next ?? _present, null);
+    /// <summary>Makes the changed vectors current, once the round is committed.</summary>
+    public void Commit(RoundRecord committed) =>
+        (_present, _next, _last, _isOverwritten) = (_next ?? _present, null, committed, false);
 
     private Core.Edges.IModelStore Store() => ports.ServerVectors ?? throw new InvariantBrokenException(
         $"The strategy {ports.Strategy.Name} has server vectors, but this aggregator has no store for them.");

@@ -159,7 +159,7 @@ internal sealed class TrainingAggregation : IAggregation
     {
         _spare = _ports.ClosesInPlace && !_isModelOverwritten ? _model : null;
         (_model, _next, _isModelOverwritten) = (_next!, null, false);
-        _memory.Commit();
+        _memory.Commit(committed);
         _ruled?.Before = committed.Model;
     }
 

@@ -1,7 +1,10 @@
 using FedActors.Core;
+using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
 using FedActors.Core.Safetensors;
+using FedActors.Core.Strategies;
+using FedActors.Core.Tests.Strategies;
 
 namespace FedActors.Core.Tests.Execution;
 
@@ -44,6 +47,35 @@ public sealed class CloseInPlaceTests
         Round(bench, 2, 1);
         Assert.Equal(inPlace ? failures : 0, bench.Finds);
         AssertModel(bench);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Attempt_that_closed_and_was_not_committed_leaves_the_servers_momentum_as_it_was(int failingRound)
+    {
+        (Sha256Digest, Sha256Digest?) Run(bool inPlace, int failing)
+        {
+            Strategy momentum = StrategyCatalogue.BuiltIn.Create("fedavgm", new GivenSettings(), out _);
+            var bench = new RoundExecutorBench { ClosesInPlace = inPlace, Strategy = momentum };
+            bench.Options = bench.Options with { RoundsMax = 2 };
+            bench.Spawn().Joins(2);
+            for (int round = 1; round <= 2; round++)
+            {
+                if (round == failing)
+                {
+                    FailOnce(bench);
+                    Round(bench, round, 1);
+                    bench.Kit.Advance(TimeSpan.FromSeconds(4));
+                }
+
+                Round(bench, round, round == failing ? 2 : 1);
+            }
+
+            return (bench.Records[1].NextModel, bench.Records[1].ServerVectors);
+        }
+
+        Assert.Equal(Run(inPlace: false, failing: 0), Run(inPlace: true, failingRound));
     }
 
     [Fact]

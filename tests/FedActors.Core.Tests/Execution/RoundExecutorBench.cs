@@ -51,6 +51,8 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
     /// <summary>Whether models are overwritten in place. If so, the store keeps copies, as a file store would.</summary>
     public bool ClosesInPlace { get; init; }
 
+    public Strategy Strategy { get; init; } = new FedAvg();
+
     public Func<RunWish>? Wish { get; init; }
 
     public int FoldInTurnMax { get; init; } = 1000;
@@ -71,7 +73,7 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
 
     public RoundExecutorBench Spawn()
     {
-        var machine = new RunMachine(Options, new FedAvg(), new UniformSampler(), default);
+        var machine = new RunMachine(Options, Strategy, new UniformSampler(), default);
         var ports = new AggregatorPorts
         {
             Lead = TakeLease,
@@ -79,7 +81,8 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
             Models = this,
             UpdateStore = this,
             Links = this,
-            Strategy = new FedAvg(),
+            Strategy = Strategy,
+            ServerVectors = this,
             InitialModel = () => Initial,
             Wish = Wish,
             ClosesInPlace = ClosesInPlace,
