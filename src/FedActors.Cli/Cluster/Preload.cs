@@ -12,4 +12,11 @@ internal static class Preload
         _ = (AdminJson.Default.SeedStatus, AdminJson.Default.RunOrder, AdminJson.Default.RunRow);
         _ = (ResultJson.Default.StudyResult, StoredStudyJson.Default.StudyFacts);
     });
+
+    /// <summary>While <c>up</c> checks the settings, no other process runs yet. Later, this work would delay the results.</summary>
+    public static void ForUp() => Task.Run(() =>
+    {
+        _ = (AdminJson.Default.SeedStatus, AdminJson.Default.IReadOnlyListRunRow, AdminJson.Default.CentresSummary);
+        _ = (AdminJson.Default.RunReport, AdminJson.Default.ModelPlace);
+    });
 }

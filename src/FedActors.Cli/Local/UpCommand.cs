@@ -49,6 +49,7 @@ internal static class UpCommand
                 "--exit-when-run-ends does not open the dashboard, so --dashboard-port has no effect. Remove one of them.");
         }
 
+        Preload.ForUp();
         LossyConsole.GuardErrors();
         LossyConsole.GuardOutput();
         using FileStream held = Lock(federation);
@@ -60,14 +61,15 @@ internal static class UpCommand
         Console.Out.WriteLine(Screen.Printable($"Starting the seed node at {LocalFederation.AddressOf(port)} and the nodes of "
             + $"{string.Join(", ", federation.Sites)}. Logs: {federation.Logs}. Ctrl-C stops them."));
         int code;
-        var progress = new UpProgress(Console.Out, TimeProvider.System, stop.Token);
+        using var news = new AutoResetEvent(initialState: false);
+        var progress = new UpProgress(Console.Out, TimeProvider.System, stop.Token) { RunEnded = () => news.Set() };
         using (var processes = new LocalProcesses(federation, progress.Show) { Closing = progress.Close, ControlsNodes = true })
         {
             processes.Start(LocalFederation.SeedName);
             processes.StartAllSites(
                 sharesProcess: !parsed.GetValue(OwnProcesses) && (exits || federation.Sites.Count > OwnProcessesMax));
             using var control = new UpControl(federation, processes);
-            var monitor = new UpMonitor(federation, connection, processes, progress, parsed.IsBrief, stop.Token);
+            var monitor = new UpMonitor(federation, connection, processes, progress, news, parsed.IsBrief, stop.Token);
             code = monitor.Run(exits, onServing: () => Show(dashboard, parsed));
         }
 

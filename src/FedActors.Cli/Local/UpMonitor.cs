@@ -5,9 +5,10 @@ namespace FedActors.Cli.Local;
 /// <summary>
 /// Polls a local federation: reports why a run is waiting, saves the results of ended runs, and detects failures.
 /// </summary>
+/// <param name="news">Starts the next poll at once.</param>
 internal sealed class UpMonitor(
-    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, UpProgress progress, bool isBrief,
-    CancellationToken stop)
+    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, UpProgress progress, AutoResetEvent news,
+    bool isBrief, CancellationToken stop)
 {
     // The key under which waiting for the seed node is tracked. The other keys are run names, which are never empty.
     private const string Seed = "";
@@ -34,7 +35,7 @@ internal sealed class UpMonitor(
     public int Run(bool exits, Action onServing)
     {
         bool isServing = false;
-        while (!stop.WaitHandle.WaitOne(Interval))
+        while (WaitHandle.WaitAny([stop.WaitHandle, news], Interval) != 0)
         {
             // A node that has been restored can fail again.
             _dead = [.. _dead.Intersect(processes.ListExited())];
@@ -247,6 +248,8 @@ internal sealed class UpMonitor(
                 _results.Show(run, isStaying: !exits);
             }
 
+            // The list of runs was read before the wait for the results.
+            news.Set();
             _finished.Add(run.RunId);
             bool isPartial = (run.Partial ?? run.RefittedAs) is not null;
             _hasPartialRun |= isPartial;

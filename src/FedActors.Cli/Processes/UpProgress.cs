@@ -22,6 +22,9 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
     /// <summary>False if the processes' settings were generated, so that warnings about them are of no use.</summary>
     public bool ShowsSettings { get; init; } = true;
 
+    /// <summary>Called when the seed node logs the end of a run.</summary>
+    public Action? RunEnded { get; init; }
+
     /// <inheritdoc cref="HostLog.IsTerminal"/>
     public bool IsTerminal { get; init; } = !Console.IsOutputRedirected;
 
@@ -47,6 +50,11 @@ internal sealed partial class UpProgress(TextWriter output, TimeProvider time, C
                 string text = SkippedRounds().Replace(Message(entry), "");
                 string line = $"{time.GetLocalNow():HH:mm:ss} {(isOfSeed ? "" : $"{process}: ")}{text}";
                 output.WriteLine(Screen.Printable(IsTerminal && Field(entry, "event") == "round" ? RoundLine.Fit(line) : line));
+            }
+
+            if (!_isClosed && isOfSeed && Field(entry, "event") == "run-ended")
+            {
+                RunEnded?.Invoke();
             }
         }
     }
