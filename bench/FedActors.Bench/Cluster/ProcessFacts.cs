@@ -46,6 +46,28 @@ internal static class ProcessFacts
         return (long.Parse(fields[11], CultureInfo.InvariantCulture) + long.Parse(fields[12], CultureInfo.InvariantCulture)) / TicksPerSecond;
     }
 
+    /// <summary>Returns the processor time of a process and its living descendants, in seconds.</summary>
+    public static double TreeSeconds(int process) => ProcessorSeconds(process) + ListChildren(process).Sum(TreeSeconds);
+
+    public static List<int> ListChildren(int process)
+    {
+        List<int> children = [];
+        foreach (string thread in Directory.GetDirectories(Invariant($"/proc/{process}/task")))
+        {
+            try
+            {
+                children.AddRange(File.ReadAllText(Path.Combine(thread, "children"))
+                    .Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(id => int.Parse(id, CultureInfo.InvariantCulture)));
+            }
+            catch (IOException)
+            {
+                // The thread has ended.
+            }
+        }
+
+        return children;
+    }
+
     /// <summary>
     /// Returns the processor time of each thread, in seconds. Excludes the tiered compilation thread, which is nearly idle
     /// after a few minutes.

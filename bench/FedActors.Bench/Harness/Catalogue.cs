@@ -65,6 +65,8 @@ internal static class Catalogue
             PythonBench.Whole, PythonBench.SmallLora, PythonBench.LargeLora) { QuickParts = 1 },
         new("run-code", "ten successive scripts on one standing cluster, and the time to their first task", RunCodeBench.Run),
         new("round", "a FedAvg round on Fashion-MNIST, simulated and on the real scheduler", RoundBench.Simulated, RoundBench.InProcess),
+        new("round-cost", "the processor time of a round in a seed node and four nodes, beside Flower's plain server",
+            RoundCostBench.Small, RoundCostBench.Large) { QuickParts = 1, StartsOtherClone = true },
         new("export", "time that exporting to TensorBoard, MLflow and an OpenTelemetry collector adds to a "
             + "round", ExportBench.Run),
         new("learning", "accuracy of strategies, robust rules and compression in their intended scenarios, compared with FedAvg",

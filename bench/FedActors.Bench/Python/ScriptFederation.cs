@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using FedActors.Bench.Cluster;
 
 namespace FedActors.Bench.Python;
@@ -117,13 +116,11 @@ internal sealed class ScriptFederation : IDisposable
     {
         try
         {
-            return Directory.GetDirectories($"/proc/{process}/task")
-                .SelectMany(thread => File.ReadAllText($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                .Sum(child => ProcessFacts.Megabytes(int.Parse(child, CultureInfo.InvariantCulture), "VmHWM"));
+            return ProcessFacts.ListChildren(process).Sum(child => ProcessFacts.Megabytes(child, "VmHWM"));
         }
         catch (Exception error) when (error is IOException or InvalidOperationException)
         {
-            // A thread or the trainer has just ended.
+            // The trainer has just ended.
             return 0;
         }
     }
