@@ -11,7 +11,7 @@ internal sealed class TensorOptimiser(TrainerMessage.Train task, int parameters)
     // A parameter that takes part in only some batches has its own step count.
     private readonly int[] _steps = new int[parameters];
 
-    /// <summary>Updates one parameter in place. The gradient is overwritten.</summary>
+    /// <summary>Updates one parameter in place. The gradient can be overwritten.</summary>
     public void Step(int index, Tensor weights, Tensor gradient)
     {
         using IDisposable untracked = no_grad();
@@ -29,6 +29,12 @@ internal sealed class TensorOptimiser(TrainerMessage.Train task, int parameters)
         }
 
         int step = ++_steps[index];
+        if (FusedAdam.Suits(weights, gradient))
+        {
+            FusedAdam.Step(task, step, weights, gradient, State(_first), State(_second));
+            return;
+        }
+
         Tensor mean = State(_first).mul_(task.Beta1).add_(gradient, 1 - task.Beta1);
         Tensor square = State(_second).mul_(task.Beta2).addcmul_(gradient, gradient, 1 - task.Beta2);
 
