@@ -18,7 +18,13 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
     // Above this sum of squared weights, one site dominates the mean, so that the others cannot cancel it.
     private const double ConcentrationMax = 0.6;
 
-    private const double AlikeCosine = 0.45, LinkShareMax = 0.1;
+    // The cosines between two sites' updates that show alike sites, in the first round and in a long one.
+    private const double FirstAlikeCosine = 0.5, AlikeCosine = 0.45;
+
+    // Below this cosine, the updates of alike sites are mostly noise.
+    private const double ConvergedCosine = 0.1;
+
+    private const double LinkShareMax = 0.1;
 
     // Ratios of two validation losses. The last ratio is to the first loss.
     private const double Risen = 1.02, Learnt = 1.0 / 3;
@@ -85,7 +91,9 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
         }
 
         (ValidationHistory losses, LongTasks tasks) = (control.History!, control.LongTasks!);
-        bool hasConverged = tasks is { AreAlike: true, Agreement: < 1 };
+
+        // Each other site adds its cosine to the agreement. While that is high, the loss may only be on a plateau.
+        bool hasConverged = tasks.AreAlike && tasks.Agreement < 1 + (ConvergedCosine * (control.Seen.Count - 1));
 
         // The loss also rises if unlike sites drift apart, but then it has not fallen far.
         bool overfits = losses.Last > Risen * losses.Best && (tasks.AreAlike || losses.Best < Learnt * losses.First);
@@ -131,7 +139,8 @@ internal sealed class LongSteps(RunOptions options, Func<ClientId, double> linkS
         }
 
         int steps = Math.Max(Math.Min(pass, UsualSteps), pass / TasksPerPassMax);
-        return ForgetSizes(control) with { LongTasks = new(steps, Agreement: 1) };
+        var tasks = new LongTasks(steps, Agreement: 1) { AreAlike = first is { Cosine: >= FirstAlikeCosine } };
+        return ForgetSizes(control) with { LongTasks = tasks };
     }
 
     private static LongTasks AddOverlap(LongTasks tasks, Overlap? overlap) => overlap is null ? tasks : tasks with

@@ -47,7 +47,8 @@ public sealed class LongTaskTests : IDisposable
 
     [Theory]
     [InlineData(true, 0.9, 0.60, 0.60, true)]
-    [InlineData(true, 1.3, 0.60, 0.60, false)]
+    [InlineData(true, 1.1, 0.60, 0.60, true)]
+    [InlineData(true, 1.4, 0.60, 0.60, false)]
     [InlineData(true, 1.3, 1.60, 1.70, true)]
     [InlineData(false, 0.9, 0.40, 0.44, true)]
     [InlineData(false, 0.9, 0.40, 0.40, false)]
@@ -65,6 +66,18 @@ public sealed class LongTaskTests : IDisposable
 
         Assert.Equal(control, LongSteps.FollowStall(control, round: 11));
         Assert.Equal((ends, ends), (next.PhaseIn(12) == AutomaticPhase.Done, next.TakesLongTasks));
+    }
+
+    [Fact]
+    public void The_first_round_already_shows_that_the_sites_are_alike()
+    {
+        Write(seed: 1, areAlike: true);
+        List<RunEvent> events = [];
+        var log = new RunLog(() => 0) { Changed = events.Add };
+
+        ScenarioRun.Run(Scenario.Load(_directory["run.conf"], new()), log, TestContext.Current.CancellationToken);
+
+        Assert.True(events.OfType<RunEvent.RoundCommitted>().First().Record.Control!.LongTasks!.AreAlike);
     }
 
     [Fact]
