@@ -116,7 +116,7 @@ internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
     }
 
     private bool IsSampled(EdgeQuery[] queries) =>
-        AllowsSampling && queries is not [] && queries.All(query => query.Shift < EdgeQuery.FirstShift);
+        AllowsSampling && queries is not [] && !queries.Any(query => query.IsFirst);
 
     private bool[] FindExtremes(long[] beyond) => [.. beyond.Chunk(2).Select(sides => sides.Min() < _threshold)];
 

@@ -35,4 +35,7 @@ internal enum Capability
 
     /// <summary>A contest packs its quantile counts, merges bins by depth, and shares the splits of many classes.</summary>
     CheapContest,
+
+    /// <summary>A contest on few rows for its columns has smaller trees, coarser quantiles and packed gradients.</summary>
+    ShortTables,
 }

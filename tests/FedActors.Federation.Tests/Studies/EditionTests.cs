@@ -93,6 +93,17 @@ public sealed class EditionTests
         Assert.Equal("TreeTrial UnitCounts", Name(new EditionAgreement(Forecast, [("a", Current), ("b", Earlier)]).Agree()));
     }
 
+    [Theory]
+    [InlineData(33, "shortTables", true), InlineData(33, "", false), InlineData(32, "shortTables", false)]
+    public void Only_many_columns_at_upgraded_nodes_can_make_a_short_table(int columns, string announced, bool isUsed)
+    {
+        StudyPlan contest = new([new AnalysisSpec("auto", "auto", new Dictionary<string, IReadOnlyList<string>>())]);
+        SiteTable upgraded = Current with { Columns = new SiteColumn[columns], Capabilities = ["cheapContest", "shortTables"] };
+        SiteTable other = upgraded with { Capabilities = ["cheapContest", announced] };
+
+        Assert.Equal(isUsed, new EditionAgreement(contest, [("a", upgraded), ("b", other)]).Agree().Has(Capability.ShortTables));
+    }
+
     [Fact]
     public void The_local_calendar_is_optional_in_training_but_not_in_scoring()
     {

@@ -37,7 +37,8 @@ internal sealed record AutoOptions(string Label, bool IsRegression)
         new(plan, Candidates.Contains(Linear), Candidates.Contains(Trees), forecasts: Horizon is not null);
 
     /// <summary>Estimates a run whose nodes are all of this release.</summary>
-    public CostEstimate Estimate(ContestSize size) => Estimate(new CostPlan(size) { IsCheap = Horizon is null });
+    public CostEstimate Estimate(ContestSize size) =>
+        Estimate(new CostPlan(size) { IsCheap = Horizon is null, KnowsShortTables = true });
 
     /// <inheritdoc cref="Read(AnalysisSettings)"/>
     public static AutoOptions Read(StudyPlan contest) => Read(new AnalysisSettings(contest.Analyses[0].Settings));

@@ -88,8 +88,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
 
         // A wide table needs only the quantiles that stand in for a deviation.
         bool isWide = problem.IsWide;
-        EdgeSearch[] searches =
-            [.. plan.SelectNumbers().Where(at => !isWide || plan.Features[at].Deviation == 0).Select(EdgeSearch.Start)];
+        Func<int, EdgeSearch> start = problem.PlanCosts(plan, labels.Rows).IsShort ? EdgeSearch.StartCoarsely : EdgeSearch.Start;
+        EdgeSearch[] searches = [.. plan.SelectNumbers().Where(at => !isWide || plan.Features[at].Deviation == 0).Select(start)];
         SiteRoll? roll = problem.HasFixedSites ? null : new SiteRoll(problem.ListPresent(), labels.Rows, labels.Classes);
         if (plan.Smoothing is not null && folds is [] && (problem.Options.Known is [] || AreFew(labels.Rows)))
         {

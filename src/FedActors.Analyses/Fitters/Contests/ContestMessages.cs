@@ -40,7 +40,11 @@ internal sealed record ContestQuery(ContestStage Stage)
 }
 
 /// <param name="Fold">The fold of validation rows that the model has not seen, or <see cref="ContestRows.NoFold"/>.</param>
-internal sealed record FoldModel(int Fold, PlannedModel Model);
+internal sealed record FoldModel(int Fold, PlannedModel Model)
+{
+    /// <summary>The form of a linear model's gradient; null for one value for each weight.</summary>
+    public GradientPacking? Packing { get; init; }
+}
 
 internal sealed record GrowthQuery(bool IsStacked, int Fold, LevelQuery Level)
 {

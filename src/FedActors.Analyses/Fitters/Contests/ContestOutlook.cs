@@ -52,8 +52,9 @@ internal sealed class ContestOutlook(ContestProblem problem)
         {
             case RacingTrees race:
                 double[][] curves = [.. race.Trees.Select(entry => _grower.ListLosses(race, entry))];
+                double tolerance = problem.PlanCosts(race.Setup).Tolerance;
                 double trees = race.Trees.Zip(curves).Where(each => each.First.End is null)
-                    .Max(each => (double?)TreeStage.EstimateRest(each.Second, estimate.Iterations)) ?? 0;
+                    .Max(each => (double?)TreeStage.EstimateRest(each.Second, estimate.Iterations, tolerance)) ?? 0;
                 return (Phase.Trees, curves.Max(losses => losses.Length), trees + Closing);
             case RefittingTrees refit:
                 return (Phase.Trees, Done: 0, TreeStage.CountRefitLeft(refit) + Closing);

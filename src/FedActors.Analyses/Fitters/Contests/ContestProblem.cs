@@ -73,6 +73,8 @@ internal sealed class ContestProblem
     /// <summary>Returns the plan for the features that the contest has chosen.</summary>
     public CostPlan PlanCosts(FeaturePlan plan, long rows) => PlanCosts(ContestSize.Measure(Study.Sites.Count, rows, plan));
 
+    public CostPlan PlanCosts(ContestSetup setup) => PlanCosts(PlanOf(setup), setup.Labels.Rows);
+
     public string[] ListPresent() => [.. Cohort.Select(each => each.Site)];
 
     /// <summary>Returns this site's place among a query's stayers, or null if it has entered since.</summary>
@@ -153,7 +155,7 @@ internal sealed class ContestProblem
         return new PlannedModel(link, constants, Array.ConvertAll(weights, weight => (float)(weight * unit)), []);
     }
 
-    private CostPlan PlanCosts(ContestSize size) => new(size) { IsCheap = TreeRecipe.IsCheap(Study) };
+    private CostPlan PlanCosts(ContestSize size) => TreeRecipe.PlanCosts(Study, size);
 
     private AdditiveBasis Read(byte[] json)
     {

@@ -1,8 +1,8 @@
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Pooling;
 using FedActors.Analyses.Pooling.Binning;
-using FedActors.Analyses.SavedModels.TreeModels;
 using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 
 namespace FedActors.Analyses.Fitters.Contests;
@@ -35,10 +35,12 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
             query.Edges!, feature => features[feature].ToArray(), rows.Training, rows.Data, sum, new(query.CountBits));
     }
 
-    public ContestState Update(FindingEdges state, SumReader total) => Continue(problem, state with
+    public ContestState Update(FindingEdges state, SumReader total)
     {
-        Searches = _quantiles.Update(state.Searches, total, TreeOptions.BinsMax, state.Labels.Rows, ChoosePacking(state)),
-    });
+        int bins = problem.PlanCosts(problem.LoadBasis(state.Plan).Plan, state.Labels.Rows).EdgeBins;
+        EdgeSearch[] searches = _quantiles.Update(state.Searches, total, bins, state.Labels.Rows, ChoosePacking(state));
+        return Continue(problem, state with { Searches = searches });
+    }
 
     /// <summary>The census bounds the counts, unless a site has missed it.</summary>
     private CountPacking ChoosePacking(FindingEdges state)
@@ -54,7 +56,8 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
         float[][] edges = Array.ConvertAll(features, _ => Array.Empty<float>());
         EdgeSearch[] varying = Array.FindAll(state.Searches, search => search.Edges() is not []);
         var quantiles = new PooledQuantiles(problem.Study);
-        int knotsMax = problem.IsWide ? 0 : problem.PlanCosts(plan, state.Labels.Rows).LimitKnots(varying.Length);
+        CostPlan costs = problem.PlanCosts(plan, state.Labels.Rows);
+        int knotsMax = problem.IsWide ? 0 : costs.LimitKnots(varying.Length);
         foreach (EdgeSearch search in varying)
         {
             PlannedFeature own = features[search.Feature];
@@ -65,8 +68,11 @@ internal sealed class EdgeStage(ContestProblem problem) : IContestStage<FindingE
                 TreeRecipe.IsCheap(problem.Study) ? search.Edges() : TreeRecipe.ThinEdges(search.Edges(), state.Labels.Rows);
         }
 
+        string key = problem.Store(plan with { Features = features });
         return new ContestSetup(
-            state.Survey, problem.Store(plan with { Features = features }), state.Labels, state.Folds,
-            problem.Store(edges, ContestJson.Default.SingleArrayArray));
+            state.Survey, key, state.Labels, state.Folds, problem.Store(edges, ContestJson.Default.SingleArrayArray))
+        {
+            OmitsProducts = costs.OmitsProducts(problem.LoadBasis(key).DenseWidth),
+        };
     }
 }

@@ -43,7 +43,7 @@ internal sealed class HandoverStage(ContestProblem problem) : IContestStage<Fitt
 
     public SumLayout Layout(ContestQuery query)
     {
-        SumLayout part = _products.Layout(query).Part(Fits, _sums.Layout(query.Models!));
+        SumLayout part = _products.Layout(query).Part(Fits, _sums.Layout(query));
         SumLayout layout = CohortCount.AddTo(new SumLayout(), problem).Part(OfAll, part);
         return query.Stayers is null ? layout : layout.Part(OfStayers, part);
     }
@@ -90,8 +90,9 @@ internal sealed class HandoverStage(ContestProblem problem) : IContestStage<Fitt
     private LossPoint[][] ReadPoints(FittingLinear state, SumReader part)
     {
         int asked = 0;
-        return Array.ConvertAll(
-            state.Paths, path => Array.ConvertAll(path.Fits, fit => _sums.Read(asked++, SelectWeights(fit), part.Part(Fits))));
+        LossPoint Read(PenaltyPath path, Descent fit) =>
+            _sums.Read(state.Setup, path, asked++, SelectWeights(fit), part.Part(Fits));
+        return Array.ConvertAll(state.Paths, path => Array.ConvertAll(path.Fits, fit => Read(path, fit)));
     }
 
     private FittingLinear ReplaceLeavers(FittingLinear state, SumReader ofStayers)

@@ -57,10 +57,13 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
            where fit.Item is not null
            select new FoldModel(
                state is RefittingLinear ? ContestRows.NoFold : state.Setup.Folds[fit.Index].Fold,
-               problem.CreateLinear(state.Setup, path.Link, fit.Item)),
+               problem.CreateLinear(state.Setup, path.Link, fit.Item))
+           {
+               Packing = _sums.ChoosePacking(state.Setup, path),
+           },
     ];
 
-    public SumLayout Layout(ContestQuery query) => _sums.Layout(query.Models!);
+    public SumLayout Layout(ContestQuery query) => _sums.Layout(query);
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum) =>
         _sums.Answer(query.Models!, problem.RowsOf(query, data), sum.Stride, sum);
@@ -71,7 +74,7 @@ internal sealed class LinearStage(ContestProblem problem) : IContestStage<Fittin
         Descent Advance(PenaltyPath path, Descent fit) => fit.Trial is not { } trial
             ? fit
             : _objective.FindMethod(state, path)
-                .Update(fit, _objective.AddAbsent(state, path, _sums.Read(asked++, trial, total)));
+                .Update(fit, _objective.AddAbsent(state, path, _sums.Read(state.Setup, path, asked++, trial, total)));
         return Continue(
             state, [.. state.Paths.Select(path => path with { Fits = [.. path.Fits.Select(fit => Advance(path, fit))] })]);
     }

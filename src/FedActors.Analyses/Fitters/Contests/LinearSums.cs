@@ -1,7 +1,7 @@
 using System.Numerics.Tensors;
 using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Numerics;
-using FedActors.Analyses.SavedModels.AutoModels;
 
 namespace FedActors.Analyses.Fitters.Contests;
 
@@ -14,21 +14,26 @@ internal sealed class LinearSums(ContestProblem problem)
     private const long ProductsPerThread = 1 << 21;
 
     /// <summary>The final fit takes few rounds and decides the model, so only the folds are sampled.</summary>
-    public SumLayout Layout(FoldModel[] fits) => fits.Index().Aggregate(
-        new SumLayout { HasHistograms = true, IsSampled = !problem.HasFixedSites && fits[0].Fold != ContestRows.NoFold },
-        (all, fit) => all.Part($"{fit.Index}", Layout(fit.Item.Model)));
+    public SumLayout Layout(ContestQuery query) => query.Models!.Index().Aggregate(
+        new SumLayout { HasHistograms = true, IsSampled = !problem.HasFixedSites && query.Models![0].Fold != ContestRows.NoFold },
+        (all, fit) => all.Part($"{fit.Index}", Layout(fit.Item, problem.BasisOf(query))));
+
+    /// <summary>Returns null unless the table is short. A newcomer's rows are counted before it sends a gradient.</summary>
+    public GradientPacking? ChoosePacking(ContestSetup setup, PenaltyPath path)
+    {
+        long rows = setup.Survey.Roll?.Rows ?? setup.Labels.Rows;
+        return problem.PlanCosts(problem.PlanOf(setup), rows).IsShort ? GradientPacking.Choose(rows, path.HasSplines) : null;
+    }
 
     public void Answer(FoldModel[] fits, ContestRows rows, int stride, SumWriter sum)
     {
         Dictionary<int, FoldRows> folds = fits.Select(fit => fit.Fold).Distinct()
             .ToDictionary(fold => fold, fold => DrawRows(rows, fold, stride));
         (int width, int outputs, int count) = (rows.Basis.Width, rows.Basis.Plan.Label.Outputs, rows.Planned.Count);
+        Memory<long>[] ofFits =
+            [.. fits.Select((fit, at) => fit.Packing is null ? sum.Part($"{at}").Memory(Gradient) : new long[outputs * width])];
         Memory<long>[] gradients =
-        [
-            .. from fit in fits.Index()
-               from output in Enumerable.Range(0, outputs)
-               select sum.Part($"{fit.Index}").Memory(Gradient).Slice(output * width, width),
-        ];
+            [.. from all in ofFits from output in Enumerable.Range(0, outputs) select all.Slice(output * width, width)];
         var weights = new WeightBatch(width, Array.ConvertAll(fits, fit => fit.Model.Weights));
         if (weights.Outputs != gradients.Length)
         {
@@ -44,15 +49,19 @@ internal sealed class LinearSums(ContestProblem problem)
         foreach ((int at, FoldModel fit) in fits.Index())
         {
             Write(passes, at, folds[fit.Fold], sum.Part($"{at}"));
+            Scale(ofFits[at].Span, folds[fit.Fold].TrainingWeight);
+            fit.Packing?.Pack(rows.Basis, ofFits[at].Span, sum.Part($"{at}").Integers(Gradient));
         }
     }
 
     /// <param name="at">The model's place in the query.</param>
-    public LossPoint Read(int at, float[] weights, SumReader total)
+    public LossPoint Read(ContestSetup setup, PenaltyPath path, int at, float[] weights, SumReader total)
     {
         SumReader own = total.Part($"{at}");
         double[] losses = own.Values(Losses);
-        float[] gradient = Array.ConvertAll(own.Integers(Gradient), sum => (float)(sum / LinearPass.Unit / SparseRows.One));
+        long[] sums =
+            ChoosePacking(setup, path)?.Unpack(problem.LoadBasis(setup.Plan), own.Span(Gradient)) ?? own.Integers(Gradient);
+        float[] gradient = Array.ConvertAll(sums, sum => (float)(sum / LinearPass.Unit / SparseRows.One));
         return new LossPoint(weights, losses[0], gradient, losses[1])
         {
             Curvature = problem.HasFixedSites ? null
@@ -60,11 +69,11 @@ internal sealed class LinearSums(ContestProblem problem)
         };
     }
 
-    private SumLayout Layout(PlannedModel model)
+    private SumLayout Layout(FoldModel fit, AdditiveBasis basis)
     {
         SumLayout layout = new SumLayout().Exact(SumTopic.ValidationLosses, Losses, 2)
-            .Fixed(SumTopic.Gradients, Gradient, model.Weights.Length);
-        return problem.HasFixedSites ? layout : layout.Fixed(SumTopic.Gradients, Curvature, model.BaseMargins.Length);
+            .Fixed(SumTopic.Gradients, Gradient, fit.Packing?.CountValues(basis) ?? fit.Model.Weights.Length);
+        return problem.HasFixedSites ? layout : layout.Fixed(SumTopic.Gradients, Curvature, fit.Model.BaseMargins.Length);
     }
 
     private static void Scale(Span<long> sums, double weight)
@@ -99,7 +108,6 @@ internal sealed class LinearSums(ContestProblem problem)
             TensorPrimitives.Add(curvature, pass.Curvature.AsSpan(fit * curvature.Length, curvature.Length), curvature);
         }
 
-        Scale(sum.Integers(Gradient), rows.TrainingWeight);
         Scale(curvature, rows.TrainingWeight);
     }
 

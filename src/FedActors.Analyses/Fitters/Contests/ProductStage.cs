@@ -63,7 +63,7 @@ internal sealed class ProductStage(ContestProblem problem) : IContestStage<Summi
     /// </summary>
     public int CountDense(ContestSetup setup)
     {
-        bool isUneven = problem.IsWide && TreeRecipe.IsCheap(problem.Study);
+        bool isUneven = setup.OmitsProducts || (problem.IsWide && TreeRecipe.IsCheap(problem.Study));
         return setup.Survey.HidingSites > 0 || isUneven ? 0 : problem.LoadBasis(setup.Plan).DenseWidth;
     }
 

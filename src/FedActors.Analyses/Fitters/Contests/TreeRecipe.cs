@@ -16,6 +16,9 @@ internal static class TreeRecipe
     /// <summary>Whether all nodes know <see cref="Capability.CheapContest"/>, which builds on staggered trees.</summary>
     public static bool IsCheap(Study study) => study.Uses(Capability.CheapContest) && study.Uses(Capability.StaggeredTrees);
 
+    public static CostPlan PlanCosts(Study study, ContestSize size) =>
+        new(size) { IsCheap = IsCheap(study), KnowsShortTables = study.Uses(Capability.ShortTables) };
+
     /// <summary>
     /// Keeps fewer of a column's edges for a small table, if deep levels cannot merge them. A column that is mostly zero has few,
     /// and keeps them all.
@@ -53,7 +56,7 @@ internal static class TreeRecipe
         // The Poisson loss has Hessians in the label's unit.
         double unit = link == Link.Log ? Math.Max(plan.Label.Mean, plan.Label.Size / 100) : 1;
         StudyColumn[] features = PlannedModel.ListTreeColumns(plan);
-        var costs = new CostPlan(ContestSize.Measure(study.Sites.Count, rows, plan)) { IsCheap = IsCheap(study) };
+        CostPlan costs = PlanCosts(study, ContestSize.Measure(study.Sites.Count, rows, plan));
         var options = new TreeOptions(Label, IsRegression: plan.Label.Classes == 0)
         {
             Count = count,
@@ -69,10 +72,9 @@ internal static class TreeRecipe
         return new TreeProblem(options, study with { Columns = [plan.Label.Column with { Name = Label }, .. features] });
     }
 
-    /// <summary>Shared splits suit each class less well than its own would, so their steps are longer.</summary>
     private static TreeOptions Economise(TreeOptions options, CostPlan costs) => options with
     {
-        RootBins = costs.RootBins, SharesSplits = costs.SharesSplits, PairsMax = costs.PairsMax,
-        LearningRate = costs.SharesSplits ? 2 * options.LearningRate : options.LearningRate,
+        RootBins = costs.RootBins, DeepBins = costs.DeepBins, SharesSplits = costs.SharesSplits, PairsMax = costs.PairsMax,
+        LearningRate = costs.RateFactor * options.LearningRate,
     };
 }

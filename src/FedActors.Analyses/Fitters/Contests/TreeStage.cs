@@ -16,9 +16,9 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
 {
     private const int Patience = 15;
 
-    // A smaller relative fall of the loss in that many iterations is not worth further trees. Beyond the usual number of trees,
-    // the required fall grows with their number, because each costs as much time and gains less.
-    private const double Tolerance = 0.001, UsualCount = 60;
+    // The loss must fall by the plan's tolerance in that many iterations. Beyond the usual number of trees, the required fall
+    // grows with their number, because each costs as much time and gains less.
+    private const double UsualCount = 60;
 
     // Trees are dropped if this many further spans of patience, at their present pace, would leave them clearly behind.
     private const double SpansAhead = 10, LeadMin = 0.1;
@@ -74,7 +74,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
 
     /// <summary>Estimates the iterations until a validation loss stops falling, if its pace keeps shrinking as it has.</summary>
     /// <param name="usual">The iterations that a table of this size needs in all.</param>
-    public static double EstimateRest(double[] losses, int usual)
+    public static double EstimateRest(double[] losses, int usual, double tolerance)
     {
         int grown = losses.Length - 1;
         if (grown <= 2 * Patience)
@@ -86,7 +86,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         (double pace, double before) = (earlier - lowest, losses[..^(2 * Patience)].Min() - earlier);
         double decay = Math.Clamp(before > 0 ? pace / before : 1, DecayMin, DecayMax);
         int rest = 0;
-        for (; pace > FindPaceMin(grown + rest, lowest) && grown + rest < TreeRecipe.CountMax; rest++)
+        for (; pace > FindPaceMin(grown + rest, lowest, tolerance) && grown + rest < TreeRecipe.CountMax; rest++)
         {
             pace *= Math.Pow(decay, 1.0 / Patience);
         }
@@ -181,7 +181,8 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
 
     private static int CountFinal(TreeEntry entry) => entry.Final is null ? entry.Count : entry.FinalCount;
 
-    private static double FindPaceMin(int grown, double loss) => Tolerance * Math.Max(1, grown / UsualCount) * loss;
+    private static double FindPaceMin(int grown, double loss, double tolerance) =>
+        tolerance * Math.Max(1, grown / UsualCount) * loss;
 
     private static string NameBehind(int at) => $"{at} behind";
 
@@ -265,7 +266,7 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         }
 
         double pace = losses[..^Patience].Min() - lowest, leader = state.Trees.Min(each => each.Loss ?? lowest);
-        if (pace <= FindPaceMin(grown, lowest))
+        if (pace <= FindPaceMin(grown, lowest, problem.PlanCosts(state.Setup).Tolerance))
         {
             return entry with { End = GrowthEnd.Converged };
         }

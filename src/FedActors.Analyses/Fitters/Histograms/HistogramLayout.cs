@@ -27,9 +27,6 @@ internal sealed class HistogramLayout
     private const int NarrowFeaturesMax = 5, MergedBinsMin = 16;
     internal const double StaggeredShare = 0.7;
 
-    // See TreeOptions.RootBins. Deep levels have most of a tree's nodes, but their few rows need no fine bins.
-    internal const int NestedBinsMin = 8;
-
     /// <param name="depth">That of the nodes. It matters only if the bins are nested.</param>
     public HistogramLayout(TreeProblem problem, BoostSetup setup, int iteration, BinPacking packing = default, int depth = 0)
     {
@@ -54,7 +51,7 @@ internal sealed class HistogramLayout
         // Each level's step is a multiple of its parent's, and their edges coincide, so a sibling still follows by subtraction.
         MergedBins Nest(int feature)
         {
-            int wanted = Math.Max(NestedBinsMin, problem.Options.RootBins >> depth);
+            int wanted = Math.Max(problem.Options.DeepBins, problem.Options.RootBins >> depth);
             uint step = BitOperations.RoundUpToPowerOf2((uint)((setup.Edges[feature].Length / wanted) + 1));
             return new(setup.BinsOf(problem, feature), (int)step, (int)(ContentHash.Mix(~salt + (ulong)feature) % step));
         }

@@ -11,14 +11,20 @@ internal sealed record EdgeQuery(int Feature, int Shift, int[] Lowers)
 {
     public const int FirstShift = 20, StepBits = 5;
 
+    /// <summary>A search that begins here needs a further round, but skips the many magnitudes that a column lacks.</summary>
+    public const int CoarseShift = FirstShift + StepBits;
+
+    [JsonIgnore]
+    public bool IsFirst => Shift is FirstShift or CoarseShift && Lowers is [];
+
     /// <summary>The number of counts in the answer.</summary>
     [JsonIgnore]
-    public int Length => Shift == FirstShift ? 1 << (32 - FirstShift) : Lowers.Length << StepBits;
+    public int Length => IsFirst ? 1 << (32 - Shift) : Lowers.Length << StepBits;
 
     /// <summary>Returns a negative number, zero or a positive number if a value is below, in or above a subinterval.</summary>
     public long Compare(double value, int cell)
     {
-        (int lower, int part) = Shift == FirstShift ? (int.MinValue, cell) : (Lowers[cell >> StepBits], cell % (1 << StepBits));
+        (int lower, int part) = IsFirst ? (int.MinValue, cell) : (Lowers[cell >> StepBits], cell % (1 << StepBits));
         return (((long)FloatKey.Of(TreeModel.FeatureValue(value)) - lower) >> Shift) - part;
     }
 
@@ -26,12 +32,12 @@ internal sealed record EdgeQuery(int Feature, int Shift, int[] Lowers)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Answer(ReadOnlySpan<double> column, ReadOnlySpan<int> rows, Span<long> counts)
     {
-        if (Shift == FirstShift)
+        if (IsFirst)
         {
             foreach (int row in rows)
             {
                 float value = TreeModel.FeatureValue(column[row]);
-                counts[(FloatKey.Of(value) ^ int.MinValue) >>> FirstShift] += float.IsNaN(value) ? 0 : 1;
+                counts[(FloatKey.Of(value) ^ int.MinValue) >>> Shift] += float.IsNaN(value) ? 0 : 1;
             }
 
             return;

@@ -18,12 +18,16 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
 {
     public static EdgeSearch Start(int feature) => new(feature, EdgeQuery.FirstShift, 0, false, []);
 
+    public static EdgeSearch StartCoarsely(int feature) => Start(feature) with { Shift = EdgeQuery.CoarseShift };
+
     /// <summary>Whether the search finds only the first and the last interval.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool FindsRange { get; init; }
 
     [JsonIgnore]
     public bool IsComplete => Shift < 0;
+
+    private bool IsFirst => Packed is [];
 
     private KeyInterval[] Intervals => MemoryMarshal.Cast<byte, KeyInterval>(Packed).ToArray();
 
@@ -48,7 +52,7 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
     /// <param name="isExtreme">For each count, whether too few people lie there or beyond; null if only rows count.</param>
     public EdgeSearch Update(ReadOnlySpan<long> counts, int bins, long allRows, int rowsMin = 1, bool[]? isExtreme = null)
     {
-        long rows = Shift == EdgeQuery.FirstShift ? System.Numerics.Tensors.TensorPrimitives.Sum(counts) : Rows;
+        long rows = IsFirst ? System.Numerics.Tensors.TensorPrimitives.Sum(counts) : Rows;
         List<KeyInterval> intervals = Subdivide(counts, isExtreme, rows, rowsMin);
         intervals.RemoveAll(interval => interval.Before + interval.Count < rowsMin || rows - interval.Before < rowsMin);
         if (FindsRange && intervals.Count > 2)
@@ -80,10 +84,9 @@ internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQu
     /// </summary>
     private List<KeyInterval> Subdivide(ReadOnlySpan<long> counts, bool[]? isExtreme, long rows, int rowsMin)
     {
-        bool isFirst = Shift == EdgeQuery.FirstShift;
-        int parts = isFirst ? counts.Length : 1 << EdgeQuery.StepBits, start = 0;
+        int parts = IsFirst ? counts.Length : 1 << EdgeQuery.StepBits, start = 0;
         var intervals = new List<KeyInterval>();
-        foreach (KeyInterval whole in isFirst ? [new KeyInterval(int.MinValue, 1, 0, rows)] : Intervals)
+        foreach (KeyInterval whole in IsFirst ? [new KeyInterval(int.MinValue, 1, 0, rows)] : Intervals)
         {
             if (whole.IsOpen == 0)
             {

@@ -5,6 +5,9 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
 {
     public const int CountMax = 10_000, DepthMax = 12, BinsMax = 256, ClassesMax = 100, FeaturesMax = 2000;
 
+    /// <summary>Deep levels have most of a tree's nodes, but their few rows need no fine bins.</summary>
+    public const int UsualDeepBins = 8;
+
     /// <summary>The prefix of the settings that list a column's bin edges. The column's name follows the prefix.</summary>
     public const string EdgesPrefix = "edges.";
 
@@ -37,6 +40,9 @@ internal sealed record TreeOptions(string Label, bool IsRegression)
     /// bins. This property is not a setting.
     /// </summary>
     public int RootBins { get; init; }
+
+    /// <summary>The least to which the levels halve <see cref="RootBins"/>. This property is not a setting.</summary>
+    public int DeepBins { get; init; } = UsualDeepBins;
 
     /// <summary>Whether the trees of a staggered iteration have the same splits. This property is not a setting.</summary>
     public bool SharesSplits { get; init; }

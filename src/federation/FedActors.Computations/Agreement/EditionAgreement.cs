@@ -1,3 +1,4 @@
+using FedActors.Analyses.Fitters.Contests.Costs;
 using FedActors.Analyses.Privacy;
 
 namespace FedActors.Computations.Agreement;
@@ -79,6 +80,8 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
         Capability.TreeTrial => plan.ChoosesTrees,
         Capability.StaggeredTrees => plan is { TrainsModel: true, Privacy: null },
         Capability.CheapContest => plan is { IsContest: true, Forecasts: false },
+        Capability.ShortTables =>
+            IsWanted(Capability.CheapContest) && sites.All(each => CostPlan.CanBeShort(each.Table.Columns.Count)),
         Capability.OriginForecasts => plan.Forecasts,
         Capability.LocalCalendar => plan.Forecasts || plan.ScoresByLocalCalendar,
 

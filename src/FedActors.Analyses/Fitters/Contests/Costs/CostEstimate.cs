@@ -4,6 +4,7 @@ using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.Fitters.Histograms;
 using FedActors.Analyses.Numerics;
 using FedActors.Analyses.Pooling.Binning;
+using FedActors.Analyses.SavedModels.TreeModels;
 
 namespace FedActors.Analyses.Fitters.Contests.Costs;
 
@@ -75,8 +76,6 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
         (true, false) => [false],
     };
 
-    private int Gradients => plan.SharesSplits ? GradientSketch.Projections : _size.Outputs;
-
     /// <summary>Returns what each site sends, and the memory of a node with some rows.</summary>
     public RunCost Estimate(long rowsAtSite)
     {
@@ -103,9 +102,11 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
 
     private double CountPlanningValues()
     {
-        double edges = plan.IsWide ? 0 : (double)_size.Numbers * CountPacking.Choose(_size.Rows).CountValues(EdgeCounts);
+        int counts = EdgeCounts * plan.EdgeBins / TreeOptions.BinsMax;
+        double edges = plan.IsWide ? 0 : (double)_size.Numbers * CountPacking.Choose(_size.Rows).CountValues(counts);
         double words = (double)_size.Texts * HashedWords.Buckets;
-        int dense = plan is { IsWide: true, IsCheap: true } ? 0 : (int)Math.Min(AdditiveBasis.DenseMax, Terms);
+        bool omitsProducts = plan is { IsWide: true, IsCheap: true } || plan.OmitsProducts(Terms);
+        int dense = omitsProducts ? 0 : (int)Math.Min(AdditiveBasis.DenseMax, Terms);
         double products = FitsLinear ? SymmetricSystem.PackedLength(dense) + Terms : 0;
         return (edges * Math.Min(1, Math.Sqrt(_size.Rows / 2000.0))) + words + products;
     }
@@ -123,7 +124,7 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
         double sampled = plan.ChooseColumnShare(_size.Features) * HistogramLayout.StaggeredShare;
         double CountBins(int level)
         {
-            int ofNumber = Math.Max(HistogramLayout.NestedBinsMin, plan.RootBins >> (plan.IsCheap ? level : 0));
+            int ofNumber = Math.Max(plan.DeepBins, plan.RootBins >> (plan.IsCheap ? level : 0));
             return sampled * ((BinShare * _size.Numbers * ofNumber) + _size.Levels);
         }
 
@@ -135,7 +136,7 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
             double bins = CountBins(0) + Enumerable.Range(1, depth - 1).Sum(level => CountPairs(level) * CountBins(level));
             double leaves = 2 + (2 * NodeShare * Enumerable.Range(1, depth - 1).Sum(CountPairs));
             int width = BinPacking.Holds(_size.Rows) ? 1 : GradientSum.Length;
-            return (Gradients * bins * width) + (leaves * GradientSum.Length * _size.Outputs);
+            return (plan.Gradients * bins * width) + (leaves * GradientSum.Length * _size.Outputs);
         }
 
         return (Folds + 1) * TreeKinds.Sum(isStacked => CountTree(plan.ChooseDepth(isStacked)));
@@ -146,9 +147,9 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
     {
         double CountModel(bool isStacked)
         {
-            int lanes = 1 + BoostSetup.ChooseLead(Math.Max(1, _size.Rows), Gradients, plan.ChooseDepth(isStacked));
-            int newest = Gradients < _size.Outputs ? sizeof(ulong) * _size.Outputs : 0;
-            int ofLane = sizeof(int) + (sizeof(ulong) * Gradients);
+            int lanes = 1 + BoostSetup.ChooseLead(Math.Max(1, _size.Rows), plan.Gradients, plan.ChooseDepth(isStacked));
+            int newest = plan.Gradients < _size.Outputs ? sizeof(ulong) * _size.Outputs : 0;
+            int ofLane = sizeof(int) + (sizeof(ulong) * plan.Gradients);
             return (sizeof(float) * (3 + _size.Outputs)) + newest + (lanes * ofLane);
         }
 

@@ -27,8 +27,23 @@ internal sealed record CostPlan(ContestSize Size)
     // A deep level of a small table's tree splits only the children of this many nodes.
     private const int LevelPairsMax = 4;
 
+    // A table with more features than the first number is short if each has fewer rows than the second.
+    private const int FewFeaturesMax = 32, RowsPerFeatureMin = 4;
+
+    // A short table's trees grow with its rows. Decision record 110 gives the reasons.
+    private const int RowsPerShortBin = 32, RowsPerShortLeaf = 50, ShortBinsMin = 4, EdgesPerRootBin = 4, EdgeBinsMin = 32;
+
+    private const double ToleranceMin = 0.001, ToleranceMax = 0.01;
+
     /// <summary>Whether the contest has <see cref="Capability.CheapContest"/>.</summary>
     public bool IsCheap { get; init; }
+
+    /// <summary>Whether the contest has <see cref="Capability.ShortTables"/>.</summary>
+    public bool KnowsShortTables { get; init; }
+
+    /// <summary>Whether the rows are too few to choose among the features with fine bins and deep trees.</summary>
+    public bool IsShort =>
+        KnowsShortTables && HasSlimTrees && CanBeShort(Size.Features) && Size.Rows < (long)RowsPerFeatureMin * Size.Features;
 
     /// <summary>Whether there are too many features for trees. Splines alone would not be worth their quantiles.</summary>
     public bool IsWide => Size.Features > TreeOptions.FeaturesMax;
@@ -38,16 +53,42 @@ internal sealed record CostPlan(ContestSize Size)
     /// <summary>Whether the trees of all classes share their splits.</summary>
     public bool SharesSplits => IsCheap && Size.Outputs > GradientSketch.Projections;
 
+    /// <summary>The number of histograms for each node of an iteration.</summary>
+    public int Gradients => SharesSplits ? GradientSketch.Projections : Size.Outputs;
+
     /// <summary>See <see cref="TreeOptions.RootBins"/>.</summary>
     public int RootBins
     {
         get
         {
+            if (IsShort)
+            {
+                long supported = Size.Rows / RowsPerShortBin / Gradients;
+                int most = SharesSplits ? SharedRootBins : RootBinsMin;
+                return (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(supported, ShortBinsMin, most));
+            }
+
             long wanted = Size.Features > NarrowFeaturesMax ? RootBinsMin : Size.Rows / RowsPerRootBin;
             uint bins = BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(wanted, RootBinsMin, RootBinsMax));
             return SharesSplits ? SharedRootBins : (int)bins;
         }
     }
+
+    /// <summary>See <see cref="TreeOptions.DeepBins"/>.</summary>
+    public int DeepBins =>
+        IsShort ? Math.Clamp(RootBins / 2, ShortBinsMin, TreeOptions.UsualDeepBins) : TreeOptions.UsualDeepBins;
+
+    /// <summary>The most bins into which the pooled quantiles divide a number.</summary>
+    public int EdgeBins => IsShort ? Math.Max(EdgeBinsMin, EdgesPerRootBin * RootBins) : TreeOptions.BinsMax;
+
+    /// <summary>
+    /// The factor on the trees' learning rate. Shared splits suit each class less well than its own would, and a shallow tree
+    /// explains less than a deep one, so their steps are longer.
+    /// </summary>
+    public double RateFactor => Math.Max(SharesSplits ? 2 : 1, IsShort ? 6.0 / ChooseDepth(isStacked: false) : 1);
+
+    /// <summary>A smaller relative fall of the validation loss is not worth further trees.</summary>
+    public double Tolerance => IsShort ? Math.Clamp(2.0 / Size.Rows, ToleranceMin, ToleranceMax) : ToleranceMin;
 
     /// <summary>See <see cref="TreeOptions.PairsMax"/>.</summary>
     public int PairsMax => HasSlimTrees ? LevelPairsMax : 0;
@@ -60,6 +101,8 @@ internal sealed record CostPlan(ContestSize Size)
     /// over the rows.
     /// </summary>
     private bool HasSlimTrees => IsCheap && BinPacking.Holds(Size.Rows);
+
+    public static bool CanBeShort(int features) => features > FewFeaturesMax;
 
     public int CountValidationRows(bool forecasts)
     {
@@ -91,6 +134,9 @@ internal sealed record CostPlan(ContestSize Size)
     public int LimitFolds(long terms, bool forecasts) =>
         (int)Math.Clamp(FoldWeightsMax / terms / Size.Outputs, 1, forecasts ? ForecastFolds : int.MaxValue);
 
+    /// <summary>Whether a short table has too many terms for the products of all of them.</summary>
+    public bool OmitsProducts(long terms) => IsShort && terms >= AdditiveBasis.DenseMax;
+
     /// <summary>Returns the most knots that each of some numbers can have.</summary>
     public int LimitKnots(int numbers)
     {
@@ -102,6 +148,13 @@ internal sealed record CostPlan(ContestSize Size)
     public int ChooseDepth(bool isStacked)
     {
         int depth = (int)Math.Clamp(Math.Round(Math.Log2(Size.Rows / 25.0)), 3, 6);
+        if (IsShort)
+        {
+            // Shared splits need some leaves for each class.
+            double leaves = Math.Max((double)Size.Rows / RowsPerShortLeaf, SharesSplits && !isStacked ? 2 * Size.Classes : 0);
+            return (int)Math.Clamp(Math.Floor(Math.Log2(leaves)), 2, depth + 1);
+        }
+
         if (HasSlimTrees)
         {
             return isStacked ? Math.Max(4, depth) : depth + 1;

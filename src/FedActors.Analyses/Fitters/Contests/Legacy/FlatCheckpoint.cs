@@ -24,7 +24,9 @@ internal sealed record FlatCheckpoint(
 
     public string[]? FoldModels { get; init; }
 
-    private ContestSetup Setup => new(Survey!, Plan!, Labels!, Folds!, Edges!);
+    public bool OmitsProducts { get; init; }
+
+    private ContestSetup Setup => new(Survey!, Plan!, Labels!, Folds!, Edges!) { OmitsProducts = OmitsProducts };
 
     private Ranking Ranking => new(Candidates ?? [], Winner!);
 
@@ -54,7 +56,7 @@ internal sealed record FlatCheckpoint(
 
     private static FlatCheckpoint Flatten(ContestSetup setup, Ranking? ranking) => new(
         Survey: setup.Survey, Plan: setup.Plan, Labels: setup.Labels, Folds: setup.Folds, Edges: setup.Edges,
-        Candidates: ranking?.Candidates, Winner: ranking?.Winner);
+        Candidates: ranking?.Candidates, Winner: ranking?.Winner) { OmitsProducts = setup.OmitsProducts };
 
     private ContestState Restore() => Stage switch
     {

@@ -25,6 +25,9 @@ internal sealed record SiteSurvey(long HidingSites, long SitesAgainstTrees, bool
 /// <param name="Edges">The key of each feature's bin edges.</param>
 internal record ContestSetup(SiteSurvey Survey, string Plan, LabelCensus Labels, FoldTrial[] Folds, string Edges)
 {
+    /// <summary>Whether the linear fits use no products of different terms. A newcomer's rows do not change that.</summary>
+    public bool OmitsProducts { get; init; }
+
     public long ValidationRows => Folds.Sum(fold => fold.Rows);
 }
 
