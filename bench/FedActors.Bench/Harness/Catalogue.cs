@@ -134,6 +134,7 @@ internal static class Catalogue
         new("actors", "messages between actors of one process", ActorsBench.Throughput),
         new("rehearsal", "folders from init with tiny sites, errors and policies, in simulate and up", RehearsalBench.Run),
         new("simulator", "protocol-only events per second with a million sites", SimulatorBench.Million, SimulatorBench.BareHeap),
+        new("fleet-size", "the same rounds among 1,000 and 100,000 simulated devices with a trace", FleetBench.Run),
         new("regions", "ten regions of 100 sites against 1,000 sites on one seed node: an identical model with a tenth of the "
             + "traffic", RegionsBench.Run),
         new("pacing", "run.deadline = auto in six fleets, compared with waiting and with a grid of fixed settings",

@@ -143,7 +143,6 @@ public sealed class ScenarioReaderTests : IDisposable
     [InlineData("faults.script = [{ at = 1s, kind = centre-cut, centre = 1, durration = 1s }]", "5:", "durration", "duration")]
     [InlineData("membership.on-demand = true\nfaults.script = [{ at = 1s, kind = centre-cut, centre = 1 }]", "6:", "faults.script", "on-demand")]
     [InlineData("membership { on-demand = true, initial = 5 }", "5:", "membership.initial", "on-demand")]
-    [InlineData("membership.on-demand = true, devices.availability = day-night", "5:", "devices.availability", "on-demand")]
     [InlineData("membership.on-demand = true, run.late = carry", "5:", "run.late", "on-demand")]
     [InlineData("membership.on-demand = true, run.cohort = 11", "5:", "run.cohort", "10")]
     [InlineData("membership.initial = 5, run.members-min = 11", "5:", "run.members-min", "10")]

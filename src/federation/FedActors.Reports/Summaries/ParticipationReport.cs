@@ -56,7 +56,9 @@ internal sealed class ParticipationReport(FleetEstimate fleet, RunOptions run, F
     public SiteShare[]? Shares(IEnumerable<(int Site, long Examples)> expected)
     {
         SortedDictionary<int, SiteEstimate> sites = fleet.Copy().Sites;
-        bool hasJoins = sites.Values.Any(site => site.Presence.Count > 0);
+
+        // A simulated population reports only the returns of its dropouts, so a site without a join was not absent there.
+        bool hasJoins = sites.Values.Any(site => site.Presence is [<= 0, ..]);
         foreach ((int site, long examples) in expected.Take(SiteTracker.SitesMax + 1))
         {
             sites.TryAdd(site, new SiteEstimate { Absent = hasJoins ? fleet.Opportunities : 0 });

@@ -115,7 +115,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         _hasOrigin = true;
     }
 
-    /// <summary>Sets the initial number of sites, for simulated populations that do not send individual join events.</summary>
+    /// <summary>Sets the number of sites, for simulated populations that do not send individual join events.</summary>
     public void SetMembers(int members) => Members = members;
 
     /// <summary>

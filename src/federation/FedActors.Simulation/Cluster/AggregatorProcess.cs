@@ -12,7 +12,12 @@ internal sealed class AggregatorProcess : IClientLinks
     private readonly SimulatedCluster _cluster;
     private readonly SimulatedProcess<RunInput> _process;
     private readonly SeededSecrets _secrets;
+    private readonly RoundExecutor _executor;
+    private readonly RunInput.Population _population;
     private RunWish? _desiredState;
+
+    // The changes of an input that is still in the inbox. Further ones are added to it, so the inbox cannot overflow.
+    private List<(ClientId, bool)>? _switched;
 
     public AggregatorProcess(SeedLane lane, Epoch epoch, int number)
     {
@@ -27,12 +32,13 @@ internal sealed class AggregatorProcess : IClientLinks
         Machine = new RunMachine(run, Run.Task.Strategy, CohortSamplers.For(run, _secrets), Run.Task.Configuration);
         Machine.Turns.TurnsMax = Run.Steering?.MembersExpected;
         AggregatorPorts ports = Ports();
-        var executor = new RoundExecutor(Machine, ports, TrainingAggregation.For(run, ports));
-        _process = new SimulatedProcess<RunInput>(Seed.Time, executor.Take, OnFatal) { InboxMax = InboxMax, WorkTime = cluster.Options.WorkTime };
-        executor.Begin(_process);
+        _executor = new RoundExecutor(Machine, ports, TrainingAggregation.For(run, ports));
+        _process = new SimulatedProcess<RunInput>(Seed.Time, Take, OnFatal) { InboxMax = InboxMax, WorkTime = cluster.Options.WorkTime };
+        _executor.Begin(_process);
+        _population = new(Run.Task.Centres, Run.Task.ExamplesOf) { IsUp = cluster.Attendance.IsAwake };
         if (cluster.Options.OnDemand)
         {
-            Inbox.Tell(new RunInput.Population(Run.Task.Centres, Run.Task.ExamplesOf));
+            Inbox.Tell(_population);
         }
     }
 
@@ -60,6 +66,18 @@ internal sealed class AggregatorProcess : IClientLinks
     public long SteppedDownAt { get; private set; } = long.MaxValue;
 
     public bool IsAlive => _process.IsAlive;
+
+    /// <summary>Reports that the device of an on-demand site, which sends no heartbeats, has come up or gone down.</summary>
+    public void ReportSwitch(ClientId client, bool isUp)
+    {
+        if (_switched is null)
+        {
+            List<(ClientId, bool)> changes = [];
+            _switched = Inbox.Tell(new RunInput.Switched(_population, changes)) == TellResult.Accepted ? changes : null;
+        }
+
+        _switched?.Add((client, isUp));
+    }
 
     public void Kill()
     {
@@ -105,6 +123,16 @@ internal sealed class AggregatorProcess : IClientLinks
     {
         Run.Speaks?.Invoke(this, message);
         _cluster.SendDownToAll(this, message);
+    }
+
+    private void Take(RunInput input, IExecutorHost<RunInput> host)
+    {
+        if (input is RunInput.Switched)
+        {
+            _switched = null;
+        }
+
+        _executor.Take(input, host);
     }
 
     private void Observe(Instant now, RunEvent happened)

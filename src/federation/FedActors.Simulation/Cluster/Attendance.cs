@@ -12,10 +12,13 @@ internal sealed class Attendance(SimulatedCluster cluster)
     /// <summary>Whether the given site is available now, so that its process may be started.</summary>
     public bool Allows(ClientId client) =>
         cluster.MayHave(client) && !cluster.Cues.IsAway(client)
-        && !_notYetThere.Contains(client.Value) && !_asleep.Contains(client.Value)
+        && !_notYetThere.Contains(client.Value) && IsAwake(client)
             && !_goneForGood.Contains(client.Value)
         && cluster.Options.Devices.Sites.GetValueOrDefault(client.Value)?.IsUpAt(
             TimeSpan.FromMicroseconds(cluster.Loop.Microseconds)) != false;
+
+    /// <summary>Whether the site's day-night cycle or the trace has its device on.</summary>
+    public bool IsAwake(ClientId client) => !_asleep.Contains(client.Value);
 
     /// <summary>Schedules all availability changes. Call it before the first process starts.</summary>
     public void Begin()
@@ -99,15 +102,14 @@ internal sealed class Attendance(SimulatedCluster cluster)
         cluster.YoungestOf(client)?.Leave();
     }
 
-    private void ScheduleAvailability()
+    /// <summary>Schedules only the day-night cycles or the trace.</summary>
+    public void ScheduleAvailability()
     {
         DeviceOptions devices = cluster.Options.Devices;
         if (devices.Availability == AvailabilityKind.Trace)
         {
-            foreach (AvailabilityChange change in devices.Trace)
-            {
-                cluster.Loop.After(change.At, () => SetUp(new ClientId(change.Centre), change.Up));
-            }
+            _asleep.UnionWith(AvailabilityTrace.FindDownAtStart(devices.Trace));
+            new TracePlayer(cluster.Loop, devices.Trace, SetUp).Begin();
         }
         else if (devices.Availability == AvailabilityKind.DayNight && devices.AwakeShare < 1)
         {
@@ -150,15 +152,19 @@ internal sealed class Attendance(SimulatedCluster cluster)
 
     private void SetUp(ClientId client, bool up)
     {
-        if (up)
+        bool hasChanged = up ? _asleep.Remove(client.Value) : _asleep.Add(client.Value);
+        if (!up)
         {
-            _asleep.Remove(client.Value);
+            cluster.YoungestOf(client)?.Crash();
+        }
+        else if (!cluster.Options.OnDemand)
+        {
             cluster.BootIfNone(client);
         }
-        else
+
+        if (hasChanged && cluster.Options.OnDemand)
         {
-            _asleep.Add(client.Value);
-            cluster.YoungestOf(client)?.Crash();
+            cluster.FirstRun.Leader?.ReportSwitch(client, up);
         }
     }
 }

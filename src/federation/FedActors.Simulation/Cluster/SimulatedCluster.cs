@@ -10,7 +10,6 @@ internal sealed class SimulatedCluster : IDisposable
     private readonly Dictionary<int, List<SiteProcess>> _processes = [];
     private readonly Dictionary<int, long> _incarnations = [];
     private readonly HashSet<int> _vanished = [];
-    private readonly Attendance _attendance;
     private readonly SortedDictionary<FaultKind, long> _faultCounts = [];
     private SeedProcess? _newestLeader;
     private long _endedAt;
@@ -42,7 +41,7 @@ internal sealed class SimulatedCluster : IDisposable
         Peers = new PeerWatch(this);
         Seeds = [.. Enumerable.Range(0, options.Seeds).Select(index => new SeedComputer(this, index, options.Clocks))];
         Jobs = place?.Above.Jobs ?? new ParallelJobs(options.Threads);
-        _attendance = new Attendance(this);
+        Attendance = new Attendance(this);
         Cues = new CueScript(this);
     }
 
@@ -88,6 +87,8 @@ internal sealed class SimulatedCluster : IDisposable
 
     public PeerWatch Peers { get; }
 
+    public Attendance Attendance { get; }
+
     public CueScript Cues { get; }
 
     public ParallelJobs Jobs { get; }
@@ -114,6 +115,12 @@ internal sealed class SimulatedCluster : IDisposable
     /// <summary>Starts the seed nodes and the sites, and schedules the runs and faults.</summary>
     public void Start()
     {
+        if (Options.OnDemand)
+        {
+            // The first aggregator asks at once which devices are up.
+            Attendance.ScheduleAvailability();
+        }
+
         foreach (SeedComputer seed in Seeds)
         {
             seed.BootIfNone();
@@ -133,7 +140,7 @@ internal sealed class SimulatedCluster : IDisposable
         if (!Options.OnDemand && Regions.Count == 0)
         {
             Cues.Begin();
-            _attendance.Begin();
+            Attendance.Begin();
             for (int centre = 0; centre < Centres; centre++)
             {
                 Greet(new ClientId(centre));
@@ -188,7 +195,7 @@ internal sealed class SimulatedCluster : IDisposable
     /// </summary>
     private void Greet(ClientId client)
     {
-        if (!_attendance.Allows(client))
+        if (!Attendance.Allows(client))
         {
             return;
         }
@@ -335,7 +342,7 @@ internal sealed class SimulatedCluster : IDisposable
     /// </summary>
     public void BootIfNone(ClientId client)
     {
-        if (_attendance.Allows(client) && YoungestOf(client) is null)
+        if (Attendance.Allows(client) && YoungestOf(client) is null)
         {
             Boot(client);
         }
@@ -492,7 +499,7 @@ internal sealed class SimulatedCluster : IDisposable
         public override void Occur()
         {
             if (message is ClientMessage.TrainTask task && cluster.YoungestOf(client) is null
-                && !cluster._vanished.Contains(client.Value))
+                && !cluster._vanished.Contains(client.Value) && cluster.Attendance.IsAwake(client))
             {
                 cluster.BootFor(client, task);
             }

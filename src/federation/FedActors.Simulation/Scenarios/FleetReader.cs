@@ -4,7 +4,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>Reads a scenario's named sites from HOCON or from a table, and matches them with the sites of the data.</summary>
+/// <summary>Reads a scenario's named sites and its trace, and matches the names with the sites of the data.</summary>
 internal static class FleetReader
 {
     public static SettingSection<FleetSite> Site { get; } = new SettingSection<FleetSite>()
@@ -36,6 +36,18 @@ internal static class FleetReader
             ? throw new MalformedInputException(twice.Origin, $"site {twice.Name} is listed twice; give each site one entry.")
             : sites;
     }
+
+    public static IReadOnlyList<AvailabilityChange> ReadTrace(
+        ConfigSection section, DeviceOptions devices, int centres, string baseDirectory, KnownTraces known) =>
+        (devices.Availability == AvailabilityKind.Trace, devices.TraceFile.Length > 0) switch
+        {
+            (true, true) => known.GetOrRead(Path.Combine(baseDirectory, devices.TraceFile), centres, FleetTable.ReadTrace),
+            (true, false) => throw section.Error(
+                "trace-file", "availability = trace needs the path of a CSV file with the header seconds,site,state."),
+            (false, true) => throw section.Error("trace-file", $"found \"{devices.TraceFile}\", but the file is read only with "
+                + "availability = trace; set availability = trace or remove trace-file."),
+            _ => [],
+        };
 
     /// <summary>Gives each named site, and each fault that names one, its number.</summary>
     /// <param name="names">The names of the sites in the data; null if the data only number them.</param>

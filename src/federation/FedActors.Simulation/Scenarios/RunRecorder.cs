@@ -29,14 +29,14 @@ internal sealed class RunRecorder
         var origin = new Instant((long)run.StartsAt.TotalMicroseconds);
         _log.SetOrigin(origin);
         _log.NameSite = _scenario.Cluster.Regions > 0 ? null : site => _scenario.NameOf(site) ?? $"site {site}";
-        if (_scenario.Cluster.OnDemand)
-        {
-            _log.SetMembers(_scenario.Task.Centres);
-        }
-
         run.Folded = _meter is null ? null : (_, order, update) => _meter.Take(order, update);
-        run.Observed += (_, now, happened) =>
+        run.Observed += (aggregator, now, happened) =>
         {
+            if (_scenario.Cluster.OnDemand)
+            {
+                _log.SetMembers(aggregator.Machine.Roster.Count);
+            }
+
             _progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed
                 ? now.Microseconds - origin.Microseconds : _progressAt;
             _meter?.Observe(happened);

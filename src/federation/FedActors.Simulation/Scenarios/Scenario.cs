@@ -207,8 +207,8 @@ internal sealed class Scenario
         var rules = new SettingRules();
         FederationOptions options = AddSites(overrides.Reader.Read(root, rules, overrides.Installed), overrides.Sites);
         TrainingReader.Require(root, options);
-        ClusterOptions cluster = ScenarioReader.Read(root, options, FindDirectory(path), rules) with { Cues = overrides.Cues };
-        cluster = cluster with { Vanish = cluster.Vanish with { Interval = overrides.VanishInterval } };
+        ClusterOptions cluster = ScenarioReader.Read(root, options, FindDirectory(path), rules, overrides.Traces);
+        cluster = cluster with { Cues = overrides.Cues, Vanish = cluster.Vanish with { Interval = overrides.VanishInterval } };
         HostSettings.RejectUnknown(root);
         return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }
@@ -283,6 +283,9 @@ internal sealed record ScenarioOverrides
 
     /// <summary>Reads the run's settings.</summary>
     public FederationReader Reader { get; init; } = TabularSettings.Reader;
+
+    /// <summary>Copies of these overrides share it.</summary>
+    public KnownTraces Traces { get; } = new();
 
     /// <summary>What a program has scripted for the simulator.</summary>
     public IReadOnlyList<Cue> Cues { get; init; } = [];

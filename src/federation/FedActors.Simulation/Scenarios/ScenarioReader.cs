@@ -21,8 +21,10 @@ internal static class ScenarioReader
     /// <summary>Reads the simulator's sections. The run's own settings must have been read already.</summary>
     /// <param name="baseDirectory">The directory against which relative paths in the file are resolved.</param>
     /// <param name="rules">The run's own conflicts, if they have not been reported yet.</param>
+    /// <param name="traces">The traces that this command has read already; null if it reads its settings only once.</param>
     public static ClusterOptions Read(
-        ConfigSection root, FederationOptions options, string baseDirectory, SettingRules? rules = null)
+        ConfigSection root, FederationOptions options, string baseDirectory, SettingRules? rules = null,
+        KnownTraces? traces = null)
     {
         int centres = options.Data.Centres;
         ClusterOptions read = ScenarioSettings.Section.Read(root, ScenarioSettings.Defaults);
@@ -30,7 +32,11 @@ internal static class ScenarioReader
         int initial = root.Section("membership").Int("initial", centres, min: 1, max: centres);
         string[] runs = RunNames(root.Section("concurrent"), read, options.Name);
         IReadOnlyList<FleetSite> fleet = FleetReader.Read(root);
-        int present = Math.Max(1, initial - fleet.Take(initial).Count(site => !site.IsUpAt(TimeSpan.Zero)));
+        IReadOnlyList<AvailabilityChange> trace =
+            FleetReader.ReadTrace(root.Section("devices"), read.Devices, centres, baseDirectory, traces ?? new());
+        HashSet<int> absent = AvailabilityTrace.FindDownAtStart(trace);
+        absent.UnionWith(Enumerable.Range(0, fleet.Count).Where(site => !fleet[site].IsUpAt(TimeSpan.Zero)));
+        int present = Math.Max(1, initial - absent.Count(site => site < initial));
         var cluster = read with
         {
             Fleet = read.Fleet with { Sites = fleet },
@@ -40,7 +46,7 @@ internal static class ScenarioReader
                 AdaptiveTimeouts = HasLinkFaults(read) ? options.Run.AdaptiveTimeouts : AdaptiveTimeouts.None,
             },
             Client = read.OnDemand ? options.Clients with { HeartbeatInterval = TimeSpan.Zero } : options.Clients,
-            Devices = read.Devices with { Trace = ReadTrace(root.Section("devices"), read.Devices, centres, baseDirectory) },
+            Devices = read.Devices with { Trace = trace },
             Membership = initial == centres && read.Membership!.LeaveShare == 0 ? null : read.Membership! with { Initial = initial },
             Faults = FaultsOf(root.Section("faults").SectionList("script"), read, runs, centres, options.Seed),
             Leadership = (read.Seeds == 1 ? AloneLease : new LeadershipOptions()) with { ResignedWait = read.Leadership.ResignedWait, ResignedWaitMax = TimeSpan.FromHours(1) },
@@ -100,18 +106,8 @@ internal static class ScenarioReader
             : isNamed && !options.Run.SelectsAll
                 ? options.Run with { MembersMin = initial, StartsWithMembersMin = true }
             : options.Run with { MembersMin = Math.Min(options.Run.Versions?.BufferSize ?? options.Run.SlotsMax, initial) };
-        return onDemand ? run with { SilenceMax = TimeSpan.Zero } : run;
+        return onDemand ? run with { SilenceMax = TimeSpan.Zero, HeartbeatInterval = TimeSpan.Zero } : run;
     }
-
-    private static IReadOnlyList<AvailabilityChange> ReadTrace(ConfigSection section, DeviceOptions devices, int centres, string baseDirectory) =>
-        (devices.Availability == AvailabilityKind.Trace, devices.TraceFile.Length > 0) switch
-        {
-            (true, true) => AvailabilityTrace.Read(Path.Combine(baseDirectory, devices.TraceFile), centres),
-            (true, false) => throw section.Error("trace-file", "availability = trace needs the path of a CSV file with the header seconds,site,state."),
-            (false, true) => throw section.Error("trace-file", $"found \"{devices.TraceFile}\", but the file is read only with "
-                + "availability = trace; set availability = trace or remove trace-file."),
-            _ => [],
-        };
 
     /// <summary>
     /// Expands the fault script's entries into faults. An entry that affects a fraction of the sites becomes one fault for each

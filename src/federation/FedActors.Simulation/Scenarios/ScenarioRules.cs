@@ -26,7 +26,6 @@ internal static class ScenarioRules
                 $"found {runs} concurrent runs, but on-demand sites have no training queue; remove the concurrent runs or "
                 + "membership.on-demand.")
             .Refuse("membership.initial or sites that leave", cluster.Membership is not null, Stateless)
-            .Refuse("devices.availability", cluster.Devices.Availability != AvailabilityKind.Always, Stateless)
             .Refuse("fleet with late joiners or outages",
                 cluster.Fleet.Sites.Any(site => site.Joins > TimeSpan.Zero || site.Outages.Count > 0), Stateless)
             .Refuse("faults.script with faults of sites", cluster.Faults.Any(fault => fault.Kind.StrikesCentre()), Stateless)

@@ -114,8 +114,8 @@ internal static class ScenarioSettings
 
     private static readonly SettingSection<ClusterOptions> Membership = new SettingSection<ClusterOptions>()
         .Set("on-demand", Flag, o => o.OnDemand, (o, v) => o with { OnDemand = v },
-            "Creates each site only while it has a task, so that a million sites fit in memory; every site still counts as "
-            + "connected. docs/reference/combinations.md lists the settings that this excludes.")
+            "Creates each site only while it has a task, so that a million sites fit in memory; every site whose device is up "
+            + "counts as connected. docs/reference/combinations.md lists the settings that this excludes.")
         .With(Members, o => o.Membership ?? new MembershipOptions { Initial = 1 }, (o, v) => o with { Membership = v });
 
     private static readonly SettingSection<VanishOptions> Vanish = new SettingSection<VanishOptions>()

@@ -6,8 +6,8 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Simulation.Tabular;
 
-/// <summary>Reads the table in <c>fleet.file</c>, which has one row for each site.</summary>
-internal static class FleetTable
+/// <summary>Reads the tables that describe a fleet. This part reads <c>fleet.file</c>, which has one row for each site.</summary>
+internal static partial class FleetTable
 {
     private static readonly char[] Delimiters = [',', ';', '\t', '|'];
 

@@ -3,9 +3,13 @@ namespace FedActors.Data.Examples;
 /// <summary>The training and test examples of every site.</summary>
 internal sealed class SiteSets
 {
+    // Generated sites are drawn independently, so these are a fair sample of a larger fleet, which every round would score.
+    private const int TestedDrawsMax = 10_000;
+
     /// <summary>Takes ownership of the sets. The i-th training set and the i-th test set belong to site i.</summary>
     /// <param name="train">One set per site, at least one, all with the same features and classes or targets.</param>
-    public SiteSets(IReadOnlyList<ExampleSet> train, IReadOnlyList<ExampleSet> test)
+    /// <param name="testedSitesMax">The number of sites whose test examples are pooled.</param>
+    public SiteSets(IReadOnlyList<ExampleSet> train, IReadOnlyList<ExampleSet> test, int testedSitesMax = int.MaxValue)
     {
         ArgumentOutOfRangeException.ThrowIfZero(train.Count, nameof(train));
         if (train.Count != test.Count)
@@ -16,14 +20,14 @@ internal sealed class SiteSets
 
         Train = train;
         Test = test;
-        PooledTest = Pool(test);
+        PooledTest = Pool([.. test.Take(testedSitesMax)]);
     }
 
     public IReadOnlyList<ExampleSet> Train { get; }
 
     public IReadOnlyList<ExampleSet> Test { get; }
 
-    /// <summary>The test examples of all sites, in site order.</summary>
+    /// <summary>The pooled test examples, in site order.</summary>
     public ExampleSet PooledTest { get; }
 
     /// <summary>Generates each site's sets from its own random stream.</summary>
@@ -31,7 +35,7 @@ internal sealed class SiteSets
     {
         (ExampleSet Train, ExampleSet Test)[] sets =
             [.. Enumerable.Range(0, centres).Select(centre => draw(new SeededRandom(seed, stream, centre, RandomPurpose.DataGeneration)))];
-        return new SiteSets([.. sets.Select(each => each.Train)], [.. sets.Select(each => each.Test)]);
+        return new SiteSets([.. sets.Select(each => each.Train)], [.. sets.Select(each => each.Test)], TestedDrawsMax);
     }
 
     /// <summary>Concatenates several sets in order.</summary>

@@ -10,6 +10,9 @@ public sealed class Roster
     public const int PopulationMax = 1 << 24;
 
     private Entry[] _entries = [];
+
+    // One bit for each entry, so that a search for members passes quickly over a large fleet that is mostly off.
+    private ulong[] _members = [];
     private readonly List<int> _available = [];
     private int _overdue;
     private bool _availableIsStale;
@@ -26,7 +29,8 @@ public sealed class Roster
     public JoinOutcome Greet(ClientId client, Incarnation incarnation, long examples, Instant now)
     {
         ref Entry entry = ref EntryOf(client);
-        JoinOutcome outcome = !entry.IsMember ? JoinOutcome.Joined
+        bool isMember = Has(client);
+        JoinOutcome outcome = !isMember ? JoinOutcome.Joined
             : incarnation.Value > entry.Incarnation.Value ? JoinOutcome.Restarted
             : incarnation.Value < entry.Incarnation.Value ? JoinOutcome.Superseded
             : JoinOutcome.StillHere;
@@ -46,9 +50,10 @@ public sealed class Roster
         else
         {
             Count += outcome == JoinOutcome.Joined ? 1 : 0;
-            Busy -= entry is { IsMember: true, IsBusy: true } ? 1 : 0;
-            _overdue -= entry is { IsMember: true, IsOverdue: true } ? 1 : 0;
-            entry = new Entry { IsMember = true, Incarnation = incarnation };
+            Busy -= isMember && entry.IsBusy ? 1 : 0;
+            _overdue -= isMember && entry.IsOverdue ? 1 : 0;
+            entry = new Entry { Incarnation = incarnation };
+            _members[client.Value / 64] |= 1UL << client.Value;
             _availableIsStale = true;
         }
 
@@ -73,24 +78,25 @@ public sealed class Roster
     }
 
     public bool IsMember(ClientId client, Incarnation incarnation) =>
-        (uint)client.Value < (uint)_entries.Length
-        && _entries[client.Value].IsMember
-        && _entries[client.Value].Incarnation == incarnation;
+        Has(client) && _entries[client.Value].Incarnation == incarnation;
 
     /// <summary>Whether the client can be given a task, even if it is still busy with an earlier one.</summary>
-    internal bool IsPresent(ClientId client) => (uint)client.Value < (uint)_entries.Length
-        && _entries[client.Value] is { IsMember: true, IsAway: false, IsUnfit: false, Examples: > 0 };
+    internal bool IsPresent(ClientId client) =>
+        Has(client) && _entries[client.Value] is { IsAway: false, IsUnfit: false, Examples: > 0 };
 
-    internal IEnumerable<ClientId> List() =>
-        Enumerable.Range(0, _entries.Length).Where(id => _entries[id].IsMember).Select(id => new ClientId(id));
+    internal IEnumerable<ClientId> List()
+    {
+        for (int id = FindMember(0); id >= 0; id = FindMember(id + 1))
+        {
+            yield return new ClientId(id);
+        }
+    }
 
-    internal ClientId[] ListPresent() =>
-        [.. Enumerable.Range(0, _entries.Length).Select(id => new ClientId(id)).Where(IsPresent)];
+    internal ClientId[] ListPresent() => [.. List().Where(IsPresent)];
 
     /// <summary>Returns the members that have no examples or are unfit for the tasks.</summary>
-    internal IEnumerable<ClientId> ListUnable() => Enumerable.Range(0, _entries.Length)
-        .Where(id => _entries[id] is { IsMember: true } and ({ IsUnfit: true } or { Examples: 0 }))
-        .Select(id => new ClientId(id));
+    internal IEnumerable<ClientId> ListUnable() =>
+        List().Where(client => _entries[client.Value] is { IsUnfit: true } or { Examples: 0 });
 
     public Incarnation IncarnationOf(ClientId client) =>
         (uint)client.Value < (uint)_entries.Length ? _entries[client.Value].Incarnation : default;
@@ -104,7 +110,7 @@ public sealed class Roster
             return false;
         }
 
-        _entries[client.Value].IsMember = false;
+        _members[client.Value / 64] &= ~(1UL << client.Value);
         Busy -= _entries[client.Value].IsBusy ? 1 : 0;
         _overdue -= _entries[client.Value].IsOverdue ? 1 : 0;
         _entries[client.Value].IsOverdue = false;
@@ -119,7 +125,7 @@ public sealed class Roster
         if ((uint)client.Value < (uint)_entries.Length && _entries[client.Value].IsBusy != busy)
         {
             _entries[client.Value].IsBusy = busy;
-            Busy += !_entries[client.Value].IsMember ? 0 : busy ? 1 : -1;
+            Busy += !Has(client) ? 0 : busy ? 1 : -1;
             _overdue -= _entries[client.Value].IsOverdue ? 1 : 0;
             _entries[client.Value].IsOverdue = false;
             _availableIsStale = true;
@@ -132,9 +138,9 @@ public sealed class Roster
     /// </summary>
     public void SetOverdue()
     {
-        for (int id = 0; id < _entries.Length; id++)
+        for (int id = FindMember(0); id >= 0; id = FindMember(id + 1))
         {
-            _entries[id].IsOverdue = _entries[id] is { IsMember: true, IsBusy: true };
+            _entries[id].IsOverdue = _entries[id].IsBusy;
         }
 
         _overdue = Busy;
@@ -172,9 +178,9 @@ public sealed class Roster
         {
             _available.Clear();
             _available.EnsureCapacity(Count);
-            for (int id = 0; id < _entries.Length; id++)
+            for (int id = FindMember(0); id >= 0; id = FindMember(id + 1))
             {
-                if (_entries[id] is { IsMember: true, IsBusy: false, IsAway: false, IsUnfit: false, Examples: > 0 })
+                if (_entries[id] is { IsBusy: false, IsAway: false, IsUnfit: false, Examples: > 0 })
                 {
                     _available.Add(id);
                 }
@@ -186,15 +192,16 @@ public sealed class Roster
         return CollectionsMarshal.AsSpan(_available);
     }
 
-    internal IEnumerable<long> Examples => _entries.Where(entry => entry is { IsMember: true, IsUnfit: false, Examples: > 0 }).Select(entry => entry.Examples);
+    internal IEnumerable<long> Examples =>
+        List().Where(client => _entries[client.Value] is { IsUnfit: false, Examples: > 0 }).Select(ExamplesOf);
 
     /// <summary>Returns the members that have sent nothing since the given time, ordered by client number.</summary>
     public IReadOnlyList<(ClientId Client, Incarnation Incarnation)> SilentSince(Instant moment)
     {
         var silent = new List<(ClientId, Incarnation)>();
-        for (int id = 0; id < _entries.Length; id++)
+        for (int id = FindMember(0); id >= 0; id = FindMember(id + 1))
         {
-            if (_entries[id].IsMember && _entries[id].HeardAt < moment)
+            if (_entries[id].HeardAt < moment)
             {
                 silent.Add((new ClientId(id), _entries[id].Incarnation));
             }
@@ -208,10 +215,10 @@ public sealed class Roster
     {
         var suspects = new List<(ClientId, Incarnation)>();
         Instant quiet = now + -options.PauseMin;
-        for (int id = 0; id < _entries.Length; id++)
+        for (int id = FindMember(0); id >= 0; id = FindMember(id + 1))
         {
             ref readonly Entry entry = ref _entries[id];
-            if (entry.IsMember && entry.HeardAt < quiet && entry.Rhythm.Phi(now - entry.HeardAt, expected, options.PauseMin) > options.PhiMax)
+            if (entry.HeardAt < quiet && entry.Rhythm.Phi(now - entry.HeardAt, expected, options.PauseMin) > options.PhiMax)
             {
                 suspects.Add((new ClientId(id), entry.Incarnation));
             }
@@ -241,6 +248,27 @@ public sealed class Roster
     internal bool IsLate(ClientId client, Instant now, TimeSpan expected) =>
         _entries[client.Value].Rhythm.IsLate(now - HeardAt(client), expected);
 
+    private bool Has(ClientId client) =>
+        (uint)client.Value < (uint)_entries.Length && (_members[client.Value / 64] & (1UL << client.Value)) != 0;
+
+    /// <summary>Returns the lowest number of a member that is at least the given one, or -1.</summary>
+    private int FindMember(int from)
+    {
+        // A shift of a 64-bit word takes its count modulo 64.
+        ulong wanted = ulong.MaxValue << from;
+        for (int word = from / 64; word < _members.Length; word++)
+        {
+            if ((_members[word] & wanted) is not 0 and var found)
+            {
+                return (word * 64) + (int)ulong.TrailingZeroCount(found);
+            }
+
+            wanted = ulong.MaxValue;
+        }
+
+        return -1;
+    }
+
     private ref Entry EntryOf(ClientId client)
     {
         if ((uint)client.Value >= PopulationMax)
@@ -252,6 +280,7 @@ public sealed class Roster
         if (client.Value >= _entries.Length)
         {
             Array.Resize(ref _entries, Math.Max(client.Value + 1, Math.Max(16, _entries.Length * 2)));
+            Array.Resize(ref _members, (_entries.Length / 64) + 1);
         }
 
         return ref _entries[client.Value];
@@ -259,7 +288,6 @@ public sealed class Roster
 
     private struct Entry
     {
-        public bool IsMember;
         public bool IsBusy;
         public bool IsOverdue;
         public bool IsAway;

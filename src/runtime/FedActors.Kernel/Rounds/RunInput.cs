@@ -63,7 +63,13 @@ public abstract record RunInput
     {
         /// <summary>Returns what a member's first heartbeat would report, or null.</summary>
         internal Func<ClientId, Capabilities?>? CapabilitiesOf { get; init; }
+
+        /// <summary>Whether a site's device is on. <see cref="Switched"/> reports the later changes.</summary>
+        internal Func<ClientId, bool> IsUp { get; init; } = _ => true;
     }
+
+    /// <summary>Devices of the <see cref="Population"/> have been switched on or off, in this order.</summary>
+    internal sealed record Switched(Population Fleet, IReadOnlyList<(ClientId Client, bool IsUp)> Changes) : RunInput;
 
     /// <summary>The process did not run for a while. This comes before the inputs that were queued meanwhile.</summary>
     internal sealed record StoodStill(Standstill Standstill) : RunInput;

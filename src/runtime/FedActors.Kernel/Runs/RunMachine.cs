@@ -11,6 +11,9 @@ public sealed class RunMachine
     private readonly SumLimits _limits;
     private readonly LateUpdates _late;
     private readonly StandstillRecovery _recovery;
+
+    // The sites of a population that were switched off during a task, and have not returned.
+    private readonly HashSet<ClientId> _interrupted = [];
     private Instant _startedAt;
     private RoundNumber _firstAfterTakeOver;
     private bool _hasReportedWaiting, _awaitsShift;
@@ -159,6 +162,7 @@ public sealed class RunMachine
         {
             case RunInput.Start start: OnStart(now, start); break;
             case RunInput.Population population: OnPopulation(now, population); break;
+            case RunInput.Switched switched: OnSwitched(now, switched); break;
             case RunInput.FromClient message: OnMessage(now, message); break;
             case RunInput.SessionLost lost: OnSessionLost(now, lost); break;
             case RunInput.Transferring moved: Members.Hear(now, moved.Client, moved.Incarnation, Effects); break;
@@ -572,9 +576,54 @@ public sealed class RunMachine
     {
         for (int id = 0; id < population.Count; id++)
         {
-            Roster.Greet(new ClientId(id), new Incarnation(1), population.ExamplesOf(new ClientId(id)), now);
-            Members.KeepCapabilities(new(id), new Incarnation(1), population.CapabilitiesOf?.Invoke(new(id)), Effects);
+            if (population.IsUp(new ClientId(id)))
+            {
+                SwitchOn(now, new ClientId(id), population);
+            }
         }
+    }
+
+    private void OnSwitched(Instant now, RunInput.Switched switched)
+    {
+        foreach ((ClientId client, bool isUp) in switched.Changes)
+        {
+            if (isUp)
+            {
+                SwitchOn(now, client, switched.Fleet);
+            }
+            else
+            {
+                SwitchOff(now, client);
+            }
+        }
+    }
+
+    private void SwitchOn(Instant now, ClientId client, RunInput.Population population)
+    {
+        (long examples, Capabilities? capabilities) = (population.ExamplesOf(client), population.CapabilitiesOf?.Invoke(client));
+        if (_interrupted.Remove(client))
+        {
+            OnHello(now, client, new Incarnation(1), new AggregatorMessage.Hello(examples, null));
+        }
+        else
+        {
+            Roster.Greet(client, new Incarnation(1), examples, now);
+        }
+
+        Members.KeepCapabilities(client, new Incarnation(1), capabilities, Effects);
+    }
+
+    /// <summary>Only a device with a task drops out. The others are merely not selected, which is not reported.</summary>
+    private void SwitchOff(Instant now, ClientId client)
+    {
+        if (Round?.Awaits(client) != true)
+        {
+            Roster.Remove(client, new Incarnation(1));
+            return;
+        }
+
+        _interrupted.Add(client);
+        Lose(now, new LostMember(client, new Incarnation(1), "its device was switched off", Departure.Goodbye));
     }
 
     private void OnHello(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello)
