@@ -37,7 +37,6 @@ internal static class FleetBench
                         + $"{large.VirtualSeconds / 60:0} virtual minutes");
             }
 
-            report.Ours($"generating the classifier's examples for {Many:#,0} devices", many[0].Loading, "s");
             report.Ours($"reading a day's trace of {Many:#,0} devices", many[0].Reading, "s");
             report.Ours("peak resident memory", Machine.PeakResidentMegabytes(), "MB", atMost: 1000);
         }
@@ -56,13 +55,12 @@ internal static class FleetBench
             File.WriteAllText(path, $"{Rounds}data.centres = {devices}, {workload.Settings}");
             var overrides = new ScenarioOverrides { Threads = 1 };
             (_, double reading) = Time(() => Scenario.ReadRuns(path, overrides));
-            (Scenario scenario, double loading) = Time(() => Scenario.Load(path, overrides));
 
-            // The first run is left out, because it compiles the code.
+            // The overrides keep the trace. The first run is left out, because it compiles the code.
             (RunSummary Summary, double Seconds)[] runs =
-                [.. Enumerable.Range(0, 1 + repeats).Select(_ => Time(() => Play(scenario))).ToArray().Skip(1)];
+                [.. Enumerable.Range(0, 1 + repeats).Select(_ => Time(() => Play(Scenario.Load(path, overrides)))).ToArray().Skip(1)];
             double median = runs.Select(run => run.Seconds).Order().ElementAt(repeats / 2);
-            return new Cost(reading, loading, median, runs[0].Summary.VirtualSeconds);
+            return new Cost(reading, median, runs[0].Summary.VirtualSeconds);
         });
     }
 
@@ -94,5 +92,5 @@ internal static class FleetBench
         return (work(), (Environment.CpuUsage.TotalTime - before).TotalSeconds);
     }
 
-    private sealed record Cost(double Reading, double Loading, double Rounds, double VirtualSeconds);
+    private sealed record Cost(double Reading, double Rounds, double VirtualSeconds);
 }

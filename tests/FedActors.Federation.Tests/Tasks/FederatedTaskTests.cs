@@ -59,7 +59,7 @@ public sealed class FederatedTaskTests
         FederatedTask task = FederatedTask.Create(Texts.Options($"{None}, none {{ examples = 10, spread = 0.5 }} }}"));
         long[] sizes = [.. Enumerable.Range(0, 10_000).Select(id => task.ExamplesOf(new ClientId(id)))];
 
-        Assert.Null(task.Picture);
+        Assert.Null(task.ChartPartition);
         Assert.Equal(10, sizes.Min());
         // With an exponent of 2, 1/25 of the sizes exceed five times the minimum.
         Assert.InRange(sizes.Count(size => size >= 50), 300, 500);
@@ -109,7 +109,7 @@ public sealed class FederatedTaskTests
 
         Assert.Equal(30, Enumerable.Range(0, 4).Sum(id => task.ExamplesOf(new ClientId(id))));
         Assert.Equal(10, task.Evaluator!.Evaluate(task.InitialModel.Memory).Examples);
-        Assert.Contains("4 sites, 30 examples", task.Picture!.ToText());
+        Assert.Contains("4 sites, 30 examples", task.ChartPartition!().ToText());
     }
 
     [Fact]

@@ -94,6 +94,20 @@ public sealed class TraceScenarioTests : IDisposable
         Assert.Equal(20_000, scenario.Task.Evaluator!.Evaluate(scenario.Task.InitialModel.Values.ToArray()).Examples);
     }
 
+    [Theory]
+    [InlineData("blobs")]
+    [InlineData("linear")]
+    [InlineData("synthetic")]
+    public void A_generated_site_announces_the_examples_that_it_later_has(string source)
+    {
+        string path = Path.Combine(_directory, "generated.conf");
+        File.WriteAllText(path, $"data {{ source = {source}, centres = 8 }}, run.cohort = 8, model.kind = mlp");
+        Scenario scenario = Scenario.Load(path, new());
+
+        Assert.All(Enumerable.Range(0, 8).Select(site => new ClientId(site)), site =>
+            Assert.Equal(scenario.Task.TrainerOf(site).Examples, scenario.Task.ExamplesOf(site)));
+    }
+
     [Fact]
     public void On_demand_devices_without_a_task_cost_no_events()
     {

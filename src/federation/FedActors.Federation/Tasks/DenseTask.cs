@@ -31,7 +31,7 @@ internal static class DenseTask
             Card = examples.AddTo(RunCard.Describe(options, examples.Schema?.Label.IsClass), options),
             GroupSize = examples.GroupSize,
             IsInTimeOrder = options.Data.IsInTimeOrder,
-            Picture = examples.Picture(),
+            ChartPartition = examples.Picture,
             DataLines = [.. examples.Lines, .. ValidationSplit.NotesOn(options, examples), .. examples.DescribeSplit(options)],
             DataFindings = examples.CheckData(options),
             Inputs = new(options, examples) { Spec = spec },

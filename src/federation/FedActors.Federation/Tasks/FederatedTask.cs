@@ -31,8 +31,8 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
         init;
     } = new();
 
-    /// <summary>A chart of how the examples are distributed over the sites; null if there are no examples.</summary>
-    public PartitionChart? Picture { get; init; }
+    /// <summary>Charts how the examples are distributed, which reads those of all sites; null if there are none.</summary>
+    public Func<PartitionChart>? ChartPartition { get; init; }
 
     /// <summary>A few lines that summarise the data that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];

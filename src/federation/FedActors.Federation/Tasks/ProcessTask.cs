@@ -84,7 +84,7 @@ internal static class ProcessTask
                 Evaluator = centres.Pooled(first.Dimension),
                 ClassNames = examples?.ClassNames,
                 Card = DescribeModel(options, examples),
-                Picture = examples?.Picture(),
+                ChartPartition = examples is null ? null : examples.Picture,
                 DataLines =
                 [
                     .. examples?.DescribeSplit(options) ?? [], .. examples?.Lines ?? [],
@@ -132,7 +132,7 @@ internal static class ProcessTask
         ExampleSet like = examples.Train[0];
         return FederatedTask.Of(options, new SyntheticSites(client => examples.Train[client.Value].Count), FirstNetwork(options, like.Picture, like.FeatureCount, like.ClassCount)) with
         {
-            ClassNames = examples.ClassNames, Picture = examples.Picture(), DataLines = examples.Lines,
+            ClassNames = examples.ClassNames, ChartPartition = examples.Picture, DataLines = examples.Lines,
         };
     }
 

@@ -35,7 +35,7 @@ internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> exa
 
     public bool IsInTimeOrder { get; init; }
 
-    public long ExamplesOf(ClientId client) => examples[IndexOf(client)].Count;
+    public long ExamplesOf(ClientId client) => DrawnSets.CountExamples(examples, IndexOf(client));
 
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client)
     {

@@ -36,7 +36,7 @@ internal sealed class Scenario
     public int Threads => Cluster.Threads;
 
     /// <summary>An SVG chart of how the examples are distributed over the sites; null if the scenario has no data.</summary>
-    public string? PartitionSvg => Federated.Picture?.ToSvg(site => NameOf(site) ?? Federated.SiteNames?[site]);
+    public string? PartitionSvg => Federated.ChartPartition?.Invoke().ToSvg(site => NameOf(site) ?? Federated.SiteNames?[site]);
 
     /// <summary>A few lines that summarise the table that was read; empty if there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; }

@@ -21,6 +21,7 @@ internal static partial class FleetTable
     {
         public const string Header = "seconds,site,state";
 
+        private const string Shorten = "Remove the lines after the end of the run, and those that repeat a site's state.";
         private const int LinesMax = 10_000_000;
         private const NumberSigns Ambiguous = NumberSigns.PointIsOpen | NumberSigns.CommaIsOpen;
         private const NumberSigns Decided = NumberSigns.PointIsDecimal | NumberSigns.CommaIsDecimal;
@@ -32,6 +33,18 @@ internal static partial class FleetTable
         {
             // The first pass stores nothing, so that a file beyond the limit is refused without using memory.
             (int count, char decimalMark) = Survey();
+            try
+            {
+                return ReadSorted(count, decimalMark);
+            }
+            catch (OutOfMemoryException)
+            {
+                throw new MalformedInputException(path, $"there is not enough memory for the trace's {count:#,0} rows. {Shorten}");
+            }
+        }
+
+        private AvailabilityChange[] ReadSorted(int count, char decimalMark)
+        {
             var rows = new TraceRow[count];
             int read = 0;
             foreach (CellRows row in ListRows().Take(count))
@@ -68,7 +81,7 @@ internal static partial class FleetTable
             if (rows.Line > LinesMax)
             {
                 throw new MalformedInputException(path, $"the file has more than {LinesMax:#,0} lines, which is the limit for a "
-                    + "trace. Remove the lines after the end of the run, and those that repeat a site's state.");
+                    + $"trace. {Shorten}");
             }
         }
 

@@ -30,12 +30,20 @@ internal sealed class SiteSets
     /// <summary>The pooled test examples, in site order.</summary>
     public ExampleSet PooledTest { get; }
 
-    /// <summary>Generates each site's sets from its own random stream.</summary>
-    public static SiteSets Draw(int centres, ulong seed, int stream, Func<SeededRandom, (ExampleSet Train, ExampleSet Test)> draw)
+    /// <summary>Generates each site's sets from its own random stream, when they are first read.</summary>
+    /// <param name="countTrain">Returns the number of training examples that the same stream would give.</param>
+    public static SiteSets Draw(
+        int centres, ulong seed, int stream, Func<SeededRandom, int> countTrain,
+        Func<SeededRandom, (ExampleSet Train, ExampleSet Test)> draw)
     {
-        (ExampleSet Train, ExampleSet Test)[] sets =
-            [.. Enumerable.Range(0, centres).Select(centre => draw(new SeededRandom(seed, stream, centre, RandomPurpose.DataGeneration)))];
-        return new SiteSets([.. sets.Select(each => each.Train)], [.. sets.Select(each => each.Test)], TestedDrawsMax);
+        var drawn = new Tuple<ExampleSet, ExampleSet>?[centres];
+        SeededRandom OpenStream(int site) => new(seed, stream, site, RandomPurpose.DataGeneration);
+        Tuple<ExampleSet, ExampleSet> Find(int site) =>
+            LazyInitializer.EnsureInitialized(ref drawn[site], () => draw(OpenStream(site)).ToTuple());
+
+        return new SiteSets(
+            new DrawnSets(centres, site => Find(site).Item1, site => countTrain(OpenStream(site))),
+            new DrawnSets(centres, site => Find(site).Item2, site => Find(site).Item2.Count), TestedDrawsMax);
     }
 
     /// <summary>Concatenates several sets in order.</summary>

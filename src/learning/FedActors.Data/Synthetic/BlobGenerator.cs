@@ -12,7 +12,7 @@ internal static class BlobGenerator
     {
         var middleRandom = new SeededRandom(seed, MiddleStream, 0, RandomPurpose.DataGeneration);
         double[] middles = [.. Enumerable.Range(0, options.Classes * options.Features).Select(_ => options.Separation * middleRandom.NextGaussian())];
-        return SiteSets.Draw(options.Centres, seed, CentreStream, random =>
+        return SiteSets.Draw(options.Centres, seed, CentreStream, _ => options.TrainPerCentre, random =>
             (Draw(options, options.TrainPerCentre, middles, random), Draw(options, options.TestPerCentre, middles, random)));
     }
 

@@ -15,7 +15,7 @@ internal static class LinearRegressionGenerator
     public static SiteSets Generate(LinearRegressionOptions options, ulong seed)
     {
         float[] truth = Truth(options, seed);
-        return SiteSets.Draw(options.Centres, seed, CentreStream, random =>
+        return SiteSets.Draw(options.Centres, seed, CentreStream, _ => options.TrainPerCentre, random =>
             (Draw(options, options.TrainPerCentre, truth, random), Draw(options, options.TestPerCentre, truth, random)));
     }
 

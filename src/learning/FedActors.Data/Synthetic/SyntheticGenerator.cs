@@ -19,20 +19,24 @@ internal static class SyntheticGenerator
     public static SiteSets Generate(SyntheticOptions options, ulong seed)
     {
         TrueModel shared = DrawModel(options, mean: 0, new SeededRandom(seed, SharedStream, 0, RandomPurpose.DataGeneration));
-        return SiteSets.Draw(options.Centres, seed, CentreStream, random =>
+        return SiteSets.Draw(options.Centres, seed, CentreStream, random => CountTrained(DrawCount(options, random)), random =>
         {
             ExampleSet all = GenerateCentre(options, shared, random);
             int[] order = [.. Enumerable.Range(0, all.Count)];
             random.Shuffle<int>(order);
-            int trained = (int)(TrainShare * all.Count);
+            int trained = CountTrained(all.Count);
             return (all.Subset(order.AsSpan(0, trained)), all.Subset(order.AsSpan(trained)));
         });
     }
 
+    private static int DrawCount(SyntheticOptions options, SeededRandom random) =>
+        Math.Min((int)random.NextLogNormal(4, 2) + ExamplesLeast, options.ExamplesMax ?? int.MaxValue);
+
+    private static int CountTrained(int examples) => (int)(TrainShare * examples);
+
     private static ExampleSet GenerateCentre(SyntheticOptions options, TrueModel shared, SeededRandom random)
     {
-        int drawn = (int)random.NextLogNormal(4, 2) + ExamplesLeast;
-        int count = Math.Min(drawn, options.ExamplesMax ?? int.MaxValue);
+        int count = DrawCount(options, random);
         double modelMean = options.Alpha * random.NextGaussian();
         double featureMean = options.Beta * random.NextGaussian();
         double[] centre = [.. Enumerable.Range(0, options.Features).Select(_ => options.Iid ? 0 : featureMean + random.NextGaussian())];

@@ -23,7 +23,7 @@ internal sealed class InProcessTraining : TrainingBackend
 
     public override bool IsVirtualTime => false;
 
-    public override string? PartitionSvg => Task.Picture?.ToSvg(site => Task.SiteNames?[site]);
+    public override string? PartitionSvg => Task.ChartPartition?.Invoke().ToSvg(site => Task.SiteNames?[site]);
 
     public override int CommittedBefore => Directory?.CommittedRounds ?? 0;
 
