@@ -137,6 +137,29 @@ public sealed class ReturningMemberTests
     }
 
     [Fact]
+    public void Before_the_first_round_a_silent_member_is_awaited_for_a_while_and_is_not_selected()
+    {
+        static RunDriver BeSilent(int seconds)
+        {
+            RunDriver run = new RunDriver(Options with { AdaptiveTimeouts = AdaptiveTimeouts.All }).Start().Joins(1);
+            for (int second = 1; second <= seconds; second++)
+            {
+                run.At(second).Due(RunTimer.Silence);
+            }
+
+            return run;
+        }
+
+        RunDriver waiting = BeSilent(25).Hello(2);
+        Assert.Equal(2, waiting.Machine.Roster.Count);
+        Assert.Null(waiting.Machine.Round);
+        Assert.Equal([1, 2], waiting.Hello(1).Cohort.Order());
+
+        Assert.Equal(0, BeSilent(35).Machine.Roster.Count);
+        Assert.Equal(0, BeSilent(25).Step(Lost(1)).At(26).Due(RunTimer.Reconnect).Machine.Roster.Count);
+    }
+
+    [Fact]
     public void Member_that_is_back_in_time_is_told_its_task_again_unless_it_is_at_work()
     {
         RunDriver run = Running;

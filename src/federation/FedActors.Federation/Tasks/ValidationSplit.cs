@@ -29,17 +29,20 @@ internal sealed record ValidationSplit(int[] Train, int[] HeldOut, string? Notic
             : "the validation rows lack a rare class, whose rows are only trained on");
     }
 
-    /// <summary>Describes automatic training in a process that holds the examples of all sites.</summary>
+    /// <summary>Describes automatic training at all sites of this process, which for a node is only its own.</summary>
     public static IEnumerable<string> NotesOn(FederationOptions options, SiteExamples? sites) => options.Run.Automatic switch
     {
         null => [],
-        { WhyNotValidated: null } may when sites is not null => sites.Train
-            .Select((own, site) =>
-                Of(own, sites.Groups?[site], options.Data.IsInTimeOrder, FederationOptions.CellMinDefault).Notice)
+        { WhyNotValidated: null } may when sites is not null && ListOwnSites(options, sites) is var own => own
+            .Select(site =>
+                Of(sites.Train[site], sites.Groups?[site], options.Data.IsInTimeOrder, FederationOptions.CellMinDefault).Notice)
             .OfType<string>().CountBy(notice => notice)
-            .Select(same => $"at {same.Value} of {sites.Train.Count} sites, {same.Key}").Prepend($"{may}"),
+            .Select(same => $"at {same.Value} of {own.Length} sites, {same.Key}").Prepend($"{may}"),
         var may => [$"{may}"],
     };
+
+    private static int[] ListOwnSites(FederationOptions options, SiteExamples sites) =>
+        options.Site is { Centre: var own } && own < sites.Train.Count ? [own] : [.. Enumerable.Range(0, sites.Train.Count)];
 
     private static HashSet<int> Drawn(ExampleSet examples, int[] person, int folds)
     {

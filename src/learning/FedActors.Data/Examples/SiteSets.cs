@@ -6,6 +6,8 @@ internal sealed class SiteSets
     // Generated sites are drawn independently, so these are a fair sample of a larger fleet, which every round would score.
     private const int TestedDrawsMax = 10_000;
 
+    private readonly int _testedSitesMax;
+
     /// <summary>Takes ownership of the sets. The i-th training set and the i-th test set belong to site i.</summary>
     /// <param name="train">One set per site, at least one, all with the same features and classes or targets.</param>
     /// <param name="testedSitesMax">The number of sites whose test examples are pooled.</param>
@@ -20,7 +22,7 @@ internal sealed class SiteSets
 
         Train = train;
         Test = test;
-        PooledTest = Pool([.. test.Take(testedSitesMax)]);
+        _testedSitesMax = testedSitesMax;
     }
 
     public IReadOnlyList<ExampleSet> Train { get; }
@@ -28,7 +30,7 @@ internal sealed class SiteSets
     public IReadOnlyList<ExampleSet> Test { get; }
 
     /// <summary>The pooled test examples, in site order.</summary>
-    public ExampleSet PooledTest { get; }
+    public ExampleSet PooledTest => field ??= Pool([.. Test.Take(_testedSitesMax)]);
 
     /// <summary>Generates each site's sets from its own random stream, when they are first read.</summary>
     /// <param name="countTrain">Returns the number of training examples that the same stream would give.</param>

@@ -48,8 +48,10 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                     ("site", nameOf(left.Client)), ("reason", left.Reason), ("members", left.Members));
                 break;
             case RunEvent.MemberSilent silent:
-                Say(LogLevel.Information, "silent", $"{nameOf(silent.Client)} is silent; it keeps its task for up to "
-                    + $"{Figures.Seconds(silent.Patience.TotalSeconds)}, within the deadline",
+                (string kept, string limit) =
+                    silent.IsBeforeRounds ? ("place", "until the first round") : ("task", "within the deadline");
+                Say(LogLevel.Information, "silent", $"{nameOf(silent.Client)} is silent; it keeps its {kept} for up to "
+                    + $"{Figures.Seconds(silent.Patience.TotalSeconds)}, {limit}",
                     ("site", nameOf(silent.Client)), ("seconds", silent.Patience.TotalSeconds));
                 break;
             case RunEvent.MemberHeard heard:

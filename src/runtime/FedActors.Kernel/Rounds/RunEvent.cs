@@ -34,7 +34,11 @@ public abstract record RunEvent
     }
 
     /// <summary>A member has fallen silent, and keeps its task for at most the given time.</summary>
-    internal sealed record MemberSilent(ClientId Client, TimeSpan Patience) : RunEvent;
+    internal sealed record MemberSilent(ClientId Client, TimeSpan Patience) : RunEvent
+    {
+        /// <summary>Whether the run has not begun, so that the member has only its place to keep.</summary>
+        public bool IsBeforeRounds { get; init; }
+    }
 
     /// <summary>A silent member was heard again in time.</summary>
     internal sealed record MemberHeard(ClientId Client, TimeSpan Silence) : RunEvent;

@@ -234,7 +234,7 @@ public sealed class RunMachine
             case RunTimer.Resend: StepRound(now, new RoundInput.ResendDue()); break;
             case RunTimer.Masking: StepRound(now, new RoundInput.StageDue()); break;
             case RunTimer.Silence:
-                LoseAll(now, Members.Silent(now, Effects));
+                LoseAll(now, Members.Silent(now, isBeforeRounds: Committed.Value == 0 && Attempt == 0, Effects));
                 Members.WatchSilence(now, Effects);
                 break;
             case RunTimer.Reconnect:

@@ -183,7 +183,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     {
         (ClientId client, SessionEnd end) = (lost.Client, lost.End);
         bool isExcused = IsExcused(now) && !Awaited.Contains(client);
-        if (!isExcused && MayAwait(client) && Awaited.IsLinkFault(now, client, end))
+        if (!isExcused && MayAwait(client) && hasWork(client) && Awaited.IsLinkFault(now, client, end))
         {
             // A close has crossed the link, so a node that is still running can reconnect soon.
             TimeSpan? waitMax = !options.AdaptiveTimeouts.HasFlag(AdaptiveTimeouts.Reconnect) ? options.ReconnectGrace
@@ -246,14 +246,20 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
     }
 
     /// <summary>Returns the silent members that the run gives up, and begins to wait for the other silent ones.</summary>
-    public List<LostMember> Silent(Instant now, List<RoundEffect> effects)
+    /// <param name="isBeforeRounds">
+    /// Whether the run is still gathering its members. Nodes that start together can starve each other for seconds, and no round
+    /// would gain from giving them up.
+    /// </param>
+    public List<LostMember> Silent(Instant now, bool isBeforeRounds, List<RoundEffect> effects)
     {
+        bool IsWanted(ClientId client) => isBeforeRounds || hasWork(client);
+
         List<LostMember> lost = [];
         foreach (LostMember suspect in Suspects(now))
         {
-            if (MayAwait(suspect.Client))
+            if (MayAwait(suspect.Client) && IsWanted(suspect.Client))
             {
-                Awaited.Await(now, suspect.Client, waitMax: null, effects);
+                Awaited.Await(now, suspect.Client, waitMax: null, effects, isBeforeRounds);
             }
             else
             {
@@ -261,11 +267,11 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules, Func<Cl
             }
         }
 
-        lost.AddRange(Awaited.Count > 0 ? Awaited.Expired(now, hasWork) : []);
+        lost.AddRange(Awaited.Count > 0 ? Awaited.Expired(now, IsWanted) : []);
         return lost;
     }
 
-    private bool MayAwait(ClientId client) => options.ToleratesSilence && !_away.Contains(client) && hasWork(client);
+    private bool MayAwait(ClientId client) => options.ToleratesSilence && !_away.Contains(client);
 
     /// <summary>Returns the members that exceeded the heartbeat timeout or that the failure detector suspects.</summary>
     private List<LostMember> Suspects(Instant now)

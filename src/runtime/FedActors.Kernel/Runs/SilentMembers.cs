@@ -50,7 +50,8 @@ internal sealed class SilentMembers(RoundOptions options, Roster roster)
 
     /// <summary>Begins to wait for a member, which is not selected meanwhile.</summary>
     /// <param name="waitMax">Shortens the wait, even if it has already begun.</param>
-    public void Await(Instant now, ClientId client, TimeSpan? waitMax, List<RoundEffect> effects)
+    /// <param name="isBeforeRounds">Whether the member is awaited although it has had no task yet.</param>
+    public void Await(Instant now, ClientId client, TimeSpan? waitMax, List<RoundEffect> effects, bool isBeforeRounds = false)
     {
         Instant heard = roster.HeardAt(client);
         bool hasWorked = _working.TryGetValue(client, out (RoundNumber, Instant Since) task) && task.Since < heard;
@@ -62,7 +63,7 @@ internal sealed class SilentMembers(RoundOptions options, Roster roster)
         if (isNew)
         {
             roster.SetAway(client, true);
-            effects.Add(new RoundEffect.Report(new RunEvent.MemberSilent(client, until - now)));
+            effects.Add(new RoundEffect.Report(new RunEvent.MemberSilent(client, until - now) { IsBeforeRounds = isBeforeRounds }));
         }
     }
 
