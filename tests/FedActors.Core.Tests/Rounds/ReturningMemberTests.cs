@@ -141,7 +141,8 @@ public sealed class ReturningMemberTests
     {
         static RunDriver BeSilent(int seconds)
         {
-            RunDriver run = new RunDriver(Options with { AdaptiveTimeouts = AdaptiveTimeouts.All }).Start().Joins(1);
+            RunOptions patient = Options with { AdaptiveTimeouts = AdaptiveTimeouts.All, SilenceMax = TimeSpan.FromSeconds(5) };
+            RunDriver run = new RunDriver(patient).Start().Joins(1);
             for (int second = 1; second <= seconds; second++)
             {
                 run.At(second).Due(RunTimer.Silence);
