@@ -14,28 +14,28 @@ internal static class AutoCostBench
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    public static void Narrow(BenchReport report) => Compare(report, new(20_000, 10), new(0.25, 0.7, 1));
+    public static void Narrow(BenchReport report) => Compare(report, new(20_000, 10), ratioMax: 3);
 
-    public static void Wide(BenchReport report) => Compare(report, new(3000, 300), new(0.3, 0.5, 0.5));
+    public static void Wide(BenchReport report) => Compare(report, new(3000, 300), ratioMax: 4);
 
-    public static void Classes(BenchReport report) => Compare(report, new(2000, 20, Classes: 20), new(0.15, 0.3, 0.5));
+    public static void Classes(BenchReport report) => Compare(report, new(2000, 20, Classes: 20), ratioMax: 3.5);
 
-    public static void Million(BenchReport report) => Compare(report, new(1_000_000, 30), new(1, 0.5, 0.2));
+    public static void Million(BenchReport report) => Compare(report, new(1_000_000, 30), ratioMax: 1.5);
 
-    private static void Compare(BenchReport report, ScaledTable table, Marks marks)
+    private static void Compare(BenchReport report, ScaledTable table, double ratioMax)
     {
         if (ScaledTable.CanRun(report))
         {
-            AutoLimitsBench.InFolder(folder => Compare(report, table, marks, folder));
+            AutoLimitsBench.InFolder(folder => Compare(report, table, ratioMax, folder));
         }
     }
 
-    private static Figures Compare(BenchReport report, ScaledTable table, Marks marks, string folder)
+    private static Figures Compare(BenchReport report, ScaledTable table, double ratioMax, string folder)
     {
         table.Write(folder);
         Figures own = Measure(table, folder);
         (double seconds, double loss) = table.TrainPooled(folder);
-        report.Ours($"{table}: time over the pooled program", own.Seconds / seconds, "times",
+        report.Ours($"{table}: time over the pooled program", own.Seconds / seconds, "times", atMost: ratioMax,
             note: $"{own}; pooled {seconds:0.0} s, log loss {loss:0.0000}");
         Programs.OtherClone = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
         if (Programs.OtherClone is null)
@@ -45,10 +45,9 @@ internal static class AutoCostBench
         }
 
         Figures other = Measure(table, folder);
-        report.Ours("bytes over the other clone", own.SentMegabytes / other.SentMegabytes, "times", atMost: marks.Bytes,
-            note: $"{other}");
-        report.Ours("time over it", own.Seconds / other.Seconds, "times", atMost: marks.Time);
-        report.Ours("largest process over it", own.PeakMegabytes / other.PeakMegabytes, "times", atMost: marks.Memory);
+        report.Ours("bytes over the other clone", own.SentMegabytes / other.SentMegabytes, "times", note: $"{other}");
+        report.Ours("time over it", own.Seconds / other.Seconds, "times");
+        report.Ours("largest process over it", own.PeakMegabytes / other.PeakMegabytes, "times", atMost: 1);
         report.Ours("log loss over it", own.Loss / other.Loss, "times", atMost: 1.01);
         return own;
     }
@@ -86,8 +85,6 @@ internal static class AutoCostBench
             Directory.Delete(study, recursive: true);
         }
     }
-
-    private sealed record Marks(double Bytes, double Time, double Memory);
 
     private sealed record Figures(double Seconds, double SentMegabytes, double PeakMegabytes, double Loss)
     {

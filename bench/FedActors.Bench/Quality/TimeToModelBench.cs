@@ -20,7 +20,7 @@ internal static class TimeToModelBench
             return;
         }
 
-        Compare(report, rows: 1_000_000, [("logistic", 1.2), ("trees", null)]);
+        Compare(report, rows: 1_000_000, [("logistic", 1.1), ("trees", null)]);
     }
 
     /// <summary>Compares a logistic regression on a million rows with one on a tenth of them.</summary>

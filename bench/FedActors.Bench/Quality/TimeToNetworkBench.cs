@@ -53,7 +53,7 @@ internal static class TimeToNetworkBench
         report.Ours("CNN: of that, after the model file was written", closing, "s", note: "the sites fetch the final model");
         report.Peer("CNN: PyTorch on the pooled images", pooled, "s",
             $"accuracy {double.Parse(printed, CultureInfo.InvariantCulture):0.0} %");
-        report.Ours("CNN: over pooled", own / pooled, "times", atMost: 2);
+        report.Ours("CNN: over pooled", own / pooled, "times", atMost: 1.4);
     }
 
     public static void MeasureTrainingShare(BenchReport report)

@@ -77,7 +77,7 @@ internal static class TreeClusterBench
         StudyTiming first = Train("secagg-plus"), second = Train("secagg-plus");
         report.Ours($"Adult, {trees} trees, four nodes, masked: first run", first.RoundSeconds, "s", note: Note(first));
         report.Ours("the same, second run", second.RoundSeconds, "s", note: Note(second));
-        StudyTiming masked = ComparePeer(report, cluster, [pooled], trees, atMost: 1.25), plain = Train("none");
+        StudyTiming masked = ComparePeer(report, cluster, [pooled], trees, atMost: 1), plain = Train("none");
         report.Ours("the first run over the later run", first.RoundSeconds / masked.RoundSeconds, "times", atMost: 1.2);
         report.Ours("the same, unmasked", plain.RoundSeconds, "s", note: Note(plain));
         report.Ours("masked over unmasked", masked.RoundSeconds / plain.RoundSeconds, "times", atMost: 1.5);
