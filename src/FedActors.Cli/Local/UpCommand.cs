@@ -63,7 +63,10 @@ internal static class UpCommand
         int code;
         using var news = new AutoResetEvent(initialState: false);
         var progress = new UpProgress(Console.Out, TimeProvider.System, stop.Token) { RunEnded = () => news.Set() };
-        using (var processes = new LocalProcesses(federation, progress.Show) { Closing = progress.Close, ControlsNodes = true })
+        using (var processes = new LocalProcesses(federation, progress.Show)
+        {
+            Closing = progress.Close, ControlsNodes = true, AreShortLived = exits,
+        })
         {
             processes.Start(LocalFederation.SeedName);
             processes.StartAllSites(

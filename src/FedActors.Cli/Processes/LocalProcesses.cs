@@ -30,6 +30,9 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     /// </summary>
     public bool ControlsNodes { get; init; }
 
+    /// <summary>Whether the processes end with their run, before recompiling most of their code would pay.</summary>
+    public bool AreShortLived { get; init; }
+
     private string[] Control => ControlsNodes ? [ParentControl.Argument] : [];
 
     public bool IsRunning(string name) => Find(name) is not null;
@@ -122,6 +125,12 @@ internal sealed class LocalProcesses(LocalFederation federation, Action<string, 
     /// <summary>Starts a process, which is then known by its first name.</summary>
     private void Launch(ProcessStartInfo start, params string[] names)
     {
+        if (AreShortLived)
+        {
+            // See decision 109.
+            start.Environment.TryAdd("DOTNET_TC_CallCountThreshold", "0x4000");
+        }
+
         ChildLog[] logs =
             [.. names.Select(name => new ChildLog(name, federation.LogOf(name), entry => heard(name, entry), Format))];
         var process = new ChildProcess(start, logs);
