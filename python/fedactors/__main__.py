@@ -23,7 +23,7 @@ def main() -> None:
         return
     # This import takes over standard output, before the script can print anything.
     from fedactors import _session as session
-    from fedactors._errors import DENIED_EXIT_CODE, MissingModule, is_denied
+    from fedactors._errors import LACK_EXIT_CODES, MissingModule, find_lack
 
     sys.argv = session.Arguments([script, *(session.start.get("arguments") or sys.argv[2:])])
     first_process = os.getpid()
@@ -45,7 +45,7 @@ def main() -> None:
     except Exception as error:
         traceback.print_exc()
         explain(error)
-        code = DENIED_EXIT_CODE if is_denied(error) else 1
+        code = LACK_EXIT_CODES.get(find_lack(error) or "", 1)
     if os.getpid() != first_process:
         # Exit handlers would delete temporary files that the other sites' processes still use.
         os._exit(code)
@@ -78,7 +78,7 @@ def explain(error: BaseException) -> None:
         print(f"{reason}. If that is a setting, add it to model.settings, which has {known}", file=sys.stderr)
     may_pass = session.read & {"settings", "arguments"} and not isinstance(error, (ImportError, SyntaxError))
     if may_pass and session.pipe is not None and session.start.get("is_trial") and not session.is_ready:
-        session.pipe.write(_pipe.FAILED, {"reason": reason, "needs_settings": True, "is_denied": _errors.is_denied(error)})
+        session.pipe.write(_pipe.FAILED, {"reason": reason, "needs_settings": True, **_errors.describe_lack(error)})
 
 
 if __name__ == "__main__":

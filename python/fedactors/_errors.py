@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import os
 import sys
+import traceback
+from typing import Iterator
 
 
 class MissingModule(SystemExit):
@@ -15,15 +18,51 @@ class ShareableError(ValueError):
     """An error whose message contains none of the site's data and may therefore be sent to the seed node."""
 
 
-#: The exit code of a script that was denied a path (EX_NOPERM).
-DENIED_EXIT_CODE = 77
+#: What the sandbox can keep from a script, with the script's exit code: EX_NOPERM, EX_NOHOST and EX_CONFIG.
+LACK_EXIT_CODES = {"path": 77, "download": 68, "variable": 78}
+# By package and class, so that none of them must be imported.
+_DOWNLOAD_ERRORS = {
+    ("huggingface_hub", "LocalEntryNotFoundError"), ("requests", "ConnectionError"),
+    ("socket", "gaierror"), ("urllib", "URLError"),
+}  # fmt: skip
 
 
-def is_denied(error: BaseException | None) -> bool:
-    """Whether the error or one of its causes is a refused access to a file or folder."""
-    if error is None:
-        return False
-    return (isinstance(error, PermissionError) and error.filename is not None) or is_denied(error.__cause__)
+def find_lack(error: BaseException) -> str | None:
+    """Returns what the script has failed for lack of, if a sandbox can be the cause."""
+    for each in _causes(error):
+        if isinstance(each, PermissionError) and each.filename is not None:
+            return "path"
+        if _is_failed_download(each):
+            return "download"
+        if isinstance(each, KeyError) and _is_raised_by_environment(each):
+            return "variable"
+    return None
+
+
+def _causes(error: BaseException | None) -> Iterator[BaseException]:
+    while error is not None:
+        yield error
+        error = error.__cause__
+
+
+def _is_failed_download(error: BaseException) -> bool:
+    kinds = {(kind.__module__.partition(".")[0], kind.__name__) for kind in type(error).__mro__}
+    if kinds & _DOWNLOAD_ERRORS:
+        return True
+    # These two also occur between a data loader's processes.
+    is_broken = isinstance(error, (BrokenPipeError, ConnectionResetError))
+    return isinstance(error, ConnectionError) and not is_broken
+
+
+def _is_raised_by_environment(error: KeyError) -> bool:
+    frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
+    return bool(frames) and frames[-1].f_locals.get("self") is os.environ
+
+
+def describe_lack(error: BaseException) -> dict[str, object]:
+    """Returns the fields of a `failed` frame that say what the script has lacked."""
+    lack = find_lack(error)
+    return {"is_denied": lack == "path", "lacks": lack}
 
 
 _warned: set[str] = set()

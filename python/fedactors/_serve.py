@@ -10,7 +10,7 @@ from typing import Any, Callable, Iterator
 from . import _session as session
 from . import _state, _statistics, _steps
 from ._batches import SiteData, of_site
-from ._errors import ShareableError, is_denied, warn_once
+from ._errors import ShareableError, describe_lack, warn_once
 from ._evaluation import Evaluator
 from ._fork import FORK
 from ._frameworks import seed_task
@@ -189,4 +189,4 @@ def _fail(error: Exception) -> None:
     is_shareable = isinstance(error, ShareableError)
     reason = str(error) if is_shareable else f"{type(error).__name__}: {error}"
     assert session.pipe is not None
-    session.pipe.write(FAILED, {"reason": reason, "is_tellable": is_shareable, "is_denied": is_denied(error)})
+    session.pipe.write(FAILED, {"reason": reason, "is_tellable": is_shareable, **describe_lack(error)})

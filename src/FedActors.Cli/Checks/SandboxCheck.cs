@@ -64,7 +64,7 @@ internal static class SandboxCheck
         [
             $"{options.Summary} for the code that a run brings"
                 + (options.InstalledCode ? " and for installed code" : "; installed code is not confined"),
-            .. Enforced(options), limits, trial,
+            .. Enforced(options), .. DescribeVariables(options), limits, trial,
         ]);
     }
 
@@ -80,6 +80,21 @@ internal static class SandboxCheck
         SandboxKind.Wrapper => ["files, processes and the network are protected only as far as the wrapper protects them"],
         _ => ["the code can read the node's key, change its approvals and use the network"],
     };
+
+    private static IEnumerable<string> DescribeVariables(SandboxOptions options)
+    {
+        if (options.Variables is not [])
+        {
+            yield return $"passed on: the variables {string.Join(", ", options.Variables)}";
+        }
+
+        foreach (DownloadCache cache in options.Kind == SandboxKind.BuiltIn ? options.FindCaches() : [])
+        {
+            yield return options.ResolveFiles().Reaches(cache.Folder)
+                ? $"{cache.Variable}: a private view of {cache.Folder}, without its token files"
+                : $"{cache.Variable}: the downloads in {cache.Folder} are unusable until trainer.sandbox.files lists them";
+        }
+    }
 
     private static (bool Works, bool HasPassed, string Text) Try(TrainerCommand command, SandboxOptions options)
     {

@@ -64,6 +64,9 @@ internal sealed class ConfinedSite : IDisposable
 
     public string Module { get; init; } = "ctypes";
 
+    /// <summary>The node's environment, as far as a site can pass it on.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     public CancellationToken Ended { get; init; }
 
     public Func<StartingModel>? FetchFirstModel { get; set; }
@@ -101,7 +104,7 @@ internal sealed class ConfinedSite : IDisposable
             {
                 CarriedFolder = IsCarried ? this["listed/state/code/one"] : null, RunEnded = Ended,
                 FetchFirstModel = FetchFirstModel,
-                Sandbox = options.Trainer.Sandbox with { LandlockVersion = Landlock },
+                Sandbox = options.Trainer.Sandbox with { LandlockVersion = Landlock, ReadVariable = Variables.GetValueOrDefault },
             },
         });
         _started.Add(task.Processes!);

@@ -8,6 +8,9 @@ internal static class SandboxSettings
     private static readonly SettingType<IReadOnlyList<string>> Words = Texts.Unless(
         words => words.Any(word => word.Length == 0 || word.Contains('\0')) ? "found an empty entry or a null character." : null);
 
+    private static readonly SettingType<IReadOnlyList<string>> VariableNames =
+        Texts.Unless(names => names.Select(FindFlawOfVariable).FirstOrDefault(flaw => flaw is not null));
+
     private static readonly SettingScope OwnCode =
         Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare, ModelKind.Module, ModelKind.Torchscript);
 
@@ -30,7 +33,12 @@ internal static class SandboxSettings
             .In(Confined)
         .Set("files", Words, o => o.Files,
             "For kind = built-in, further files and folders that the code may read, relative to this file. The site's filters "
-            + "do not apply to them. The kit and the state directory stay unreadable below a listed folder.")
+            + "do not apply to them. The kit and the state directory stay unreadable below a listed folder. The code gets "
+            + "a private view of a listed cache, such as Hugging Face's, without its token files.")
+            .In(Confined)
+        .Set("variables", VariableNames, o => o.Variables,
+            "The names of further environment variables of the node that the code gets. All admitted code can read them. If one "
+            + "names a folder that files lists, the code gets a private view of that folder.")
             .In(Confined)
         .Set("installed-code", Flag, o => o.InstalledCode,
             "Whether the script or network that this file names is also confined. Code that a run brings always is.")
@@ -42,6 +50,16 @@ internal static class SandboxSettings
             "Confined code is terminated if its scratch files take more space than this.")
             .In(Confined)
         .Then(Complete);
+
+    private static string? FindFlawOfVariable(string name)
+    {
+        if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'))
+        {
+            return "expected only names, such as [DATA_HOME]. Set their values in the node's environment.";
+        }
+
+        return SandboxEnvironment.IsReserved(name) ? $"found {name}, which FedActors sets for the code. Remove it." : null;
+    }
 
     private static SandboxOptions Complete(ConfigSection section, SandboxOptions options) => options switch
     {

@@ -91,7 +91,7 @@ internal sealed class ConfinedLaunch(TrainerCommand command, Confinement needs, 
 
     private ProcessStartInfo Prepare(string work)
     {
-        Dictionary<string, string> variables = SandboxEnvironment.Of(Scratch, command.Environment);
+        Dictionary<string, string> variables = SandboxEnvironment.Prepare(needs.Options, Scratch, command.Environment);
         string[] prefix = [.. ((string[])["/usr/bin/setsid", "/bin/setsid"]).Where(File.Exists).Take(1)];
         if (needs.Options.Kind == SandboxKind.BuiltIn)
         {

@@ -1,7 +1,10 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>The kind of a trainer's failure. The node words it, so it may leave the site whatever the code does.</summary>
-internal enum TrainerFailure { Error, Crash, Silence, Memory, Processes, Disk, Output, Protocol, Model, Sandbox, Denied }
+internal enum TrainerFailure
+{
+    Error, Crash, Silence, Memory, Processes, Disk, Output, Protocol, Model, Sandbox, Denied, Download, Variable,
+}
 
 /// <summary>Why the node terminated a trainer.</summary>
 internal sealed record Termination(TrainerFailure Kind, string Reason)
@@ -33,6 +36,10 @@ internal static class TrainerFailures
         TrainerFailure.Sandbox => "the site could not start its sandbox",
         TrainerFailure.Denied =>
             "the sandbox denied the code a path; the site can add it to trainer.sandbox.files, and then restart its node",
+        TrainerFailure.Download => "the code tried to download something, and the sandbox has no network; the site can download "
+            + "it, add its cache to trainer.sandbox.files, and then restart its node",
+        TrainerFailure.Variable => "the code lacks an environment variable; the site can add it to trainer.sandbox.variables, "
+            + "and then restart its node",
         _ => "the code raised an error",
     };
 }

@@ -503,6 +503,10 @@ public static class TrainerMessage
         /// squared error.
         /// </summary>
         public bool IsCustom { get; init; }
+
+        /// <inheritdoc cref="Evaluation.IsCountAssumed"/>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool IsCountAssumed { get; init; }
     }
 
     /// <summary>Asks the trainer to fork.</summary>
@@ -532,5 +536,9 @@ public static class TrainerMessage
 
         /// <summary>Whether the system has denied the access to a file or folder.</summary>
         public bool IsDenied { get; init; }
+
+        /// <inheritdoc cref="SandboxLack.Name"/>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Lacks { get; init; }
     }
 }

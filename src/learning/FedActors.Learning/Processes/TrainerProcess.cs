@@ -9,9 +9,6 @@ internal sealed class TrainerProcess : TrainerWorker
 {
     private const long OutputPerMinuteMax = 64 << 20;
 
-    // EX_NOPERM of sysexits.h.
-    private const int DeniedExitCode = 77;
-
     // Startup has a longer timeout than a training step, because a framework may take a minute to load if its files are not
     // cached.
     private static readonly TimeSpan StartMin = TimeSpan.FromMinutes(2), EndMax = TimeSpan.FromSeconds(1), ExitMax = TimeSpan.FromSeconds(10), TellAgain = TimeSpan.FromSeconds(10);
@@ -203,13 +200,9 @@ internal sealed class TrainerProcess : TrainerWorker
         }
     }
 
-    /// <param name="reason">The code's own words, which name the path and so stay at the site.</param>
-    private TrainerException DescribeDenial(string reason, bool isOver) => new(
-        $"{reason.TrimEnd('.')}. In the sandbox, code can write only to its working folder. To let it read this path, add it to "
-            + "trainer.sandbox.files, and restart the node", isOver, TrainerFailure.Denied.Describe())
-    {
-        Kind = TrainerFailure.Denied, Output = _words.Tail(),
-    };
+    /// <param name="reason">The code's own words, which may name a path and so stay at the site.</param>
+    private TrainerException DescribeLack(SandboxLack lack, string reason, bool isOver) =>
+        new($"{reason.TrimEnd('.')}. {lack.Fix}", isOver, lack.Kind.Describe()) { Kind = lack.Kind, Output = _words.Tail() };
 
     private void CountOutput(int characters)
     {
@@ -310,12 +303,12 @@ internal sealed class TrainerProcess : TrainerWorker
             if (frame.Kind == FrameKind.Failed)
             {
                 TrainerMessage.Failed failed = TrainerAnswers.Parse(frame.Text, TrainerJson.Default.Failed);
-                bool isDenied = failed.IsDenied && LimitsPaths;
+                SandboxLack? lack = LimitsPaths ? SandboxLack.Find(failed) : null;
                 failed = _command.IsCarried ? new(TrainerAnswers.Printable(failed.Reason)) : failed;
                 IsBusy = false;
-                if (isDenied)
+                if (lack is not null)
                 {
-                    throw DescribeDenial(failed.Reason, isOver: false);
+                    throw DescribeLack(lack, failed.Reason, isOver: false);
                 }
 
                 throw new TrainerException(failed.Reason, isOver: false, failed.IsShareable ? failed.Reason : null)
@@ -389,9 +382,9 @@ internal sealed class TrainerProcess : TrainerWorker
                 + "task in fedactors.tasks(model):\""
             : $"ended with exit code {_process.ExitCode}";
         string last = _words.Last(), told = $"the trainer process {reason}";
-        if (ended is null && _process.ExitCode == DeniedExitCode && LimitsPaths)
+        if (ended is null && LimitsPaths && SandboxLack.Find(_process.ExitCode) is { } lack)
         {
-            return DescribeDenial(last, isOver: true);
+            return DescribeLack(lack, last, isOver: true);
         }
 
         return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true,

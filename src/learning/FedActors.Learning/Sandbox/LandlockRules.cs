@@ -46,7 +46,7 @@ internal sealed unsafe class LandlockRules : IDisposable
         Read = Execute | ReadFile | List,
         Write = ReadFile | WriteFile | Truncate,
 
-        // Without symbolic links, devices and named pipes, a path in the scratch folder is safe for the node to open.
+        // The code can create no symbolic links, devices or named pipes.
         Scratch = Write | List | RemoveFolder | RemoveFile | MakeFolder | MakeFile | MakeSocket | Refer | Connect,
     }
 
@@ -70,12 +70,10 @@ internal sealed unsafe class LandlockRules : IDisposable
 
     public void Allow(Confinement needs, string scratch, int process)
     {
-        string[] secrets = needs.Options.Hidden(), all = [.. secrets, .. needs.Options.DataSets.Select(SandboxOptions.Resolve)];
+        string[] all = [.. needs.Options.Hidden(), .. needs.Options.DataSets.Select(SandboxOptions.Resolve)];
         string[] gpus = needs.MayUseGpu ? new GpuDevices().Prepare() : [];
         AddReadable([.. SystemFiles, .. gpus.Length > 0 ? GpuFiles : [], .. needs.Readable, needs.Code, $"/proc/{process}"], all);
-        IEnumerable<string> unlisted =
-            needs.Options.NamedDataSets.Select(SandboxOptions.Resolve).Except(needs.Options.Files.Select(SandboxOptions.Resolve));
-        AddReadable(needs.Options.Files, [.. secrets, .. unlisted]);
+        AddReadable(needs.Options.Files, needs.Options.ResolveFiles().Hidden);
         Add(needs.Listable.Append(needs.Code), Access.List);
         Add([scratch], Access.Scratch);
         Add(["/dev/null", "/dev/zero", "/dev/full", .. gpus], Access.Write);

@@ -11,6 +11,9 @@ internal sealed record SandboxOptions
 
     public IReadOnlyList<string> Files { get; init; } = [];
 
+    /// <summary>The names of the node's environment variables that the code gets.</summary>
+    public IReadOnlyList<string> Variables { get; init; } = [];
+
     public bool InstalledCode { get; init; }
 
     public int ProcessesMax { get; init; } = 256;
@@ -29,6 +32,9 @@ internal sealed record SandboxOptions
     /// <summary>The Landlock version to use. Tests lower it to cover older kernels. This is not a setting.</summary>
     public int LandlockVersion { get => Math.Min(field, LandlockRules.KernelVersion); init; } = int.MaxValue;
 
+    /// <summary>Reads a variable of the node's environment. Tests replace it. This is not a setting.</summary>
+    public Func<string, string?> ReadVariable { get; init; } = Environment.GetEnvironmentVariable;
+
     public int ThreadsMax => 1024 + (16 * ProcessesMax);
 
     public string Summary => Kind switch
@@ -39,21 +45,38 @@ internal sealed record SandboxOptions
     };
 
     /// <summary>Returns why code cannot be confined as configured, without a final full stop, or null if it can.</summary>
-    public string? Flaw() => Kind == SandboxKind.Wrapper && SandboxEnvironment.FindProgram(Wrapper[0]) is null
-            ? $"trainer.sandbox.wrapper names {Wrapper[0]}, which was not found. Install it, or give its full path"
-        : Kind != SandboxKind.BuiltIn ? null
-        : MissingFeature() is { } missing
-            ? $"the sandbox is unavailable: {missing}. Otherwise choose trainer.sandbox.kind = wrapper or none "
-                + "(docs/reference/site-code.md#the-sandbox)"
-        : Files.FirstOrDefault(file => Linux.RealPath(file) is null) is { } absent
-            ? $"trainer.sandbox.files lists {absent}, which does not exist. Correct or remove it"
-        : Files.FirstOrDefault(file => Hidden().Contains(Linux.RealPath(file))) is { } secret
-            ? $"trainer.sandbox.files lists {secret}, which holds the files of the node or of other runs. List only the data"
-        : null;
+    public string? Flaw()
+    {
+        if (Variables.FirstOrDefault(name => ReadVariable(name) is null) is { } unset)
+        {
+            return $"trainer.sandbox.variables lists {unset}, which the node's environment lacks. Set it there, or remove it";
+        }
+
+        if (Kind == SandboxKind.Wrapper && SandboxEnvironment.FindProgram(Wrapper[0]) is null)
+        {
+            return $"trainer.sandbox.wrapper names {Wrapper[0]}, which was not found. Install it, or give its full path";
+        }
+
+        return Kind == SandboxKind.BuiltIn ? FindFlawOfBuiltIn() : null;
+    }
+
+    /// <summary>Returns the node's caches, whether or not the code may read them.</summary>
+    public DownloadCache[] FindCaches() => DownloadCache.FindAll(Variables, ReadVariable);
 
     /// <summary>Returns the real paths that no readable folder includes.</summary>
-    public string[] Hidden() =>
-        [.. Secrets.Concat([ScratchFolder.DiskRoot, "/dev", ScratchFolder.MemoryRoot, "/proc"]).Select(Resolve)];
+    public string[] Hidden()
+    {
+        IEnumerable<string> tokens =
+            FindCaches().SelectMany(cache => cache.Tokens).Append(ReadVariable("HF_TOKEN_PATH")).Where(Path.IsPathRooted)!;
+        string[] paths = [.. Secrets, .. tokens, ScratchFolder.DiskRoot, "/dev", ScratchFolder.MemoryRoot, "/proc"];
+        return Array.ConvertAll(paths, Resolve);
+    }
+
+    public ListedFiles ResolveFiles()
+    {
+        string[] listed = [.. Files.Select(Resolve)];
+        return new(listed, [.. Hidden(), .. NamedDataSets.Select(Resolve).Except(listed)]);
+    }
 
     /// <summary>Resolves the links of a path whose last parts may be created later.</summary>
     public static string Resolve(string path) => Linux.RealPath(path)
@@ -85,5 +108,24 @@ internal sealed record SandboxOptions
         }
 
         return null;
+    }
+
+    private string? FindFlawOfBuiltIn()
+    {
+        if (MissingFeature() is { } missing)
+        {
+            return $"the sandbox is unavailable: {missing}. Otherwise choose trainer.sandbox.kind = wrapper or none "
+                + "(docs/reference/site-code.md#the-sandbox)";
+        }
+
+        if (Files.FirstOrDefault(file => Linux.RealPath(file) is null) is { } absent)
+        {
+            return $"trainer.sandbox.files lists {absent}, which does not exist. Correct or remove it";
+        }
+
+        string[] hidden = Hidden();
+        return Files.FirstOrDefault(file => hidden.Contains(Linux.RealPath(file))) is { } secret
+            ? $"trainer.sandbox.files lists {secret}, which holds the files of the node or of other runs. List only the data"
+            : null;
     }
 }

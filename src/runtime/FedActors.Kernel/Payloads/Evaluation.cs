@@ -15,6 +15,9 @@ public sealed record Evaluation(long Examples, double Loss, double? Accuracy)
     /// <summary>The reason why the evaluation failed or a metric was omitted; null if there was no problem.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>Whether the client has stated no number of examples, so that its training count stands in for it.</summary>
+    internal bool IsCountAssumed { get; init; }
+
     /// <summary>The loss; null if it was not measured.</summary>
     internal double? MeasuredLoss => Metrics is not null && double.IsNaN(Loss) ? null : Loss;
 
