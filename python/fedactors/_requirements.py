@@ -43,8 +43,8 @@ def _declared(question: dict[str, Any]) -> list[str]:
     return ([f"python{table['requires-python']}"] if "requires-python" in table else []) + packages
 
 
-def _shortfalls(text: str, extra: str, seen: set[tuple[str, str]]) -> Iterator[str]:
-    """Yields what this environment has instead of a requirement or its extras."""
+def _shortfalls(text: str, extra: str, seen: set[tuple[str, str]]) -> Iterator[tuple[str, str | None]]:
+    """Yields each package that does not meet a requirement or its extras, with its version if it is installed."""
     wanted = _library("packaging.requirements").Requirement(text)
     name = wanted.name.lower()
     applies = wanted.marker is None or wanted.marker.evaluate({"extra": extra})
@@ -54,22 +54,31 @@ def _shortfalls(text: str, extra: str, seen: set[tuple[str, str]]) -> Iterator[s
     try:
         version = ".".join(map(str, sys.version_info[:3])) if name == "python" else importlib.metadata.version(name)
         if not wanted.specifier.contains(version, prereleases=True):
-            yield f"{name} {version} is installed"
+            yield name, version
         for each in sorted({(name, each) for each in wanted.extras} - seen):
             seen.add(each)
             for inner in importlib.metadata.requires(name) or []:
                 yield from _shortfalls(inner, each[1], seen)
     except importlib.metadata.PackageNotFoundError:
-        yield f"{name} is not installed"
+        yield name, None
+
+
+def _describe(name: str, version: str | None) -> str:
+    return f"{name} is not installed" if version is None else f"{name} {version} is installed"
 
 
 def answer(question: dict[str, Any]) -> dict[str, list[str]]:
     # Looking for a top-level module does not import it.
     absent = [name for name in question["imports"] if name not in sys.modules and importlib.util.find_spec(name) is None]
     declared: list[str] = []
+    versions: list[str] = []
     try:
         declared = _declared(question)
-        lacking = {text: found for text in declared if (found := ", ".join(_shortfalls(text, "", set(_UNUSED_EXTRAS))))}
+        unmet = {text: found for text in declared if (found := list(_shortfalls(text, "", set(_UNUSED_EXTRAS))))}
+        lacking = {text: ", ".join(_describe(*each) for each in found) for text, found in unmet.items()}
+        others = dict(each for found in unmet.values() for each in found)
+        if all(others.values()) and not absent:
+            versions = [f"{name} {version}" for name, version in others.items()]
     except ImportError as error:
         lacking = {str(error): "it is needed to read the requirements"}
     except (ValueError, TypeError, AttributeError, RecursionError) as error:
@@ -80,6 +89,8 @@ def answer(question: dict[str, Any]) -> dict[str, list[str]]:
     return {
         "declared": (declared or [name for name in question["imports"] if name not in standard])[:_LISTED_MAX],
         "missing": list(lacking)[:_LISTED_MAX],
+        # Empty unless nothing is missing but the stated versions.
+        "other_versions": versions[:_LISTED_MAX],
         "details": [f"{text} ({found})" for text, found in lacking.items()][:_LISTED_MAX],
     }
 

@@ -34,7 +34,7 @@ public sealed partial class ExitTests
         [typeof(AggregatorMessage.Secured)] = "Key Reply",
         [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
         [typeof(Capabilities)] = "AdaptsEncoding Classes Code Cores DownloadBytesPerSecond ExamplesPerClass MasksMetrics MemoryBytes "
-            + "PermitsChangedSites PermitsOwnSums RefusesChangedSites "
+            + "OtherVersions PermitsChangedSites PermitsOwnSums RefusesChangedSites "
             + "Trainers UploadBytesPerSecond UploadsMin",
         [typeof(UpdateNote)] =
             "Body Check Examples GlobalAccuracy GlobalLoss HasMetricProblem InputTag Metrics Region "

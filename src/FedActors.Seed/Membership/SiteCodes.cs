@@ -10,6 +10,10 @@ internal sealed record SiteCodes(Dictionary<string, HashSet<string>> Sites)
     /// <summary>The sites that have declined the run because their code differs, and have not joined since.</summary>
     public HashSet<string> Declined { get; init; } = [];
 
+    /// <summary>The sites by the versions with which they have trained instead of the code's own; null if none has.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, HashSet<string>>? OtherVersions { get; set; }
+
     public static SiteCodes Load(FederationStore store, string run) =>
         store.HasDocuments && store.Documents.Find(Kind, run) is { } json
             ? JsonSerializer.Deserialize(json, MembershipJson.Default.SiteCodes)! : new([]);
@@ -22,13 +26,37 @@ internal sealed record SiteCodes(Dictionary<string, HashSet<string>> Sites)
     /// <summary>Returns whether this is new.</summary>
     public bool Add(string site, string? code)
     {
-        string label = ShownText.OneLine(code ?? "", Capabilities.CodeLengthMax, '?').Replace('`', '\'');
-        bool hasPlace = Sites.ContainsKey(label) || (Sites.Count < CodesMax && Sites.TryAdd(label, []));
-        return Declined.Remove(site) | (hasPlace && Sites[label].Add(site));
+        return Declined.Remove(site) | AddTo(Sites, site, code ?? "", Capabilities.CodeLengthMax);
     }
 
+    /// <inheritdoc cref="Add"/>
+    public bool AddVersions(string site, string? versions) =>
+        versions is not null && AddTo(OtherVersions ??= [], site, versions, Capabilities.VersionsLengthMax);
+
     /// <summary>Returns null if all sites are known to train as the run says.</summary>
-    public CodeWarning? WarningFor(ModelOptions run)
+    public CodeWarning? WarningFor(ModelOptions run) => FindOtherCode(run) ?? FindOtherVersions();
+
+    private static bool AddTo(Dictionary<string, HashSet<string>> sitesByLabel, string site, string text, int lengthMax)
+    {
+        string label = ShownText.OneLine(text, lengthMax, '?').Replace('`', '\'');
+        bool hasPlace = sitesByLabel.ContainsKey(label) || (sitesByLabel.Count < CodesMax && sitesByLabel.TryAdd(label, []));
+        return hasPlace && sitesByLabel[label].Add(site);
+    }
+
+    private CodeWarning? FindOtherVersions()
+    {
+        if (OtherVersions is null)
+        {
+            return null;
+        }
+
+        string[] groups = [.. OtherVersions.Select(each => $"{each.Key} at {Some(each.Value)}").Order(StringComparer.Ordinal)];
+        string more = groups.Length > NamedMax ? $"; and {groups.Length - NamedMax} more" : "";
+        return new($"Sites have trained with other versions than the code states: {string.Join("; ", groups.Take(NamedMax))}{more}",
+            "those sites install the stated versions");
+    }
+
+    private CodeWarning? FindOtherCode(ModelOptions run)
     {
         IGrouping<string, string>[] own = [.. Sites.Where(code => code.Key.Length > 0)
             .OrderBy(code => code.Key, StringComparer.Ordinal)

@@ -7,7 +7,7 @@ internal sealed class CodeLog(StepContext run)
     private readonly SiteCodes _codes = SiteCodes.Load(run.Store, run.Name);
 
     // A site that is corrected before a round begins has had no influence, so its code waits here until then.
-    private readonly Dictionary<ClientId, string?> _joined = [];
+    private readonly Dictionary<ClientId, Capabilities> _joined = [];
     private CodeWarning? _logged;
     private string? _unsaved;
 
@@ -17,7 +17,7 @@ internal sealed class CodeLog(StepContext run)
         {
             switch (happened)
             {
-                case RunEvent.MemberDescribed { Flaw: null } site: _joined[site.Client] = site.Capabilities.Code; break;
+                case RunEvent.MemberDescribed { Flaw: null } site: _joined[site.Client] = site.Capabilities; break;
                 case RunEvent.MemberLeft site: _joined.Remove(site.Client); break;
                 case RunEvent.RoundStarted or RunEvent.RoundCommitted: AddJoined(); break;
             }
@@ -50,7 +50,8 @@ internal sealed class CodeLog(StepContext run)
     {
         IReadOnlyList<string> declined = run.Progress.Decisions?.WithOtherCode ?? [];
         int added = declined.Count(_codes.Declined.Add)
-            + _joined.Count(site => _codes.Add(run.Sites.NameOf(site.Key), site.Value));
+            + _joined.Count(site => _codes.Add(run.Sites.NameOf(site.Key), site.Value.Code))
+            + _joined.Count(site => _codes.AddVersions(run.Sites.NameOf(site.Key), site.Value.OtherVersions));
         _joined.Clear();
         if (added == 0 || (!run.Options.Model.IsKnownToSites && _codes.Sites.Keys.All(code => code.Length == 0)))
         {

@@ -190,6 +190,23 @@ public sealed class CodePackerTests : IDisposable
         Assert.False(File.Exists(_directory["ran"]));
     }
 
+    [Theory]
+    [InlineData("'numpy<1'", true, "", "^numpy [0-9.]+$")]
+    [InlineData("'numpy<1'", false, "numpy<1", "^numpy [0-9.]+$")]
+    [InlineData("'numpy<1', 'absent'", true, "numpy<1 absent", "^$")]
+    [InlineData("'numpy'", true, "", "^$")]
+    public void A_site_can_accept_other_versions_but_no_absence(string stated, bool accepts, string missing, string others)
+    {
+        string python = Python.With("numpy");
+        Write("train.py", $"# /// script\n# dependencies = [{stated}]\n# ///\n");
+
+        RequirementCheck found = CodeRequirements.Check(CodePacker.Pack(Model), [_directory["no-python"], python], accepts);
+
+        Assert.Equal(missing, string.Join(' ', found.Missing));
+        Assert.Equal(missing == "" ? python : null, found.Python);
+        Assert.Matches(others, string.Join(' ', found.OtherVersions));
+    }
+
     [Fact]
     public void Without_requirements_the_unconditional_imports_count()
     {

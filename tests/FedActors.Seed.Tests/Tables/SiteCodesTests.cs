@@ -28,6 +28,21 @@ public sealed class SiteCodesTests
     }
 
     [Fact]
+    public void The_run_records_the_versions_that_sites_have_used_instead_of_the_stated_ones()
+    {
+        var codes = new SiteCodes([]);
+        Assert.False(codes.AddVersions("a", null));
+        Assert.DoesNotContain("ersions", codes.ToJson(), StringComparison.Ordinal);
+
+        codes.AddVersions("b", "torch 2.9");
+        codes.AddVersions("c", "torch 2.7");
+        codes.AddVersions("d", "torch 2.9");
+
+        string finding = codes.WarningFor(new() { Kind = ModelKind.Flower })!.Finding;
+        Assert.EndsWith("torch 2.7 at c; torch 2.9 at b, d", finding, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_site_that_declined_for_its_code_is_named_until_it_joins()
     {
         var run = new ModelOptions { Kind = ModelKind.Python, Code = new("train.py") };

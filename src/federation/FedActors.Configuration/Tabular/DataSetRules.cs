@@ -31,6 +31,9 @@ internal sealed record DataSetRules
     /// <summary>Whether the site declines runs that no member of an approved project has signed.</summary>
     public bool RequiresProject { get; init; }
 
+    /// <summary>Whether a run's code may use installed packages whose versions differ from those that it states.</summary>
+    public bool AcceptsOtherVersions { get; init; }
+
     /// <summary>Whether the node reports its machine and the times of its tasks to the operators.</summary>
     public bool TellsMachine { get; init; } = true;
 

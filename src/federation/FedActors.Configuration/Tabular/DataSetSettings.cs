@@ -64,6 +64,9 @@ internal static class DataSetSettings
                 + "shows who did. A filter reveals for free whether a column exists, unless data.csv.ignored hides it. "
                 + "Such counts pass approval, require-project, "
                 + "runs and analyses, and also count towards node.example-privacy. This setting does not enable the policy.")
+        .Set("other-versions", Flag, o => o.AcceptsOtherVersions,
+            "Whether a run's code may use the installed versions of Python and its packages, if no environment has the versions "
+                + "that it states. The run then learns those versions. This setting does not enable the policy.")
         .Set("tell-machine", Flag, o => o.TellsMachine,
             "Whether the node reports its cores, memory and device, and the speed and times of its tasks, for the operators' "
                 + "view of nodes. If it is false for any data set, the report has only the release. Sessions still state "
@@ -133,7 +136,7 @@ internal static class DataSetSettings
     private static string[] StandingRules =>
     [
         "cell-min", "cell-min-scope", "approval", "permissions", "require-project", "colluders", "sites-per-person",
-        "count-offer", "tell-machine",
+        "count-offer", "other-versions", "tell-machine",
     ];
 
     private static string AlwaysApplied => $"{string.Join(", ", StandingRules[..^1])} and {StandingRules[^1]}";

@@ -11,6 +11,9 @@ namespace FedActors.Federation.Code;
 internal sealed record RequirementCheck(
     string? Python, IReadOnlyList<string> Declared, IReadOnlyList<string> Missing, IReadOnlyList<string> Details)
 {
+    /// <summary>The installed versions that differ from the stated ones; empty if a package is missing altogether.</summary>
+    public IReadOnlyList<string> OtherVersions { get; init; } = [];
+
     public bool IsMet => Missing.Count == 0;
 }
 
@@ -23,7 +26,7 @@ internal static class CodeRequirements
     private const string Interpreter = "a working Python";
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(60);
 
-    public static RequirementCheck Check(CodeArchive code, IReadOnlyList<string> pythons)
+    public static RequirementCheck Check(CodeArchive code, IReadOnlyList<string> pythons, bool acceptsOtherVersions = false)
     {
         if (code.Entry.Kind is ModelKind.Module or ModelKind.Torchscript)
         {
@@ -42,8 +45,16 @@ internal static class CodeRequirements
             tried.Add(found);
         }
 
-        RequirementCheck? closest = tried.MinBy(each => (each.Python is null, each.Missing.Count));
-        return new(null, closest?.Declared ?? [], closest?.Missing ?? [Interpreter], [.. tried.SelectMany(each => each.Details)]);
+        RequirementCheck? closest = tried.MinBy(each => (each.Python is null, each.OtherVersions is [], each.Missing.Count));
+        if (acceptsOtherVersions && closest is { OtherVersions: not [] })
+        {
+            return closest with { Missing = [] };
+        }
+
+        return new(null, closest?.Declared ?? [], closest?.Missing ?? [Interpreter], [.. tried.SelectMany(each => each.Details)])
+        {
+            OtherVersions = closest?.OtherVersions ?? [],
+        };
     }
 
     /// <summary>Returns the TOML of a script's PEP 723 block, or null if it has none.</summary>
@@ -78,7 +89,10 @@ internal static class CodeRequirements
             string[] Texts(string key) => answer?[key] is JsonArray items
                 ? [.. items.Select(item => ShownText.OneLine($"{item}", 300, '?'))]
                 : throw new JsonException("It is not Python.");
-            return new(python, Texts("declared"), Texts("missing"), [.. Texts("details").Select(line => $"{python}: {line}")]);
+            return new(python, Texts("declared"), Texts("missing"), [.. Texts("details").Select(line => $"{python}: {line}")])
+            {
+                OtherVersions = Texts("other_versions"),
+            };
         }
         catch (Exception error) when (error is Win32Exception or IOException or JsonException or InvalidOperationException
             or TimeoutException)

@@ -71,7 +71,8 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
                 return Invalid("its digest or its kind of model does not fit the run");
             }
 
-            code = new(archive, fetch.Check(archive, [trainer.Interpreter, .. options.PythonEnvironments]));
+            string[] pythons = [trainer.Interpreter, .. options.PythonEnvironments];
+            code = new(archive, fetch.Check(archive, pythons, options.Rules.AcceptsOtherVersions));
             return code.Requirements.IsMet ? null : Lacking(code.Requirements);
         }
         catch (MalformedInputException error)
@@ -89,16 +90,21 @@ internal sealed record BroughtCode(CodeArchive Archive, RequirementCheck Require
     {
         Entry = Archive.Entry.File, Signer = signer, Requirements = Requirements.Declared, Python = Requirements.Python,
         Sandbox = options.Federation.Trainer.Sandbox.Summary, Readable = options.Federation.Trainer.Sandbox.Files,
-        RunNeedsApproval = runNeedsApproval,
+        RunNeedsApproval = runNeedsApproval, OtherVersions = Requirements.OtherVersions is [] ? null : Requirements.OtherVersions,
         GetsSiteSettings = options.Federation.Trainer is not { Settings: ModelOptions.NoSettings, Arguments: [] },
     };
 
     private static RunRefusal Invalid(string why) => new(DeclineCause.Misfit,
         "the archive of the run's code is invalid; the site's log has the reason", SafeText.Line($"its code is refused: {why}"));
 
-    private static RunRefusal Lacking(RequirementCheck check) => new(
-        DeclineCause.Misfit,
-        SafeText.Line($"its Python environments lack {ShownText.Shorten(string.Join(", ", check.Missing), 500)}"),
-        SafeText.Line($"no environment meets its code's requirements: {string.Join("; ", check.Details)}. Install what is "
-            + "missing, or add an interpreter to node.python-environments"));
+    private static RunRefusal Lacking(RequirementCheck check)
+    {
+        string accept = check.OtherVersions is [] ? ""
+            : ". To train with the installed versions, the site sets node.policy.other-versions = true";
+        return new(
+            DeclineCause.Misfit,
+            SafeText.Line($"its Python environments lack {ShownText.Shorten(string.Join(", ", check.Missing), 500)}{accept}"),
+            SafeText.Line($"no environment meets its code's requirements: {string.Join("; ", check.Details)}. Install what is "
+                + $"missing, or add an interpreter to node.python-environments{accept}"));
+    }
 }

@@ -33,10 +33,11 @@ internal sealed class CodeFetch(SiteContext site, string path, Action<Sha256Dige
     }
 
     /// <summary>Checks the requirements until they are met. A check starts Python, and an approval repeats the review.</summary>
-    public RequirementCheck Check(CodeArchive code, IReadOnlyList<string> pythons)
+    public RequirementCheck Check(CodeArchive code, IReadOnlyList<string> pythons, bool acceptsOtherVersions)
     {
         RequirementCheck found = _checked is { Found.IsMet: true } known && known.Digest == code.Digest
-            ? known.Found : CodeRequirements.Check(code, pythons);
+            && (acceptsOtherVersions || known.Found.OtherVersions is [])
+            ? known.Found : CodeRequirements.Check(code, pythons, acceptsOtherVersions);
         _checked = (code.Digest, found);
         return found;
     }

@@ -68,6 +68,10 @@ internal sealed class RunData : IDisposable
     public static bool DependsOnRun(NodeOptions node, bool hasTrainer) =>
         node.DataSets.Count > 0 || (!hasTrainer && FollowsSchema(node));
 
+    /// <summary>Whether the node trains only with code that runs bring, so that it has nothing to prepare.</summary>
+    public static bool AwaitsCode(NodeOptions node, bool hasTrainer) =>
+        !hasTrainer && node.Federation is { Data.Source: DataSource.None, DrawsUpdates: false, Model.IsOfSiteCode: false };
+
     /// <param name="hasTrainer">Whether the data are read by the host program's own trainer.</param>
     /// <exception cref="DataRequestException">The data cannot satisfy the request.</exception>
     /// <exception cref="MalformedInputException">The data are missing or damaged.</exception>

@@ -111,8 +111,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             return new(run, description, options) { Refusal = ofCode };
         }
 
-        if (!hasTrainer && _study is null
-            && options.Federation is { Data.Source: DataSource.None, DrawsUpdates: false, Model.IsOfSiteCode: false })
+        if (_study is null && RunData.AwaitsCode(options, hasTrainer))
         {
             const string Lacks = "the site has data only for code that a run brings and that loads them itself";
             return new(run, description, options) { Refusal = new(DeclineCause.Misfit, Lacks, $"{Lacks} (data.source = none)") };

@@ -64,6 +64,7 @@ internal static partial class Outbound
         {
             Classes = metrics.Allows(SiteMetrics.Columns) ? claims.Classes : null,
             Code = claims.Code,
+            OtherVersions = claims.OtherVersions,
             MasksMetrics = claims.MasksMetrics,
             AdaptsEncoding = claims.AdaptsEncoding,
             UploadsMin = claims.UploadsMin,

@@ -10,6 +10,7 @@ internal static class ReleaseText
         + (hello.Capabilities?.Classes is { } classes
             ? $", the numbers of its classes ({InvariantText.Join(", ", classes)})" : "")
         + (hello.Capabilities?.Code is { } code ? $", code {code}" : "")
+        + (hello.Capabilities?.OtherVersions is { } versions ? $", the versions {versions}" : "")
         + "; heartbeats repeat this information and add the machine's core count, memory and link speed, "
         + "whether a transfer is under way, and which changes to the run this site would refuse";
 

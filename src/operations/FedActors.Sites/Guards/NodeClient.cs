@@ -28,6 +28,8 @@ internal static class NodeClient
             : CapabilitiesOf(options, task) with
             {
                 UploadsMin = quorum > 1 ? quorum : null, Classes = ListClasses(task, part), PermitsOwnSums = PermitsOwnSums(part),
+                OtherVersions = part?.Code?.Requirements.OtherVersions is [_, ..] versions
+                    ? ShownText.Shorten(string.Join(", ", versions), Capabilities.VersionsLengthMax / 4) : null,
             };
         ClientId number = guard.Node.Tasks.Number;
         return security.CreateClient(number, task?.Trainer.Examples ?? 1, options.Federation.Clients, capabilities);

@@ -109,6 +109,9 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
     private static bool IsReloadable(string path) =>
         Reloadable.Any(section => $"{path}.".StartsWith($"{section}.", StringComparison.Ordinal));
 
+    private bool PreparesNothing(NodeOptions node) =>
+        RunData.DependsOnRun(node, site.HasTrainer) || RunData.AwaitsCode(node, site.HasTrainer);
+
     private RunRefusal? Apply(NodeOrigin origin)
     {
         ConfigSection root = origin.Load();
@@ -121,7 +124,7 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
 
         // A node that prepares its task at the start keeps one session, and with it one policy, for all runs.
         NodeOptions fresh = origin.Read(root), next = TakeOver(fresh);
-        bool canReload = RunData.DependsOnRun(_started, site.HasTrainer) && RunData.DependsOnRun(next, site.HasTrainer);
+        bool canReload = PreparesNothing(_started) && PreparesNothing(next);
         string[] reloaded = canReload ? Array.FindAll(unapplied, IsReloadable) : [];
         bool keepsLedgers = SiteLedgers.CanShare(site.Options, next);
         bool mustWait = reloaded is not [] && !keepsLedgers && _holding.Count > 0;

@@ -35,9 +35,7 @@ internal sealed class TableModule : ISiteModule, IDisposable
             return;
         }
 
-        // Such a node trains only with code that runs bring.
-        if (!_site.HasTrainer
-            && _options.Federation is { Data.Source: DataSource.None, DrawsUpdates: false, Model.IsOfSiteCode: false })
+        if (RunData.AwaitsCode(_options, _site.HasTrainer))
         {
             return;
         }

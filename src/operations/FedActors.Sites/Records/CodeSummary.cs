@@ -13,7 +13,8 @@ internal static class CodeSummary
                 ? $"{ProjectSummary.Describe(signer.Person)}; this site has verified the signature"
                 : "not verified: no researcher of a project that this site has approved has signed the run"),
             ("Requires", (code.Requirements is [_, ..] named ? string.Join(", ", named) : "no packages")
-                + (code.Python is { } python ? $"; runs with {python}" : "")),
+                + (code.Python is { } python ? $"; runs with {python}" : "")
+                + (code.OtherVersions is { } others ? $", which has {string.Join(", ", others)} instead" : "")),
             ("Confined by", $"{code.Sandbox}" + (code.Readable is [_, ..] files
                 ? $"; it can read, without this site's filters, {string.Join(", ", files)}" : "")
                 + (code.GetsSiteSettings ? "; it receives this site's trainer.settings and trainer.arguments" : "")),

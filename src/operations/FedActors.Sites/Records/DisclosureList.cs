@@ -101,6 +101,10 @@ internal static class DisclosureList
                 + "site out"),
     ];
 
+    private static readonly DisclosedItem OfVersions = new(
+        new("Brought code, with `other-versions`", request => request.Code?.OtherVersions is not null), None,
+        "the installed versions that differ from those that the code states");
+
     private static readonly DisclosedItem OfMachine = new(new("Any run", _ => true), None,
         "unless node.policy.tell-machine is false, the machine's cores, memory and device, and the speed and times of its tasks")
     {
@@ -111,7 +115,7 @@ internal static class DisclosureList
         Enum.GetValues<SumTopic>().ToDictionary(topic => topic, Describe);
 
     public static IReadOnlyList<DisclosedItem> All { get; } =
-        [.. OfRounds, .. BeforeSums, .. Enum.GetValues<SumTopic>().Select(topic => OfSums[topic]), OfMachine];
+        [.. OfRounds, .. BeforeSums, .. Enum.GetValues<SumTopic>().Select(topic => OfSums[topic]), OfVersions, OfMachine];
 
     /// <summary>Returns everything that a run may send from this site.</summary>
     public static IEnumerable<string> ListFor(SiteRequest request) =>

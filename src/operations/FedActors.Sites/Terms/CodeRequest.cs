@@ -17,6 +17,10 @@ internal sealed record CodeRequest(string Digest)
     /// <summary>The site's interpreter that meets the requirements; null if the code needs none.</summary>
     public string? Python { get; init; }
 
+    /// <summary>The installed versions that the site has accepted instead of the stated ones; null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? OtherVersions { get; init; }
+
     public string? Sandbox { get; init; }
 
     /// <summary>The site's files that the code may read.</summary>

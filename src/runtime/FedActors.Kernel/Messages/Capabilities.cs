@@ -23,7 +23,7 @@ public sealed record Capabilities(
 
     private const int CoresMax = 1 << 16, TrainersMax = 16, TrainerNameMax = 64;
 
-    internal const int CodeLengthMax = 200;
+    internal const int CodeLengthMax = 200, VersionsLengthMax = 1000;
 
     /// <summary>Whether the node can embed named metrics in a masked update. Nodes of earlier releases cannot.</summary>
     [DefaultValue(false)]
@@ -51,6 +51,10 @@ public sealed record Capabilities(
     /// <summary>The start of the digest of the site's script or assembly, and any class; null if it has no such code.</summary>
     [MaxLength(CodeLengthMax)]
     public string? Code { get; init; }
+
+    /// <summary>The packages that the site has in other versions than the run's code states; null if there are none.</summary>
+    [MaxLength(VersionsLengthMax)]
+    public string? OtherVersions { get; init; }
 
     /// <summary>The classes that reach the site's disclosure threshold; null if the site does not list them.</summary>
     [MaxLength(ClassesMax)]
