@@ -23,6 +23,10 @@ from .scoring import OUTPUTS, Scores, score_module, score_rows
 COUNT_KEYS = ("num_examples", "num-examples", "examples")
 
 
+class AssumedCount(int):
+    """Stands in for a number of test examples that the client has not stated. It weights the metrics, and is never shown."""
+
+
 class Evaluator:
     """Handles `evaluate` requests for a model that is already loaded."""
 
@@ -119,7 +123,8 @@ class Evaluator:
             else:
                 found.reject(name, 'has no count. Return fedactors.Mean(value, count), or add "num_examples" to the result')
         counts = (metric.count for metric in found.metrics.values())
-        return _answer(found, examples or int(min(max(counts, default=0), 2**40)))
+        answer = _answer(found, examples or int(min(max(counts, default=0), 2**40)))
+        return {**answer, "is_count_assumed": True} if stated and isinstance(stated[0], AssumedCount) else answer
 
     @contextlib.contextmanager
     def _evaluating(self) -> Iterator[None]:

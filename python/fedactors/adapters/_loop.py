@@ -7,6 +7,7 @@ from typing import Any, Callable
 
 from .. import _session as session
 from .._errors import ShareableError, warn_once
+from .._evaluation import AssumedCount
 from .._serve import tasks
 from ._errors import AdapterError, missing_module
 from ._results import Result, whole_weight
@@ -43,7 +44,8 @@ def serve_client(
             result = test(turn)
         except ModuleNotFoundError as error:
             raise AdapterError(missing_module(error)) from None
-        return {**_weighted(result), "num_examples": int(result.weight)}
+        count = result.weight if isinstance(result.weight, AssumedCount) else int(result.weight)
+        return {**_weighted(result), "num_examples": count}
 
     for task in tasks(model, evaluate=None if test is None else evaluate):
         turn = Turn(task.round, task.rounds, task.seed)

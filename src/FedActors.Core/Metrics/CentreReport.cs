@@ -21,6 +21,9 @@ public sealed record CentreReport(int Round, double? Accuracy = null, double? Lo
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Rows { get; init; }
 
+    /// <summary>Whether <see cref="Rows"/> is a training count, which the threshold uses and no report shows.</summary>
+    internal bool IsCountAssumed { get; init; }
+
     /// <summary>The metrics that the site's script reported for the global model; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }

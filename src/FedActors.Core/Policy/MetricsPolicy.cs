@@ -125,7 +125,7 @@ public sealed record MetricsPolicy
         Blur(SiteMetrics.TestLoss, report.PersonalLoss, Bound, secrets))
     {
         Scores = Allows(SiteMetrics.TestScores) ? report.Scores : null,
-        Rows = Allows(SiteMetrics.Examples) ? report.Rows : null,
+        Rows = Allows(SiteMetrics.Examples) && !report.IsCountAssumed ? report.Rows : null,
         Metrics = Release(report.Metrics, secrets),
     };
 

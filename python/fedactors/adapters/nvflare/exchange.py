@@ -37,12 +37,17 @@ class Exchange:
         self._request: Request | None = None
         #: Whether the script gets no more tasks, because the run has ended or the script has called shutdown.
         self.is_closed = False
+        #: Whether the script has trained the first round, and has lost no variables since then.
+        self.is_set_up = False
+        self._tasks_since_start = 0
 
     def ask(self, request: Request) -> None:
         """Runs a task. Returns when the script has responded and waits for the next task, or has exited; re-raises its errors."""
         if self._is_running:
+            self._tasks_since_start += 1
             self._requests.put(request)
         else:
+            self._tasks_since_start = 1
             # A script without a loop serves one task and is restarted for the next, as in NVFlare.
             self._is_running, self.is_closed, self._request = True, False, request
             threading.Thread(target=self._run, name="script", daemon=True).start()
@@ -90,5 +95,8 @@ class Exchange:
                 f"{os.path.basename(self._script)} ended without answering its task. "
                 "It must call flare.receive() and flare.send(...), usually in `while flare.is_running():`"
             )
+        if outcome is not None or self._tasks_since_start > 1:
+            # Only a script without a loop expects to be started again.
+            self.is_set_up = False
         self._is_running = False
         self._outcomes.put(outcome)

@@ -10,8 +10,9 @@ from typing import Any, Callable, Mapping
 
 from ... import _session as session
 from ..._errors import ShareableError, warn_once
+from ..._evaluation import AssumedCount
 from ..._frameworks import seed_all, seed_task
-from .. import _record
+from .. import _first_round, _record
 from .._errors import AdapterError, missing_module, not_carried_over
 from .._loop import Turn, for_site, serve_client, site_name
 from .._protections import Protections
@@ -85,6 +86,9 @@ class Script:
         self._tensors = Tensors(_flat(first), layouts)
         form = "pytorch" if any(hasattr(value, "detach") for value in first.values()) else "numpy"
         api.config = _config(form)
+        self._tests_round = _first_round.is_named_in_code(["current_round"])
+        # The weight of the last training task.
+        self._trained: float | None = None
 
     def serve(self) -> None:
         names = {getattr(node, "attr", None) or getattr(node, "id", None) for node in ast.walk(self._tree)}
@@ -104,17 +108,28 @@ class Script:
                 not_carried_over("optimizer_params of the script's FLModel", "Only params and metrics leave the site")
             self._tensors.take(_flat(model.params), is_difference=model.params_type == "DIFF")
 
-        return self._ask("train", turn, take)
+        if turn.round == 1:
+            self._exchange.is_set_up = True
+        elif self._tests_round and not self._exchange.is_set_up:
+            self._exchange.is_set_up = True
+            _first_round.replay(turn, lambda first: self._ask("train", first, lambda model: None))
+        weight, metrics = self._ask("train", turn, take)
+        self._trained = weight
+        return Result(weight or 1, metrics)
 
     def _evaluate(self, turn: Turn) -> Result:
         def take(model: Any) -> None:
             if not model.metrics:
                 raise ShareableError("the script sent no metrics when flare.is_evaluate(). Send FLModel(metrics={...})")
 
-        return self._ask("validate", turn, take)
+        weight, metrics = self._ask("validate", turn, take)
+        if weight is not None:
+            return Result(weight, metrics)
+        return Result(AssumedCount(max(1, round(self._trained or 1))), metrics)
 
-    def _ask(self, name: str, turn: Turn, take: Callable[[Any], None]) -> Result:
-        results: list[Result] = []
+    def _ask(self, name: str, turn: Turn, take: Callable[[Any], None]) -> tuple[float | None, dict[str, float]]:
+        """Returns the weight that the script has stated, if any, and its metrics."""
+        answers: list[tuple[float | None, dict[str, float]]] = []
 
         def receive() -> Any:
             seed_task(turn.seed)
@@ -131,15 +146,15 @@ class Script:
             weight = weight_of(steps)
             if steps is not None and not weight:
                 warn_once("NUM_STEPS_CURRENT_ROUND is not a positive number, so the site's weight is 1, as in NVFlare's FedAvg.")
-            results.append(Result(weight or 1, numbers_of(model.metrics or meta.get(MetaKey.INITIAL_METRICS) or {})))
+            answers.append((weight or None, numbers_of(model.metrics or meta.get(MetaKey.INITIAL_METRICS) or {})))
 
         # Make the script's start-up randomness, such as a data split, the same after a restart.
         seed_all((session.start["seed"] + session.centre) % 2**32)
         request = Request(name, receive, send)
         self._exchange.ask(request)
         for key, values in request.logged.items():
-            results[0].metrics.setdefault(key, statistics.fmean(values))
-        return results[0]
+            answers[0][1].setdefault(key, statistics.fmean(values))
+        return answers[0]
 
     def _params(self) -> dict[str, Any]:
         flat = self._tensors.current(copy=True)

@@ -6,6 +6,11 @@ namespace FedActors.Computations.Scoring;
 /// </summary>
 internal sealed class DisclosedScores
 {
+    private const string CausesOfClient =
+        "A site gives none if the client has no evaluation, or if its count is below node.policy.cell-min. For an NVFlare "
+        + "script, these are flare.is_evaluate() and NUM_STEPS_CURRENT_ROUND. The site may also have been absent when the run "
+        + "ended, or its node.policy.metrics may forbid the scores";
+
     private const string CausesOfNoScore =
         "A site gives none if it has no test rows, was absent when the run ended, or does not list \"test-scores\" in "
         + "node.policy.metrics, or if the model has diverged. Counts below node.policy.cell-min need a masked sum of three "
@@ -153,7 +158,7 @@ internal sealed class DisclosedScores
             return ModelSummary.None("the privacy budget does not pay for one. Each site's own score is in its node's log");
         }
 
-        return ModelSummary.None($"too few sites gave scores. {CausesOfNoScore}");
+        return ModelSummary.None($"too few sites gave scores. {(run.Model.IsAdapted ? CausesOfClient : CausesOfNoScore)}");
     }
 
     private static CentreRow WithholdScores(CentreRow row) =>

@@ -45,6 +45,7 @@ internal sealed record ModelScores(Evaluation? Global, ScoreCounts? Counts, Eval
         {
             Scores = Counts is null ? null : PackedScores.Of(Counts),
             Rows = Main?.Examples,
+            IsCountAssumed = Main?.IsCountAssumed == true,
             Metrics = wantsMetrics ? Main?.Metrics.OrNull() : null,
         };
 

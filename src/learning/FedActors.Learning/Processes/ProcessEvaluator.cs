@@ -56,7 +56,10 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
 
     private static Evaluation EvaluationOf(TrainerMessage.Evaluated found, ExampleSet? examples)
     {
-        var measured = new Evaluation(Math.Max(1, found.Examples), found.Loss ?? double.NaN, found.Accuracy);
+        var measured = new Evaluation(Math.Max(1, found.Examples), found.Loss ?? double.NaN, found.Accuracy)
+        {
+            IsCountAssumed = found.IsCountAssumed,
+        };
         measured = found.IsCustom ? measured : Evaluations.InUnitsOf(examples ?? Plain, measured);
         if (found.Metrics is null)
         {
@@ -108,6 +111,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         return (new Evaluation(Math.Max(1, rows), metrics.ValueOf("loss") ?? double.NaN, accuracy)
         {
             Metrics = metrics,
+            IsCountAssumed = sites.Exists(site => site.IsCountAssumed),
             Problem = NamedMetrics.Join([.. sites.Select(site => site.Problem), problem, NamedMetrics.Partial(sites.Select(site => site.Metrics))]),
         }, isCounted ? sum : null);
     }

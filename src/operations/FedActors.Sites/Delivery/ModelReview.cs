@@ -149,14 +149,15 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, Backgroun
         string own = isOwn ? "; this site's personalised model is "
             + $"{path}{(found.PersonalAccuracy is { } fit ? $" and has accuracy {Figures.Percent(fit)}" : "")}" : "";
         ModelMetrics? metrics = found.Scores?.Open() is { } counts ? ModelMetrics.Of(counts) : null;
-        string rows = found.Rows is null || global.Length == 0 ? "" : $" on {MetricText.Rows("test", found.Rows)}";
+        long? count = found.IsCountAssumed ? null : found.Rows;
+        string rows = count is null || global.Length == 0 ? "" : $" on {MetricText.Rows("test", count)}";
         string more = metrics is null ? rows : $"{rows}: {MetricText.Line(metrics)}";
         string named = MetricText.Named(found.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel());
         more += named.Length == 0 ? "" : global.Length == 0 ? $" has {named} here" : $"; {named}";
         log.Event(LogLevel.Information, "model", $"run {run}: the model of round {found.Round}{global}{more}{own}",
             ("run", run), ("round", found.Round), ("accuracy", found.Accuracy), ("loss", found.Loss),
             ("ownAccuracy", found.PersonalAccuracy), ("ownLoss", found.PersonalLoss), ("ownModel", isOwn ? path : null),
-            ("examples", found.Rows), ("auc", metrics?.Auc), ("recall", metrics?.Recall), ("precision", metrics?.Precision),
+            ("examples", count), ("auc", metrics?.Auc), ("recall", metrics?.Recall), ("precision", metrics?.Precision),
             ("f1", metrics?.F1), ("meanAbsoluteError", metrics?.MeanAbsoluteError), ("r2", metrics?.R2));
     }
 

@@ -19,9 +19,13 @@ internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
             [.. found.Metrics.Tested().Where(metric => isFew || _policy.IsSmall(metric)).Select(metric => metric.Name)];
         if (small.Length > 0)
         {
-            Withheld?.Invoke($"Metrics withheld: {string.Join(", ", small)}. Each metric's count, or the number of test "
-                + $"examples, is below the disclosure threshold (node.policy.cell-min = {cellMin}). Check the counts that the "
-                + "script reports.");
+            string threshold = $"the disclosure threshold (node.policy.cell-min = {cellMin})";
+            string reason = found.IsCountAssumed
+                ? $"The evaluation states no count, and no training task of this process has stated one that meets {threshold}. "
+                    + "Send NUM_STEPS_CURRENT_ROUND in the meta of the evaluation's FLModel."
+                : $"Each metric's count, or the number of test examples, is below {threshold}. Check the counts that the script "
+                    + "reports.";
+            Withheld?.Invoke($"Metrics withheld: {string.Join(", ", small)}. {reason}");
         }
 
         return isFew
