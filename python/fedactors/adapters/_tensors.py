@@ -9,7 +9,7 @@ from typing import Any, Iterable, Iterator, Mapping
 import numpy
 
 from .._errors import ShareableError, warn_once
-from ._errors import AdapterError, not_carried_over
+from ._errors import AdapterError, OtherWorkflow, not_carried_over
 
 
 def _is_torch(value: Any) -> bool:
@@ -46,7 +46,7 @@ class Tensors:
             if value.dtype.kind == "f" and value.size and numpy.isfinite(value).all()
         }
         if not self.shared:
-            raise AdapterError(
+            raise OtherWorkflow(
                 "the initial model has no floating-point array. FedActors averages arrays of a fixed shape; "
                 "trees, queries and statistics of other frameworks are not carried over"
             )

@@ -56,6 +56,11 @@ internal static class StartCommand
                 run.AwaitCore(isQueued, hasCost: plan.IsContest);
             }
 
+            if (ServerSide.Exists(run.Options))
+            {
+                Console.Error.WriteLine("The app's own evaluation and its code after training run only with --wait.");
+            }
+
             if (run.Options.Model.CodeDemand == CodeDemand.Same && File.Exists(LocalCode.PathOf(run.Options.Model)))
             {
                 Console.Error.WriteLine(Screen.Printable("A site runs new code only if its steward approves it or trusts you. "
@@ -90,7 +95,9 @@ internal static class StartCommand
     {
         ErrorLine.Warn(run.Row.Warnings ?? []);
         Console.Error.WriteLine(Screen.Printable(DescribeStart(run.Row, isPrivate: run.Options.PersonPrivacy is not null)));
-        ClusterResult result = run.Wait();
+        using ServerSide? server = ServerSide.Exists(run.Options)
+            ? new(run, RunUpload.WithOwnPython(run.Options, run.Cluster), CancellationToken.None) : null;
+        ClusterResult result = run.Wait(server is null ? null : round => server.ScoreUpTo(round.Round));
         if (!result.HasResult && parsed.WantsJson)
         {
             JsonAnswer.Print(result.Status, AdminJson.Default.RunStatus);
@@ -104,13 +111,16 @@ internal static class StartCommand
             return;
         }
 
-        FinishTraining(parsed, run, result.Status, result.Scores!);
+        FinishTraining(parsed, run, result.Status, result.Scores!, server);
     }
 
-    private static void FinishTraining(ParseResult parsed, StartedClusterRun run, RunStatus ended, CentresSummary sites)
+    private static void FinishTraining(
+        ParseResult parsed, StartedClusterRun run, RunStatus ended, CentresSummary sites, ServerSide? server)
     {
-        ErrorLine.Warn(sites.SeriesWarning is { } series ? [$"{series}."] : []);
-        NoteSkippedColumns(run, parsed.WantsJson ? Console.Error : Console.Out);
+        TextWriter output = parsed.WantsJson ? Console.Error : Console.Out;
+        string[] serverScores = server?.Finish(ended, sites) ?? [];
+        ErrorLine.Warn(parsed.WantsJson && sites.SeriesWarning is { } series ? [$"{series}."] : []);
+        NoteSkippedColumns(run, output);
         string? directory = parsed.GetValue(To);
         if (directory is not null && !parsed.WantsJson && ended.Partial is null)
         {
@@ -118,11 +128,11 @@ internal static class StartCommand
             ended = ended with { Next = null };
         }
 
-        ended = ended with { CodeWarning = sites.CodeWarning, Summary = sites.Summary, Time = sites.Time };
-        PrintEnd(parsed, ended, sites.Participation);
+        PrintEnd(parsed, run, ended, sites);
+        Array.ForEach(serverScores, line => output.WriteLine(Screen.Printable(line)));
         if (directory is not null)
         {
-            SaveModel(run, ended, directory, parsed.WantsJson ? Console.Error : Console.Out);
+            SaveModel(run, ended, directory, output);
         }
 
         PartialResultException.ThrowIfPartial(ended.RunId, ended.Partial);
@@ -160,18 +170,16 @@ internal static class StartCommand
         }
     }
 
-    private static void PrintEnd(ParseResult parsed, RunStatus ended, IReadOnlyList<SiteShare>? shares)
+    private static void PrintEnd(ParseResult parsed, ClusterRun run, RunStatus ended, CentresSummary sites)
     {
         if (parsed.WantsJson)
         {
-            JsonAnswer.Print(ended with { Participation = shares }, AdminJson.Default.RunStatus);
+            JsonAnswer.Print(StatusCommand.WithFigures(ended, sites), AdminJson.Default.RunStatus);
+            return;
         }
-        else
-        {
-            Console.Out.WriteLine(Screen.Printable(string.Join(
-                '\n', new RunStatusText(ended).Render().Concat(ParticipationReport.Lines(shares))
-                    .Concat(StudyText.Lines(ended.Summary)))));
-        }
+
+        var text = new RunStatusText(ended, sites, StatusCommand.BestOf(run.Cluster, ended, sites));
+        Console.Out.WriteLine(Screen.Printable(string.Join('\n', text.Render().Concat(StudyText.Lines(sites.Summary)))));
     }
 
     private static string DescribeStart(RunRow started, bool isPrivate)

@@ -32,7 +32,7 @@ internal static class StatusCommand
         }
     });
 
-    private static RunStatus WithFigures(RunStatus run, CentresSummary? centres) => run with
+    internal static RunStatus WithFigures(RunStatus run, CentresSummary? centres) => run with
     {
         Metrics = centres?.Metrics, MetricsRound = centres?.MetricsRound, ExportedRound = centres?.ExportedRound, Leak = centres?.Leak,
         Participation = centres?.Participation, CodeWarning = centres?.CodeWarning, Summary = centres?.Summary,

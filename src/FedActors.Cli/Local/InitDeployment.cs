@@ -19,6 +19,12 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
         RefuseWhatSitesDecide(hasDistinctClasses, [.. changes.Where(each => network is null || !IsOfPacking(each))]);
         ILookup<bool, string> isOfSeed = changes.ToLookup(setting => setting.StartsWith("seed-node.", StringComparison.Ordinal));
         string[] settings = FirstRun(job, [.. isOfSeed[false]]);
+        if (network is not null)
+        {
+            ConfigSection stated = RemoteRun.Parse([.. network.ListSettings("."), .. settings]);
+            settings = [.. settings, .. RunDefaults.ChooseRounds(stated, TabularSettings.Reader.ReadForCluster(stated))];
+        }
+
         FederationOptions? run = settings is [] ? null
             : SettingWarnings.Read(
                 TabularSettings.Reader, SettingPlace.Start, RemoteRun.Parse([.. network?.ListSettings(".") ?? [], .. settings]),
@@ -29,6 +35,7 @@ internal sealed class InitDeployment(LocalFederation federation, InitHost host, 
             .. QuorumNotice.Describe(run, Math.Max(sites.Count, run.Run.FirstMembers)),
             .. PermissionNotice.DescribeRun(run, sites.Count),
             .. RunText.DescribeVisibility(run),
+            .. RunText.DescribeDepartures(run),
         ];
         InitWriter.AllOrNothing(federation, () =>
         {

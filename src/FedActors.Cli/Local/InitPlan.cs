@@ -29,6 +29,7 @@ internal sealed class InitPlan
         UsesSiteData = NeedsSiteData(stated);
         _defaults = [.. RunDefaults.KeepUnstated(stated, Defaults(stated, name))];
         _defaults = [.. _defaults, .. RunDefaults.KeepUnstated(stated, Training(stated))];
+        _defaults = [.. _defaults, .. Rounds(stated)];
         ConfigSection root = Parse(_defaults);
         Run = TabularSettings.Reader.ReadAlone(root);
         SettingWarnings.Report(
@@ -248,6 +249,17 @@ internal sealed class InitPlan
         : RunDefaults.ChooseTraining(
             TabularSettings.Reader, setting => Parse([.. _defaults, setting]),
             isGenerated: !UsesSiteData && !stated.HasValue("data.source"));
+
+    private string[] Rounds(ConfigSection stated)
+    {
+        if (Network is not { Kind: ModelKind.Flower })
+        {
+            return [];
+        }
+
+        TrainerOptions trainer = ReadNode(Sites[0], NodeSettings).Federation.Trainer;
+        return RunDefaults.ChooseRounds(stated, TabularSettings.Reader.ReadAlone(Parse(_defaults)) with { Trainer = trainer });
+    }
 
     /// <summary>Rejects a run that would wait indefinitely for more sites or leave some data partitions unused.</summary>
     private void RequireSites()

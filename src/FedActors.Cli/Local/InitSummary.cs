@@ -93,7 +93,8 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
             yield return "With --model auto, a run plans its features and compares several models, which often predicts better.";
         }
 
-        foreach (string line in plan.Costs.Concat(RunText.DescribeVisibility(plan.Run)))
+        string[] notices = [.. plan.Costs, .. RunText.DescribeVisibility(plan.Run), .. RunText.DescribeDepartures(plan.Run)];
+        foreach (string line in notices)
         {
             yield return line;
         }

@@ -53,7 +53,7 @@ internal static class UpCommand
         LossyConsole.GuardErrors();
         LossyConsole.GuardOutput();
         using FileStream held = Lock(federation);
-        int port = Prepare(federation, parsed.GetValue(Port));
+        (int port, FederationOptions? firstSite) = Prepare(federation, parsed.GetValue(Port));
         using var stop = new StopRequest(StopMax, ExitCode.Interrupted);
         using ClusterConnection connection = ClusterConnection.OpenKit(federation.OperatorKit, Terminal.Errors);
         using PageRelay? dashboard =
@@ -72,7 +72,8 @@ internal static class UpCommand
             processes.StartAllSites(
                 sharesProcess: !parsed.GetValue(OwnProcesses) && (exits || federation.Sites.Count > OwnProcessesMax));
             using var control = new UpControl(federation, processes);
-            var monitor = new UpMonitor(federation, connection, processes, progress, news, parsed.IsBrief, stop.Token);
+            using var server = new UpServerSide(connection, firstSite, stop.Token);
+            var monitor = new UpMonitor(federation, connection, processes, progress, news, server, parsed.IsBrief, stop.Token);
             code = monitor.Run(exits, onServing: () => Show(dashboard, parsed));
         }
 
@@ -115,8 +116,7 @@ internal static class UpCommand
     }
 
     /// <summary>Checks the settings, the tables and the port before any process starts.</summary>
-    /// <returns>The seed node's port.</returns>
-    private static int Prepare(LocalFederation federation, int? newPort)
+    private static (int Port, FederationOptions? FirstSite) Prepare(LocalFederation federation, int? newPort)
     {
         (int port, ModelOptions model, IReadOnlyList<NodeOptions> nodes) = federation.Validate();
         foreach ((string site, NodeOptions node) in federation.Sites.Zip(nodes))
@@ -150,7 +150,7 @@ internal static class UpCommand
         }
 
         AdviseOnCores(federation, model, nodes);
-        return newPort ?? port;
+        return (newPort ?? port, nodes is [var first, ..] ? first.Federation : null);
     }
 
     private static void AdviseOnCores(LocalFederation federation, ModelOptions model, IReadOnlyList<NodeOptions> nodes)

@@ -8,7 +8,7 @@ namespace FedActors.Cli.Local;
 /// <param name="news">Starts the next poll at once.</param>
 internal sealed class UpMonitor(
     LocalFederation federation, ClusterConnection connection, LocalProcesses processes, UpProgress progress, AutoResetEvent news,
-    bool isBrief, CancellationToken stop)
+    UpServerSide server, bool isBrief, CancellationToken stop)
 {
     // The key under which waiting for the seed node is tracked. The other keys are run names, which are never empty.
     private const string Seed = "";
@@ -22,7 +22,7 @@ internal sealed class UpMonitor(
     // A seed node may have to upgrade a large store before it listens.
     private static readonly TimeSpan StartMax = TimeSpan.FromMinutes(10);
 
-    private readonly UpResults _results = new(federation, connection, processes, isBrief, stop);
+    private readonly UpResults _results = new(federation, connection, processes, server, isBrief, stop);
     private readonly Dictionary<string, (string Reason, long Since, bool IsShown)> _waits = [];
     private readonly HashSet<string> _seen = [], _finished = [];
     private IReadOnlyList<string> _revoked = [], _dead = [];
@@ -237,6 +237,7 @@ internal sealed class UpMonitor(
 
         bool isStalled = run is { Lifecycle: LifecycleKind.Waiting or LifecycleKind.Paused, Detail: not null };
         ShowWait(run.RunId, isStalled ? $"run {run.RunId}: {RunText.Explain(run, run.Detail!, next)}" : null);
+        server.Follow(run);
         if (run.Phase != RunPhase.Ended)
         {
             _finished.Remove(run.RunId);

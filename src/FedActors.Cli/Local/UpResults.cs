@@ -2,7 +2,8 @@ namespace FedActors.Cli.Local;
 
 /// <summary>Prints the outcome of a run in a local federation, and saves the run's model, result and report.</summary>
 internal sealed class UpResults(
-    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, bool isBrief, CancellationToken stop)
+    LocalFederation federation, ClusterConnection connection, LocalProcesses processes, UpServerSide server, bool isBrief,
+    CancellationToken stop)
 {
     private readonly UpComparisons _comparisons = new(federation, processes, isBrief, stop);
 
@@ -19,6 +20,7 @@ internal sealed class UpResults(
             if (run is { IsDeleted: false, Committed: > 0 } and ({ IsFailing: false } or { Partial: not null }))
             {
                 Save(run);
+                Array.ForEach(server.Finish(run, scores), line => Print([line]));
                 _comparisons.Show(run.RunId, isStaying);
             }
         }

@@ -71,4 +71,21 @@ internal static class Figures
         count <= max || max < 2
             ? [.. Enumerable.Range(0, Math.Min(count, Math.Max(max, 0)))]
             : [.. Enumerable.Range(0, max).Select(i => (int)((long)i * (count - 1) / (max - 1)))];
+
+    /// <summary>Formats ascending numbers as ranges, such as "0, 41-50".</summary>
+    public static string Ranges(IReadOnlyList<int> numbers)
+    {
+        var parts = new List<string>();
+        for (int from = 0, to = 0; from < numbers.Count; from = ++to)
+        {
+            while (to + 1 < numbers.Count && numbers[to + 1] == numbers[to] + 1)
+            {
+                to++;
+            }
+
+            parts.Add(from == to ? $"{numbers[from]}" : $"{numbers[from]}-{numbers[to]}");
+        }
+
+        return string.Join(", ", parts);
+    }
 }

@@ -21,26 +21,9 @@ internal static class KeptModels
             .. journal.Read(run.RunId, Math.Max(1, last - RoundsMax + 1), RoundsMax)
             .Where(record => isKept(record.NextModel)).Select(record => record.Round.Value)];
         string which = kept.Count == 0 ? "the store contains no models from this run"
-            : $"the store has the models of rounds {Ranges(kept)}";
+            : $"the store has the models of rounds {Figures.Ranges(kept)}";
         return new Problem(410, Reasons.ModelNotKept,
             $"The model of round {round} of run {run.RunId} is no longer in the store; {which}. seed-node.models-kept sets how "
             + "many recent models are kept.", Retryable: false);
-    }
-
-    /// <summary>Formats ascending numbers as ranges, such as "0, 41-50".</summary>
-    internal static string Ranges(IReadOnlyList<int> numbers)
-    {
-        var parts = new List<string>();
-        for (int from = 0, to = 0; from < numbers.Count; from = ++to)
-        {
-            while (to + 1 < numbers.Count && numbers[to + 1] == numbers[to] + 1)
-            {
-                to++;
-            }
-
-            parts.Add(from == to ? $"{numbers[from]}" : $"{numbers[from]}-{numbers[to]}");
-        }
-
-        return string.Join(", ", parts);
     }
 }

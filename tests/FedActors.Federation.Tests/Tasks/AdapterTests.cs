@@ -38,7 +38,12 @@ public sealed class AdapterTests : IDisposable
         double last = AdaptedApps.Expected("11", Sites, Rounds);
         Assert.Equal(AdaptedApps.Mean(Sites, site => Math.Pow(last - site, 2)), metrics["distance"], 1e-4);
         Assert.Equal(AdaptedApps.Mean(Sites, site => site), metrics["train_site"], 1e-9);
-        string[] replaced = client == "numpy-client" ? ["FedMedian", "1 rounds", "\"text\""] : [];
+        string[] replaced = client switch
+        {
+            "flower" => ["code after training"],
+            "numpy-client" => ["FedMedian", "1 rounds", "\"text\""],
+            _ => [],
+        };
         Assert.All(replaced, part => Assert.Single(_said, line => line.Contains("not carried over") && line.Contains(part)));
         Assert.Equal(replaced.Length, _said.Count(line => line.Contains("not carried over")));
     }

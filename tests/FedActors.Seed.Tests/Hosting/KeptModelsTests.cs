@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
@@ -16,7 +17,7 @@ public sealed class KeptModelsTests
     [InlineData("0", 0)]
     [InlineData("0, 41-43", 0, 41, 42, 43)]
     [InlineData("1-2, 4, 7-8", 1, 2, 4, 7, 8)]
-    public void Rounds_are_named_as_people_write_them(string wanted, params int[] rounds) => Assert.Equal(wanted, KeptModels.Ranges(rounds));
+    public void Rounds_are_named_as_people_write_them(string wanted, params int[] rounds) => Assert.Equal(wanted, Figures.Ranges(rounds));
 
     [Fact]
     public void A_model_that_is_there_is_no_problem() =>

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import contextlib
 import copy
-import importlib
 from typing import Any
 
 import flwr
@@ -13,7 +11,7 @@ from flwr.common import ConfigRecord, Context, Message, RecordDict
 from ... import _session as session
 from ..._errors import ShareableError, warn_once, warnings
 from ..._frameworks import seed_secretly
-from .. import _record
+from .. import _first_round, _record
 from .._errors import AdapterError, not_carried_over
 from .._loop import Turn, for_site, serve_client
 from .._protections import Protections
@@ -24,7 +22,7 @@ from .messages import Messages, arrays_of, content_of
 from .project import Project, flattened
 from .protection import Protection
 from .replay import ROUNDS_MAX, Replay, describe
-from .server import RUN_ID, Plan, plan_of, tell_differences
+from .server import RUN_ID, Plan, adopt_identity, context_of, plan_of, tell_differences
 
 # Flower reserves lower node ids for its server.
 _FIRST_NODE = 2
@@ -39,10 +37,7 @@ class App:
         # Every site receives what the server passes on, so the server must not see this machine's own settings.
         is_sent = (options.get("record_to") or "").endswith(_record.SENT)
         self._server_config = project.run_config(flattened(options["run_settings"]), {}) if is_sent else self._run_config
-        # Newer Flower releases cannot create messages without the identity that their runtime sets.
-        with contextlib.suppress(ImportError, AttributeError):
-            identity = importlib.import_module("flwr.supercore.task_identity").TaskIdentity
-            identity.run_id, identity.task_id, identity.node_id = RUN_ID, 1, 1
+        adopt_identity()
         self._protection = Protection(Protections(options))
         self._client = load_client(project)
         offer = options["protection"] or {}
@@ -54,6 +49,8 @@ class App:
         else:
             self._run_server(project)
         self._has_tests = evaluates(self._client) and 0 not in self._plan.values("fraction_evaluate")
+        # The sites that have trained in this process.
+        self._started: set[int] = set()
         if options.get("record_to"):
             self._write_record(options["record_to"])
 
@@ -107,8 +104,7 @@ class App:
 
     def _plan_of(self, server: Any) -> Plan:
         if server is not None:
-            context = Context(run_id=RUN_ID, node_id=1, node_config={}, state=RecordDict(), run_config=dict(self._server_config))
-            return plan_of(server, context)
+            return plan_of(server, context_of(self._server_config))
         if getattr(self._client, "_registered_funcs", None):
             raise AdapterError('the initial arrays come from the server app, but there is none. Add serverapp = "module:app" to '
                                "the project")
@@ -143,16 +139,35 @@ class App:
             raise ShareableError("the client's number of examples is the site's weight and must be a finite number of at least 0")
         return Result(weight, numbers_of(metrics)), records
 
-    def _train(self, turn: Turn) -> Result:
-        self._compare_rounds(turn.rounds)
+    def _fit(self, turn: Turn) -> tuple[Result, Any]:
         if self._protection.adds_noise:
             seed_secretly("the Flower client")
         context = self._context(session.state.get("context", RecordDict()))
-        result, records = self._call("train", turn, context)
+        answer = self._call("train", turn, context)
         if context.state or "context" in session.state:
             session.state["context"] = context.state
             # Evaluation can see the state only in the process that trained.
             session.keeps_process = True
+        return answer
+
+    def _set_up(self, turn: Turn) -> None:
+        """Gives the client its first round. A state from before a restart has had that round, and stays as it is."""
+        keys = self._messages.keys_of_first_round(self._tensors.current(copy=False))
+        if not _first_round.is_named_in_code([*keys, "group_id"]):
+            return
+        stored = dict(session.state)
+        session.state.clear()
+        try:
+            _first_round.replay(turn, self._fit)
+        finally:
+            session.state.update(stored)
+
+    def _train(self, turn: Turn) -> Result:
+        self._compare_rounds(turn.rounds)
+        if turn.round > 1 and session.centre not in self._started:
+            self._set_up(turn)
+        result, records = self._fit(turn)
+        self._started.add(session.centre)
         if result.weight == 0:
             return result
         if len(records) != 1:

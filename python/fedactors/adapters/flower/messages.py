@@ -13,7 +13,7 @@ import flwr.server
 from flwr.common import Array, ArrayRecord, ConfigRecord, Message, RecordDict, ndarrays_to_parameters, parameters_to_ndarrays
 
 from ..._errors import ShareableError
-from .._errors import AdapterError, not_carried_over
+from .._errors import AdapterError, OtherWorkflow, not_carried_over
 from .server import Grid, Plan
 
 _LEGACY = {"train": "fit", "evaluate": "evaluate"}
@@ -25,7 +25,7 @@ def record_of(arrays: Mapping[str, Any]) -> Any:
 
 def arrays_of(record: Any) -> dict[str, Any]:
     if any(array.stype != "numpy.ndarray" for array in record.values()):
-        raise AdapterError("the app serializes its parameters itself. Only NumPy arrays and PyTorch tensors can be averaged")
+        raise OtherWorkflow("the app serializes its parameters itself. Only NumPy arrays and PyTorch tensors can be averaged")
     return {name: array.numpy() for name, array in record.items() if array.data}
 
 
@@ -83,6 +83,14 @@ class Messages:
         message_type, key, others = found
         content = RecordDict({key: record, **copy.deepcopy(others)})
         return Message(content, dst_node_id=node, message_type=message_type, group_id=str(round_number))
+
+    def keys_of_first_round(self, arrays: Mapping[str, Any]) -> set[str]:
+        """Returns the keys of the configuration by which a client can tell round 1 from round 2."""
+        first, second = (
+            {key: value for record in message.content.config_records.values() for key, value in record.items()}
+            for message in (self.request("train", number, arrays, self._grid.nodes[0]) for number in (1, 2))
+        )
+        return {key for key in first.keys() | second.keys() if first.get(key) != second.get(key)}
 
     def _configure(self, kind: str, number: int, arrays: Mapping[str, Any], record: Any) -> Any:
         strategy = self._plan.strategy

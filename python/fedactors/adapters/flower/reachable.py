@@ -37,6 +37,17 @@ def named_later(trace: TracebackType | None) -> Iterator[Any]:
         trace = trace.tb_next
 
 
+def calls_later(trace: TracebackType | None) -> bool:
+    """Whether the app's interrupted functions would have gone on to call anything."""
+    while trace is not None:
+        frame = trace.tb_frame
+        if _is_own(frame.f_globals.get("__name__")):
+            if any(step.opname.startswith("CALL") for step in _after(frame.f_code, trace.tb_lasti)):
+                return True
+        trace = trace.tb_next
+    return False
+
+
 def _is_own(module: str | None) -> bool:
     path = getattr(sys.modules.get(module or ""), "__file__", None)
     return bool(path) and str(module).partition(".")[0] not in ("flwr", "fedactors") and not str(path).startswith(_LIBRARIES)

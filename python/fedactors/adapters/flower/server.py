@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import contextlib
+import importlib
 import inspect
 import threading
+import time
 from dataclasses import dataclass, field
 from types import SimpleNamespace
-from typing import Any, Iterator
+from typing import Any, Callable, Iterator
 
+from ... import _session as session
 from ..._frameworks import optional_module
-from .._errors import AdapterError, not_carried_over
+from .._errors import OtherWorkflow, not_carried_over
 from .library import find
-from .reachable import named_later
+from .reachable import calls_later, named_later
 from .server_demands import privacy_wrappers
 
 RUN_ID = 1
@@ -41,6 +45,8 @@ class Plan:
     arguments: dict[str, Any] = field(default_factory=dict)
     #: The server, workflow or code that FedActors replaces, and what the server app would have used afterwards.
     replaced: list[Any] = field(default_factory=list)
+    #: Whether the app has code after its rounds.
+    continues: bool = False
 
     def layers(self) -> Iterator[Any]:
         """Yields the strategy and those that it wraps."""
@@ -52,6 +58,14 @@ class Plan:
     def values(self, *names: str) -> list[Any]:
         found = (getattr(strategy, name, None) for strategy in self.layers() for name in names)
         return [value for value in found if value is not None]
+
+    @property
+    def evaluates(self) -> bool:
+        """Whether the server scores the rounds' models itself."""
+        if not self.is_legacy:
+            return self.arguments.get("evaluate_fn") is not None
+        is_own = any(not type(each).evaluate.__module__.startswith("flwr.") for each in self.layers())
+        return is_own or bool(self.values("evaluate_fn"))
 
 
 class _Started(BaseException):
@@ -68,7 +82,7 @@ class Grid:
         return list(self.nodes)
 
     def _refuse(self, *arguments: Any, **options: Any) -> None:
-        raise AdapterError(
+        raise OtherWorkflow(
             "the server app sends messages itself instead of starting a strategy. Queries and hand-written rounds are not "
             "carried over: pass the initial arrays to FedAvg().start(...), or use model.kind = python"
         )
@@ -81,26 +95,53 @@ def family(base: Any) -> list[Any]:
     return [base, *(each for subclass in base.__subclasses__() for each in family(subclass))]
 
 
-def plan_of(server_app: Any, context: Any) -> Plan:
-    import flwr.server
-    import flwr.server.workflow
+def context_of(run_config: dict[str, Any]) -> Any:
+    from flwr.common import Context, RecordDict
 
+    return Context(run_id=RUN_ID, node_id=1, node_config={}, state=RecordDict(), run_config=dict(run_config))
+
+
+def adopt_identity() -> None:
+    """Newer Flower releases cannot create messages without the identity that their runtime sets."""
+    with contextlib.suppress(ImportError, AttributeError):
+        identity = importlib.import_module("flwr.supercore.task_identity").TaskIdentity
+        identity.run_id, identity.task_id, identity.node_id = RUN_ID, 1, 1
+
+
+def plan_of(server_app: Any, context: Any) -> Plan:
     plans: list[Plan] = []
 
     def stop(plan: Plan) -> None:
         plans.append(plan)
         raise _Started
 
+    try:
+        run_server(server_app, context, stop)
+    except _Started as started:
+        stop_polling()
+        plans[0].replaced += named_later(started.__traceback__)
+        plans[0].continues = calls_later(started.__traceback__)
+        return plans[0]
+    raise OtherWorkflow("the server app ended without starting a strategy, so there are no initial arrays. Call "
+                        "strategy.start(...)")
+
+
+def run_server(server_app: Any, context: Any, run_rounds: Callable[[Plan], Any]) -> None:
+    """Runs the server app. `run_rounds` replaces its rounds, and returns their Result, or their History if the plan is legacy."""
+    import flwr.server
+    import flwr.server.workflow
+
     def workflow(self: Any, grid: Any, context: Any) -> None:
         if not all(getattr(part, "__name__", "").startswith("default_") for part in (self.fit_workflow, self.evaluate_workflow)):
             not_carried_over("the server app's workflow", "FedActors runs the rounds")
-        stop(Plan(context.strategy, True, context.config.num_rounds, replaced=[self]))
+        context.history = run_rounds(Plan(context.strategy, True, context.config.num_rounds, replaced=[self]))
 
     def fit_of(original: Any) -> Any:
-        def fit(self: Any, num_rounds: int, timeout: float | None = None) -> None:
+        def fit(self: Any, num_rounds: int, timeout: float | None = None) -> tuple[Any, float]:
             if type(self) is not flwr.server.Server:
                 not_carried_over(f"the server class {type(self).__name__}", "FedActors runs the rounds")
-            stop(Plan(self.strategy, True, num_rounds, replaced=[self, original]))
+            began = time.monotonic()
+            return run_rounds(Plan(self.strategy, True, num_rounds, replaced=[self, original])), time.monotonic() - began
 
         return fit
 
@@ -108,13 +149,13 @@ def plan_of(server_app: Any, context: Any) -> Plan:
         original = strategy_class.start
         signature = inspect.signature(original)
 
-        def start(*arguments: Any, **options: Any) -> None:
+        def start(*arguments: Any, **options: Any) -> Any:
             bound = signature.bind(*arguments, **options)
             bound.apply_defaults()
             given = {**bound.arguments.get("kwargs", {}), **bound.arguments}
             if not strategy_class.__module__.startswith("flwr."):
                 not_carried_over(f"{strategy_class.__name__}.start", "FedActors runs the rounds")
-            stop(Plan(arguments[0], False, given.get("num_rounds"), given, replaced=[original]))
+            return run_rounds(Plan(arguments[0], False, given.get("num_rounds"), given, replaced=[original]))
 
         # An override such as start(self, *args) hides the argument names, so let it run until it calls the base class.
         return start if "initial_arrays" in signature.parameters else original
@@ -126,17 +167,10 @@ def plan_of(server_app: Any, context: Any) -> Plan:
         for strategy_class in family(flwr.serverapp.strategy.Strategy):
             if "start" in vars(strategy_class):
                 strategy_class.start = start_of(strategy_class)
-    try:
-        server_app(Grid(100), context)
-    except _Started as started:
-        _stop_polling()
-        plans[0].replaced += named_later(started.__traceback__)
-        return plans[0]
-    raise AdapterError("the server app ended without starting a strategy, so there are no initial arrays. Call "
-                       "strategy.start(...)")
+    server_app(Grid(100), context)
 
 
-def _stop_polling() -> None:
+def stop_polling() -> None:
     """Stops the thread in which an older server polls for nodes. That thread would prevent forking for simulated sites."""
     for thread in threading.enumerate():
         if getattr(getattr(thread, "_target", None), "__name__", "") == "_update_client_manager":
@@ -157,8 +191,9 @@ def tell_differences(plan: Plan) -> None:
             not_carried_over(f"the aggregation of the server strategy {name}", f"strategy.name is used instead{nearest}")
     if any(0 < fraction < 1 for fraction in plan.values("fraction_train", "fraction_fit", "fraction_evaluate")):
         not_carried_over("the strategy's sampling of clients", "run.cohort sets how many sites take part in a round")
-    if plan.arguments.get("evaluate_fn") or plan.values("evaluate_fn"):
-        not_carried_over("the server's evaluate_fn", "Models are evaluated at the sites, by the client's evaluate function")
+    for is_there, part in (plan.evaluates, "evaluate_fn"), (plan.continues, "code after training"):
+        if is_there and not session.start.get("is_alone"):
+            not_carried_over(f"the server's {part}", "It runs with fedactors up and fedactors start --wait")
     functions = plan.values(
         "train_metrics_aggr_fn", "evaluate_metrics_aggr_fn", "fit_metrics_aggregation_fn", "evaluate_metrics_aggregation_fn"
     )

@@ -35,7 +35,7 @@ internal static class AdaptedClients
     }
 
     /// <summary>Returns the site's settings that the Python adapter needs, as JSON.</summary>
-    public static string Describe(FederationOptions options) => new JsonObject
+    public static string Describe(FederationOptions options, bool isServerSide = false) => new JsonObject
     {
         ["kind"] = SettingType.Kebab(options.Model.Kind),
         ["class"] = options.Model.Class,
@@ -44,7 +44,8 @@ internal static class AdaptedClients
         ["weight_scale"] = options.Trainer.WeightScale,
         ["protection"] = (options.Protection ?? ProtectionOffer.Of(options.Run)).ToJson(),
         ["waived"] = new JsonArray([.. options.Trainer.WaivedProtections.Select(name => (JsonNode)name)]),
-        ["run_settings"] = options.Trainer.RecordsServer ? JsonNode.Parse(options.Model.Settings) : null,
+        ["is_server_side"] = isServerSide,
+        ["run_settings"] = options.Trainer.RecordsServer || isServerSide ? JsonNode.Parse(options.Model.Settings) : null,
         ["own_settings"] = JsonNode.Parse(options.Trainer.Settings),
     }.ToJsonString();
 }

@@ -259,6 +259,18 @@ internal static class ProcessTask
         : throw new MalformedInputException(setting, $"{file} does not exist. Specify {wanted}, relative to the configuration "
             + "file.");
 
+    /// <summary>Returns the command that runs a Flower app's server side, in its own folder and unconfined.</summary>
+    public static TrainerCommand CommandOfServerSide(FederationOptions options)
+    {
+        TrainerCommand script = ScriptOf(options with { Trainer = options.Trainer with { Torchrun = [] } });
+        var environment = new Dictionary<string, string>(script.Environment)
+        {
+            ["FEDACTORS_ADAPTER"] = AdaptedClients.Describe(options, isServerSide: true),
+        };
+        environment.Remove("FEDACTORS_TRAINER");
+        return script with { Environment = environment };
+    }
+
     private static TrainerCommand ScriptOf(FederationOptions options)
     {
         string script = options.Model.Kind == ModelKind.Flower

@@ -60,6 +60,27 @@ internal static class RunDefaults
         return [.. settings];
     }
 
+    /// <summary>Returns the rounds that a Flower app asks of its strategy, unless the user has stated others.</summary>
+    /// <param name="run">The run without this default, with this machine's Python.</param>
+    public static string[] ChooseRounds(ConfigSection stated, FederationOptions run)
+    {
+        if (stated.HasValue("run.rounds") || !ServerApp.IsAtHand(run.Model))
+        {
+            return [];
+        }
+
+        try
+        {
+            using ServerApp? app = ServerApp.Start(run, heard: _ => { });
+            return app?.Rounds is > 0 and var rounds ? [$"run.rounds={rounds}"] : [];
+        }
+        catch (MalformedInputException)
+        {
+            // The app runs again for the initial model, and that reports the error with its advice.
+            return [];
+        }
+    }
+
     /// <summary>Whether the run is of a kind that needs the same sites in every sum.</summary>
     public static bool HasFixedSites(FederationReader reader, ConfigSection stated) =>
         reader.FindKind(stated) is { } kind && !(kind.CanChangeSites(stated) && SelectsAll(stated));

@@ -30,6 +30,11 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
             RunText.DescribeVisibility(run).ToList().ForEach(cluster.Messages.ReportStatus);
         }
 
+        if (job.File is null)
+        {
+            RunText.DescribeDepartures(run).ToList().ForEach(cluster.Messages.ReportStatus);
+        }
+
         return run;
     }
 
@@ -73,7 +78,10 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
 
         // A researcher cannot see which names other people's runs have taken.
         string name = $"{plan.Kind}-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
-        ConfigSection root = RemoteRun.Parse(plan.Complete(name, sites));
+        string[] settings = plan.Complete(name, sites);
+        ConfigSection root = RemoteRun.Parse(settings);
+        FederationOptions tried = RunUpload.WithOwnPython(cluster.Module.Reader.ReadForCluster(root, installed), cluster);
+        root = RemoteRun.Parse([.. settings, .. RunDefaults.ChooseRounds(root, tried)]);
         FederationOptions run =
             SettingWarnings.Read(cluster.Module.Reader, SettingPlace.Start, root, cluster.Messages, installed);
         cluster.Module.DescribeNeeds(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);

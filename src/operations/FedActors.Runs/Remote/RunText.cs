@@ -16,6 +16,28 @@ internal static class RunText
             : "The seed node can see each site's update. With --masks and at least three sites, it sees only their sum.";
     }
 
+    /// <summary>Says where the automatic settings of a run differ from the framework that its client was written for.</summary>
+    public static IEnumerable<string> DescribeDepartures(FederationOptions run)
+    {
+        List<(string Effect, string Setting)> departures = [];
+        if (run.Run.AutomaticCompression)
+        {
+            departures.Add(("quantises models on slow links or busy machines", "--set compression.automatic=false"));
+        }
+
+        if (run.Run.IsAutoPaced)
+        {
+            departures.Add(("closes a round without a site that suddenly falls behind", "--set run.deadline=1h"));
+        }
+
+        if (run.Model.IsAdapted && departures is not [])
+        {
+            string framework = run.Model.Kind == ModelKind.Flower ? "Flower" : "NVFlare";
+            yield return $"Unlike {framework}, this run {string.Join(", and ", departures.Select(each => each.Effect))}. For "
+                + $"the exact result of {framework}'s FedAvg, add {string.Join(' ', departures.Select(each => each.Setting))}.";
+        }
+    }
+
     /// <summary>Names the sites that a run cannot do without, or returns null if it has none or has not begun.</summary>
     public static string? DescribeCore(RunStatus run) => run.Indispensable is [_, ..] sites
         ? $"run {run.RunId} cannot do without {string.Join(", ", sites.Order(StringComparer.Ordinal))}, "

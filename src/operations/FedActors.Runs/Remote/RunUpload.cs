@@ -15,15 +15,14 @@ internal sealed class RunUpload(ClusterConnection cluster, CancellationToken can
             return NameCode(run);
         }
 
-        var usual = new TrainerOptions();
-        if (run.Trainer.Python == usual.Python && cluster.Python is { } python)
-        {
-            run = run with { Trainer = run.Trainer with { Python = python } };
-        }
-
         // The trainer's settings describe this machine.
-        return PrepareCode(run) with { Trainer = usual };
+        return PrepareCode(WithOwnPython(run, cluster)) with { Trainer = new() };
     }
+
+    /// <summary>Returns the run with the Python of the starter's kit, unless it names one itself.</summary>
+    public static FederationOptions WithOwnPython(FederationOptions run, ClusterConnection cluster) =>
+        run.Trainer.Python == new TrainerOptions().Python && cluster.Python is { } python
+            ? run with { Trainer = run.Trainer with { Python = python } } : run;
 
     /// <summary>Uploads what a prepared run names.</summary>
     public void Send(FederationOptions run)

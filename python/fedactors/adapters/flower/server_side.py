@@ -1,0 +1,112 @@
+"""Runs a ServerApp on the starter's machine, around rounds that a cluster trains. ServerApp.cs is the other end.
+
+Both ends write one JSON object on each line. This one first says what the app is about to run. It then scores each model that it
+is given, until it gets the run's result, with which the app continues.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import os
+import sys
+import traceback
+from typing import Any, TextIO
+
+import numpy
+
+from ..._safetensors import TensorFile
+from .._errors import AdapterError
+from .._results import numbers_of
+from .messages import Messages, record_of
+from .project import Project, flattened
+from .server import Plan, adopt_identity, context_of, run_server, stop_polling
+
+
+class ServerSide:
+    def __init__(self, answers: TextIO) -> None:
+        self._answers = answers
+        self._has_trained = False
+        #: What the app's evaluation has returned, by round.
+        self._scores: dict[int, Any] = {}
+
+    def run(self, path: str, options: dict[str, Any]) -> None:
+        project, own = Project(path), flattened(options["own_settings"])
+        config = project.run_config({**flattened(options["run_settings"]), **own}, own)
+        adopt_identity()
+        if (server := project.load("serverapp")) is not None:
+            run_server(server, context_of(config), self._follow)
+
+    def _answer(self, **fields: Any) -> None:
+        print(json.dumps(fields), file=self._answers, flush=True)
+
+    def _follow(self, plan: Plan) -> Any:
+        if self._has_trained:
+            raise AdapterError("the server app starts a second strategy, which is not carried over. Start another run for it")
+        self._has_trained = True
+        stop_polling()
+        self._answer(rounds=plan.rounds, evaluates=plan.evaluates)
+        first = Messages(plan).first_arrays()
+        for line in sys.stdin:
+            request = json.loads(line)
+            arrays = _read(request["model"], first)
+            if "history" in request:
+                return self._history(request["history"]) if plan.is_legacy else self._result(arrays, request["history"])
+            self._score(plan, request["round"], arrays)
+        # There is no result, so the code after training must not run.
+        os._exit(0)
+
+    def _score(self, plan: Plan, number: int, arrays: dict[str, Any]) -> None:
+        from flwr.common import ndarrays_to_parameters
+
+        try:
+            if plan.is_legacy:
+                found = plan.strategy.evaluate(number, ndarrays_to_parameters(list(arrays.values())))
+                metrics = {} if found is None else {"loss": found[0], **found[1]}
+            else:
+                found = plan.arguments["evaluate_fn"](number, record_of(arrays))
+                metrics = dict(found or {})
+        except Exception as error:
+            traceback.print_exc()
+            self._answer(error=f"{type(error).__name__}: {error}")
+            return
+        if found is not None:
+            self._scores[number] = found
+        self._answer(metrics={name: value if math.isfinite(value) else None for name, value in numbers_of(metrics).items()})
+
+    def _result(self, arrays: dict[str, Any], history: list[dict[str, Any]]) -> Any:
+        from flwr.common import MetricRecord
+        from flwr.serverapp.strategy import Result
+
+        return Result(
+            arrays=record_of(arrays),
+            train_metrics_clientapp={each["round"]: MetricRecord(each["train"]) for each in history if each["train"]},
+            evaluate_metrics_clientapp={each["round"]: MetricRecord(each["test"]) for each in history if each["test"]},
+            evaluate_metrics_serverapp=dict(sorted(self._scores.items())),
+        )
+
+    def _history(self, history: list[dict[str, Any]]) -> Any:
+        from flwr.server import History
+
+        result = History()
+        for number, (loss, metrics) in sorted(self._scores.items()):
+            result.add_loss_centralized(number, loss)
+            result.add_metrics_centralized(number, metrics)
+        for each in history:
+            if "loss" in each["test"]:
+                result.add_loss_distributed(each["round"], each["test"].pop("loss"))
+            result.add_metrics_distributed(each["round"], each["test"])
+            result.add_metrics_distributed_fit(each["round"], each["train"])
+        return result
+
+
+def _read(path: str, first: dict[str, Any] | None) -> dict[str, Any]:
+    """Returns a model in the order and dtypes of the app's initial arrays, which also supply what is not averaged."""
+    file = TensorFile(path)
+    if first is None:
+        # The strategy would have asked a client, whose arrays are numbered.
+        first = {name: numpy.zeros(file.entries[name]["shape"], "float32") for name in sorted(file.entries, key=int)}
+    arrays = {name: numpy.array(value) for name, value in first.items()}
+    for name in arrays.keys() & file.entries.keys():
+        file.fill(name, arrays[name])
+    return arrays

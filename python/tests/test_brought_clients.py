@@ -1,0 +1,171 @@
+"""Flower apps and NVFlare scripts that `start` sends to real nodes, or that `up` runs."""
+
+from __future__ import annotations
+
+import json
+import socket
+import subprocess
+import sys
+from pathlib import Path
+
+from built_program import PROGRAM, InFolder, attempt, command, needs, needs_program
+
+PYTHON = f"trainer.python={json.dumps(sys.executable)}"
+# The score is 0.125 plus a quarter for each round.
+SCRIPT = """
+# /// script
+# dependencies = ["numpy%s"]
+# ///
+import nvflare.client as flare
+flare.init()
+while flare.is_running():
+    w = flare.receive().params["numpy_key"]
+    if flare.is_evaluate():
+        flare.send(flare.FLModel(metrics={"accuracy": 0.125 + 0.25 * float(w[0])}))
+    else:
+        flare.send(flare.FLModel(params={"numpy_key": w + 1}, meta={"NUM_STEPS_CURRENT_ROUND": %d}))
+"""
+CLIENT = """
+from flwr.app import ArrayRecord, Message, MetricRecord, RecordDict
+from flwr.clientapp import ClientApp
+
+app = ClientApp()
+
+@app.train()
+def train(message, context):
+    w, count = message.content["arrays"].to_numpy_ndarrays()
+    metrics = MetricRecord({"num-examples": 9, "train_loss": float(w[0])})
+    return Message(RecordDict({"arrays": ArrayRecord([w + 1, count]), "metrics": metrics}), reply_to=message)
+"""
+SERVER = """
+import json, numpy
+from flwr.app import ArrayRecord, MetricRecord
+from flwr.serverapp import ServerApp
+from flwr.serverapp.strategy import FedAvg
+
+app = ServerApp()
+
+def score(number, arrays):
+    assert number != %d, "no test rows"
+    return MetricRecord({"half": float(arrays.to_numpy_ndarrays()[0][0]) / 2})
+
+@app.main()
+def main(grid, context):
+    first = ArrayRecord([numpy.zeros(1), numpy.array([7])])
+    result = FedAvg().start(grid=grid, initial_arrays=first, num_rounds=context.run_config["rounds"], evaluate_fn=score)
+    with open("saved.json", "w") as file:
+        json.dump({
+            "arrays": [array.tolist() for array in result.arrays.to_numpy_ndarrays()],
+            "scores": [each["half"] for each in result.evaluate_metrics_serverapp.values()],
+            "losses": [each["train_loss"] for each in result.train_metrics_clientapp.values()],
+        }, file)
+"""
+LEGACY_SERVER = """
+import numpy
+from flwr.common import ndarrays_to_parameters
+from flwr.server import ServerApp, ServerAppComponents, ServerConfig
+from flwr.server.strategy import FedAvg
+
+def components(context):
+    strategy = FedAvg(
+        initial_parameters=ndarrays_to_parameters([numpy.zeros(1)]),
+        evaluate_fn=lambda number, arrays, config: (float(arrays[0][0]), {"round": number}),
+    )
+    return ServerAppComponents(strategy=strategy, config=ServerConfig(num_rounds=2))
+
+app = ServerApp(server_fn=components)
+"""
+LEGACY_CLIENT = """
+from flwr.client import NumPyClient
+
+class app(NumPyClient):
+    def fit(self, arrays, config):
+        return [arrays[0] + 1], 9, {}
+"""
+PROJECT = """
+[tool.flwr.app.components]
+clientapp = "client:app"
+serverapp = "server:app"
+[tool.flwr.app.config]
+rounds = 4
+"""
+
+
+@needs_program
+@needs("numpy")
+class BroughtClientTests(InFolder):
+    def init(self, *options: str) -> str:
+        with socket.socket() as probe:
+            probe.bind(("127.0.0.1", 0))
+            port = probe.getsockname()[1]
+        confines = subprocess.check_output([sys.executable, Path(__file__).with_name("kernel_confines.py")]).strip() == b"True"
+        sandbox = [] if confines else ["--set", "trainer.sandbox.kind=none"]
+        return command("init", "--to", "first", "--port", port, "--set", PYTHON, *sandbox, *options, "north", "south")
+
+    def serve(self) -> None:
+        self.init("--no-run", "--set", "data.source=none")
+        with open("up.log", "w") as log:
+            up = subprocess.Popen(["dotnet", str(PROGRAM), "up", "first", "--no-browser"], stdout=log, stderr=log)
+        self.addCleanup(up.wait)
+        self.addCleanup(up.terminate)
+        self.wait_for("up.log", "No run is active")
+
+    def start(self, name: str, *options: str) -> str:
+        done = attempt("start", "--set", f"name={name}", *options, "--wait", "--kit", "first/kits/operator")
+        return " ".join((done.stdout + done.stderr).split())
+
+    def send_script(self, name: str, version: str = "", steps: int = 200) -> str:
+        Path("client.py").write_text(SCRIPT % (version, steps))
+        Path("model.py").write_text("def first(): return [0.0]")
+        return self.start(name, "--model", "client.py", "--class", "model.first", "--set", "run.rounds=3")
+
+    def write_app(self, server: str, client: str = CLIENT) -> None:
+        Path("app").mkdir(exist_ok=True)
+        for name, text in ("pyproject.toml", PROJECT), ("client.py", client), ("server.py", server):
+            Path("app", name).write_text(text)
+
+    def test_scores_without_a_count_and_other_versions(self) -> None:
+        self.serve()
+        output = self.send_script("counted")
+        self.assertRegex(output, r"Unlike NVFlare.*compression\.automatic=false.*run\.deadline=1h")
+        self.assertRegex(output, r"metrics: test_accuracy 0\.8750 on the test data of 2 sites, the model of round 3")
+        self.assertNotRegex(output, "400 (test )?rows")
+
+        output = self.send_script("small", steps=4)
+        self.assertNotIn("0.8750", output)
+        self.assertIn("NUM_STEPS_CURRENT_ROUND", output)
+
+        self.assertIn("node.policy.other-versions = true", self.send_script("pinned", version="<1"))
+        for site in "north", "south":
+            with open(f"first/kits/{site}/node.conf", "a") as file:
+                file.write("\nnode.policy.other-versions = true\n")
+        self.assertRegex(self.send_script("accepted", version="<1"), r"0\.8750.*other versions.*numpy [\d.]+ at north, south")
+
+    @needs("flwr")
+    def test_the_server_side_scores_each_round_and_gets_the_result(self) -> None:
+        self.serve()
+        self.write_app(SERVER % -1)
+        self.assertRegex(self.start("whole", "--model", "app"), "4 of 4 rounds.* the app's server: half 2, the model of round 4")
+        saved = {"arrays": [[4], [7]], "scores": [0, 0.5, 1, 1.5, 2], "losses": [0, 1, 2, 3]}
+        self.assertEqual(saved, json.loads(Path("app/saved.json").read_text()))
+
+        self.write_app(SERVER % 2)
+        output = self.start("failing", "--model", "app", "--set", "run.rounds=3")
+        self.assertRegex(output, "has not scored the models of rounds 2-3: .*no test rows")
+        self.assertEqual([[3], [7]], json.loads(Path("app/saved.json").read_text())["arrays"])
+
+    @needs("flwr")
+    def test_up_runs_the_rounds_and_the_evaluation_of_a_legacy_server(self) -> None:
+        self.write_app(LEGACY_SERVER, LEGACY_CLIENT)
+        self.assertIn("Unlike Flower", self.init("--model", "app"))
+        output = command("up", "first", "--exit-when-run-ends")
+        self.assertIn("2 of 2 rounds committed", output)
+        self.assertIn("the app's server: loss 2, round 2, the model of round 2", output)
+
+    @needs("flwr")
+    def test_an_app_that_averages_no_model_is_told_what_does_its_job(self) -> None:
+        Path("app").mkdir()
+        Path("app/lifelines.py").touch()
+        queries = "grid.send_and_receive([])"
+        self.write_app("import lifelines" + (SERVER % -1).replace("first = ArrayRecord", f"{queries}; first = ArrayRecord"))
+        self.assertIn("--analysis kaplan-meier", attempt("init", "--to", "x", "--set", PYTHON, "--model", "app", "a", "b").stderr)

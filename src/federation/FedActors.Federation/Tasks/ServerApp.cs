@@ -1,0 +1,128 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+
+namespace FedActors.Federation.Tasks;
+
+/// <summary>A Flower app's server, in a process on the starter's machine. server_side.py is the other end.</summary>
+internal sealed class ServerApp : IDisposable
+{
+    private readonly Process _process;
+    private string _lastLine = "";
+
+    private ServerApp(Process process, Action<string> heard)
+    {
+        _process = process;
+        process.ErrorDataReceived += (_, line) =>
+        {
+            if (line.Data is { } text)
+            {
+                _lastLine = text.Trim() is "" ? _lastLine : text;
+                heard(text);
+            }
+        };
+        process.BeginErrorReadLine();
+    }
+
+    /// <summary>The number of rounds that the app asks of its strategy; null if it states none.</summary>
+    public int? Rounds { get; private set; }
+
+    /// <summary>Whether the app has a function that scores the rounds' models.</summary>
+    public bool Evaluates { get; private set; }
+
+    /// <summary>Whether this machine has the files of a Flower app for these settings.</summary>
+    public static bool IsAtHand(ModelOptions model) => model.Kind == ModelKind.Flower && File.Exists(LocalCode.PathOf(model));
+
+    /// <summary>Runs the app until it starts its strategy. Returns null if it has no server.</summary>
+    /// <param name="heard">Receives what the app prints.</param>
+    /// <exception cref="MalformedInputException">The app fails.</exception>
+    public static ServerApp? Start(FederationOptions run, Action<string> heard)
+    {
+        var app = new ServerApp(Launch(run), heard);
+        try
+        {
+            if (app.Read() is not { } plan)
+            {
+                app.Dispose();
+                return null;
+            }
+
+            (app.Rounds, app.Evaluates) = ((int?)plan["rounds"], (bool?)plan["evaluates"] == true);
+            return app;
+        }
+        catch
+        {
+            app.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Returns the app's scores of a model; none if it skips that round.</summary>
+    /// <exception cref="MalformedInputException">The app fails.</exception>
+    public Dictionary<string, double> Score(int round, string model)
+    {
+        Write(new JsonObject { ["round"] = round, ["model"] = model });
+        JsonNode answer = Read() ?? throw Failure("it has exited");
+        if (answer["metrics"] is not JsonObject metrics)
+        {
+            throw Failure($"{answer["error"]}");
+        }
+
+        return metrics.ToDictionary(metric => metric.Key, metric => (double?)metric.Value ?? double.NaN);
+    }
+
+    /// <summary>Lets the strategy return this model, and waits for the code after it.</summary>
+    /// <param name="history">For each round, its number and the sites' training and test metrics.</param>
+    /// <exception cref="MalformedInputException">The app fails.</exception>
+    public void Finish(string model, JsonArray history)
+    {
+        Write(new JsonObject { ["model"] = model, ["history"] = history });
+        Read();
+    }
+
+    /// <summary>Ends the app. Unless it has been finished, its code after training does not run.</summary>
+    public void Dispose()
+    {
+        _process.Kill(entireProcessTree: true);
+        _process.Dispose();
+    }
+
+    private static Process Launch(FederationOptions run)
+    {
+        try
+        {
+            return Process.Start(ProcessTask.CommandOfServerSide(run).ToStartInfo())!;
+        }
+        catch (Win32Exception error)
+        {
+            throw Failure(error.Message);
+        }
+    }
+
+    private static MalformedInputException Failure(string reason) =>
+        new("the app's server", $"{ShownText.OneLine(reason, 1000, '?').TrimEnd('.')}.");
+
+    private void Write(JsonObject request)
+    {
+        try
+        {
+            _process.StandardInput.WriteLine(request.ToJsonString());
+        }
+        catch (IOException)
+        {
+            // The process has ended, and the next read reports why.
+        }
+    }
+
+    /// <summary>Returns null if the process has exited without an error.</summary>
+    private JsonNode? Read()
+    {
+        if (_process.StandardOutput.ReadLine() is { } line)
+        {
+            return JsonNode.Parse(line);
+        }
+
+        _process.WaitForExit();
+        return _process.ExitCode == 0 ? null : throw Failure(_lastLine is "" ? $"exit code {_process.ExitCode}" : _lastLine);
+    }
+}
