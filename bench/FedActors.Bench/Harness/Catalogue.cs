@@ -67,6 +67,8 @@ internal static class Catalogue
         new("round", "a FedAvg round on Fashion-MNIST, simulated and on the real scheduler", RoundBench.Simulated, RoundBench.InProcess),
         new("round-cost", "the processor time of a round in a seed node and four nodes, beside Flower's plain server",
             RoundCostBench.Small, RoundCostBench.Large) { QuickParts = 1, StartsOtherClone = true },
+        new("beside-flower", "a Flower app through a straggler, a joiner and kills, beside both of Flower's engines",
+            BesideFlowerBench.Run),
         new("export", "time that exporting to TensorBoard, MLflow and an OpenTelemetry collector adds to a "
             + "round", ExportBench.Run),
         new("learning", "accuracy of strategies, robust rules and compression in their intended scenarios, compared with FedAvg",
