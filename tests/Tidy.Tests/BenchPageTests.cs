@@ -1,48 +1,55 @@
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using FedActors.Bench.Harness;
 
 namespace Tidy.Tests;
 
-/// <summary>Every table of the manual's benchmarks comes from a record, and every benchmark has its method.</summary>
+/// <summary>
+/// Every table of the manual's benchmarks comes from a record, and every benchmark has its method.
+/// FEDACTORS_WRITE_BENCHMARKS=1 generates the tables again, without measuring.
+/// </summary>
 public sealed class BenchPageTests
 {
     private static readonly BenchRecorder Recorder = new(Path.Combine(SourceTree.Root, BenchRecorder.PagePath));
-    private static readonly string Page = Recorder.ReadPage();
+    private static readonly Dictionary<string, BenchResult> Records = Recorder.ReadRecords();
+    private static readonly string Page = Recorder.RenderPage();
     private static readonly string CatalogueSource = SourceTree.Read("bench/FedActors.Bench/Harness/Catalogue.cs");
 
-    private static IEnumerable<string> RecordedNames =>
-        Directory.EnumerateFiles(Recorder.Folder, "*.json").Select(file => Path.GetFileNameWithoutExtension(file));
-
     [Fact]
-    public void The_page_shows_what_is_recorded() => Assert.All(RecordedNames, name =>
+    public void The_page_shows_what_is_recorded()
     {
-        string json = File.ReadAllText(Path.Combine(Recorder.Folder, $"{name}.json"));
-        BenchResult result = JsonSerializer.Deserialize<BenchResult>(json, BenchJson.Pretty)!;
+        if (Environment.GetEnvironmentVariable("FEDACTORS_WRITE_BENCHMARKS") == "1")
+        {
+            Recorder.WritePage();
+        }
 
-        Assert.Null(Recorder.FindObstacle(result.Machine, [name]));
-        Assert.Equal(BenchPage.ReplaceBlock(Page, name, result), Page);
-    });
-
-    [Fact]
-    public void Only_tables_with_a_record_claim_one() => Assert.Equal(RecordedNames.Count(), Regex.Count(Page, @"\[recorded\]"));
-
-    [Fact]
-    public void Every_table_follows_a_caption_with_its_commit() => Assert.All(
-        Regex.Matches(Page, @"^([^|\n].*)\n+\|", RegexOptions.Multiline).Select(table => table.Groups[1].Value),
-        caption => Assert.Matches(@"\[recorded\]\S+ at commit [0-9a-f]{7}", caption));
-
-    [Fact]
-    public void Every_block_is_closed_and_names_a_benchmark_of_its_own()
-    {
-        string[] names = [.. BenchPage.ListBlocks(Page)];
-
-        Assert.Equal(Regex.Count(Page, "<!-- bench "), names.Distinct().Count());
-        Assert.All(names, name => Assert.Contains($"new(\"{name}\",", CatalogueSource, StringComparison.Ordinal));
+        Assert.True(Page == Recorder.ReadPage(), "Generate the tables: FEDACTORS_WRITE_BENCHMARKS=1 ./fedactors test BenchPage");
     }
 
     [Fact]
-    public void Every_block_has_a_record() => Assert.Empty(BenchPage.ListBlocks(Page).Except(RecordedNames));
+    public void The_page_shows_every_missed_mark_once() =>
+        Assert.Equal(Records.Values.Sum(record => record.Missed), Regex.Count(Page, @"\(missed mark: "));
+
+    [Fact]
+    public void Every_figure_of_a_layout_is_in_its_record() => Assert.All(
+        Page.Split('\n'), line => Assert.DoesNotContain(BenchTable.Absent, line, StringComparison.Ordinal));
+
+    [Fact]
+    public void Every_record_names_a_benchmark_and_a_commit() => Assert.All(Records, record =>
+    {
+        Assert.Contains($"new(\"{record.Key}\",", CatalogueSource, StringComparison.Ordinal);
+        Assert.Null(Recorder.FindObstacle(record.Value.Machine, [record.Key]));
+    });
+
+    [Fact]
+    public void Every_layout_has_one_closed_block_and_no_table_is_written_by_hand()
+    {
+        Assert.Equal(Recorder.ReadLayouts().Keys.Order(), BenchPage.ListBlocks(Page).Order());
+        Assert.Equal(Regex.Count(Page, "<!-- bench "), Regex.Count(Page, @"^\|---", RegexOptions.Multiline));
+    }
+
+    [Fact]
+    public void The_page_can_be_read_in_ten_minutes() =>
+        Assert.InRange(Page.Split([' ', '\n']).Count(word => word.Any(char.IsLetter)), 1, 2500);
 
     [Fact]
     public void The_page_of_methods_names_every_benchmark() => Assert.All(

@@ -7,8 +7,7 @@ namespace Tidy.Tests;
 public sealed class BenchResultTests : IDisposable
 {
     private static readonly Machine Machine = new() { Cpu = "Z80", Cores = 2, Runtime = ".NET", Commit = "0123abcd", Load = 0 };
-    private static readonly string OtherBlock = BenchPage.WrapBlock("heart-rate", "another table");
-    private static readonly string OldPage = $"{BenchPage.WrapBlock("heart", "the old table")}\n\n{OtherBlock}\n";
+    private static readonly string OldPage = $"Prose.\n\n{BenchPage.WrapBlock("hospitals", "the old table")}\n";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("fedactors-bench-");
     private readonly List<BenchRow> _rows = [];
@@ -19,6 +18,10 @@ public sealed class BenchResultTests : IDisposable
         string file = Path.Combine(_folder.FullName, "page.md");
         File.WriteAllText(file, OldPage);
         _recorder = new BenchRecorder(file);
+        Directory.CreateDirectory(_recorder.Folder);
+        File.WriteAllText(
+            Path.Combine(_recorder.Folder, BenchLayout.FileName),
+            "[hospitals]\n@ heart\n| Right | {accuracy} % |\n[without-a-block]\n@ round\n");
     }
 
     private BenchReport Report => new("heart", isQuick: true, _rows.Add);
@@ -55,25 +58,23 @@ public sealed class BenchResultTests : IDisposable
         JsonElement.Parse(Result.ToJson()).EnumerateObject().Select(property => property.Name));
 
     [Fact]
-    public void Recording_stores_the_JSON_and_replaces_only_its_own_table()
+    public void Recording_stores_the_JSON_and_replaces_its_table()
     {
-        Report.Ours("accuracy", 70.5, "%", atLeast: 74.3, note: "a|b");
+        Report.Ours("accuracy", 70.5, "%", atLeast: 74.3);
 
         Assert.True(_recorder.TryRecord("heart", Result));
 
         Assert.Equal($"{Result.ToJson()}\n", File.ReadAllText(Path.Combine(_recorder.Folder, "heart.json")));
         Assert.Equal(
-            $"""
-            <!-- bench heart -->
-            `bench heart --quick`, [recorded](benchmarks/heart.json) at commit 0123abcd on Z80, 2 cores, .NET:
+            """
+            Prose.
 
-            | Measurement | Of | Figure | Mark | Note |
-            |---|---|---|---|---|
-            | accuracy | FedActors | 70.5 % | >= 74.3: MISSED | a\|b |
+            <!-- bench hospitals -->
+            | Right | **70.5** % (missed mark: at least 74.3) |
+
+            Recorded on Z80, 2 cores: [`heart --quick`](benchmarks/heart.json) at 0123abcd.
 
             <!-- end -->
-
-            {OtherBlock}
 
             """,
             _recorder.ReadPage(), ignoreLineEndingDifferences: true);
@@ -93,7 +94,8 @@ public sealed class BenchResultTests : IDisposable
     [Theory]
     [InlineData("0123abcd-dirty", "heart", "Commit first")]
     [InlineData("unknown", "heart", "needs a Git checkout")]
-    [InlineData("0123abcd", "fold", "<!-- bench fold -->")]
-    public void Recording_needs_a_commit_and_a_block(string commit, string name, string fix) =>
+    [InlineData("0123abcd", "fold", "@ fold")]
+    [InlineData("0123abcd", "round", "no table for round")]
+    public void Recording_needs_a_commit_and_a_table(string commit, string name, string fix) =>
         Assert.Contains(fix, _recorder.FindObstacle(Machine with { Commit = commit }, [name]), StringComparison.Ordinal);
 }

@@ -2,38 +2,36 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Bench.Harness;
 
-/// <summary>Renders results into the manual's page, which has a block between two comments for each benchmark.</summary>
+/// <summary>Renders records into the manual's page, which has a block between two comments for each table.</summary>
 internal static partial class BenchPage
 {
     public static IEnumerable<string> ListBlocks(string page) => Block().Matches(page).Select(block => block.Groups["name"].Value);
 
     public static string WrapBlock(string name, string text) => $"<!-- bench {name} -->\n{text}\n<!-- end -->";
 
-    public static string ReplaceBlock(string page, string name, BenchResult result) =>
-        Block().Replace(page, block => block.Groups["name"].Value == name ? WrapBlock(name, Render(name, result)) : block.Value);
+    /// <summary>Returns the benchmarks whose records the page's blocks show.</summary>
+    public static IEnumerable<string> ListBenchmarks(string page, IReadOnlyDictionary<string, BenchLayout> layouts) =>
+        ListBlocks(page).Where(layouts.ContainsKey).SelectMany(block => layouts[block].Benchmarks);
 
-    private static string Render(string name, BenchResult result)
+    /// <summary>Replaces every block. A record without a table is refused, because its missed marks would be left off.</summary>
+    public static string Render(
+        string page, IReadOnlyDictionary<string, BenchLayout> layouts, IReadOnlyDictionary<string, BenchResult> records)
     {
-        Machine machine = result.Machine;
-        string command = result.Quick ? $"bench {name} --quick" : $"bench {name}";
-        return string.Join('\n',
-        [
-            $"`{command}`, [recorded](benchmarks/{name}.json) at commit {machine.Commit} on {machine.Cpu}, "
-                + $"{machine.Cores} cores, {machine.Runtime}:",
-            "",
-            "| Measurement | Of | Figure | Mark | Note |",
-            "|---|---|---|---|---|",
-            .. result.Rows.Select(RenderRow),
-            "",
-        ]);
-    }
+        if (ListBlocks(page).Except(layouts.Keys).FirstOrDefault() is { } unknown)
+        {
+            throw new InvalidDataException($"The block {unknown} has no layout. Add [{unknown}] to {BenchLayout.FileName}.");
+        }
 
-    private static string RenderRow(BenchRow row)
-    {
-        string subject = row.Role == BenchRole.Ours ? "FedActors" : $"{row.Role}";
-        string figure = row.Value is null ? row.FormatValue() : $"{row.FormatValue()} {row.Unit}";
-        string[] cells = [row.What, subject, figure, row.FormatMark(), row.Note ?? ""];
-        return $"| {string.Join(" | ", cells.Select(cell => cell.Replace("|", @"\|").ReplaceLineEndings(" ")))} |";
+        if (records.Keys.Except(ListBenchmarks(page, layouts)).FirstOrDefault() is { } hidden)
+        {
+            throw new InvalidDataException($"No table shows the record {hidden}. Add \"@ {hidden}\" to {BenchLayout.FileName}.");
+        }
+
+        return Block().Replace(page, block =>
+        {
+            string name = block.Groups["name"].Value;
+            return WrapBlock(name, BenchTable.Render(layouts[name], records));
+        });
     }
 
     [GeneratedRegex(@"^<!-- bench (?<name>\S+) -->$.*?^<!-- end -->", RegexOptions.Multiline | RegexOptions.Singleline)]

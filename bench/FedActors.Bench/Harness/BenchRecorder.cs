@@ -1,6 +1,8 @@
+using System.Text.Json;
+
 namespace FedActors.Bench.Harness;
 
-/// <summary>Stores a benchmark's result beside the manual's page, and replaces its table there.</summary>
+/// <summary>Stores a benchmark's result beside the manual's page, and generates that page's tables from all records.</summary>
 internal sealed class BenchRecorder(string pageFile)
 {
     public const string PagePath = "docs/reference/BENCHMARKS.md";
@@ -15,9 +17,10 @@ internal sealed class BenchRecorder(string pageFile)
             return $"--record needs a Git checkout without changes, but the commit is \"{machine.Commit}\". Commit first.";
         }
 
-        if (names.Except(BenchPage.ListBlocks(ReadPage())).FirstOrDefault() is { } name)
+        if (names.Except(BenchPage.ListBenchmarks(ReadPage(), ReadLayouts())).FirstOrDefault() is { } name)
         {
-            return $"{PagePath} has no block for {name}. Add these lines, and commit them:\n{BenchPage.WrapBlock(name, "")}";
+            return $"{PagePath} has no table for {name}. Add \"@ {name}\" and its lines to a table in "
+                + $"benchmarks/{BenchLayout.FileName} beside that page, and commit them.";
         }
 
         return null;
@@ -32,11 +35,22 @@ internal sealed class BenchRecorder(string pageFile)
             return false;
         }
 
-        Directory.CreateDirectory(Folder);
         File.WriteAllText(Path.Combine(Folder, $"{name}.json"), $"{result.ToJson()}\n");
-        File.WriteAllText(pageFile, BenchPage.ReplaceBlock(ReadPage(), name, result));
+        WritePage();
         return true;
     }
 
     public string ReadPage() => File.ReadAllText(pageFile).ReplaceLineEndings("\n");
+
+    /// <summary>Returns the page with the tables of the stored records.</summary>
+    public string RenderPage() => BenchPage.Render(ReadPage(), ReadLayouts(), ReadRecords());
+
+    public void WritePage() => File.WriteAllText(pageFile, RenderPage());
+
+    public Dictionary<string, BenchLayout> ReadLayouts() =>
+        BenchLayout.Parse(File.ReadAllText(Path.Combine(Folder, BenchLayout.FileName)));
+
+    public Dictionary<string, BenchResult> ReadRecords() => Directory.EnumerateFiles(Folder, "*.json").ToDictionary(
+        file => Path.GetFileNameWithoutExtension(file),
+        file => JsonSerializer.Deserialize<BenchResult>(File.ReadAllText(file), BenchJson.Pretty)!);
 }

@@ -54,7 +54,16 @@ internal sealed record BenchRow
         null => "-",
     };
 
-    public string FormatMark()
+    /// <summary>Returns the mark in words, for the manual.</summary>
+    public string FormatTarget() => (AtLeast, AtMost) switch
+    {
+        ({ } least, { } most) => $"{Bound(least)} to {Bound(most)}",
+        ({ } least, null) => $"at least {Bound(least)}",
+        (null, { } most) => $"at most {Bound(most)}",
+        _ => "",
+    };
+
+    private string FormatMark()
     {
         string verdict = Reached == true ? "reached" : "MISSED";
         return (AtLeast, AtMost) switch
@@ -65,6 +74,8 @@ internal sealed record BenchRow
             _ => "",
         };
     }
+
+    private static string Bound(double value) => value.ToString("#,0.######", CultureInfo.InvariantCulture);
 
     /// <summary>Formats a value with three significant digits or all integer digits. A ratio near 1 gets four.</summary>
     private string Number(double value) => Math.Abs(value) switch
