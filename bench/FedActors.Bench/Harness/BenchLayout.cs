@@ -1,6 +1,6 @@
 namespace FedActors.Bench.Harness;
 
-/// <summary>The labels of one table in the manual, and the places of its figures. The file's header explains the syntax.</summary>
+/// <summary>The labels of a table in the manual, and the places of its figures. The file's header has the syntax.</summary>
 internal sealed class BenchLayout
 {
     public const string FileName = "tables.txt";

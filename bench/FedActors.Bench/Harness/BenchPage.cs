@@ -5,7 +5,8 @@ namespace FedActors.Bench.Harness;
 /// <summary>Renders records into the manual's page, which has a block between two comments for each table.</summary>
 internal static partial class BenchPage
 {
-    public static IEnumerable<string> ListBlocks(string page) => Block().Matches(page).Select(block => block.Groups["name"].Value);
+    public static IEnumerable<string> ListBlocks(string page) =>
+        Block().Matches(page).Select(block => block.Groups["name"].Value);
 
     public static string WrapBlock(string name, string text) => $"<!-- bench {name} -->\n{text}\n<!-- end -->";
 

@@ -9,7 +9,7 @@ internal sealed class BenchRecorder(string pageFile)
 
     public string Folder { get; } = Path.Combine(Path.GetDirectoryName(pageFile)!, "benchmarks");
 
-    /// <summary>Returns why these benchmarks cannot be recorded, or null. It needs no result, so no measurement is wasted.</summary>
+    /// <summary>Returns why these benchmarks cannot be recorded, or null. It needs no result, so none is wasted.</summary>
     public string? FindObstacle(Machine machine, IEnumerable<string> names)
     {
         if (!machine.Commit.All(char.IsAsciiHexDigit))

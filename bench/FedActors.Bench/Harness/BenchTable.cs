@@ -21,7 +21,10 @@ internal sealed partial class BenchTable
         var table = new BenchTable();
         string[] recorded = [.. layout.Benchmarks.Distinct().Where(records.ContainsKey)];
         List<string> lines =
-            [.. layout.Lines.Select(line => table.FillLine(line.Text, records.GetValueOrDefault(line.Benchmark)?.Rows ?? [])), ""];
+        [
+            .. layout.Lines.Select(line => table.FillLine(line.Text, records.GetValueOrDefault(line.Benchmark)?.Rows ?? [])),
+            "",
+        ];
         string[] otherMisses = [.. recorded.SelectMany(name => table.ListOtherMisses(layout, name, records[name]))];
         if (otherMisses.Length > 0)
         {
