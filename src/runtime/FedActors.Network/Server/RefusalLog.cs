@@ -12,7 +12,7 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
 
     private readonly TokenBucket _lines = new(limits.RefusalLinesPerSecond, limits.RefusalLinesPerSecond, time);
     private readonly ConcurrentDictionary<ClientId, (long Count, string? Last)> _ofNodes = new();
-    private long _unsaid;
+    private long _unsaid, _unsaidRoutine;
 
     /// <summary>Returns the number of a node's non-routine refusals and the reason for the last one.</summary>
     public (long Count, string? Last) Of(ClientId node) => _ofNodes.GetValueOrDefault(node);
@@ -33,29 +33,34 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
 
         if (_lines.Take(1) != TimeSpan.Zero)
         {
-            Interlocked.Increment(ref _unsaid);
+            Interlocked.Increment(ref isRoutine ? ref _unsaidRoutine : ref _unsaid);
             return;
         }
 
-        long unsaid = Interlocked.Exchange(ref _unsaid, 0);
-        if (unsaid > 0)
-        {
-            Unsaid(log, unsaid);
-        }
-
+        LogCount(ref _unsaid, LogLevel.Warning);
+        LogCount(ref _unsaidRoutine, LogLevel.Information);
         Refused(log, isRoutine ? LogLevel.Information : LogLevel.Warning, reason, who?.Role.ToString() ?? "somebody", who?.Name ?? "unknown", Plain(what), Plain(detail));
     }
 
     /// <summary>Logs an internal error.</summary>
     public void Failed(string what, Exception error) => Broke(log, Plain(what), error);
 
+    private void LogCount(ref long counter, LogLevel level)
+    {
+        long count = Interlocked.Exchange(ref counter, 0);
+        if (count > 0)
+        {
+            Unsaid(log, level, count);
+        }
+    }
+
     private static string Plain(string text) => ShownText.OneLine(text, TextMax, '?');
 
     [LoggerMessage(EventId = 1, Message = "Refused {Reason}: {Role} {Name} {What}: {Detail}")]
     private static partial void Refused(ILogger log, LogLevel level, string reason, string role, string name, string what, string detail);
 
-    [LoggerMessage(2, LogLevel.Warning, "{Count} more refusals were counted but not logged individually")]
-    private static partial void Unsaid(ILogger log, long count);
+    [LoggerMessage(EventId = 2, Message = "{Count} more refusals were counted but not logged individually")]
+    private static partial void Unsaid(ILogger log, LogLevel level, long count);
 
     [LoggerMessage(3, LogLevel.Error, "Failed at {What}")]
     private static partial void Broke(ILogger log, string what, Exception error);
