@@ -22,6 +22,10 @@ internal sealed record FeaturePlan(
     /// </summary>
     public SmoothingRules? Smoothing { get; init; }
 
+    /// <summary>Whether <see cref="CorrectionBound"/> applies. It does not in the plans of release 0.8.0 and earlier.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool BoundsCorrections { get; init; }
+
     /// <summary>The steps of history that a forecast needs for its first step.</summary>
     [JsonIgnore]
     public int HistoryMin => StartsAtOrigin ? Series!.Window : Series!.Horizon + Series.Window;
@@ -89,8 +93,7 @@ internal sealed record FeaturePlan(
             return false;
         }
 
-        bool readsOnlyPast = feature.ReadsPast && feature.Kind < FeatureKind.Departure;
-        bool readsLabel = feature.Column == Label.Column.Name && readsOnlyPast && Series is { Horizon: > 0 };
+        bool readsLabel = feature.Column == Label.Column.Name && feature.ReadsOnlyPast && Series is { Horizon: > 0 };
         bool looksBack = feature is { Lag: >= 0, Length: >= 0, Season: >= 0 } && (!feature.ReadsPast || Series is not null);
         bool isBounded = feature.Levels is >= 0 and <= short.MaxValue
             && (feature.Kind != FeatureKind.SeasonalMean || feature.Length <= SeasonsMax);

@@ -28,7 +28,10 @@ internal static class ForecastInterval
     /// <summary>Returns half the width of an interval at scale 1.</summary>
     public static double FindQuantile(double coverage) => StudentT.InvCDF(0, 1, Freedom, (1 + coverage) / 2);
 
-    /// <summary>A series that is too short for the shared model does not get its narrower intervals.</summary>
-    public static double FindScale(SimpleForecast row, float? calibrated) =>
-        row.Error * (row.Unit > 0 ? calibrated ?? UsualScale : UsualScale);
+    /// <summary>A row gets the shared model's narrower intervals only as far as it gets the model's correction.</summary>
+    public static double FindScale(SimpleForecast row, float? calibrated)
+    {
+        double own = row.Unit > 0 ? calibrated ?? UsualScale : UsualScale;
+        return row.Error * double.Lerp(Math.Max(own, UsualScale), own, row.Trust ?? 1);
+    }
 }

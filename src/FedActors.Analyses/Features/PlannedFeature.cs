@@ -29,6 +29,10 @@ internal sealed record PlannedFeature(FeatureKind Kind, string Column)
     [JsonIgnore]
     public bool ReadsPast => Kind >= FeatureKind.Past;
 
+    /// <summary>Whether it reads the past, and no planned value of the row itself.</summary>
+    [JsonIgnore]
+    public bool ReadsOnlyPast => ReadsPast && Kind < FeatureKind.Departure;
+
     [JsonIgnore]
     public bool NeedsSmoothing => Kind >= FeatureKind.Steadiness || Reference == FeatureReference.Smoothing;
 

@@ -33,9 +33,12 @@ internal sealed record PlannedRows(
         Dictionary<string, string[]> texts = plan.Inputs.Where(column => column.IsText)
             .ToDictionary(column => column.Name, column => rows.TextsOf(column.Name) ?? [.. Enumerable.Repeat("", rows.Rows)]);
         double[]? levels = plan.HasLevel ? history!.ComputeLevels() : null;
-        return new PlannedRows(rows.Rows, [.. plan.Features.Select(ComputeOne)], texts, levels)
+        NumberColumn[] features = [.. plan.Features.Select(ComputeOne)];
+        SimpleForecast[]? simple = history?.SimpleForecasts;
+        return new PlannedRows(rows.Rows, features, texts, levels)
         {
-            History = history, Simple = history?.SimpleForecasts,
+            History = history,
+            Simple = plan.BoundsCorrections && simple is not null ? CorrectionBound.Apply(plan, features, simple) : simple,
         };
     }
 

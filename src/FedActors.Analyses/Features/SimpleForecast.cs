@@ -11,6 +11,12 @@ internal readonly record struct SimpleForecast(double Smoothed, double LastValue
     /// <summary>Whether the series is never forecast below zero.</summary>
     public bool IsAmount { get; init; }
 
+    /// <summary>The share of a correction that <see cref="CorrectionBound"/> leaves; null if the plan has no bound.</summary>
+    public double? Trust { get; init; }
+
+    /// <summary>The change of the forecast for a correction of 1.</summary>
+    public double TrustedUnit => Unit * (Trust ?? 1);
+
     /// <summary>Divides a difference by a typical error. Without one, the difference counts as none.</summary>
     public static double Scale(double difference, double unit) =>
         unit > 0 ? Math.Clamp(difference / unit, -UnitsMax, UnitsMax) : 0;
@@ -19,7 +25,8 @@ internal readonly record struct SimpleForecast(double Smoothed, double LastValue
     public double ToCorrection(double value) => Scale(value - Smoothed, Unit);
 
     /// <summary>Returns a simple method's forecast with a correction.</summary>
-    public double Correct(SimpleMethod method, double correction) => Bound(Select(method) + (Unit * correction));
+    public double Correct(SimpleMethod method, double correction) =>
+        Bound(Select(method) + (TrustedUnit * (Trust is null ? correction : Math.Clamp(correction, -UnitsMax, UnitsMax))));
 
     public double Bound(double value) => IsAmount ? Math.Max(0, value) : value;
 

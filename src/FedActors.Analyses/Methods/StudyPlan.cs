@@ -18,8 +18,8 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     /// <summary>The setting that has <see cref="ScoredRuns"/>.</summary>
     public const string RunsSetting = "scored-runs";
 
-    /// <summary>The setting that makes <see cref="ScoresByLocalCalendar"/> true.</summary>
-    public const string LocalCalendarSetting = "local-calendar";
+    /// <summary>The settings from which <see cref="NeedsForScoring"/> follows.</summary>
+    public const string LocalCalendarSetting = "local-calendar", BoundedCorrectionsSetting = "bounded-corrections";
 
     /// <summary>Whether the run is a count. Sites then keep one row per person, so every rule on rows counts people.</summary>
     [JsonIgnore]
@@ -63,9 +63,13 @@ internal sealed record StudyPlan(IReadOnlyList<AnalysisSpec> Analyses)
     [JsonIgnore]
     public bool Forecasts => Analyses is [{ Kind: AutoKind } only] && only.Settings.ContainsKey("horizon");
 
-    /// <summary>Whether the run scores a forecast that was trained with <see cref="Capability.LocalCalendar"/>.</summary>
-    [JsonIgnore]
-    public bool ScoresByLocalCalendar => ScoresModel && Analyses[0].Settings.ContainsKey(LocalCalendarSetting);
+    /// <summary>Whether the run scores a forecast that a node without the capability would misread.</summary>
+    public bool NeedsForScoring(Capability capability) => ScoresModel && capability switch
+    {
+        Capability.LocalCalendar => Analyses[0].Settings.ContainsKey(LocalCalendarSetting),
+        Capability.BoundedCorrections => Analyses[0].Settings.ContainsKey(BoundedCorrectionsSetting),
+        _ => false,
+    };
 
     /// <summary>The run's <c>person-privacy</c>; null if results are exact.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -38,4 +38,7 @@ internal enum Capability
 
     /// <summary>A contest on few rows for its columns has smaller trees, coarser quantiles and packed gradients.</summary>
     ShortTables,
+
+    /// <summary>A forecast's correction fades outside the range of the training rows.</summary>
+    BoundedCorrections,
 }

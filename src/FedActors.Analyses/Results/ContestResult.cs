@@ -24,6 +24,10 @@ internal sealed record Candidate(CandidateKind Kind, double? Loss)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Share { get; init; }
 
+    /// <summary>If the latest validation rows clearly favour smoothing, the correction's error there over its own.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? CorrectionRatio { get; init; }
+
     /// <summary>In an average, the weight of the trees that start from a constant; null for a half.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? TreesWeight { get; init; }

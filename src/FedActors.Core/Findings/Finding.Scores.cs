@@ -3,12 +3,16 @@ namespace FedActors.Core.Findings;
 // Findings on what the test scores are worth.
 [JsonDerivedType(typeof(FewGroups), "few-groups")]
 [JsonDerivedType(typeof(BaselineUnbeaten), "baseline-unbeaten")]
+[JsonDerivedType(typeof(SmoothingBetter), "smoothing-better")]
 [JsonDerivedType(typeof(ClassMissed), "class-missed")]
 internal partial record Finding
 {
+    private const double ChiSquared95 = 3.84;
+
     private static IEnumerable<Finding> CheckScores(ModelEvidence evidence) =>
     [
         .. BaselineUnbeaten.Find(evidence),
+        .. SmoothingBetter.Find(evidence),
         .. FewGroups.Find(evidence),
         .. ClassMissed.Find(evidence),
     ];
@@ -59,12 +63,16 @@ internal partial record Finding
     /// <param name="Season">The length of the repeated season; null for the last value.</param>
     public sealed record BaselineUnbeaten(string? Season, bool HasHorizon) : Finding
     {
-        // The 95 % point of the likelihood-ratio test that also compares a model with a constant.
-        private const double ChiSquared95 = 3.84;
+        // A forecast can be the baseline itself, whose errors were summed in another order.
+        private const double Rounding = 1e-6;
 
         /// <summary>Whether the model leads, but by no more than chance.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsUnclear { get; init; }
+
+        /// <summary>The model's RMSE over the baseline's; null for classes, and in the results of earlier releases.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public double? Ratio { get; init; }
 
         public static IEnumerable<Finding> Find(ModelEvidence evidence)
         {
@@ -76,19 +84,48 @@ internal partial record Finding
             SummaryScore model = summary.Find(first.Metric)!;
             int sign = model.Metric == SummaryMetric.Rmse ? 1 : -1;
             Baseline best = baselines.Reverse().MinBy(each => sign * each.Score)!;
-
-            // A forecast can be the baseline itself, whose errors were summed in another order.
-            bool isUnbeaten = sign * (model.Estimate - best.Score) >= -1e-6 * best.Score;
-            bool isUnclear = !isUnbeaten && model.Metric == SummaryMetric.Rmse
-                && 2 * summary.Rows * Math.Log(best.Score / model.Estimate) <= ChiSquared95;
+            double? ratio = model.Metric == SummaryMetric.Rmse && best.Score > 0 ? model.Estimate / best.Score : null;
+            bool isUnbeaten = sign * (model.Estimate - best.Score) >= -Rounding * best.Score;
+            bool isUnclear = !isUnbeaten && ratio is { } known && CanBeChance(1 / known, summary);
             return isUnbeaten || isUnclear
-                ? [new BaselineUnbeaten(best.Season, evidence.HasHorizon) { IsUnclear = isUnclear }]
+                ? [new BaselineUnbeaten(best.Season, evidence.HasHorizon) { IsUnclear = isUnclear, Ratio = ratio }]
                 : [];
         }
 
-        public override string Describe() =>
-            $"on the test rows, the model is {(IsUnclear ? "not clearly" : "no")} better than repeating the last "
-            + $"{Season ?? "known value"}. "
-            + (HasHorizon ? "A shorter horizon or more history may help." : "To let it read recent values, set model.horizon.");
+        public override string Describe()
+        {
+            string last = $"the last {Season ?? "known value"}";
+            if (HasHorizon && Ratio is >= 1 - Rounding and <= 1 + Rounding)
+            {
+                return $"the forecast repeats {last}, because the run has found nothing that predicts these series better.";
+            }
+
+            string figure = Ratio is { } ratio ? $": it has {ratio:0.00} times that error" : "";
+            string advice =
+                HasHorizon ? "A shorter horizon or more history may help." : "To let it read recent values, set model.horizon.";
+            return $"on the test rows, the model is {(IsUnclear ? "not clearly" : "no")} better than repeating {last}{figure}. "
+                + advice;
+        }
     }
+
+    /// <summary>The test rows clearly favour smoothing alone, although the validation rows did not.</summary>
+    /// <param name="Ratio">The forecast's RMSE over that of smoothing.</param>
+    public sealed record SmoothingBetter(double Ratio) : Finding
+    {
+        // Neighbouring rows have similar errors, so even many of them can show a smaller loss by chance.
+        private const double RatioMin = 1.25;
+
+        public static IEnumerable<Finding> Find(ModelEvidence evidence) =>
+            evidence is { OverSmoothing: >= RatioMin and var ratio, Summary: { } summary } && !CanBeChance(ratio, summary)
+                ? [new SmoothingBetter(ratio)]
+                : [];
+
+        public override string Describe() =>
+            $"on the test rows, the forecast has {Ratio:0.00} times the error of exponential smoothing, so the series may have "
+            + "changed. Train again with later rows or a smaller data.test-share, so that this period helps to choose the model.";
+    }
+
+    /// <summary>Applies the likelihood-ratio test at 95 % that also compares a model with a constant.</summary>
+    /// <param name="ratio">The larger RMSE over the smaller one.</param>
+    private static bool CanBeChance(double ratio, ModelSummary summary) => 2 * summary.Rows * Math.Log(ratio) <= ChiSquared95;
 }

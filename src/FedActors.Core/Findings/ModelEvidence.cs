@@ -61,6 +61,9 @@ internal sealed record ModelEvidence(RunOptions? Run = null)
     /// <summary>Whether the model forecasts a series from its past.</summary>
     public bool HasHorizon { get; init; }
 
+    /// <summary>A forecast's test RMSE over that of exponential smoothing alone; null if it is unknown.</summary>
+    public double? OverSmoothing { get; init; }
+
     /// <summary>The time column, if a series has several rows for one time; otherwise null.</summary>
     public string? RepeatedTimeColumn { get; init; }
 

@@ -49,6 +49,9 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
     /// <summary>Whether a node of release 0.7.0 does.</summary>
     public bool LacksLocalCalendar { get; init; }
 
+    /// <summary>Whether a node of release 0.8.0 does.</summary>
+    public bool LacksBounds { get; init; }
+
     public string? Group { get; init; }
 
     /// <summary>Every so many rounds, a site loses its memory and the seed node resumes from a checkpoint.</summary>
@@ -96,6 +99,7 @@ internal sealed record ContestTrial(string Settings, params string[] Tables)
             .With(Capability.ProtectedEdges, ProtectsEdges)
             .With(Capability.StaggeredTrees, StaggersTrees)
             .With(Capability.LocalCalendar, plan.Forecasts && !HasOlderNode && !LacksLocalCalendar)
+            .With(Capability.BoundedCorrections, plan.Forecasts && !(HasOlderNode || LacksLocalCalendar || LacksBounds))
             .With(Capability.OriginForecasts, plan.Forecasts && !HasOlderNode) with
         {
             IsMasked = IsMasked, Core = Attends is null ? null : Core, Foresee = Foreseen,

@@ -126,7 +126,7 @@ public sealed class ForecastOriginTests
     }
 
     [Theory]
-    [InlineData(15, 101, "is no better")]
+    [InlineData(15, 101, "is no better than repeating the last known value: it has 1.01 times that error")]
     [InlineData(15, 95, "is not clearly better")]
     [InlineData(15, 80, null)]
     [InlineData(500, 95, null)]

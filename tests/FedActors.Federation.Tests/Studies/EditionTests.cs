@@ -104,16 +104,19 @@ public sealed class EditionTests
         Assert.Equal(isUsed, new EditionAgreement(contest, [("a", upgraded), ("b", other)]).Agree().Has(Capability.ShortTables));
     }
 
-    [Fact]
-    public void The_local_calendar_is_optional_in_training_but_not_in_scoring()
+    [Theory]
+    [InlineData("localCalendar", StudyPlan.LocalCalendarSetting)]
+    [InlineData("boundedCorrections", StudyPlan.BoundedCorrectionsSetting)]
+    public void A_forecasts_capability_is_optional_in_training_but_not_in_scoring(string name, string setting)
     {
-        SiteTable upgraded = Current with { Capabilities = ["localCalendar"] };
+        var capability = Enum.Parse<Capability>(name, ignoreCase: true);
+        SiteTable upgraded = Current with { Capabilities = [name] };
         StudyPlan scoring = new([new AnalysisSpec(
-            "score", "score", new Dictionary<string, IReadOnlyList<string>> { [StudyPlan.LocalCalendarSetting] = ["true"] })]);
+            "score", "score", new Dictionary<string, IReadOnlyList<string>> { [setting] = ["true"] })]);
 
-        Assert.True(new EditionAgreement(Forecast, [("a", upgraded)]).Agree().Has(Capability.LocalCalendar));
-        Assert.False(new EditionAgreement(Forecast, [("a", upgraded), ("b", Current)]).Agree().Has(Capability.LocalCalendar));
-        Assert.True(new EditionAgreement(scoring, [("a", upgraded)]).Agree().Has(Capability.LocalCalendar));
+        Assert.True(new EditionAgreement(Forecast, [("a", upgraded)]).Agree().Has(capability));
+        Assert.False(new EditionAgreement(Forecast, [("a", upgraded), ("b", Current)]).Agree().Has(capability));
+        Assert.True(new EditionAgreement(scoring, [("a", upgraded)]).Agree().Has(capability));
         Assert.Throws<AgreementException>(() => new EditionAgreement(scoring, [("a", upgraded), ("b", Current)]).Agree());
     }
 

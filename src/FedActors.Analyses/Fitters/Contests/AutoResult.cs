@@ -49,13 +49,25 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
             Evidence = DescribeForecast(training),
             Validation = Test is null ? null : [Test with { Scheme = TreeResult.TestScheme }],
             Warnings = warnings is [] ? null : warnings,
-            Model = new AutoModel(model.Weights is [] ? WithoutText(_plan) : _plan, model).ToJson(),
+            Model = new AutoModel(TrimPlan(), model).ToJson(),
         };
         return Fits?.Select(state.Winner!.Kind).AddTo(result, state.Survey.Roll!.Sites) ?? result;
     }
 
-    private static FeaturePlan WithoutText(FeaturePlan plan) =>
-        plan with { Words = [], Inputs = [.. plan.Inputs.Where(column => !column.IsText)] };
+    /// <summary>Returns the test error over that of smoothing. A range counts by its steps, as in the main score.</summary>
+    private static double? CompareWithSmoothing(StepError[] steps)
+    {
+        double Sum(Func<StepError, double> error) => steps.Sum(step => (step.Last - step.First + 1) * Math.Pow(error(step), 2));
+        double ofSmoothing = Sum(step => step.Smoothing ?? 0);
+        return ofSmoothing > 0 ? Math.Sqrt(Sum(step => step.Model) / ofSmoothing) : null;
+    }
+
+    /// <summary>Only a linear model reads words, and a simple forecast has no correction to bound.</summary>
+    private FeaturePlan TrimPlan()
+    {
+        FeaturePlan plan = state.Winner.Kind >= CandidateKind.Smoothing ? _plan with { BoundsCorrections = false } : _plan;
+        return model.Weights is [] ? plan with { Words = [], Inputs = [.. plan.Inputs.Where(column => !column.IsText)] } : plan;
+    }
 
     private FeatureImportance[] RankColumns()
     {
@@ -139,7 +151,7 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
             fit = copied.IsNearlyPerfect ? fit with { Scores = [copied], RankColumns = () => [copy, rest] } : fit;
         }
 
-        return evidence with { Fit = fit };
+        return evidence with { Fit = fit, OverSmoothing = CompareWithSmoothing(Appraisal.Steps ?? []) };
     }
 
     /// <summary>Series of unlike levels give any forecast a high R2, so it is bounded by what the main column explains.</summary>

@@ -1,5 +1,6 @@
 using FedActors.Analyses.Features;
 using FedActors.Analyses.Fitters.Additive;
+using FedActors.Analyses.Fitters.Boosting;
 using FedActors.Analyses.Fitters.Contests.States;
 using FedActors.Analyses.Numerics;
 using FedActors.Analyses.SavedModels.AutoModels;
@@ -8,8 +9,8 @@ using static FedActors.Analyses.Fitters.Contests.States.ContestState;
 namespace FedActors.Analyses.Fitters.Contests;
 
 /// <summary>
-/// Scores the simple methods and the best correction on the same validation rows. One that beats exponential smoothing by more
-/// than chance wins. A correction with a smaller lead is applied in part. The winner's errors set the width of its intervals.
+/// Scores the simple methods and the best correction on the same validation rows. The correction wins if it beats the best simple
+/// method by more than chance. With a smaller lead, it can be applied in part. The winner's errors calibrate its intervals.
 /// </summary>
 internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Challenging>
 {
@@ -20,6 +21,9 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
 
     // With this many validation rows, half of a doubtful correction is applied.
     private const double HalfShareRows = 200;
+
+    // A doubtful correction may add this share to the squared error of a fold, beyond chance.
+    private const double FoldLossMax = 0.1;
 
     // In the order of SimpleMethod. The correction comes after them.
     private static readonly CandidateKind[] Simple = [CandidateKind.Smoothing, CandidateKind.LastValue, CandidateKind.LastSeason];
@@ -77,9 +81,13 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
         var loss = new ModelLoss(plan.Label, Link.Identity);
         double[] losses = Array.ConvertAll(squares, folds => loss.Standardise(folds.Sum() / rows));
         Ranking learnt = state.Ranking.Rescore(losses[^1]);
-        (int best, double? share) = Choose(squares, rows);
+        (int best, double? share) = Choose(squares, state.Setup.Folds, rows);
         Candidate correction = learnt.Winner with { Share = share };
         Candidate[] entrants = [.. Simple.Zip(losses, (kind, own) => new Candidate(kind, own)), correction];
+        if (best == 0 && LosesLately(squares, state.Setup.Folds))
+        {
+            entrants[0] = entrants[0] with { CorrectionRatio = Math.Sqrt(squares[^1][0] / squares[0][0]) };
+        }
 
         PlannedModel model =
             best < Simple.Length ? PlannedModel.CreateSimple((SimpleMethod)best) : Load(state.Model).Scale((float)(share ?? 1));
@@ -93,26 +101,46 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
     }
 
     /// <summary>Returns the winner's place among the entrants, and its <see cref="Candidate.Share"/>.</summary>
-    private (int Best, double? Share) Choose(double[][] squares, long rows)
+    private (int Best, double? Share) Choose(double[][] squares, FoldTrial[] folds, long rows)
     {
-        int correction = Entrants - 1;
-        double FindChance(int at) => (at == correction && problem.Options.Known is [] ? SearchedChanceRows : ChanceRows) / rows;
-        int best = Enumerable.Range(0, Entrants).MaxBy(at => at == 0 ? 0 : MeasureLead(squares[at], squares[0]) - FindChance(at));
-        if (best == 0 && squares[correction].Sum() < squares[0].Sum())
+        int correction = Entrants - 1, simple = Enumerable.Range(0, Simple.Length).MinBy(at => squares[at].Sum());
+        double chance = (problem.Options.Known is [] ? SearchedChanceRows : ChanceRows) / rows;
+        if (MeasureLead(squares[correction], squares[simple]) > chance)
         {
-            return (correction, Math.Round(rows / (rows + HalfShareRows), 3));
+            return (correction, null);
         }
 
-        return (best, null);
+        bool isPromising = simple == 0 && squares[correction].Sum() < squares[0].Sum() && !LosesLately(squares, folds);
+        return isPromising ? (correction, ChooseShare(squares, folds, rows)) : (simple, null);
     }
+
+    /// <summary>Whether the correction is worse than smoothing in the latest fold, by more than chance.</summary>
+    private static bool LosesLately(double[][] squares, FoldTrial[] folds) =>
+        -MeasureGain(squares[^1][0], squares[0][0]) > ChanceRows / folds[0].Rows;
+
+    /// <summary>
+    /// Many rows do not make a correction safe if it has failed in one period, because such a period can return. The loss is
+    /// convex, so a share of the correction loses at most that share of what the whole has lost.
+    /// </summary>
+    private static double ChooseShare(double[][] squares, FoldTrial[] folds, long rows)
+    {
+        IEnumerable<double> limits =
+            from fold in folds.Index()
+            let lost = -MeasureGain(squares[^1][fold.Index], squares[0][fold.Index])
+            where lost > 0
+            select (FoldLossMax + (ChanceRows / fold.Item.Rows)) / lost;
+        return Math.Round(limits.Append(rows / (rows + HalfShareRows)).Min(), 3);
+    }
+
+    private static double MeasureGain(double challenger, double baseline) => baseline > 0 ? 1 - (challenger / baseline) : 0;
 
     /// <summary>
     /// Returns the folds' mean gain, less its standard error. Smoothing improves as a series grows, so the gain counts only as
     /// far as the latest fold has it.
     /// </summary>
-    private static double MeasureLead(double[] challenger, double[] smoothing)
+    private static double MeasureLead(double[] challenger, double[] baseline)
     {
-        double[] gains = [.. challenger.Zip(smoothing, (own, other) => other > 0 ? 1 - (own / other) : 0)];
+        double[] gains = [.. challenger.Zip(baseline, MeasureGain)];
         double mean = gains.Average();
         double variance = gains.Average(gain => (gain - mean) * (gain - mean)) / Math.Max(1, gains.Length - 1);
         return Math.Min(mean, gains[0]) - Math.Sqrt(variance);

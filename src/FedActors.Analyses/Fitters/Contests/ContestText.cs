@@ -7,7 +7,10 @@ internal static class ContestText
     {
         if (contest.Winner.Kind >= CandidateKind.Smoothing)
         {
-            return $"The run chose {Name(contest.Winner)}, which is computed from the series at hand.";
+            string reason = contest.Winner.CorrectionRatio is { } ratio
+                ? $" On the latest validation rows, the best correction had {ratio:0.00} times its error."
+                : "";
+            return $"The run chose {Name(contest.Winner)}, which is computed from the series at hand.{reason}";
         }
 
         string doubt = contest.Winner.Share is { } share

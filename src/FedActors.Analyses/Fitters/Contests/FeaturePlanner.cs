@@ -64,6 +64,7 @@ internal sealed class FeaturePlanner(ContestProblem problem, IReadOnlyDictionary
         {
             Label = new PlannedLabel(label.Column, LabelKind.Number, Size: 0),
             Smoothing = rules,
+            BoundsCorrections = problem.Study.Uses(Capability.BoundedCorrections),
             Features = [.. plan.Features, .. PlanCorrections(label.Column.Name, series, rules), .. PlanDepartures(plan, rules)],
         };
     }

@@ -15,7 +15,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
     private const string  PartialNote = "fedactors.partial", Weights = "linear.weights";
 
     // Earlier releases read this version from the note of boosted trees, and ask for an upgrade.
-    private const string Version = "2", OriginVersion = "3", CalendarVersion = "4";
+    private const string Version = "2", OriginVersion = "3", CalendarVersion = "4", BoundedVersion = "5";
 
     // The simple method of a forecast and its error scale, and the shared season. As tensors, they count for the digest.
     private const string Method = "forecast.method", ErrorScale = "forecast.error-scale", Season = "forecast.season";
@@ -71,10 +71,10 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
             return null;
         }
 
-        if (notes.GetValueOrDefault(TreeModelFile.Note) is not (Version or OriginVersion or CalendarVersion))
+        if (notes.GetValueOrDefault(TreeModelFile.Note) is not (Version or OriginVersion or CalendarVersion or BoundedVersion))
         {
             throw new MalformedInputException(
-                source, $"this release reads feature plans of formats {Version} to {CalendarVersion} only. Upgrade FedActors.");
+                source, $"this release reads feature plans of formats {Version} to {BoundedVersion} only. Upgrade FedActors.");
         }
 
         try
@@ -95,6 +95,7 @@ internal sealed record AutoModelFile(FeaturePlan Plan, PlannedModel Model, IRead
         {
             [TreeModelFile.Note] = Plan switch
             {
+                { BoundsCorrections: true } => BoundedVersion,
                 { DependsOnLeapYears: true } => CalendarVersion,
                 { StartsAtOrigin: true } => OriginVersion,
                 _ => Version,

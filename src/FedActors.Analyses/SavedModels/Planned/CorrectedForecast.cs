@@ -22,11 +22,11 @@ internal sealed class CorrectedForecast(PlanFeatures planned, SimpleMethod metho
         SimpleForecast simple = planned.Compute(rows).Simple![row];
         for (int column = 0; column < scaled.Length; column++)
         {
-            sums[0][column] += simple.Unit * scaled[column];
+            sums[0][column] += simple.TrustedUnit * scaled[column];
         }
 
-        // The bias also takes what the bound at zero adds.
-        sums[0][^1] += simple.Correct(method, scaled.Sum()) - (simple.Unit * scaled.Sum());
+        // The bias also takes what the bounds change.
+        sums[0][^1] += simple.Correct(method, scaled.Sum()) - (simple.TrustedUnit * scaled.Sum());
     }
 
     public string Export(OnnxGraph graph, string[] features) => throw new NotSupportedException();

@@ -107,6 +107,7 @@ internal sealed record ScoredModel(AnalysisSpec Fit, IReadOnlyList<StudyColumn> 
             fit = series.Key is { } key ? fit.With("series", key) : fit;
             fit = series.Calendar is null ? fit : fit.With(AutoMethod.StepSetting, series.Describe(1));
             fit = series.HasLocalCalendar ? fit.With(StudyPlan.LocalCalendarSetting, "true") : fit;
+            fit = plan.BoundsCorrections ? fit.With(StudyPlan.BoundedCorrectionsSetting, "true") : fit;
         }
 
         PlannedModel bare = file.Model with { Trees = TreeCodec.Decode(TreeCodec.ForSites(file.Model.Trees)) };

@@ -34,7 +34,8 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
             return;
         }
 
-        bool forecasts = missing.Any(each => each is Capability.OriginForecasts or Capability.LocalCalendar);
+        bool forecasts =
+            missing.Any(each => each is Capability.OriginForecasts or Capability.LocalCalendar or Capability.BoundedCorrections);
         string work = forecasts ? "make this forecast" : "answer this run's queries";
         throw new AgreementException($"its node is of an earlier release, which cannot {work}. Upgrade it.");
     }
@@ -52,7 +53,8 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
     /// <exception cref="AgreementException">A node would misread the model that the run scores.</exception>
     public Edition Agree()
     {
-        if (plan.ScoresByLocalCalendar && ListSitesWithout(Capability.LocalCalendar) is [_, ..] earlier)
+        string[] earlier = [.. Enum.GetValues<Capability>().Where(plan.NeedsForScoring).SelectMany(ListSitesWithout).Distinct()];
+        if (earlier is not [])
         {
             throw new AgreementException(
                 $"{SchemaMerge.Have(earlier)} a node of an earlier release, which cannot score this forecast. Upgrade it.");
@@ -83,7 +85,7 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
         Capability.ShortTables =>
             IsWanted(Capability.CheapContest) && sites.All(each => CostPlan.CanBeShort(each.Table.Columns.Count)),
         Capability.OriginForecasts => plan.Forecasts,
-        Capability.LocalCalendar => plan.Forecasts || plan.ScoresByLocalCalendar,
+        Capability.LocalCalendar or Capability.BoundedCorrections => plan.Forecasts || plan.NeedsForScoring(capability),
 
         // Only an existing run file for trees keeps its bin edges.
         Capability.ProtectedEdges => plan.HoldsOut && (plan.SharesHoldOut || !plan.TrainsTrees),
