@@ -82,7 +82,7 @@ internal static class Catalogue
         new("quality-trees", "default boosted trees on fresh rows, compared with XGBoost", QualityBench.Trees),
         new("quality-auto", "model.kind = auto on tables, series and text, compared with LightGBM and scikit-learn",
             AutoQualityBench.Run),
-        new("forecasts", "26 public set-ups at rolling origins, compared with statsmodels' ETS", ForecastBench.Run),
+        new("forecasts", "52 public set-ups at rolling origins, compared with statsmodels' ETS", ForecastBench.Run),
         new("forecast-scale", "a forecast's time and memory for ten times the series or the horizon", ForecastScaleBench.Run),
         new("forecast-release", "the forecasts of quality-auto, compared with another clone", AutoQualityBench.CompareForecasts)
         {

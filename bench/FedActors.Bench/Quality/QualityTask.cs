@@ -50,6 +50,15 @@ internal sealed record QualityTask(string Name, int Rows, int Sites = 3, string?
     /// <summary>The rows between two origins of such a set-up.</summary>
     public int OriginsApart { get; init; }
 
+    /// <summary>The most series that it takes from its table.</summary>
+    public int SeriesMax { get; init; } = 6;
+
+    /// <summary>The last time of its training rows; null if its origins are the table's latest.</summary>
+    public string? TrainedUntil { get; init; }
+
+    /// <summary>Whether its table also has each series' running total.</summary>
+    public bool HasTotals { get; init; }
+
     /// <summary>Whether its series are short, and have a common cause of their seasons.</summary>
     public bool SharesSeason { get; init; }
 

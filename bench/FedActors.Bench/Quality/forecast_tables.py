@@ -1,11 +1,12 @@
 """The public series of `fedactors bench forecasts`. Each reader returns one column for each series, indexed by time."""
 
 from collections.abc import Callable
+from pathlib import Path
 
 import pandas
 from pandas import DataFrame, Series
 
-SERIES_MAX = 6
+BED_COUNTS = ["hospitalized_with_symptoms", "intensive_care", "home_insulation", "new_positives", "resigned_healed"]
 
 
 def spread(table: DataFrame, time: Series, key: str, value: str) -> DataFrame:
@@ -66,6 +67,20 @@ def read_rates(table: DataFrame) -> DataFrame:
     return table[["dm", "bp", "cd", "dy", "sf"]].set_axis(pandas.to_datetime(table.date.astype(str), format="%y%m%d"))
 
 
+def read_beds(table: DataFrame, count: str = "total_hospitalized") -> DataFrame:
+    return spread(table, pandas.to_datetime(table.data.str[:10]), "denominazione_region", count)
+
+
+def read_wards(table: DataFrame) -> DataFrame:
+    table = table[~table.bed_type.str.endswith("Surge")]
+    return spread(table.assign(group=table.bed_type + table.status), pandas.to_datetime(table.date), "group", "count")
+
+
+def read_measles(table: DataFrame) -> DataFrame:
+    table = table[(table.disease == "Measles") & (table.weeks_reporting > 0)]
+    return spread(table, read_years(table.year), "state", "count")
+
+
 READERS: dict[str, Callable[[DataFrame], DataFrame]] = {
     "txhousing": read_housing,
     "aus_arrivals": lambda table: spread(table, read_quarters(table.Quarter), "Origin", "Arrivals"),
@@ -102,14 +117,29 @@ READERS: dict[str, Callable[[DataFrame], DataFrame]] = {
     "USgas_ts": lambda table: cut_in_three(add_times(table.value, "2000", "MS"), years=6),
     "aus_outbound": lambda table: spread(table, read_months(table.Month), "Country", "Count"),
     "nsw_offences": lambda table: spread(table, read_months(table.Month), "Type", "Count")[:"2019"],
-    "aus_migration": lambda table: spread(table, read_quarters(table.Quarter), "State", "NOM")[:"2019"],
+    "aus_migration": lambda table: spread(table, read_quarters(table.Quarter), "State", "NOM"),
     "aus_tobacco": lambda table: spread(table, read_quarters(table.Quarter), "State", "Expenditure")[:"2019"],
     "aus_fertility": lambda table: spread(table, read_years(table.Year), "Region", "Rate"),
+    "beds": read_beds,
+    "CholeraDeaths1849": lambda table: spread(table, pandas.to_datetime(table.date), "cause_of_death", "deaths"),
+    "covid19sf_hospital_df": read_wards,
+    "covid19sf_tests_df": lambda table: table[["tests", "pos", "pct"]].set_axis(pandas.to_datetime(table.iloc[:, 1])),
+    "colmozzie_tbl_df": lambda table: cut_in_three(add_times(table.Cases, "2008-12-29", "W-MON"), weeks=52),
+    "melb_walkers": lambda table: cut_in_three(table.Count.set_axis(pandas.to_datetime(table.Date)), weeks=52),
+    "us_contagious_diseases": read_measles,
+    "sunspots": lambda table: cut_in_three(add_times(table.value, "1749", "MS"), years=47),
 }
 
 
-def select(table: DataFrame, times: int) -> DataFrame:
+def read(source: Path) -> tuple[DataFrame, dict[str, DataFrame]]:
+    """Returns the series of a file or a folder, and each further column of theirs in the same form."""
+    table = pandas.concat(map(pandas.read_csv, sorted(source.glob("*.csv")) if source.is_dir() else [source]))
+    others = {count: read_beds(table, count) for count in BED_COUNTS if count in table}
+    return READERS[source.stem](table).sort_index(), others
+
+
+def select(table: DataFrame, times: int, series_max: int) -> DataFrame:
     """Returns the last times of a few evenly chosen series that vary and are nearly complete."""
     table = table.sort_index().tail(times)
     table = table.loc[:, (table.notna().mean() > 0.98) & (table.std() > 0)]
-    return table.iloc[:, ::max(1, table.shape[1] // SERIES_MAX)].iloc[:, :SERIES_MAX]
+    return table.iloc[:, ::max(1, table.shape[1] // series_max)].iloc[:, :series_max]

@@ -48,26 +48,33 @@ class ForecastTask:
         self.season, source, rows = task["season"], Path(task["source"]), task["rows"]
         amount, unit = task["horizon"].split()
         horizon = pandas.DateOffset(**{unit: int(amount)})
-        table = forecast_tables.READERS[source.stem](pandas.read_csv(source)).sort_index()
-        beyond = (table.index > table.index[-1] - horizon).sum()
-        table = forecast_tables.select(table, rows + (ORIGINS - 1) * task["originsApart"] + beyond)
+        table, others = forecast_tables.read(source)
+        if task["hasTotals"]:
+            others["total"] = table.cumsum()
+        later = (ORIGINS - 1) * task["originsApart"] + (table.index > table.index[-1] - horizon).sum()
+        if task["trainedUntil"]:
+            table = table.head((table.index <= task["trainedUntil"]).sum() + later)
+        table = forecast_tables.select(table, rows + later, task["seriesMax"])
         self.length = pandas.DateOffset(**{"hours": {"weeks": 1}, "days": {"weeks": 1}, "weeks": {"weeks": 52}}.get(
             unit, {"years": 1}))
         self.cases: dict[str, tuple[Series, Series, float]] = {}
-        sites = []
+        sites, fresh = [], []
         for place, (name, values) in enumerate(table.items()):
             known = values.iloc[:rows].dropna()
-            sites.append(self.tabulate(f"series {name}", known).assign(site=f"s{place % SITES}"))
+            columns = {column: cells[name] for column, cells in others.items()}
+            sites.append(self.tabulate(f"series {name}", known, **columns).assign(site=f"s{place % SITES}"))
             for origin in table.index[rows - 1::task["originsApart"]][:ORIGINS]:
                 past = values[:origin].dropna()
                 future = values[past.index[-1]:past.index[-1] + horizon].iloc[1:].dropna()
                 self.cases[f"{name} at {origin}"] = past, future, (known.diff() ** 2).mean() ** 0.5
+                fresh.append(self.tabulate(f"{name} at {origin}", past, **columns))
         pandas.concat(sites).to_csv(folder / "sites.csv", index=False)
-        pandas.concat(self.tabulate(key, case[0]) for key, case in self.cases.items()).to_csv(folder / "fresh.csv", index=False)
+        pandas.concat(fresh).to_csv(folder / "fresh.csv", index=False)
 
     @staticmethod
-    def tabulate(name: str, values: Series) -> DataFrame:
-        return DataFrame({"unit": name, "time": values.index, "outcome": values.to_numpy()})
+    def tabulate(name: str, values: Series, **others: Series) -> DataFrame:
+        cells = {column: other[values.index].to_numpy() for column, other in others.items()}
+        return DataFrame({"unit": name, "time": values.index, "outcome": values.to_numpy(), **cells})
 
     def forecast_peers(self) -> DataFrame:
         return pandas.concat(
@@ -83,7 +90,8 @@ class ForecastTask:
         squares = rows[["prediction", "ets", "value", "season"]].sub(rows.outcome, axis=0).div(rows.scale, axis=0) ** 2
         every, first = squares.mean(skipna=False) ** 0.5, squares[rows.step == 0].mean() ** 0.5
         scores = {"all": every.prediction / every.ets, "first": first.prediction / first.ets,
-                  "naive": every.prediction / min(every.value, every.season)}
+                  "naive": every.prediction / min(every.value, every.season),
+                  "best": every.prediction / min(every.value, every.season, every.ets)}
         for level in 80, 95:
             scores[f"within {level}"] = 100 * rows.outcome.between(rows[f"lower{level}"], rows[f"upper{level}"]).mean()
         return scores
