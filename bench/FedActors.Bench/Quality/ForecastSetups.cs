@@ -66,6 +66,7 @@ internal static class ForecastSetups
         {
             TrainedUntil = "2008-06-01", HasTotals = true,
         },
+        Create("sunspots", "datasets/sunspots", 300, "12 months", season: 1, apart: 17) with { HasTotals = true },
     ];
 
     /// <summary>More of those, which were named before the bounds were written.</summary>
@@ -85,7 +86,6 @@ internal static class ForecastSetups
         {
             TrainedUntil = "1967-01-01", HasTotals = true,
         },
-        Create("sunspots", "datasets/sunspots", 300, "12 months", season: 1, apart: 17) with { HasTotals = true },
         Create("borders", "fpp3/aus_migration", 60, "12 months", season: 4, apart: 1) with { TrainedUntil = "2021-01-01" },
     ];
 

@@ -110,7 +110,9 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
             return (correction, null);
         }
 
-        bool isPromising = simple == 0 && squares[correction].Sum() < squares[0].Sum() && !LosesLately(squares, folds);
+        // A share keeps smoothing's error if the correction is useless, so it needs a margin only where repeating is better.
+        double margin = simple == 0 ? 0 : chance;
+        bool isPromising = MeasureGain(squares[correction].Sum(), squares[simple].Sum()) > margin && !LosesLately(squares, folds);
         return isPromising ? (correction, ChooseShare(squares, folds, rows)) : (simple, null);
     }
 
