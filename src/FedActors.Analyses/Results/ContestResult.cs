@@ -24,7 +24,7 @@ internal sealed record Candidate(CandidateKind Kind, double? Loss)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? Share { get; init; }
 
-    /// <summary>If the latest validation rows clearly favour smoothing, the correction's error there over its own.</summary>
+    /// <summary>If the latest validation rows reject the correction, its error there over that of smoothing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? CorrectionRatio { get; init; }
 

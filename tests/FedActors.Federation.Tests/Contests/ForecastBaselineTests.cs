@@ -50,7 +50,8 @@ public sealed class ForecastBaselineTests
 
         Assert.Equal(CandidateKind.Smoothing, trained.Contest.Winner.Kind);
         Assert.True(trained.Contest.Candidates[^1].Loss < trained.Contest.Winner.Loss);
-        Assert.Matches(@"On the latest validation rows, the best correction had \d\.\d\d times its error", trained.Result.Method);
+        Assert.Matches(
+            @"latest validation rows, the best correction had \d\.\d\d times the error of smoothing", trained.Result.Method);
     }
 
     [Fact]

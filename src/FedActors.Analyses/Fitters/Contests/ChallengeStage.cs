@@ -84,9 +84,9 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
         (int best, double? share) = Choose(squares, state.Setup.Folds, rows);
         Candidate correction = learnt.Winner with { Share = share };
         Candidate[] entrants = [.. Simple.Zip(losses, (kind, own) => new Candidate(kind, own)), correction];
-        if (best == 0 && LosesLately(squares, state.Setup.Folds))
+        if (best < Simple.Length && LosesLately(squares, state.Setup.Folds))
         {
-            entrants[0] = entrants[0] with { CorrectionRatio = Math.Sqrt(squares[^1][0] / squares[0][0]) };
+            entrants[best] = entrants[best] with { CorrectionRatio = Math.Sqrt(squares[^1][0] / squares[0][0]) };
         }
 
         PlannedModel model =

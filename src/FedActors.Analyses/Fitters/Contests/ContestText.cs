@@ -8,7 +8,7 @@ internal static class ContestText
         if (contest.Winner.Kind >= CandidateKind.Smoothing)
         {
             string reason = contest.Winner.CorrectionRatio is { } ratio
-                ? $" On the latest validation rows, the best correction had {ratio:0.00} times its error."
+                ? $" On the latest validation rows, the best correction had {ratio:0.00} times the error of smoothing."
                 : "";
             return $"The run chose {Name(contest.Winner)}, which is computed from the series at hand.{reason}";
         }
