@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import sys
-from typing import Any, Iterable, Iterator, Mapping
+from typing import Any, Callable, Iterable, Iterator, Mapping
 
 import numpy
 
@@ -73,6 +73,16 @@ class Tensors:
         if isinstance(kind, numpy.dtype):
             return value.astype(kind, copy=copy)
         return sys.modules["torch"].from_numpy(value).to(kind, copy=copy)
+
+    def save(self) -> Callable[[], None]:
+        """Returns a function that restores the present values."""
+        saved = {name: value.copy() for name, value in self._values.items()}
+
+        def restore() -> None:
+            for name, value in saved.items():
+                self._values[name][...] = value
+
+        return restore
 
     @contextlib.contextmanager
     def clipped(self, bound: float | None) -> Iterator[None]:

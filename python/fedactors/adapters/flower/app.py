@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from typing import Any
+from typing import Any, Callable
 
 import flwr
 from flwr.common import ConfigRecord, Context, Message, RecordDict
@@ -11,8 +11,9 @@ from flwr.common import ConfigRecord, Context, Message, RecordDict
 from ... import _session as session
 from ..._errors import ShareableError, warn_once, warnings
 from ..._frameworks import seed_secretly
-from .. import _first_round, _record
+from .. import _record
 from .._errors import AdapterError, not_carried_over
+from .._first_round import RoundWatch, as_first, begin_again
 from .._loop import Turn, for_site, serve_client
 from .._protections import Protections
 from .._results import Result, numbers_of, weight_of
@@ -130,43 +131,50 @@ class App:
         message = self._messages.request("train", 1, self._tensors.current(copy=False), _FIRST_NODE)
         return [key for record in message.content.config_records.values() for key in record]
 
-    def _call(self, kind: str, turn: Turn, context: Any) -> tuple[Result, Any]:
+    def _call(self, kind: str, turn: Turn, context: Any, watch: Callable[[Any], None] | None = None) -> tuple[Result, Any]:
         message = self._messages.request(kind, turn.round, self._tensors.current(copy=False), context.node_id)
         for record in message.content.config_records.values():
             record.update({key: value for key, value in self._protection.config.items() if key not in record})
+        if watch is not None:
+            watch(message)
         stated, metrics, records = self._messages.result(kind, self._client(message, context))
         if (weight := weight_of(stated)) is None:
             raise ShareableError("the client's number of examples is the site's weight and must be a finite number of at least 0")
         return Result(weight, numbers_of(metrics)), records
 
-    def _fit(self, turn: Turn) -> tuple[Result, Any]:
+    def _fit(self, turn: Turn, watch: Callable[[Any], None] | None = None) -> tuple[Result, Any]:
         if self._protection.adds_noise:
             seed_secretly("the Flower client")
         context = self._context(session.state.get("context", RecordDict()))
-        answer = self._call("train", turn, context)
+        answer = self._call("train", turn, context, watch)
         if context.state or "context" in session.state:
             session.state["context"] = context.state
             # Evaluation can see the state only in the process that trained.
             session.keeps_process = True
         return answer
 
-    def _set_up(self, turn: Turn) -> None:
+    def _fit_late(self, turn: Turn) -> tuple[Result, Any]:
         """Gives the client its first round. A state from before a restart has had that round, and stays as it is."""
-        keys = self._messages.keys_of_first_round(self._tensors.current(copy=False))
-        if not _first_round.is_named_in_code([*keys, "group_id"]):
-            return
-        stored = dict(session.state)
+        watch, stored = RoundWatch(), dict(session.state)
+
+        def watch_round(message: Any) -> None:
+            self._messages.watch_round(message, turn.round, self._tensors.current(copy=False), watch)
+
         session.state.clear()
         try:
-            _first_round.replay(turn, self._fit)
+            answer = self._fit(as_first(turn), watch_round)
         finally:
+            watch.stop()
             session.state.update(stored)
+        if not watch.is_read and not stored:
+            return answer
+        begin_again(turn)
+        return self._fit(turn)
 
     def _train(self, turn: Turn) -> Result:
         self._compare_rounds(turn.rounds)
-        if turn.round > 1 and session.centre not in self._started:
-            self._set_up(turn)
-        result, records = self._fit(turn)
+        is_late = turn.round > 1 and session.centre not in self._started
+        result, records = self._fit_late(turn) if is_late else self._fit(turn)
         self._started.add(session.centre)
         if result.weight == 0:
             return result

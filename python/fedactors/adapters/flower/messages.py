@@ -6,6 +6,7 @@ import contextlib
 import copy
 import logging
 import random
+import traceback
 from types import SimpleNamespace
 from typing import Any, Iterator, Mapping
 
@@ -14,6 +15,7 @@ from flwr.common import Array, ArrayRecord, ConfigRecord, Message, RecordDict, n
 
 from ..._errors import ShareableError
 from .._errors import AdapterError, OtherWorkflow, not_carried_over
+from .._first_round import RoundWatch
 from .server import Grid, Plan
 
 _LEGACY = {"train": "fit", "evaluate": "evaluate"}
@@ -39,6 +41,11 @@ def _quietly() -> Iterator[None]:
     finally:
         logger.disabled = was_disabled
         random.setstate(state)
+
+
+def _is_making_reply() -> bool:
+    """Whether the caller is Flower's Message, which copies a request's group_id into the reply."""
+    return any(frame.f_code is Message.__init__.__code__ for frame, _ in traceback.walk_stack(None))
 
 
 class Messages:
@@ -84,13 +91,17 @@ class Messages:
         content = RecordDict({key: record, **copy.deepcopy(others)})
         return Message(content, dst_node_id=node, message_type=message_type, group_id=str(round_number))
 
-    def keys_of_first_round(self, arrays: Mapping[str, Any]) -> set[str]:
-        """Returns the keys of the configuration by which a client can tell round 1 from round 2."""
-        first, second = (
-            {key: value for record in message.content.config_records.values() for key, value in record.items()}
-            for message in (self.request("train", number, arrays, self._grid.nodes[0]) for number in (1, 2))
-        )
-        return {key for key in first.keys() | second.keys() if first.get(key) != second.get(key)}
+    def watch_round(self, first: Any, round_number: int, arrays: Mapping[str, Any], watch: RoundWatch) -> None:
+        """Watches whatever distinguishes the training message of round 1 from that of the given round."""
+        later = self.request("train", round_number, arrays, first.metadata.dst_node_id)
+        if first.metadata.message_type != later.metadata.message_type or list(first.content) != list(later.content):
+            watch.note_read()
+            return
+        for name, record in first.content.items():
+            other = later.content[name]
+            if keys := {key for key in {*record, *other} if record.get(key) != other.get(key)}:
+                watch.watch_keys(record, keys)
+        watch.watch_attributes(first.metadata, lambda name: name == "group_id" and not _is_making_reply())
 
     def _configure(self, kind: str, number: int, arrays: Mapping[str, Any], record: Any) -> Any:
         strategy = self._plan.strategy

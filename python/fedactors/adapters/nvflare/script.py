@@ -12,8 +12,9 @@ from ... import _session as session
 from ..._errors import ShareableError, warn_once
 from ..._evaluation import AssumedCount
 from ..._frameworks import seed_all, seed_task
-from .. import _first_round, _record
+from .. import _record
 from .._errors import AdapterError, missing_module, not_carried_over
+from .._first_round import RoundWatch, as_first, begin_again
 from .._loop import Turn, for_site, serve_client, site_name
 from .._protections import Protections
 from .._results import Result, numbers_of, weight_of
@@ -26,6 +27,8 @@ from .types import ConfigKey, MetaKey
 
 # Entries of a result's meta that NVFlare's own classes add, or that are used here.
 _KNOWN_META = {"current_round", "start_round", "total_rounds", "job_id", "site_name", "validate_type", "initial_metrics"}
+# The fields of a task's FLModel that do not show its round.
+_WITHOUT_ROUND = {"params", "params_type", "optimizer_params", "metrics", "start_round", "total_rounds"}
 
 
 def _flat(params: Mapping[str, Any]) -> dict[str, Any]:
@@ -86,7 +89,6 @@ class Script:
         self._tensors = Tensors(_flat(first), layouts)
         form = "pytorch" if any(hasattr(value, "detach") for value in first.values()) else "numpy"
         api.config = _config(form)
-        self._tests_round = _first_round.is_named_in_code(["current_round"])
         # The weight of the last training task.
         self._trained: float | None = None
 
@@ -108,14 +110,28 @@ class Script:
                 not_carried_over("optimizer_params of the script's FLModel", "Only params and metrics leave the site")
             self._tensors.take(_flat(model.params), is_difference=model.params_type == "DIFF")
 
-        if turn.round == 1:
-            self._exchange.is_set_up = True
-        elif self._tests_round and not self._exchange.is_set_up:
-            self._exchange.is_set_up = True
-            _first_round.replay(turn, lambda first: self._ask("train", first, lambda model: None))
-        weight, metrics = self._ask("train", turn, take)
+        is_late = turn.round > 1 and not self._exchange.is_set_up
+        self._exchange.is_set_up = True
+        weight, metrics = self._train_late(turn, take) if is_late else self._ask("train", turn, take)
+        if weight is None and metrics:
+            warn_once(
+                "the script states no NUM_STEPS_CURRENT_ROUND in the meta of its FLModel, so its count is 1. A node withholds "
+                "metrics whose count is below node.policy.cell-min."
+            )
         self._trained = weight
         return Result(weight or 1, metrics)
+
+    def _train_late(self, turn: Turn, take: Callable[[Any], None]) -> tuple[float | None, dict[str, float]]:
+        watch = RoundWatch()
+        restore = self._tensors.save()
+        answer = self._ask("train", as_first(turn), lambda model: None if watch.is_read else take(model), watch)
+        watch.stop()
+        if not watch.is_read:
+            return answer
+        # The script may have read the round only after it had sent its result.
+        restore()
+        begin_again(turn)
+        return self._ask("train", turn, take)
 
     def _evaluate(self, turn: Turn) -> Result:
         def take(model: Any) -> None:
@@ -127,7 +143,9 @@ class Script:
             return Result(weight, metrics)
         return Result(AssumedCount(max(1, round(self._trained or 1))), metrics)
 
-    def _ask(self, name: str, turn: Turn, take: Callable[[Any], None]) -> tuple[float | None, dict[str, float]]:
+    def _ask(
+        self, name: str, turn: Turn, take: Callable[[Any], None], watch: RoundWatch | None = None
+    ) -> tuple[float | None, dict[str, float]]:
         """Returns the weight that the script has stated, if any, and its metrics."""
         answers: list[tuple[float | None, dict[str, float]]] = []
 
@@ -135,7 +153,10 @@ class Script:
             seed_task(turn.seed)
             meta = {**api.system_info(), **copy.deepcopy(session.settings)}
             meta.update(start_round=0, current_round=turn.round - 1, total_rounds=turn.rounds)
-            return self._flare.FLModel(params=self._params(), current_round=turn.round - 1, total_rounds=turn.rounds, meta=meta)
+            model = self._flare.FLModel(params=self._params(), current_round=turn.round - 1, total_rounds=turn.rounds, meta=meta)
+            if watch is not None:
+                watch.watch_attributes(model, lambda field: field.lstrip("_") not in _WITHOUT_ROUND)
+            return model
 
         def send(model: Any) -> None:
             take(model)
