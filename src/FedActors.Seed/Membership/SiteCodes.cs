@@ -34,7 +34,11 @@ internal sealed record SiteCodes(Dictionary<string, HashSet<string>> Sites)
         versions is not null && AddTo(OtherVersions ??= [], site, versions, Capabilities.VersionsLengthMax);
 
     /// <summary>Returns null if all sites are known to train as the run says.</summary>
-    public CodeWarning? WarningFor(ModelOptions run) => FindOtherCode(run) ?? FindOtherVersions();
+    public CodeWarning? WarningFor(ModelOptions run) => (FindOtherCode(run), FindOtherVersions()) switch
+    {
+        ({ } code, { } versions) => new($"{code.Finding}. {versions.Finding}", $"{code.Fix}; for the versions, {versions.Fix}"),
+        (var code, var versions) => code ?? versions,
+    };
 
     private static bool AddTo(Dictionary<string, HashSet<string>> sitesByLabel, string site, string text, int lengthMax)
     {

@@ -43,6 +43,18 @@ public sealed class SiteCodesTests
     }
 
     [Fact]
+    public void A_warning_of_different_code_does_not_hide_other_versions()
+    {
+        var codes = new SiteCodes([]);
+        codes.Add("a", "one");
+        codes.Add("b", "two");
+        codes.AddVersions("b", "torch 2.9");
+
+        string warning = $"{codes.WarningFor(new() { Kind = ModelKind.Flower })}";
+        Assert.Matches("different code: one at a; two at b.*torch 2.9 at b.*the same files.*the stated versions", warning);
+    }
+
+    [Fact]
     public void A_site_that_declined_for_its_code_is_named_until_it_joins()
     {
         var run = new ModelOptions { Kind = ModelKind.Python, Code = new("train.py") };
