@@ -143,6 +143,17 @@ class FirstRoundTests(InFolder):
         self.assertEqual(6 * 2, len(Path("tasks").read_text()))
 
 
+@needs("numpy")
+class WholeTaskTests(unittest.TestCase):
+    def test_a_task_is_one_step_so_that_no_later_task_seems_shortened(self) -> None:
+        from fedactors.adapters import _loop
+
+        task = mock.Mock()
+        with mock.patch.multiple(_loop, tasks=lambda *_, **__: [task], session=mock.MagicMock()):
+            _loop.serve_client(mock.Mock(shared={}), "a client", lambda turn: _loop.Result(9, {}), None, 1)
+        task.count.assert_called_once_with(9, steps=1)
+
+
 class RoundWatchTests(unittest.TestCase):
     def setUp(self) -> None:
         self.watch, self.config = RoundWatch(), UserDict(rate=0.1, round=1)

@@ -1,7 +1,7 @@
 """Gives round 1 to a client that starts later, because a client may switch on a protection only in that round.
 
-Such a client's first task is labelled as round 1. If nothing reads that label, the result is the one that the true round would have
-had, and it counts. Otherwise it is discarded, and the client gets the task again with the true round.
+Such a client's first task is labelled as round 1. If nothing reads that label, the result is the one that the true round would
+have had, and it counts. Otherwise it is discarded, and the client gets the task again with the true round.
 """
 
 from __future__ import annotations

@@ -51,7 +51,9 @@ def serve_client(
         turn = Turn(task.round, task.rounds, task.seed)
         try:
             result = train(turn)
-            task.count(whole_weight(result.weight, weight_scale))
+            # A client always runs to its end. If its optimizer's steps counted, a late task with fewer of them than an earlier
+            # one would pass for a shortened task, whose update is scaled up.
+            task.count(whole_weight(result.weight, weight_scale), steps=1)
         except ShareableError as error:
             task.flaw = str(error)
             if session.is_shared:

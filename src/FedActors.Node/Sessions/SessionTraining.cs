@@ -29,7 +29,10 @@ internal sealed class SessionTraining
         _task.Processes?.Troubled = why => run.Log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         bool needsSlot = plan.Work is SessionWork.Training;
         ITrainer own = needsSlot && machine.CanSlow ? new EmulatedTrainer(_task.Trainer, machine, node.Time) : _task.Trainer;
-        Trainer = new TimedTrainer(guard.Protect(own), run.Log, node.Time, guard.Metrics);
+        Trainer = new TimedTrainer(guard.Protect(own), run.Log, node.Time, guard.Metrics)
+        {
+            IgnoresLimits = plan.Options.Federation.Model.IsAdapted,
+        };
         ISiteWork site = wait.Watch(
             guard.CreateCentre(needsSlot ? new QueuedTrainer(Trainer, node.Slots, wait, run.Lane.Name, run.Log) : Trainer));
 

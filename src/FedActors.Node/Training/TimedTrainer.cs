@@ -12,6 +12,9 @@ internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider t
     private readonly ConcurrentDictionary<string, bool> _noticed = new();
     private volatile LastTraining? _last;
 
+    /// <summary>Whether the trainer runs its own loop to the end, as a Flower or NVFlare client does.</summary>
+    public bool IgnoresLimits { get; init; }
+
     public long Examples => trainer.Examples;
 
     public double LearningRateMax(LocalTraining local) => trainer.LearningRateMax(local);
@@ -36,7 +39,8 @@ internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider t
                 log.Event(LogLevel.Warning, "validation", notice);
             }
 
-            bool isShortened = (task.Enough.IsCancellationRequested || task.Local is { StepsMax: > 0, Automatic: null })
+            bool isLimited = task.Enough.IsCancellationRequested || task.Local is { StepsMax: > 0, Automatic: null };
+            bool isShortened = isLimited && !IgnoresLimits
                 && trained.Steps > 0 && trained.Steps < (task.Local with { StepsMax = 0 }).StepsOn(trained.Examples);
             _last = new LastTraining(
                 round, trained.Examples, trained.TrainLoss, time.GetElapsedTime(began), isShortened ? trained.Steps : null);
