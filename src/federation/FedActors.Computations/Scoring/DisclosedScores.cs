@@ -7,9 +7,9 @@ namespace FedActors.Computations.Scoring;
 internal sealed class DisclosedScores
 {
     private const string CausesOfClient =
-        "A site gives none if the client has no evaluation, or if its count is below node.policy.cell-min. For an NVFlare "
-        + "script, these are flare.is_evaluate() and NUM_STEPS_CURRENT_ROUND. The site may also have been absent when the run "
-        + "ended, or its node.policy.metrics may forbid the scores";
+        "A site gives none if the client has no evaluation, or if its count is below node.policy.cell-min. For a Flower "
+        + "app, the count is num-examples. For an NVFlare script, these are flare.is_evaluate() and NUM_STEPS_CURRENT_ROUND. The "
+        + "site may also have been absent when the run ended, or its node.policy.metrics may forbid the scores";
 
     private const string CausesOfNoScore =
         "A site gives none if it has no test rows, was absent when the run ended, or does not list \"test-scores\" in "
