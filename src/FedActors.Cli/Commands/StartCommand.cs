@@ -42,10 +42,12 @@ internal static class StartCommand
             }
 
             RunJob job = JobOptions.Read(parsed, parsed.Settings, parsed.GetValue(file));
-            using StartedClusterRun run = new ClusterRunner(connection) { IsConcurrent = parsed.GetValue(now) }.Start(job);
-            if (parsed.GetValue(wait))
+            using ServerStarter? starter = parsed.GetValue(wait) ? new() : null;
+            var runner = new ClusterRunner(connection) { IsConcurrent = parsed.GetValue(now), Server = starter };
+            using StartedClusterRun run = runner.Start(job);
+            if (starter is not null)
             {
-                Follow(parsed, run);
+                Follow(parsed, run, starter);
                 return;
             }
 
@@ -91,12 +93,12 @@ internal static class StartCommand
         Console.Out.WriteLine(Screen.Printable(line));
     }
 
-    private static void Follow(ParseResult parsed, StartedClusterRun run)
+    private static void Follow(ParseResult parsed, StartedClusterRun run, ServerStarter starter)
     {
         ErrorLine.Warn(run.Row.Warnings ?? []);
         Console.Error.WriteLine(Screen.Printable(DescribeStart(run.Row, isPrivate: run.Options.PersonPrivacy is not null)));
         using ServerSide? server = ServerSide.Exists(run.Options)
-            ? new(run, RunUpload.WithOwnPython(run.Options, run.Cluster), CancellationToken.None) : null;
+            ? new(run, RunUpload.WithOwnPython(run.Options, run.Cluster), starter, CancellationToken.None) : null;
         ClusterResult result = run.Wait(server is null ? null : round => server.ScoreUpTo(round.Round));
         if (!result.HasResult && parsed.WantsJson)
         {

@@ -4,6 +4,8 @@ namespace FedActors.Cli.Local;
 /// <param name="site">The settings of one of the sites, which have the app's files in place.</param>
 internal sealed class UpServerSide(ClusterConnection connection, FederationOptions? site, CancellationToken stop) : IDisposable
 {
+    private readonly CancellationTokenSource _ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+    private readonly ServerStarter _starter = new();
     private ServerSide? _server;
     private Task _scoring = Task.CompletedTask;
 
@@ -12,7 +14,7 @@ internal sealed class UpServerSide(ClusterConnection connection, FederationOptio
         if (_scoring.IsCompleted && run.Phase != RunPhase.Ended && Find(run) is { } server)
         {
             // An error recurs in Finish, which can report it.
-            _scoring = Task.Run(() => server.ScoreUpTo(run.Committed), stop);
+            _scoring = Task.Run(() => server.ScoreUpTo(run.Committed), _ending.Token);
         }
     }
 
@@ -26,14 +28,19 @@ internal sealed class UpServerSide(ClusterConnection connection, FederationOptio
 
         Task.WaitAny([_scoring], stop);
         string[] scores = server.Finish(ended, sites);
-        Dispose();
+        server.Dispose();
+        _server = null;
         return scores;
     }
 
     public void Dispose()
     {
+        // The task writes into the server's scratch folder, so it must end before that is deleted.
+        _ending.Cancel();
+        Task.WaitAny([_scoring], CancellationToken.None);
         _server?.Dispose();
-        _server = null;
+        _starter.Dispose();
+        _ending.Dispose();
     }
 
     /// <summary>A run with an owner came from <c>start</c>, which runs its server side.</summary>
@@ -44,6 +51,6 @@ internal sealed class UpServerSide(ClusterConnection connection, FederationOptio
             return null;
         }
 
-        return _server ??= new(new ClusterRun(connection, run.RunId), site, stop);
+        return _server ??= new(new ClusterRun(connection, run.RunId), site, _starter, _ending.Token);
     }
 }

@@ -8,6 +8,8 @@ namespace FedActors.Federation.Tasks;
 internal sealed class ServerApp : IDisposable
 {
     private readonly Process _process;
+    private CancellationToken _cancellation;
+    private CancellationTokenRegistration _ending;
     private string _lastLine = "";
 
     private ServerApp(Process process, Action<string> heard)
@@ -35,10 +37,12 @@ internal sealed class ServerApp : IDisposable
 
     /// <summary>Runs the app until it starts its strategy. Returns null if it has no server.</summary>
     /// <param name="heard">Receives what the app prints.</param>
+    /// <param name="cancellation">See <see cref="EndWith"/>.</param>
     /// <exception cref="MalformedInputException">The app fails.</exception>
-    public static ServerApp? Start(FederationOptions run, Action<string> heard)
+    public static ServerApp? Start(FederationOptions run, Action<string> heard, CancellationToken cancellation)
     {
         var app = new ServerApp(Launch(run), heard);
+        app.EndWith(cancellation);
         try
         {
             if (app.Read() is not { } plan)
@@ -55,6 +59,14 @@ internal sealed class ServerApp : IDisposable
             app.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Lets a cancellation end the app, and with it any call that waits for the app.</summary>
+    public void EndWith(CancellationToken cancellation)
+    {
+        _ending.Dispose();
+        _ending = cancellation.Register(() => _process.Kill(entireProcessTree: true));
+        _cancellation = cancellation;
     }
 
     /// <summary>Returns the app's scores of a model; none if it skips that round.</summary>
@@ -83,6 +95,7 @@ internal sealed class ServerApp : IDisposable
     /// <summary>Ends the app. Unless it has been finished, its code after training does not run.</summary>
     public void Dispose()
     {
+        _ending.Dispose();
         _process.Kill(entireProcessTree: true);
         _process.Dispose();
     }
@@ -117,7 +130,9 @@ internal sealed class ServerApp : IDisposable
     /// <summary>Returns null if the process has exited without an error.</summary>
     private JsonNode? Read()
     {
-        if (_process.StandardOutput.ReadLine() is { } line)
+        string? line = _process.StandardOutput.ReadLine();
+        _cancellation.ThrowIfCancellationRequested();
+        if (line is not null)
         {
             return JsonNode.Parse(line);
         }

@@ -62,7 +62,8 @@ internal static class RunDefaults
 
     /// <summary>Returns the rounds that a Flower app asks of its strategy, unless the user has stated others.</summary>
     /// <param name="run">The run without this default, with this machine's Python.</param>
-    public static string[] ChooseRounds(ConfigSection stated, FederationOptions run)
+    /// <param name="server">Keeps the app's server for the run; null if the caller will not run it.</param>
+    public static string[] ChooseRounds(ConfigSection stated, FederationOptions run, ServerStarter? server = null)
     {
         if (stated.HasValue("run.rounds") || !ServerApp.IsAtHand(run.Model))
         {
@@ -71,8 +72,8 @@ internal static class RunDefaults
 
         try
         {
-            using ServerApp? app = ServerApp.Start(run, heard: _ => { });
-            return app?.Rounds is > 0 and var rounds ? [$"run.rounds={rounds}"] : [];
+            using var own = new ServerStarter();
+            return (server ?? own).ReadRounds(run) is > 0 and var rounds ? [$"run.rounds={rounds}"] : [];
         }
         catch (MalformedInputException)
         {

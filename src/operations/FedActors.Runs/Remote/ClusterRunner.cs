@@ -8,6 +8,9 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
     /// <summary>Whether a run starts at once, beside the active runs. Otherwise it is queued.</summary>
     public bool IsConcurrent { get; init; }
 
+    /// <summary>Keeps a Flower app's server if it had to start before the run; null if the caller will not run it.</summary>
+    public ServerStarter? Server { get; init; }
+
     public override StartedClusterRun Start(RunJob job, CancellationToken cancellation = default)
     {
         if (job.Overrides is not { DataDirectory: null, Threads: null, Folder: null })
@@ -16,7 +19,7 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
                 "on a cluster, each node has its own data and threads. Remove these overrides.");
         }
 
-        return Submit(new RunComposer(cluster, cancellation).Compose(job), cancellation);
+        return Submit(new RunComposer(cluster, Server, cancellation).Compose(job), cancellation);
     }
 
     /// <summary>Packs the code of a run whose settings are complete, signs the run, and uploads and submits it.</summary>

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace FedActors.Runs.Remote;
 
 /// <summary>Turns a job into the settings of a cluster's run. A job without a file gets defaults for its sites.</summary>
-internal sealed class RunComposer(ClusterConnection cluster, CancellationToken cancellation)
+internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? server, CancellationToken cancellation)
 {
     // A seed node that has just started or taken over reads its store first.
     private static readonly TimeSpan LoadingMax = TimeSpan.FromSeconds(10);
@@ -81,7 +81,7 @@ internal sealed class RunComposer(ClusterConnection cluster, CancellationToken c
         string[] settings = plan.Complete(name, sites);
         ConfigSection root = RemoteRun.Parse(settings);
         FederationOptions tried = RunUpload.WithOwnPython(cluster.Module.Reader.ReadForCluster(root, installed), cluster);
-        root = RemoteRun.Parse([.. settings, .. RunDefaults.ChooseRounds(root, tried)]);
+        root = RemoteRun.Parse([.. settings, .. RunDefaults.ChooseRounds(root, tried, server)]);
         FederationOptions run =
             SettingWarnings.Read(cluster.Module.Reader, SettingPlace.Start, root, cluster.Messages, installed);
         cluster.Module.DescribeNeeds(run, sites).ToList().ForEach(cluster.Messages.ReportStatus);

@@ -7,7 +7,8 @@ namespace FedActors.Runs.Remote;
 /// training. It fetches the models as any client would, so the run neither waits for it nor depends on it.
 /// </summary>
 /// <param name="options">The starter's own settings. The code never comes from the cluster.</param>
-internal sealed class ServerSide(ClusterRun run, FederationOptions options, CancellationToken cancellation) : IDisposable
+internal sealed class ServerSide(ClusterRun run, FederationOptions options, ServerStarter starter, CancellationToken cancellation)
+    : IDisposable
 {
     private const string TrainingPrefix = "train_";
 
@@ -93,7 +94,7 @@ internal sealed class ServerSide(ClusterRun run, FederationOptions options, Canc
         _hasStarted = true;
         try
         {
-            _app = ServerApp.Start(options, Messages.RelayTrainerOutput);
+            _app = starter.Start(options, Messages.RelayTrainerOutput, cancellation);
         }
         catch (MalformedInputException error)
         {
