@@ -141,6 +141,14 @@ class BroughtClientTests(InFolder):
                 file.write("\nnode.policy.other-versions = true\n")
         self.assertRegex(self.send_script("accepted", version="<1"), r"0\.8750.*other versions.*numpy [\d.]+ at north, south")
 
+    def test_a_slow_evaluation_of_the_final_model_is_awaited(self) -> None:
+        self.serve()
+        slow = "if flare.is_evaluate():\n        import time; time.sleep(7 if w[0] else 0)"
+        Path("client.py").write_text((SCRIPT % ("", 200)).replace("if flare.is_evaluate():", slow))
+        Path("model.py").write_text("def first(): return [0.0]")
+        output = self.start("slow", "--model", "client.py", "--class", "model.first", "--set", "run.rounds=2")
+        self.assertRegex(output, r"metrics: test_accuracy 0\.6250 on the test data of 2 sites, the model of round 2")
+
     @needs("flwr")
     def test_the_server_side_scores_each_round_and_gets_the_result(self) -> None:
         self.serve()

@@ -59,7 +59,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         RunProgress? led = state.Find(run);
         RunRecord? record = led?.Record ?? runs.RecordOf(run);
         ScoreExpectation wait = led?.Scores.Expect(hasSessions: led.Sessions is not null) ?? ScoreExpectation.Nothing;
-        var result = new StoredResult(runs, known, record, wait);
+        TimeSpan? waited = led?.Scores.Waited;
+        var result = new StoredResult(runs, known, record, wait) { Waited = waited };
         CentresSummary sites = runs.FindOperations(result.Options ?? StartedRuns.Unreadable(run))
             .AddScores(result, ReadParticipation(run));
         return sites.Rows.Count > CentresSummary.RowsMax ? sites with { Rows = [] } : sites;

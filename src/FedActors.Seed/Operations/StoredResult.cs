@@ -16,6 +16,9 @@ internal sealed class StoredResult(RunCatalog runs, RegisteredRun run, RunRecord
     /// <summary>The options with which the run began; null if this release cannot read them.</summary>
     public FederationOptions? Options { get; } = runs.FindOptions(run);
 
+    /// <inheritdoc cref="ScoreWait.Waited"/>
+    public TimeSpan? Waited { get; init; }
+
     private int? ExportedRound => (Last?.Best?.Round ?? Last?.Round)?.Value;
 
     /// <summary>Returns the scripts' test metrics of the exported model, or their latest ones if it has none yet.</summary>
@@ -91,8 +94,13 @@ internal sealed class StoredResult(RunCatalog runs, RegisteredRun run, RunRecord
         _ when scores.HasMaskedSum => false,
         ScoreExpectation.MaskedSum => true,
         ScoreExpectation.Reports => scores.FinalReportCount < sites,
-        _ => false,
+        _ => AwaitsSlowScripts(scores),
     };
+
+    /// <summary>The scripts that have scored a model during the last round will also score the final one.</summary>
+    private bool AwaitsSlowScripts(DisclosedScores scores) => Last is { } last
+        && scores.FinalReportCount < last.Metrics.TestedSites
+        && Waited < ScoreWait.ChoosePatience(last.ClosedAt - last.StartedAt);
 
     private ModelEvidence AddFinalEvidence(
         ModelEvidence evidence, FederationOptions options, DisclosedScores scores, CentresSummary sites)

@@ -6,7 +6,13 @@ internal sealed class ScoreWait(TimeProvider time)
     // A node that does not poll for the run's steps never says that it has no scores.
     private static readonly TimeSpan ReportsMax = TimeSpan.FromSeconds(5);
 
-    private volatile Func<bool>? _isEvaluating;
+    // A node gives a run's code this long after the run has ended.
+    private static readonly TimeSpan LateMax = TimeSpan.FromMinutes(5);
+
+    private volatile Func<TimeSpan?>? _measureWait;
+
+    /// <summary>How long the released sites have been evaluating; null before the release, and once all have finished.</summary>
+    public TimeSpan? Waited => _measureWait?.Invoke();
 
     /// <summary>Whether the scoring step has asked the sites to evaluate the exported model.</summary>
     public bool HasAsked { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -14,23 +20,26 @@ internal sealed class ScoreWait(TimeProvider time)
     /// <summary>Whether the scoring step is waiting for those evaluations or for their sum.</summary>
     public bool IsSumming { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Returns how long to wait for sites whose last round included the scoring of a model.</summary>
+    public static TimeSpan ChoosePatience(TimeSpan lastRound) => lastRound < LateMax / 2 ? ReportsMax + (2 * lastRound) : LateMax;
+
     /// <summary>Notes that the sites have been told of the run's end.</summary>
     /// <param name="haveEvaluated">Returns whether all of them have said that they have evaluated the model.</param>
     public void Release(Func<bool> haveEvaluated)
     {
         long began = time.GetTimestamp();
-        _isEvaluating = () => !HasAsked && time.GetElapsedTime(began) < ReportsMax && !haveEvaluated();
+        _measureWait = () => HasAsked || haveEvaluated() ? null : time.GetElapsedTime(began);
     }
 
     /// <param name="hasSessions">Whether sites can be connected to the run.</param>
     public ScoreExpectation Expect(bool hasSessions)
     {
-        if (_isEvaluating is not { } isEvaluating)
+        if (_measureWait is null)
         {
             return hasSessions ? ScoreExpectation.MaskedSum : ScoreExpectation.Nothing;
         }
 
-        return isEvaluating() ? ScoreExpectation.Reports : ScoreExpectation.Nothing;
+        return Waited < ReportsMax ? ScoreExpectation.Reports : ScoreExpectation.Nothing;
     }
 }
 

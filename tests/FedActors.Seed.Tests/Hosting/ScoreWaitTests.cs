@@ -23,6 +23,13 @@ public sealed class ScoreWaitTests
         Assert.Equal(ScoreExpectation.Nothing, wait.Expect(hasSessions: true));
     }
 
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(45, 95)]
+    [InlineData(3600, 300)]
+    public void The_patience_for_a_script_follows_the_last_round_up_to_five_minutes(int roundSeconds, int seconds) =>
+        Assert.Equal(TimeSpan.FromSeconds(seconds), ScoreWait.ChoosePatience(TimeSpan.FromSeconds(roundSeconds)));
+
     private sealed class SteppedClock : TimeProvider
     {
         public long Seconds { get; set; }
