@@ -110,14 +110,14 @@ public sealed class SiteChangeTests : IDisposable
     public void No_drawn_year_isolates_a_site_for_which_nobody_agreed_and_unchanged_months_need_nobody()
     {
         int changes = 0, stops = 0;
-        for (int seed = 0; seed < 12; seed++)
+        for (int seed = 0; seed < 20; seed++)
         {
             (int changed, int stopped) = PlayYears(new Random(seed), new(_directory[$"{seed}"]) { HasCore = seed % 2 == 0 });
             (changes, stops) = (changes + changed, stops + stopped);
         }
 
-        Assert.InRange(changes, 20, 250);
-        Assert.InRange(stops, 20, 250);
+        Assert.InRange(changes, 40, 400);
+        Assert.InRange(stops, 40, 400);
     }
 
     private static (int Changes, int Stops) PlayYears(Random random, MonthlySites sites)

@@ -5,7 +5,7 @@ namespace FedActors.Node.Tests;
 public sealed class YearTests
 {
     [Theory]
-    [InlineData(1), InlineData(2), InlineData(5)]
+    [InlineData(1), InlineData(2), InlineData(3), InlineData(5)]
     public void No_export_lets_two_answers_differ_by_a_few_people_or_a_training_row_pass_for_unseen(int seed)
     {
         var totals = new YearTotals();
