@@ -9,4 +9,13 @@ internal sealed record RunOutlook(string Stage, int Phase, int Done, double Left
 {
     /// <summary>Null until the rows have been counted.</summary>
     public RunCost? Cost { get; init; }
+
+    /// <summary>The sites that have answered.</summary>
+    public IReadOnlyList<string> Sites { get; init; } = [];
+
+    /// <summary>The size of each site's answer.</summary>
+    public long AnswerBytes { get; init; }
+
+    /// <summary>What each site is expected to send in later phases, whose answers are far larger than the present ones.</summary>
+    public double LaterBytes { get; init; }
 }

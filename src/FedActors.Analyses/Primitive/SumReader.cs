@@ -16,6 +16,9 @@ public sealed class SumReader
     /// <summary>The standard deviation of the noise in each total. It is 0 unless the run has <c>person-privacy</c>.</summary>
     public double NoiseDeviation { get; internal init; }
 
+    /// <summary>The size of one site's whole answer.</summary>
+    internal long Bytes => (long)sizeof(long) * _total.Length;
+
     /// <summary>Returns the totals of a field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
     public long[] Integers(string name) => Span(name).ToArray();
 

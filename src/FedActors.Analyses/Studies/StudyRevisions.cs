@@ -71,6 +71,7 @@ internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, C
             create(study));
 
     private Study Load(StudyState state) => state.Grown is { } key
-        ? JsonSerializer.Deserialize(pages.Get(key), ResultJson.Default.Study)! with { Observe = first.Observe }
+        ? JsonSerializer.Deserialize(pages.Get(key), ResultJson.Default.Study)!
+            with { Observe = first.Observe, Foresee = first.Foresee }
         : first;
 }

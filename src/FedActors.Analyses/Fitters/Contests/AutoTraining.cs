@@ -104,7 +104,7 @@ internal sealed class AutoTraining(ContestProblem problem)
         if (state.Scores is not { } scores)
         {
             ContestState next = _contest.Update(state.Contest, total);
-            problem.Study.Foresee?.Invoke(_outlook.Find(next, DescribeStage(next)));
+            problem.Study.Foresee?.Invoke(_outlook.Find(next, DescribeStage(next)) with { AnswerBytes = total.Bytes });
             return Enter(next) with { Fits = state.Fits?.Add(problem, state.Contest, next) };
         }
 

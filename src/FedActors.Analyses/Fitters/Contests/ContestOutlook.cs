@@ -11,8 +11,12 @@ internal sealed class ContestOutlook(ContestProblem problem)
     // A fit that has had its usual queries is still expected to need a few.
     private const int LinearQueriesLeftMin = 3;
 
+    // The plan's number of trees allows for long races. The time left assumes this share of it until the losses show more.
+    private const double UsualShare = 0.5;
+
     private readonly TreeGrower _grower = new(problem);
     private (long Rows, CostEstimate Estimate, RunCost Cost)? _last;
+    private (string Key, double Iterations)? _waiting;
 
     private enum Phase
     {
@@ -29,9 +33,10 @@ internal sealed class ContestOutlook(ContestProblem problem)
             FindingEdges now => (now.Plan, now.Labels),
             _ => (null, null),
         };
+        string[] present = [.. problem.Study.Cohort?.Select(each => each.Site) ?? problem.Study.Sites];
         if (plan is null || labels is null)
         {
-            return new(stage, (int)Phase.Queries, state.Step, Left: double.NaN);
+            return new(stage, (int)Phase.Queries, state.Step, Left: double.NaN) { Sites = present };
         }
 
         if (_last?.Rows != labels.Rows)
@@ -41,29 +46,61 @@ internal sealed class ContestOutlook(ContestProblem problem)
             _last = (labels.Rows, created, created.Estimate((labels.Rows + labels.TestRows) / sites));
         }
 
-        (Phase phase, int done, double left) = CountSteps(state, _last.Value.Estimate);
-        return new(stage, (int)phase, done, left) { Cost = _last.Value.Cost };
+        return CountSteps(state, stage, _last.Value.Estimate) with { Cost = _last.Value.Cost, Sites = present };
     }
 
-    private (Phase Phase, int Done, double Left) CountSteps(ContestState state, CostEstimate estimate)
+    private static int CountUsualIterations(CostEstimate estimate) => (int)(UsualShare * estimate.Iterations);
+
+    private RunOutlook CountSteps(ContestState state, string stage, CostEstimate estimate)
     {
         const int Closing = CostEstimate.ClosingQueries;
         switch (state)
         {
             case RacingTrees race:
-                double[][] curves = [.. race.Trees.Select(entry => _grower.ListLosses(race, entry))];
-                double tolerance = problem.PlanCosts(race.Setup).Tolerance;
-                double trees = race.Trees.Zip(curves).Where(each => each.First.End is null)
-                    .Max(each => (double?)TreeStage.EstimateRest(each.Second, estimate.Iterations, tolerance)) ?? 0;
-                return (Phase.Trees, curves.Max(losses => losses.Length), trees + Closing);
+                int grown = race.Trees.Max(entry => _grower.ListLosses(race, entry).Length);
+                return new(stage, (int)Phase.Trees, grown, CountIterations(race, estimate) + Closing);
             case RefittingTrees refit:
-                return (Phase.Trees, Done: 0, TreeStage.CountRefitLeft(refit) + Closing);
+                return new(stage, (int)Phase.Trees, Done: 0, TreeStage.CountRefitLeft(refit) + Closing);
             case WithTrees or Challenging or Decided:
-                return (Phase.Closing, Done: 0, Closing);
+                return new(stage, (int)Phase.Closing, Done: 0, Closing);
             default:
                 int usual = CostEstimate.PlanningQueries + (estimate.FitsLinear ? CostEstimate.LinearQueries : 0);
                 int queries = Math.Max(LinearQueriesLeftMin, usual - state.Step);
-                return (Phase.Queries, state.Step, queries + (estimate.Iterations * estimate.IterationPace) + Closing);
+                double iterations = CountLaterIterations(state, estimate);
+                return new(stage, (int)Phase.Queries, state.Step, queries + (iterations * estimate.IterationPace) + Closing)
+                {
+                    LaterBytes = iterations * estimate.TreeBytes,
+                };
         }
+    }
+
+    /// <summary>A race that waits for a newcomer's linear fits does not change meanwhile.</summary>
+    private double CountLaterIterations(ContestState state, CostEstimate estimate)
+    {
+        if (state.Memory.Race is not { } key)
+        {
+            return CountUsualIterations(estimate);
+        }
+
+        if (_waiting?.Key != key)
+        {
+            _waiting = (key, CountIterations(problem.Recall<WithTrees>(key), estimate));
+        }
+
+        return _waiting.Value.Iterations;
+    }
+
+    /// <summary>Half of an iteration's cost is taken as fixed, and half as that of the kinds that still grow.</summary>
+    private double CountIterations(WithTrees race, CostEstimate estimate)
+    {
+        double tolerance = problem.PlanCosts(race.Setup).Tolerance;
+        double[] rests =
+        [
+            .. from entry in race.Trees
+               where entry.End is null
+               let first = entry.ListModels().Max(trial => trial.Training!.IterationsMin)
+               select TreeStage.EstimateRest(_grower.ListLosses(race, entry), first, CountUsualIterations(estimate), tolerance),
+        ];
+        return rests is [] ? 0 : (rests.Max() + rests.Average()) / 2;
     }
 }

@@ -26,8 +26,9 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
     // Stacked trees that lower the linear model's loss by less have found nothing.
     private const double StackedGainMin = 0.01;
 
-    // The range of the factor by which the pace is expected to shrink in each span. It shrinks fastest at the beginning.
-    private const double DecayMin = 0.4, DecayMax = 0.8;
+    // The pace is expected to fall with this power of the number of trees. Fewer iterations show no pace.
+    private const double PaceExponent = 5;
+    private const int CurveMin = 10;
 
     private readonly TreeGrower _grower = new(problem);
 
@@ -72,26 +73,30 @@ internal sealed class TreeStage(ContestProblem problem) : IContestStage<WithTree
         return ListDue(refit).Any() ? refit : Decide(problem, grower, refit);
     }
 
-    /// <summary>Estimates the iterations until a validation loss stops falling, if its pace keeps shrinking as it has.</summary>
-    /// <param name="usual">The iterations that a table of this size needs in all.</param>
-    public static double EstimateRest(double[] losses, int usual, double tolerance)
+    /// <summary>Estimates the iterations until a validation loss stops falling.</summary>
+    /// <param name="first">The first iteration after the last newcomer. Earlier losses are those of other rows.</param>
+    /// <param name="usual">The iterations that a table of this size needs if its loss keeps falling.</param>
+    public static double EstimateRest(double[] losses, int first, int usual, double tolerance)
     {
-        int grown = losses.Length - 1;
-        if (grown <= 2 * Patience)
+        int grown = losses.Length - 1, patienceLeft = Math.Max(0, first + Patience - grown);
+        double usualLeft = usual - grown;
+        bool hasOwnCurve = grown - first >= CurveMin;
+        double[] curve = hasOwnCurve ? losses[first..] : losses[..Math.Min(first, losses.Length)];
+        if (curve.Length <= CurveMin)
         {
-            return Math.Max(Patience, usual - grown);
+            return Math.Max(patienceLeft, usualLeft);
         }
 
-        (double lowest, double earlier) = (losses.Min(), losses[..^Patience].Min());
-        (double pace, double before) = (earlier - lowest, losses[..^(2 * Patience)].Min() - earlier);
-        double decay = Math.Clamp(before > 0 ? pace / before : 1, DecayMin, DecayMax);
-        int rest = 0;
-        for (; pace > FindPaceMin(grown + rest, lowest, tolerance) && grown + rest < TreeRecipe.CountMax; rest++)
+        int at = hasOwnCurve ? grown : curve.Length - 1;
+        double lowest = curve.Min(), pace = curve[..Math.Max(1, curve.Length - Patience)].Min() - lowest;
+        double paceMin = FindPaceMin(at, lowest, tolerance);
+        if (pace <= paceMin)
         {
-            pace *= Math.Pow(decay, 1.0 / Patience);
+            return patienceLeft;
         }
 
-        return rest;
+        double end = Math.Min(TreeRecipe.CountMax, at * Math.Pow(pace / paceMin, 1 / PaceExponent));
+        return Math.Max(patienceLeft, Math.Max(usualLeft, end - grown));
     }
 
     public static int CountRefitLeft(RefittingTrees state) =>

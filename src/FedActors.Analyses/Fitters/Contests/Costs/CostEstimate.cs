@@ -57,6 +57,9 @@ internal sealed class CostEstimate(CostPlan plan, bool fitsLinear, bool wantsTre
         }
     }
 
+    /// <summary>What each site sends for an iteration of the trees.</summary>
+    public double TreeBytes => sizeof(long) * CountTreeValues();
+
     private int Folds
     {
         get
