@@ -8,6 +8,7 @@ using FedActors.Analyses.Studies;
 using FedActors.Core.Findings;
 using FedActors.Core.Metrics;
 using FedActors.Data.Sources;
+using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;
 using FedActors.Reports.Tabular.Studies;
 using static FedActors.Federation.Tests.Contests.MadeUpTables;
@@ -34,15 +35,19 @@ public sealed class ContestCostTests
     [Fact]
     public void A_shared_split_can_separate_a_missing_level_and_its_file_predicts_that()
     {
+        // The other classes follow the age. As noise, they would stop the trees after a few, before any class is certain.
         static string Draw(int seed) => ContestTrial.Table(
             "age,ward,y",
             from row in Enumerable.Range(seed, 120)
-            select row % 4 == 0 ? $"{row % 7},,k0" : $"{row % 7},ward {(char)('a' + (row % 5))},k{1 + (row % 3)}");
+            let other = 1 + (((row % 7) + (row % 29 == 0 ? 1 : 0)) % 3)
+            select row % 4 == 0 ? $"{row % 7},,k0" : $"{row % 7},ward {(char)('a' + (row % 5))},k{other}");
 
         ContestTrial.Trained trained = new ContestTrial("model.candidates = [trees]", AtSites(Draw)).Run();
 
         Assert.Contains(trained.Model.Model.Trees.SelectMany(tree => tree.Nodes), node => node.RightLevels is { Length: 5 });
-        Assert.Equal([true, false], trained.Predict("age,ward,y\n1,,k0\n2,ward a,k1").Select(row => row.Class == 0));
+        Prediction[] predicted = trained.Predict("age,ward,y\n1,,k0\n2,ward a,k1");
+        Assert.Equal([true, false], predicted.Select(row => row.Class == 0));
+        Assert.InRange(predicted[0].Scores[0], 0.9, 1);
     }
 
     [Fact]
@@ -171,6 +176,22 @@ public sealed class ContestCostTests
         Assert.Equal(200, Enumerable.Range(2, 9).Select(done => Step(0, done, done == 9 ? 60 : 2)).ToArray()[^1]!.Seconds);
         Assert.Equal(200, Step(phase: 1, done: 0, seconds: 30)!.Seconds);
         Assert.Equal(50, Enumerable.Range(1, 9).Select(done => Step(1, 2 * done, seconds: 1)).ToArray()[^1]!.Seconds);
+    }
+
+    [Fact]
+    public void The_time_left_counts_later_answers_on_a_thin_link_and_forgets_the_pace_when_a_site_joins()
+    {
+        var time = new SteppedTime();
+        var clock = new OutlookClock(time);
+        TimeLeft? Step(int done, int kilobytes, params string[] sites)
+        {
+            time.Ticks += (1 + kilobytes) * TimeSpan.TicksPerSecond;
+            return clock.Observe(
+                new RunOutlook("", Phase: 0, done, Left: 10) { Sites = sites, AnswerBytes = 1000 * kilobytes, LaterBytes = 5e5 });
+        }
+
+        Assert.Equal(510, Enumerable.Range(1, 12).Select(done => Step(done, done == 3 ? 20 : 0, "a")).ToArray()[^1]!.Seconds);
+        Assert.Null(Step(done: 13, kilobytes: 0, "a", "b"));
     }
 
     [Theory]
