@@ -25,6 +25,9 @@ internal sealed record StudyAttendance(IReadOnlyList<Attendee> Cohort, int Sums,
     public string[] ListFitted() =>
         [.. Sites.Where(site => (site.Sums > 0 || Sums == 0) && !site.IsUnfitted).Select(site => site.Site)];
 
+    /// <summary>Returns the sites that are in every sum of the fit.</summary>
+    public string[] ListThroughout() => [.. Sites.Where(site => site.Sums == Sums).Select(site => site.Site)];
+
     /// <param name="fitted">The sites whose rows have fitted the model; null if those of every sum have.</param>
     public StudyAttendance Conclude(IReadOnlyList<string>? fitted) => this with
     {

@@ -36,6 +36,30 @@ public sealed class StudyScenarioTests : LibraryTest
         Assert.Contains(",counted,", File.ReadAllText(PathOf("report/timeline.csv")));
     }
 
+    [Theory]
+    [InlineData(true, "only 400 rows at 2 sites took part throughout")]
+    [InlineData(false, "only 2 sites, whose number of rows is withheld, took part throughout")]
+    public async Task The_report_of_a_study_says_how_many_rows_took_part_throughout(bool showsRows, string clause)
+    {
+        Site Permit(Site site) => showsRows ? site : site.With("node.policy.metrics-noise", 0.01);
+
+        RunResult result = await SimulateAsync(Trees, Permit(Sites[0]).DropsOut(round: 25), Permit(Sites[1]), Permit(Sites[2]));
+
+        string page = File.ReadAllText(result.SaveReport(PathOf("report"), TestContext.Current.CancellationToken));
+        Assert.Contains($" rows analysed at 3 sites, but {clause}.", page);
+        Assert.Contains($" with FedActors. O{clause[1..]}.", page);
+    }
+
+    [Fact]
+    public async Task The_report_of_a_network_says_how_many_rows_took_part_throughout_and_whose_rows_scored_it()
+    {
+        RunResult result = await SimulateAsync(Mortality with { Rounds = 6 }, Sites[0], Sites[1], Sites[2].Joins(round: 2));
+
+        string page = File.ReadAllText(result.SaveReport(PathOf("report"), TestContext.Current.CancellationToken));
+        Assert.Matches(@"<dd>3 sites<.*\d+ training rows; only \d+ training rows at 2 sites took part throughout", page);
+        Assert.Matches(@"Measured on \d+ test rows of 3 sites", page);
+    }
+
     [Fact]
     public async Task The_report_of_a_network_counts_the_sites_that_have_trained_it()
     {

@@ -114,8 +114,9 @@ internal sealed class ReportPage(ReportContents contents)
 
         if (Summary.Basis is { } basis)
         {
+            string size = basis.TrainingRows is { } rows ? Figures.Count(rows, "training row") : "their rows are withheld";
             Fact("fitted to", Figures.Count(basis.Sites, "site"),
-                basis.TrainingRows is { } rows ? Figures.Count(rows, "training row") : "their rows are withheld");
+                basis.DescribeThroughout() is { } throughout ? $"{size}; {throughout}" : size);
         }
 
         Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds),

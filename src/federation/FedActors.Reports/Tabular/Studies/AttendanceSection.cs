@@ -4,8 +4,9 @@ namespace FedActors.Reports.Tabular.Studies;
 internal static class AttendanceSection
 {
     /// <summary>Returns null if there is nothing to list: every site has done all of its work, or the sites were fixed.</summary>
-    public static ResultTable? Tabulate(StudyAttendance? attendance)
+    public static ResultTable? Tabulate(StudyResult result)
     {
+        StudyAttendance? attendance = result.Attendance;
         if (attendance is null || attendance.Sites.All(site => site.Scored && site.Work == attendance.Sums))
         {
             return null;
@@ -19,6 +20,7 @@ internal static class AttendanceSection
         string unfitted = string.Join(", ", attendance.Sites.Where(site => site.IsUnfitted).Select(site => site.Site));
         string?[] notes =
         [
+            StudyBasis.Read(result).DescribeThroughout() is { } throughout ? $"{StudyNumbers.Capitalised(throughout)}." : null,
             attendance.Restarts == 0 ? null : "The fit began again when its sites changed. Only the last fit counts here.",
             unfitted.Length == 0 ? null
                 : $"The model was not fitted to the rows of {unfitted}, which took part only in other steps, such as preparing "
@@ -28,13 +30,13 @@ internal static class AttendanceSection
             "Who trained and who scored", ["site", "steps trained", "work per step", "scored"],
             [.. attendance.Sites.Select(Describe)])
         {
-            Note = notes is [null, null] ? null : string.Join(' ', notes.OfType<string>()),
+            Note = notes is [null, null, null] ? null : string.Join(' ', notes.OfType<string>()),
         };
     }
 
     public static void Draw(ResultDocument page, StudyResult result, StudyCourse? course)
     {
-        if (Tabulate(result.Attendance) is { } table)
+        if (Tabulate(result) is { } table)
         {
             page.Table(table);
         }

@@ -70,7 +70,8 @@ internal static class StudyPage
         ModelBasis basis = StudyBasis.Read(result);
         page.Paragraph(
             $"{(basis.Rows is { } analysed ? Count(analysed) : "A withheld number of")} rows "
-            + $"analysed at {Figures.Count(basis.Sites, "site")}."
+            + $"analysed at {Figures.Count(basis.Sites, "site")}"
+            + (basis.DescribeThroughout() is { } throughout ? $", but {throughout}." : ".")
             + (facts.Finished is { } finished && result.Partial is null ? $" Finished on {finished.UtcDateTime:d MMMM yyyy}."
                 : "")
             + (warnings > 0 ? $" The results include {Figures.Count(warnings, "warning")}." : ""), "soft");

@@ -14,6 +14,7 @@ internal static class StudyProse
         [
             $"We analysed {(basis.Rows is { } rows ? StudyNumbers.Count(rows) : "a withheld number of")} rows from "
                 + $"{Figures.Count(basis.Sites, "site")} with FedActors.",
+            basis.DescribeThroughout() is { } throughout ? $"{StudyNumbers.Capitalised(throughout)}." : null,
             omitted > 0 ? $"The fit does not include the rows of {Figures.Count(omitted, "further site")}." : null,
             facts.Data?.Derive is { } derived ? $"Derived variables were {DerivedColumn.Describe(derived)}." : null,
             facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,

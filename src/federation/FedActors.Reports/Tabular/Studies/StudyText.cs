@@ -11,7 +11,7 @@ internal static class StudyText
     public static IEnumerable<string> Lines(StudyResult result, params string[] heading) =>
         [.. Paragraph(StudyWarnings.FewerRows(result.Participants)), .. heading, .. Paragraph(result.Partial?.Notice()),
             .. DescribeRows(result),
-            .. AttendanceSection.Tabulate(result.Attendance) is { } attendance ? Lines(attendance, "") : [],
+            .. AttendanceSection.Tabulate(result) is { } attendance ? Lines(attendance, "") : [],
             .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
 
     /// <summary>
@@ -30,7 +30,7 @@ internal static class StudyText
         [
             .. Paragraph(StudyWarnings.FewerRows(result.Participants)), .. Paragraph(result.Partial?.Notice()),
             .. result is { Study.Privacy: null, Participants.Incomplete: 0 } ? [] : DescribeRows(result),
-            .. AttendanceSection.Tabulate(result.Attendance) is { } attendance ? Lines(attendance, "") : [],
+            .. AttendanceSection.Tabulate(result) is { } attendance ? Lines(attendance, "") : [],
             "", model.Title, .. Paragraph(model.Method), .. Summarise(summary),
             .. model.WarningsBesideSummary.SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
