@@ -93,6 +93,14 @@ public sealed class StatusCommandTests
     }
 
     [Fact]
+    public void A_score_on_the_test_rows_of_the_seed_node_says_so()
+    {
+        SeedStatus tested = Leading with { Run = Leading.Run! with { Accuracy = 0.95, Loss = 0.2, MeasuredOn = "test" } };
+
+        Assert.EndsWith("on the seed node's test rows, the model of round 7", SeedStatusText.Render(tested, Now)[1]);
+    }
+
+    [Fact]
     public void What_is_wrong_with_the_store_is_said_once()
     {
         SeedStatus away = Leading with { Store = new StoreStatus("postgresql", false, "no route", Now), Alarms = ["the store does not answer: no route", "the certificate ends"] };

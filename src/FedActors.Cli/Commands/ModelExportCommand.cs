@@ -124,6 +124,6 @@ internal static class ModelExportCommand
         _ when best.BestBy == MetricGoal.Validation.Name => " on the sites' validation rows",
         { IsPooled: true } => " over the sites' test data",
         { IsMedian: true } => ", the median of the sites' test scores",
-        _ => " on the seed node's test rows",
+        _ => $" on {MetricText.SeedRows}",
     };
 }

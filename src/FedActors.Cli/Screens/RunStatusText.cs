@@ -70,7 +70,8 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
     {
         if (best is not null)
         {
-            string scores = SiteScoreText.Headline(best.EvaluatedAccuracy, best.EvaluatedLoss, isOfCentres: false, "test rows");
+            string scores =
+                SiteScoreText.Headline(best.EvaluatedAccuracy, best.EvaluatedLoss, isOfCentres: false, MetricText.SeedRows);
             return $"{scores}, the model of round {best.Round}";
         }
 
@@ -100,7 +101,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
             return null;
         }
 
-        string? rows = MetricText.Rows(run.MeasuredOn ?? "train", null);
+        string? rows = MetricText.RowsOfRound(run.MeasuredOn ?? "train", null);
         return $"{SiteScoreText.Headline(run.Accuracy, run.Loss, isOfCentres: false, rows)}, {NameMeasuredModel()}";
     }
 

@@ -3,6 +3,13 @@ namespace FedActors.Reports.Summaries;
 /// <summary>Formats model metrics consistently for the console, logs and reports.</summary>
 internal static class MetricText
 {
+    /// <summary>The rows on which a cluster scores the model of each round. The sites' test rows are different ones.</summary>
+    public const string SeedRows = "the seed node's test rows";
+
+    /// <summary>Like <see cref="Rows"/>, for the scores of a cluster's round.</summary>
+    public static string? RowsOfRound(string? measuredOn, long? count) =>
+        measuredOn == "test" ? SeedRows : Rows(measuredOn, count);
+
     /// <summary>Describes the rows on which a metric was measured.</summary>
     /// <param name="measuredOn">The kind of rows: <c>test</c>, <c>train</c>, or null if unknown.</param>
     /// <param name="count">The number of rows, or null if unknown.</param>
@@ -92,9 +99,14 @@ internal static class MetricText
     /// <summary>Describes the rows and the model that a summary's metrics refer to, or returns null if unknown.</summary>
     public static string? Basis(RunSummary summary)
     {
-        string? rows = summary is { Metrics: { } metrics, Centres: { } sites } && sites.MetricsCentres < sites.Centres
-            ? Coverage(sites, metrics)
-            : Rows(summary.MeasuredOn, summary.Metrics?.Examples);
+        string? rows = summary switch
+        {
+            { Metrics: { } metrics, Centres: { } sites } when sites.MetricsCentres < sites.Centres => Coverage(sites, metrics),
+            { MeasuredOn: "test", Metrics: { } metrics, Centres: { } sites } when ReferenceEquals(metrics, sites.Metrics) =>
+                Coverage(sites, metrics),
+            { IsOfCluster: true, Metrics: null } => RowsOfRound(summary.MeasuredOn, count: null),
+            _ => Rows(summary.MeasuredOn, summary.Metrics?.Examples),
+        };
         return rows is not null && summary.MeasuredRound is { } round ? $"{rows}, {Model(round)}" : rows;
     }
 

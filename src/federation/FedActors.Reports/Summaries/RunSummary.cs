@@ -23,6 +23,10 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MeasuredOn { get; init; }
 
+    /// <summary>Whether the run had a seed node, whose test rows are not the sites'.</summary>
+    [JsonIgnore]
+    public bool IsOfCluster { get; init; }
+
     /// <summary>The round of the model that the accuracy, loss and metrics refer to, or null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MeasuredRound { get; init; }

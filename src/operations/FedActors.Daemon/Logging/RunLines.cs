@@ -217,7 +217,7 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             CountOverdue(IncidentKind.Straggler), CountOverdue(IncidentKind.Silent), lost + CountOverdue(IncidentKind.Dropout),
             declined);
         long rows = metrics.MeasuredOn == "train" ? record.Accepted.Sum(update => update.Examples) : 0;
-        string on = MetricText.Rows(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
+        string on = MetricText.RowsOfRound(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
         string spent = record.Privacy is { } privacy ? $"  epsilon {Figures.Epsilon(privacy.Epsilon)}" : "";
         string named = (metrics.ValidationLoss is { } validated ? $"; validation loss {Figures.Loss(validated)}" : "")
             + (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricText.Named(trained)}" : "")
