@@ -51,6 +51,24 @@ public sealed class PolicyComparisonTests : IDisposable
         Assert.Equal([5, 5, 5, 5], ListRuns(result).Select(run => run.GetProperty("rounds").GetInt32()));
     }
 
+    [Theory]
+    [InlineData("10s", "before 2 of the 3 faults")]
+    [InlineData("35s", null)]
+    public void A_comparison_warns_if_it_ends_before_its_faults(string budget, string? warning)
+    {
+        File.WriteAllText(_directory["fleet.conf"], """
+            devices.compute.median = 40
+            fleet.sites = [{ name = a }, { name = b }, { name = c, outages = ["30s.."] }, { name = d, joins = 4s }]
+            faults.script = [{ at = 20s, kind = centre-cut, site = a, duration = 2s }]
+            """);
+
+        CliOutcome sweep = Sweep("--set", $"run.time-budget={budget}", "--report", "report");
+
+        JsonElement result = JsonElement.Parse(File.ReadAllText(_directory["report/summary.json"]));
+        Assert.Equal(warning is not null, sweep.Output.Contains("warning: a run ended after 10.0 s", StringComparison.Ordinal));
+        Assert.Contains(warning ?? "", result.GetProperty("warning").GetString() ?? "");
+    }
+
     [Fact]
     public void Sites_vanish_at_the_same_times_under_every_policy()
     {

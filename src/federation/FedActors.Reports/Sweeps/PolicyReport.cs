@@ -36,7 +36,8 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
 
     private string ScoreHead => $"final {By.Name()}";
 
-    private IReadOnlyList<ComparisonTable> Tables => Differences is [] ? [Rank()] : [Rank(), TabulateDifferences()];
+    private IReadOnlyList<ComparisonTable> Tables =>
+        Differences is [] ? [AddWarning(Rank())] : [Rank(), AddWarning(TabulateDifferences())];
 
     public IEnumerable<string> ToLines() => Tables.SelectMany(table => table.ToLines().Prepend(""));
 
@@ -46,6 +47,7 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
         target = Finite(Targets.Median),
         by = By.Name(),
         equalSeconds = EqualSeconds,
+        warning = DescribeMissedFaults(),
         policies = Policies.Select(policy => new
         {
             name = policy.Name,
@@ -167,6 +169,26 @@ internal sealed record PolicyReport(string Name, IReadOnlyList<PolicyResult> Pol
                     + "reached the target. For equal times, state no rounds in the command.";
             }
         }
+    }
+
+    private ComparisonTable AddWarning(ComparisonTable table) =>
+        DescribeMissedFaults() is { } warning ? table with { Notes = [.. table.Notes, $"warning: {warning}"] } : table;
+
+    /// <summary>Describes the run that has missed the most faults. Returns null if every run has met them all.</summary>
+    private string? DescribeMissedFaults()
+    {
+        double FindEnd(PolicyRun run) => Math.Min(run.Seconds, EqualSeconds ?? run.Seconds);
+        int CountMissed(PolicyRun run) => run.FaultSeconds.Count(seconds => seconds >= FindEnd(run));
+        PolicyRun? shortest = Policies.SelectMany(policy => policy.Runs).Where(run => run.Failure is null).MaxBy(CountMissed);
+        if (shortest is null || CountMissed(shortest) == 0)
+        {
+            return null;
+        }
+
+        string last = Finite(shortest.FaultSeconds.Max()) is { } at ? $" The last one begins at {Figures.Seconds(at)}." : "";
+        return $"a run ended after {Figures.Seconds(FindEnd(shortest))}, before {CountMissed(shortest)} of the "
+            + $"{Figures.Count(shortest.FaultSeconds.Count, "fault")} (joins, outages, slowdowns and others), which this "
+            + $"comparison therefore does not cover.{last} Raise run.time-budget or run.rounds, or move the faults earlier.";
     }
 
     private bool WasStoppedTooEarly(PolicyRun run) => run.IsOutOfRounds && double.IsInfinity(FindTime(run))

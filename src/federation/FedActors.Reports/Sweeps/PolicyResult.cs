@@ -22,6 +22,9 @@ internal sealed record PolicyRun(
     /// <summary>The mean time from one task of a connected site to its next; null if there was no task.</summary>
     public TimeSpan? TaskInterval { get; init; }
 
+    /// <summary>When each stated fault begins; infinite for one in a round that the run did not reach.</summary>
+    public IReadOnlyList<double> FaultSeconds { get; init; } = [];
+
     public double Score => ScoreAt(double.PositiveInfinity);
 
     /// <summary>Is not a number if the score is a loss.</summary>

@@ -83,6 +83,23 @@ internal sealed record ClusterOptions
 
     /// <summary>The number of models that the store retains.</summary>
     public int ModelsKept { get; init; } = 4;
+
+    /// <summary>Returns when each stated join, outage, slowdown or other fault begins. A trace counts as one fault.</summary>
+    /// <param name="findStart">Returns the second at which a round began.</param>
+    public double[] ListFaultSeconds(Func<int, double> findStart)
+    {
+        TimeSpan[] times =
+        [
+            .. Fleet.Sites.Select(site => site.Joins),
+            .. Fleet.Sites.SelectMany(site => site.Outages.Concat(site.Machine.Slowdowns)).Select(period => period.From),
+            .. Script.Select(fault => fault.At),
+            .. Devices.Trace.Select(change => change.At).Where(at => at > TimeSpan.Zero).Take(1),
+            Membership?.JoinsFrom ?? TimeSpan.Zero,
+        ];
+        IEnumerable<double> cued = Cues.Where(cue => !cue.IsAtStart && cue.Kind != CueKind.Return)
+            .Select(cue => cue.Round is { } round ? findStart(round) : cue.At.TotalSeconds);
+        return [.. times.Select(at => at.TotalSeconds).Concat(cued).Where(seconds => seconds > 0)];
+    }
 }
 
 /// <summary>The sites that are present at the start, and the sites that join or leave later.</summary>

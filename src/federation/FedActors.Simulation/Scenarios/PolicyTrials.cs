@@ -60,8 +60,13 @@ internal sealed class PolicyTrials(CancellationToken stop)
             IsOutOfRounds = isOutOfRounds,
             OwnEnd = endedItself ? end.Detail : null,
             TaskInterval = MeasureTaskInterval(log, summary.VirtualSeconds),
+            FaultSeconds = _last.Cluster.ListFaultSeconds(round => FindStart(log, round)),
         };
     }
+
+    /// <summary>Returns infinity if the run did not get that far.</summary>
+    private static double FindStart(RunLog log, int round) =>
+        round <= log.Rows.Count ? log.Rows[round - 2].ClosedSeconds : double.PositiveInfinity;
 
     /// <summary>The loss of a model that has diverged is infinite.</summary>
     private static IEnumerable<(double Seconds, double Score)> ListScores(RunLog log, ModelMeasure by)
