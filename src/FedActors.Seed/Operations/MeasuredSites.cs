@@ -88,7 +88,7 @@ internal sealed class MeasuredSites(SeedState state, RunCatalog runs, SiteDirect
             $"Run {run} has no measurements of its sites. Only training runs have them, after their first round, and not if "
             + "privacy.mechanism = central keeps the selection secret.");
         return options is null || problem is not null
-            ? null : new(MeasuredScenario.Of(options, fleet!, NamesOf(runs.Store.Sites.All())));
+            ? null : new(MeasuredScenario.Of(options, fleet!, NamesOf(runs.Store.Sites.All()), view));
     }
 
     /// <summary>Returns null before the run's first round, and if its sampling is secret.</summary>

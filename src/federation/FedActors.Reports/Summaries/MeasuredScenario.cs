@@ -15,7 +15,9 @@ internal static class MeasuredScenario
         "run.retry-delay ", "compression.", "clients.heartbeat ",
     ];
 
-    public static string Of(FederationOptions options, FleetEstimate fleet, Func<int, string> nameOf)
+    /// <param name="view">Only a reader who may see the nodes' own times gets each delay apart from the speed.</param>
+    public static string Of(
+        FederationOptions options, FleetEstimate fleet, Func<int, string> nameOf, MachineView view = MachineView.Shown)
     {
         RunOptions run = options.Run with
         {
@@ -27,12 +29,13 @@ internal static class MeasuredScenario
             && options.Model.From is null && fleet.Sites.Keys.SequenceEqual(Enumerable.Range(0, options.Data.Centres));
         return string.Join('\n', (IEnumerable<string>)
         [
-            $"# Measured in {Figures.Count(fleet.Rounds, "round")}. Each speed includes the site's overhead and network latency.",
+            $"# Measured in {Figures.Count(fleet.Rounds, "round")}. A site's overhead is its latency and its other waits.",
+            "# If a site has no overhead, its node's own times were not available, and its speed includes those delays.",
             .. keepsData ? settings : StandIn(options with { Run = run }, fleet, settings),
             "devices { overhead = 0s, duration-sigma = 0.02, upload.median = 1e12, download.median = 1e12 }",
             "network.latency = 1ms",
             "fleet.sites = [",
-            .. fleet.Sites.Select(site => Line(nameOf(site.Key), site.Value, fleet, run, keepsData)),
+            .. fleet.Sites.Select(site => Line(nameOf(site.Key), site.Value, fleet, run, keepsData, view)),
             "]",
             .. ListCuts(fleet, nameOf),
             "",
@@ -96,7 +99,8 @@ internal static class MeasuredScenario
 
     private static long RowsOf(SiteEstimate site) => Math.Max(1, site.Examples);
 
-    private static string Line(string name, SiteEstimate site, FleetEstimate fleet, RunOptions run, bool keepsData)
+    private static string Line(
+        string name, SiteEstimate site, FleetEstimate fleet, RunOptions run, bool keepsData, MachineView view)
     {
         LocalTraining local = run.Local;
         double examples = Math.Min(
@@ -107,16 +111,14 @@ internal static class MeasuredScenario
         examples += keepsData && local.Automatic is { Validates: true }
             ? RowsOf(site) / (3.0 * AutomaticTask.FoldsFor(RowsOf(site))) : 0;
         bool isTimed = site.TimedTasks > 0;
-        double transfer = ParticipationReport.TransferSeconds(fleet, site, run);
-        double FindFullSeconds(double taken, double work) => Math.Max(Math.Max(0.01 * taken, taken - transfer) / work, 1e-6);
-        (double From, double Seconds)[] phases =
-            [.. SpeedPhase.Settle(site.Phases).Select(phase => (phase.From, FindFullSeconds(phase.Seconds, phase.Work)))];
-        double seconds = isTimed ? FindFullSeconds(site.MeanSeconds, site.MeanWork) : 2 * Math.Max(0.5, site.OverdueSeconds);
-        seconds = phases.Length > 1 ? phases.Min(phase => phase.Seconds) : seconds;
-        string[] slowdowns = phases.Length > 1 ? [.. ListSlowdowns(phases, seconds)] : [];
+        var split = new TaskSplit(site, ParticipationReport.TransferSeconds(fleet, site, run), view);
+        (double From, double Seconds)[] phases = split.ListFullTasks();
+        double seconds = isTimed ? phases.Min(phase => phase.Seconds) : 2 * Math.Max(0.5, site.OverdueSeconds);
+        string[] slowdowns = [.. ListSlowdowns(phases, seconds)];
         string[] outages = [.. site.Presence.Skip(1).Chunk(2).Where(pair => pair is [_] || pair[1] - pair[0] > PeriodSecondsMin)
             .Select(pair => $"\"{pair[0]:0.##}s..{(pair is [_, var end] ? $"{end:0.##}s" : "")}\"")];
         return $"  {{ name = {JsonValue.Create(name).ToJsonString()}, speed = {examples / seconds:0.####}"
+            + (split.DelaySeconds is { } delay ? $", overhead = {1000 * delay:0}ms" : "")
             + (site.UploadBytesPerSecond is { } up ? $", upload = {Math.Ceiling(up):0}" : "")
             + (site.DownloadBytesPerSecond is { } down ? $", download = {Math.Ceiling(down):0}" : "")
             + (site.Presence is [> 0 and var joins, ..] ? $", joins = {joins:0.##}s" : "")

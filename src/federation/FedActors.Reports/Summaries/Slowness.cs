@@ -67,7 +67,7 @@ internal sealed class Slowness(FleetEstimate fleet, RunOptions run)
             return;
         }
 
-        site.Tasks = tasks;
+        (site.Tasks, site.Phases) = (tasks, SpeedPhase.AddReport(site.Phases, tasks));
         if (IsStraggling(fleet, number) && new Slowness(fleet, run).CompareTasks(site) is not SlowCause.Unknown and var cause)
         {
             site.LastSlowCause = cause;

@@ -12,6 +12,10 @@ internal sealed record SpeedPhase(double From, int Tasks, double Seconds, double
 
     private const int PhasesMax = 20;
 
+    /// <summary>The share of a task's time that the node has reported as training; null if it has not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? TrainingShare { get; init; }
+
     private double FullSeconds => Seconds / Work;
 
     /// <summary>Returns the phases with one more task. Only the last phase can be too short to count.</summary>
@@ -31,6 +35,12 @@ internal sealed record SpeedPhase(double From, int Tasks, double Seconds, double
         return [.. settled, task];
     }
 
+    /// <summary>Notes a node's latest tasks in the last phase, once that is long enough to contain them.</summary>
+    public static IReadOnlyList<SpeedPhase> AddReport(IReadOnlyList<SpeedPhase> phases, IReadOnlyList<TaskTimes> tasks) =>
+        phases is [.., { Tasks: >= TasksMin } last] && TaskTimes.FindTypical(tasks) is { TotalSeconds: > 0 } typical
+            ? [.. phases.SkipLast(1), last with { TrainingShare = typical.TrainingSeconds / typical.TotalSeconds }]
+            : phases;
+
     /// <summary>Adds a last phase that is too short to the one before it, or drops it if it is the only one.</summary>
     public static IReadOnlyList<SpeedPhase> Settle(IReadOnlyList<SpeedPhase> phases) => phases switch
     {
@@ -45,6 +55,10 @@ internal sealed record SpeedPhase(double From, int Tasks, double Seconds, double
     private SpeedPhase Merge(SpeedPhase later)
     {
         double share = (double)later.Tasks / (Tasks + later.Tasks);
-        return new(From, Tasks + later.Tasks, double.Lerp(Seconds, later.Seconds, share), double.Lerp(Work, later.Work, share));
+        return this with
+        {
+            Tasks = Tasks + later.Tasks, Seconds = double.Lerp(Seconds, later.Seconds, share),
+            Work = double.Lerp(Work, later.Work, share),
+        };
     }
 }
