@@ -90,7 +90,8 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
             : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
         if (SuggestsAuto)
         {
-            yield return "With --model auto, a run plans its features and compares several models, which often predicts better.";
+            // docs/reference/automatic-model.md has the source of this figure.
+            yield return "--model auto usually predicts better: on 15 tables new to it, the median loss was 13 % lower.";
         }
 
         string[] notices = [.. plan.Costs, .. RunText.DescribeVisibility(plan.Run), .. RunText.DescribeDepartures(plan.Run)];
