@@ -16,7 +16,7 @@ public sealed class MeasuredDelayTests
     private static readonly string[] Settings =
     [
         "fleet.sites=[{ name = s0, speed = 200000 }, { name = s1, speed = 200000 }, { name = s2, speed = 800 },"
-            + " { name = s3, speed = 200000, slowdowns = [\"10s..25s x100\"] }]",
+            + " { name = s3, speed = 200000, slowdowns = [\"10s..30s x400\"] }]",
         "data.centres=4", "partition.kind=iid", "run.rounds=30", "run.deadline=1d", "devices.overhead=0s",
         "devices.duration-sigma=0.02", "network.latency=150ms",
     ];
@@ -31,6 +31,7 @@ public sealed class MeasuredDelayTests
         Assert.All(Read(text, @"speed = ([\d.]+)").Zip([200_000, 200_000, 800, 200_000]),
             speed => Assert.InRange(speed.First / speed.Second, 0.67, 1.5));
         Assert.Equal(4, Read(text, @"overhead = (\d+)ms").Count(delay => delay is >= 300 and <= 1200));
+        Assert.InRange(Assert.Single(Read(text, @"s x([\d.]+)")), 400 / 1.5, 400 * 1.5);
     }
 
     [Fact]
