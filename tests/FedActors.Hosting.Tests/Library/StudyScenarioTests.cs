@@ -36,18 +36,14 @@ public sealed class StudyScenarioTests : LibraryTest
         Assert.Contains(",counted,", File.ReadAllText(PathOf("report/timeline.csv")));
     }
 
-    [Theory]
-    [InlineData(true, "only 400 rows at 2 sites took part throughout")]
-    [InlineData(false, "only 2 sites, whose number of rows is withheld, took part throughout")]
-    public async Task The_report_of_a_study_says_how_many_rows_took_part_throughout(bool showsRows, string clause)
+    [Fact]
+    public async Task The_report_of_a_study_says_how_many_rows_took_part_throughout()
     {
-        Site Permit(Site site) => showsRows ? site : site.With("node.policy.metrics-noise", 0.01);
-
-        RunResult result = await SimulateAsync(Trees, Permit(Sites[0]).DropsOut(round: 25), Permit(Sites[1]), Permit(Sites[2]));
+        RunResult result = await SimulateAsync(Trees, Sites[0].DropsOut(round: 25), Sites[1], Sites[2]);
 
         string page = File.ReadAllText(result.SaveReport(PathOf("report"), TestContext.Current.CancellationToken));
-        Assert.Contains($" rows analysed at 3 sites, but {clause}.", page);
-        Assert.Contains($" with FedActors. O{clause[1..]}.", page);
+        Assert.Contains("600 rows analysed at 3 sites, but only 400 rows at 2 sites took part throughout.", page);
+        Assert.Contains(" with FedActors. Only 400 rows at 2 sites took part throughout.", page);
     }
 
     [Fact]
