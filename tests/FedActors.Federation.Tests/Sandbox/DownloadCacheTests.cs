@@ -119,6 +119,17 @@ public sealed class DownloadCacheTests
         Assert.Contains(forResearcher, failure.Kind.Describe());
     }
 
+    [Fact]
+    public void Without_the_sandbox_a_failed_download_names_the_variable_of_a_cache()
+    {
+        using var site = new ConfinedSite { IsCarried = false };
+
+        TrainerException failure = site.FailureOf("import fedactors\nraise ConnectionError('no made/up')");
+
+        Assert.Matches("made/up.*HF_HOME", failure.Message);
+        Assert.DoesNotContain("sandbox", failure.Message);
+    }
+
     private static ConfinedSite CreateSite(string variable, string settings)
     {
         var site = new ConfinedSite { Settings = settings };

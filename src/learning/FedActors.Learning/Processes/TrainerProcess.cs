@@ -303,15 +303,16 @@ internal sealed class TrainerProcess : TrainerWorker
             if (frame.Kind == FrameKind.Failed)
             {
                 TrainerMessage.Failed failed = TrainerAnswers.Parse(frame.Text, TrainerJson.Default.Failed);
-                SandboxLack? lack = LimitsPaths ? SandboxLack.Find(failed) : null;
+                SandboxLack? lack = SandboxLack.Find(failed);
                 failed = _command.IsCarried ? new(TrainerAnswers.Printable(failed.Reason)) : failed;
                 IsBusy = false;
-                if (lack is not null)
+                if (lack is not null && LimitsPaths)
                 {
                     throw DescribeLack(lack, failed.Reason, isOver: false);
                 }
 
-                throw new TrainerException(failed.Reason, isOver: false, failed.IsShareable ? failed.Reason : null)
+                string advised = SandboxLack.AdviseOutside(lack, failed.Reason);
+                throw new TrainerException(advised, isOver: false, failed.IsShareable ? failed.Reason : null)
                 {
                     NeedsSettings = failed.NeedsSettings, Output = _words.Tail(),
                 };
@@ -382,11 +383,13 @@ internal sealed class TrainerProcess : TrainerWorker
                 + "task in fedactors.tasks(model):\""
             : $"ended with exit code {_process.ExitCode}";
         string last = _words.Last(), told = $"the trainer process {reason}";
-        if (ended is null && LimitsPaths && SandboxLack.Find(_process.ExitCode) is { } lack)
+        SandboxLack? lack = ended is null ? SandboxLack.Find(_process.ExitCode) : null;
+        if (lack is not null && LimitsPaths)
         {
             return DescribeLack(lack, last, isOver: true);
         }
 
+        last = SandboxLack.AdviseOutside(lack, last);
         return new TrainerException($"{told}{(last.Length > 0 ? $"; its last output was: {last}" : "")}", isOver: true,
             _command.IsCarried ? kind.Describe() : told)
         {
