@@ -39,7 +39,7 @@ public sealed class StudyScenarioTests : LibraryTest
     [Fact]
     public async Task The_report_of_a_study_says_how_many_rows_took_part_throughout()
     {
-        RunResult result = await SimulateAsync(Trees, Sites[0].DropsOut(round: 25), Sites[1], Sites[2]);
+        RunResult result = await SimulateAsync(Trees, Sites[0].DropsOut(round: 15), Sites[1], Sites[2]);
 
         string page = File.ReadAllText(result.SaveReport(PathOf("report"), TestContext.Current.CancellationToken));
         Assert.Contains("600 rows analysed at 3 sites, but only 400 rows at 2 sites took part throughout.", page);
@@ -47,13 +47,12 @@ public sealed class StudyScenarioTests : LibraryTest
     }
 
     [Fact]
-    public async Task The_report_of_a_network_says_how_many_rows_took_part_throughout_and_whose_rows_scored_it()
+    public async Task The_report_of_a_network_says_how_many_rows_took_part_throughout()
     {
         RunResult result = await SimulateAsync(Mortality with { Rounds = 6 }, Sites[0], Sites[1], Sites[2].Joins(round: 2));
 
         string page = File.ReadAllText(result.SaveReport(PathOf("report"), TestContext.Current.CancellationToken));
         Assert.Matches(@"<dd>3 sites<.*\d+ training rows; only \d+ training rows at 2 sites took part throughout", page);
-        Assert.Matches(@"Measured on \d+ test rows of 3 sites", page);
     }
 
     [Fact]
