@@ -1,4 +1,6 @@
 using FedActors.Analyses.Features;
+using FedActors.Analyses.Fitters.Boosting;
+using FedActors.Analyses.Fitters.Contests;
 using FedActors.Analyses.Results;
 using FedActors.Core.Findings;
 using static FedActors.Federation.Tests.Contests.MadeUpSeries;
@@ -60,6 +62,20 @@ public sealed class ForecastBaselineTests
         ContestTrial trial = Wards with { Tables = AtSites(site => Admit(site, unrelatedFrom: 100, unrelatedUntil: 165)) };
 
         Assert.InRange(trial.Run().Contest.Winner.Share ?? 1, 0.01, 0.3);
+    }
+
+    // Repeating beats smoothing, and the correction has no lead in the latest fold. Chance explains a gain of a tenth.
+    [Theory]
+    [InlineData(60, true)]
+    [InlineData(85, false)]
+    public void An_unsteady_correction_replaces_repeating_only_if_it_clearly_gains_overall(double earlier, bool isKept)
+    {
+        double[][] squares = [[100, 100, 100, 100], [90, 90, 90, 90], [200, 200, 200, 200], [90, earlier, earlier, earlier]];
+        FoldTrial[] folds = [.. Enumerable.Range(0, 4).Select(fold => new FoldTrial(fold, Rows: 100, Sites: 3))];
+
+        (int best, double? share) = ChallengeStage.Choose(squares, folds, rows: 400, hasKnown: false);
+
+        Assert.Equal(isKept ? (3, 0.667) : ((int)SimpleMethod.LastValue, (double?)null), (best, share));
     }
 
     [Fact]

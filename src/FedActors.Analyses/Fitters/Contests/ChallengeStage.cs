@@ -81,7 +81,7 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
         var loss = new ModelLoss(plan.Label, Link.Identity);
         double[] losses = Array.ConvertAll(squares, folds => loss.Standardise(folds.Sum() / rows));
         Ranking learnt = state.Ranking.Rescore(losses[^1]);
-        (int best, double? share) = Choose(squares, state.Setup.Folds, rows);
+        (int best, double? share) = Choose(squares, state.Setup.Folds, rows, hasKnown: problem.Options.Known is not []);
         Candidate correction = learnt.Winner with { Share = share };
         Candidate[] entrants = [.. Simple.Zip(losses, (kind, own) => new Candidate(kind, own)), correction];
         if (best < Simple.Length && LosesLately(squares, state.Setup.Folds))
@@ -101,10 +101,11 @@ internal sealed class ChallengeStage(ContestProblem problem) : IContestStage<Cha
     }
 
     /// <summary>Returns the winner's place among the entrants, and its <see cref="Candidate.Share"/>.</summary>
-    private (int Best, double? Share) Choose(double[][] squares, FoldTrial[] folds, long rows)
+    /// <param name="squares">Each entrant's squared errors in each fold, beginning with the latest.</param>
+    public static (int Best, double? Share) Choose(double[][] squares, FoldTrial[] folds, long rows, bool hasKnown)
     {
         int correction = Entrants - 1, simple = Enumerable.Range(0, Simple.Length).MinBy(at => squares[at].Sum());
-        double chance = (problem.Options.Known is [] ? SearchedChanceRows : ChanceRows) / rows;
+        double chance = (hasKnown ? ChanceRows : SearchedChanceRows) / rows;
         if (MeasureLead(squares[correction], squares[simple]) > chance)
         {
             return (correction, null);
