@@ -73,6 +73,21 @@ public sealed class ChangingSitesTests
         Assert.Equal((4, 240, 240), CountAfterDeath(query => query.IsScoring));
     }
 
+    [Theory]
+    [InlineData(SitePermissions.FiguresBySite, "only 180 rows at 3 sites took part throughout")]
+    [InlineData(SitePermissions.None, "only 3 sites, whose number of rows is withheld, took part throughout")]
+    public void Rows_that_took_part_throughout_come_only_from_published_counts(SitePermissions permitted, string expected)
+    {
+        var trial = new ContestTrial($"{Number}, data.test-share = 0", [.. Enumerable.Range(0, 4).Select(Products)])
+        {
+            Kind = "trees", CellMin = 1, Permissions = permitted,
+        };
+
+        ModelBasis basis = StudyBasis.Read(Run(trial, (round, _) => round < 25 ? "1111" : "1110").Study);
+
+        Assert.Equal(expected, basis.DescribeThroughout());
+    }
+
     [Fact]
     public void Trees_that_win_alone_lack_a_site_that_fitted_only_the_linear_candidates()
     {
