@@ -84,6 +84,9 @@ public sealed class StatusCommandTests
         List<string> lines = SeedStatusText.Render(Leading, Now, centres);
         Assert.Contains("run trial: waiting, 7 of 10 rounds committed, accuracy 87.5 % on 96 test rows of 2 sites, the last model", lines);
         Assert.Contains("sites: 2 of 2 sites took part, each 7 times", lines);
+        Assert.Contains(
+            "sites: 2 of 3 sites took part, each at most 7 times",
+            SeedStatusText.Render(Leading, Now, centres with { Centres = 3, CountedLeast = 0 }));
         Assert.EndsWith("on 96 test rows of 2 sites, the model of round 7", RunLine(centres with { MetricsCentres = 2, MetricsRound = 7 }));
         Assert.EndsWith(
             "on 96 test rows of 1 of 2 sites (bonn), the model of round 6 (`model export` returns the model of round 7)",

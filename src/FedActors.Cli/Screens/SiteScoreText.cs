@@ -16,13 +16,23 @@ internal static class SiteScoreText
     public static string Line(CentresSummary centres)
     {
         string part = centres.TookPart == 0 ? Figures.Count(centres.Centres, "site")
-            : $"{centres.TookPart} of {centres.Centres} sites "
-            + "took part, each "
-            + $"{(centres.CountedLeast == centres.CountedMost ? "" : $"{centres.CountedLeast} to ")}{Figures.Count(centres.CountedMost, "time")}";
+            : $"{centres.TookPart} of {centres.Centres} sites took part, each {DescribeTimes(centres)}";
         string on = centres.MeasuredOn == "train" ? " on their own training rows" : "";
         string? global = Apart($"accuracy{on}", centres, centres.Accuracy, isShare: true) ?? Apart($"loss{on}", centres, centres.Loss, isShare: false);
         string? own = Apart("accuracy of their own models", centres, centres.PersonalAccuracy, isShare: true) ?? Apart("loss of their own models", centres, centres.PersonalLoss, isShare: false);
         return string.Join("; ", new[] { part, global, WorstAuc(centres), own, Models(centres) }.OfType<string>());
+    }
+
+    /// <summary>The least count is 0 if any site did not take part, so it then says nothing about those that did.</summary>
+    private static string DescribeTimes(CentresSummary centres)
+    {
+        string most = Figures.Count(centres.CountedMost, "time");
+        if (centres.CountedLeast == centres.CountedMost)
+        {
+            return most;
+        }
+
+        return centres.CountedLeast == 0 ? $"at most {most}" : $"{centres.CountedLeast} to {most}";
     }
 
     /// <summary>
