@@ -16,7 +16,6 @@ internal sealed class FolderRehearsal(LocalFederation federation)
     private static readonly string[] BeyondReview =
     [
         "node.policy.approval", "node.policy.require-project", "node.policy.rounds-per-day", "node.policy.models",
-        "node.policy.dimensions",
     ];
 
     /// <summary>Returns the run file that a command's argument names, and adds the sites if it names a folder.</summary>

@@ -8,7 +8,7 @@ internal static class TrustCommands
 {
     private static readonly Argument<string> Name = new("PROJECT") { Description = "A project that this site has approved." };
     private static readonly Option<string[]> People =
-        Options.Several("--person", "NAME", "Only this researcher. Can be repeated. Default: all of them.");
+        Options.Several("--person", "NAME", "Only this researcher, instead of all of them.");
 
     public static Command BuildTrust() => Build(
         "trust", "Run the code that a project's present researchers sign without reviewing it. The sandbox still applies.",
