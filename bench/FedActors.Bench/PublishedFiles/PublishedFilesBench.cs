@@ -1,6 +1,7 @@
 using FedActors.Bench.Cluster;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Python;
+using FedActors.Bench.Quality;
 using FedActors.Data.Published;
 
 namespace FedActors.Bench.PublishedFiles;
@@ -20,6 +21,12 @@ internal static class PublishedFilesBench
         if (DatasetLocation.Find("published") is not { } data || !Directory.Exists(Path.Combine(data, half)))
         {
             report.Skip("published files", $"it needs the files of {half}.json in published/{half} under FEDACTORS_DATA");
+            return;
+        }
+
+        if (!QualityPeer.AreInstalled("pandas", "sklearn", "lightgbm"))
+        {
+            report.Skip("published files", "it needs a Python with pandas, sklearn and lightgbm; FEDACTORS_PYTHON selects it");
             return;
         }
 

@@ -82,12 +82,9 @@ class Session:
     uses_cluster: bool
 
     def attempt(self, name: str, settings: Settings, write: Callable[[Path, list[Row]], None]) -> Attempt:
-        attempt, folder = Attempt(), self.folder / name
-        folder.mkdir(parents=True)
-        for site, rows in self.division.training.items():
-            write(folder / f"{site}.csv", rows)
+        attempt, folder = Attempt(), self.write_sites(name, write)
         try:
-            attempt.output = self.train(folder, settings)
+            attempt.output = self.train(folder, settings, model="auto")
             metadata = read_metadata(folder / "out" / "model.safetensors")
             plan = json.loads(metadata["fedactors.plan"])["plan"]
             result = json.loads((folder / "out" / "result.json").read_text("utf-8"))
@@ -99,23 +96,40 @@ class Session:
             attempt.refusal = str(refusal)
         return attempt
 
-    def train(self, folder: Path, settings: Settings) -> str:
+    def attempt_default(self, settings: Settings, write: Callable[[Path, list[Row]], None]) -> Attempt:
+        """Gives only the loss of the model that `init` chooses without `--model`."""
+        folder = self.write_sites("default", write)
+        try:
+            self.train(folder, settings, model=None)
+            return Attempt(loss=self.score(folder, write))
+        except Refusal as refusal:
+            return Attempt(refusal=str(refusal))
+
+    def write_sites(self, name: str, write: Callable[[Path, list[Row]], None]) -> Path:
+        folder = self.folder / name
+        folder.mkdir(parents=True)
+        for site, rows in self.division.training.items():
+            write(folder / f"{site}.csv", rows)
+        return folder
+
+    def train(self, folder: Path, settings: Settings, model: str | None) -> str:
         """Leaves the results in the folder `out`, and returns what the commands have printed."""
         port = ["--port", str(find_free_port())] if self.uses_cluster else []
-        output = self.run(folder, "init", "--to", "study", *port, *self.list_options(settings))
+        output = self.run(folder, "init", "--to", "study", *port, *self.list_options(settings, model))
         if not self.uses_cluster:
             return output + self.run(folder, "simulate", "study", "--out", "out", "--threads", "1")
         output += self.run(folder, "up", "study", "--exit-when-run-ends")
         (folder / "study" / "results" / "study").rename(folder / "out")
         return output
 
-    def list_options(self, settings: Settings) -> list[str]:
+    def list_options(self, settings: Settings, model: str | None) -> list[str]:
         source = self.source
         options = [*(f"{site}={site}.csv" for site in self.division.training), "--label", source.label]
         if source.horizon:
             options += ["--horizon", source.horizon]
         else:
-            options += ["--model", "auto", *(["--regression"] if source.label_kind == "number" else [])]
+            options += ["--model", model] if model else []
+            options += ["--regression"] if source.label_kind == "number" else []
         for path, value in settings.items():
             options += ["--set", f"{path}={json.dumps(value, ensure_ascii=False)}"] if value else []
         return options

@@ -12,8 +12,8 @@ from random import Random
 from typing import NamedTuple
 
 from attempts import SECONDS_MAX, find_free_port
+from figures import Figure, create_figure
 from people_formats import FORMATS
-from published_files import Figure, create_figure
 
 SITES = ("north", "south", "west")
 ROWS = 1500

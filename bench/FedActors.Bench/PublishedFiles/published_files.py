@@ -8,23 +8,17 @@ import statistics
 import sys
 import tempfile
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any
 
 import manifest
 import trial
+from figures import Figure, create_figure
 from trial import Outcome
 
-Figure = dict[str, Any]
 CLOSE_RATIO, FAR_RATIO = 1.02, 1.1
 WITHHELD_RATIO, ALLOWED_RATIO = 1.5, 1.01
-
-
-def create_figure(what: str, value: float, unit: str, notes: Iterable[str] = (), **mark: float) -> Figure:
-    known = value if math.isfinite(value) else None
-    return {"what": what, "value": known, "unit": unit, "note": "; ".join(notes) or None, **mark}
 
 
 def find_percent(part: int, whole: int) -> float:
@@ -58,6 +52,25 @@ def list_figures(outcomes: list[Outcome]) -> Iterator[Figure]:
     false = Counter(warning.kind for warning in warnings if not warning.is_true)
     yield create_figure("false warnings among all", find_percent(false.total(), max(len(warnings), 1)), "%",
                         [f"{false.total()} of {len(warnings)}", *(f"{kind} {count}" for kind, count in false.items())], atMost=10)
+    yield from compare_models([each for each in outcomes if not each.is_series])
+
+
+def compare_models(tables: list[Outcome]) -> Iterator[Figure]:
+    """A table without one of the two losses counts as the worst."""
+    def compare(what: str, ratios: dict[str, float]) -> Iterator[Figure]:
+        known = {name: math.inf if math.isnan(ratio) else ratio for name, ratio in ratios.items()}
+        worst = max(known, key=known.__getitem__)
+        notes = (f"{name} {ratio:.3f}" for name, ratio in ratios.items())
+        yield create_figure(f"{what}, median", statistics.median(known.values()), "times", notes)
+        yield create_figure(f"{what}, worst table", known[worst], "times", [worst])
+
+    if not tables:
+        return
+    yield from compare("auto over the pooled peer", {each.name: each.loss / each.pooled_loss for each in tables})
+    yield from compare("the default over the pooled peer", {each.name: each.default_loss / each.pooled_loss for each in tables})
+    yield from compare("auto over the default", {each.name: each.loss / each.default_loss for each in tables})
+    mean = statistics.geometric_mean(each.allowed_loss / each.pooled_loss for each in tables)
+    yield create_figure("loss after the pasted answers over the pooled peer, mean", mean, "times", atMost=ALLOWED_RATIO)
 
 
 def compare_builds(own: list[Outcome], other: list[Outcome]) -> Iterator[Figure]:
@@ -78,6 +91,7 @@ def describe_outcome(outcome: Outcome) -> str:
     return "\n  ".join([
         f"{outcome.name}: loss {outcome.loss:.5g}, {outcome.allowed_loss:.5g} after the pasted answers, "
         f"and {outcome.right_loss:.5g} with the right columns",
+        *([] if outcome.is_series else [f"the default has {outcome.default_loss:.5g}, and the peer {outcome.pooled_loss:.5g}"]),
         *(f"refused by {refusal}" for refusal in outcome.refusals),
         *outcome.failures,
         *([f"read otherwise: {', '.join(outcome.misread)}"] if outcome.misread and not outcome.is_series else []),

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import messages
 import planted
+import pooled
 from attempts import Attempt, Session, Settings
 from manifest import FEATURES, IDENTIFIERS, Source
 from site_files import PublishedFile
@@ -26,6 +27,9 @@ class Outcome:
     withheld: list[str] = field(default_factory=list)
     warnings: list[messages.JudgedWarning] = field(default_factory=list)
     right_loss: float = math.nan
+    # These are known only for a table. The default model has the settings of `loss`.
+    default_loss: float = math.nan
+    pooled_loss: float = math.nan
     # Why a further run, which only the ratio needs, has failed.
     failures: list[str] = field(default_factory=list)
 
@@ -109,6 +113,10 @@ def try_file(file: PublishedFile, session: Session) -> Outcome:
         attempt = session.attempt("without-leaks", settings | {"data.ignored": source.leaks}, file.write)
         outcome.failures += [f"the run without leaks was refused by {attempt.refusal}"] if attempt.refusal else []
     outcome.loss, outcome.misread = attempt.loss, find_misread(session, attempt)
+    if not source.horizon:
+        default = session.attempt_default(settings | {"data.ignored": source.leaks}, file.write)
+        outcome.default_loss = default.loss
+        outcome.failures += [f"the default model was refused by {default.refusal}"] if default.refusal else []
     if offered:
         allowed = {"data.csv.categorical": [*settings.get("data.csv.categorical", []), *offered], "data.ignored": source.leaks}
         attempt = session.attempt("allowed", settings | allowed, file.write)
@@ -135,7 +143,8 @@ def try_builds(source: Source, data: Path, programs: list[list[str]], folder: Pa
     outcomes = [try_file(file, session) for session in sessions]
     is_right = outcomes[0].has_model and not outcomes[0].misread
     right = Attempt(loss=outcomes[0].loss) if is_right else try_right_columns(file, sessions[0])
+    pooled_loss = math.nan if source.horizon else pooled.measure_pooled(source, division)
     for outcome in outcomes:
-        outcome.right_loss = right.loss
+        outcome.right_loss, outcome.pooled_loss = right.loss, pooled_loss
         outcome.failures += [f"the right columns were refused by {right.refusal}"] if right.refusal else []
     return outcomes

@@ -60,7 +60,7 @@ internal sealed class QualityPeer : IDisposable
         _folder.Delete(recursive: true);
     }
 
-    private static bool AreInstalled(string[] modules)
+    public static bool AreInstalled(params string[] modules)
     {
         try
         {
