@@ -30,7 +30,8 @@ public sealed class RareEventTests : IDisposable
     public void The_end_of_a_run_says_on_which_rows_it_was_measured_and_how_few_events_were_found()
     {
         string output = CliProcess.Run(_directory.Path, "run", "rare.conf").Output;
-        Assert.Matches("(?m)^accuracy 9[0-9.]+ %, loss 0[.][0-9]+ on 600 test rows, the model of round [0-9]+$", output);
+        Assert.Matches(
+            "(?m)^accuracy 9[0-9.]+ %, loss 0[.][0-9]+ on 600 test rows that no site has, the model of round [0-9]+$", output);
         Assert.Matches("(?m)^AUC 0[.][6-9][0-9]+, F1 ", output);
         Assert.Matches("(?m)^ +event +[0-9]+ +[0-3] ", output);
     }

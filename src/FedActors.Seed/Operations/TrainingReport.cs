@@ -69,7 +69,7 @@ internal sealed class TrainingReport(SeedView view, FederationOptions options, R
             .With(sites with { Summary = null });
         return summary with
         {
-            IsOfCluster = true,
+            TestOwner = sites.Metrics is null ? TestOwner.SeedNode : TestOwner.ReportingSites,
             WallSeconds = log.Seconds,
             MeasuredRound = sites.MetricsRound ?? summary.MeasuredRound,
             MeasuredOn = sites.Metrics is null ? summary.MeasuredOn : "test",

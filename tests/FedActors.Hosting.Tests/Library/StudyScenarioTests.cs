@@ -47,12 +47,13 @@ public sealed class StudyScenarioTests : LibraryTest
     }
 
     [Fact]
-    public async Task The_report_of_a_network_says_how_many_rows_took_part_throughout()
+    public async Task The_report_of_a_network_says_how_many_rows_took_part_throughout_and_whose_rows_scored_it()
     {
         RunResult result = await SimulateAsync(Mortality with { Rounds = 6 }, Sites[0], Sites[1], Sites[2].Joins(round: 2));
 
         string page = File.ReadAllText(result.SaveReport(PathOf("report"), TestContext.Current.CancellationToken));
         Assert.Matches(@"<dd>3 sites<.*\d+ training rows; only \d+ training rows at 2 sites took part throughout", page);
+        Assert.Matches(@"Measured on the sites&apos; \d+ test rows", page);
     }
 
     [Fact]

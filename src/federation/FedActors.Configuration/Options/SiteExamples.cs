@@ -31,13 +31,21 @@ internal record SiteExamples(
     /// <summary>The name of the site of each example of <see cref="Test"/>, or null.</summary>
     public string[]? TestKeys { get; init; }
 
+    /// <summary>Whether <see cref="Test"/> pools the sites' own examples. Otherwise, no site has them.</summary>
+    public bool TestsAtSites
+    {
+        get => field || (Names is not null && TestKeys is not null);
+        init;
+    }
+
     /// <summary>The groups of <see cref="Test"/> and of each <see cref="LocalTest"/>; null without groups.</summary>
     public (int[] Pooled, int[][] Local)? HeldOutGroups { get; init; }
 
     /// <inheritdoc cref="ModelEvidence.GroupSize"/>
     public int GroupSize => HeldOutGroups is { Pooled: var groups } ? People.Of(groups).RowsTypical : 1;
 
-    public static SiteExamples Wrap(SiteSets sets) => new(sets.Train, sets.PooledTest, sets.Test, ClassNames: null);
+    public static SiteExamples Wrap(SiteSets sets) =>
+        new(sets.Train, sets.PooledTest, sets.Test, ClassNames: null) { TestsAtSites = true };
 
     /// <summary>Returns the findings on the data, for the run's summary.</summary>
     public virtual Finding[] CheckData(FederationOptions run) => [];

@@ -52,7 +52,8 @@ internal sealed record UnscoredRun(
             ?? CentreSurvey.Take(
                 Task, Participation, WithholdsSiteScores ? null : Model, Contributions, Summary.Threads, Personal);
         ModelMetrics? pooled = disclosed is null ? test?.Metrics(Task.ClassNames) : sites.Metrics;
-        RunSummary summary = Summary.Measured(pooled, "test").With(DescribeSites(sites));
+        TestOwner owner = FindTestOwner(isDisclosed: disclosed is not null, isPersonal: personal is not null);
+        RunSummary summary = (Summary.Measured(pooled, "test") with { TestOwner = owner }).With(DescribeSites(sites));
         summary = personal?.Main is { } own ? ReplaceTestScores(summary, own) : summary;
 
         ModelEvidence evidence = Log.GatherEvidence(Run) with
@@ -84,6 +85,16 @@ internal sealed record UnscoredRun(
         {
             Quality = result.RenderSummary(), Leak = result.Leak, Approximate = result.Approximate, Basis = view.Basis,
         };
+    }
+
+    private TestOwner FindTestOwner(bool isDisclosed, bool isPersonal)
+    {
+        if (isDisclosed)
+        {
+            return TestOwner.ReportingSites;
+        }
+
+        return isPersonal ? TestOwner.Sites : Task.TestOwner;
     }
 
     /// <summary>The rounds have tested the global model.</summary>

@@ -25,6 +25,7 @@ internal static class DenseTask
         return FederatedTask.Of(options, centres, first) with
         {
             Evaluator = CreateEvaluator(options, spec, part, examples),
+            TestOwner = FederatedTask.FindTestOwner(examples),
             Part = part,
             Rest = part?.Rest(),
             ClassNames = examples.ClassNames,

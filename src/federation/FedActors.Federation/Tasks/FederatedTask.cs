@@ -15,6 +15,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>Evaluates models on the pooled test examples; null if there are none.</summary>
     public IEvaluator? Evaluator { get; init; }
 
+    /// <summary>Who has the test examples of <see cref="Evaluator"/>.</summary>
+    public TestOwner TestOwner { get; init; }
+
     /// <summary>Passes the final scores through the rules of real sites; null if no site withholds any.</summary>
     public ScoreDisclosing? Disclose { get; init; }
 
@@ -126,6 +129,8 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
         Strategy strategy = RunStrategy.Create(options, first.Shape);
         return new FederatedTask(sites, SharedLayout.Extended(first, strategy), strategy, options.Data.Centres);
     }
+
+    public static TestOwner FindTestOwner(SiteExamples examples) => examples.TestsAtSites ? TestOwner.Sites : TestOwner.NoSite;
 
     /// <summary>Returns a task with the same data, model and evaluator, but with the strategy from the given options.</summary>
     public FederatedTask WithStrategyOf(FederationOptions options)

@@ -82,6 +82,7 @@ internal static class ProcessTask
             return FederatedTask.Of(options, centres, first) with
             {
                 Evaluator = centres.Pooled(first.Dimension),
+                TestOwner = centres.FindTestOwner(),
                 ClassNames = examples?.ClassNames,
                 Card = DescribeModel(options, examples),
                 ChartPartition = examples is null ? null : examples.Picture,
@@ -333,6 +334,16 @@ internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? exa
             set => new ProcessTrainer(processes, site, set, secrets),
             set => new ProcessEvaluator(processes, site, set) { WantsOnlyLoss = true },
             (set, model) => new ProcessEvaluator(processes, site, set).MeasureStatistics(model)));
+
+    public TestOwner FindTestOwner()
+    {
+        if (examples is not null)
+        {
+            return FederatedTask.FindTestOwner(examples);
+        }
+
+        return processes.Ready.TestsPerSite ? TestOwner.Sites : TestOwner.TrainingCode;
+    }
 
     public IEvaluator? EvaluatorOf(ClientId client) => Part(client, examples?.LocalTest[client.Value], isTraining: false);
 

@@ -101,11 +101,12 @@ internal static class MetricText
     {
         string? rows = summary switch
         {
-            { Metrics: { } metrics, Centres: { } sites } when sites.MetricsCentres < sites.Centres => Coverage(sites, metrics),
-            { MeasuredOn: "test", Metrics: { } metrics, Centres: { } sites } when ReferenceEquals(metrics, sites.Metrics) =>
-                Coverage(sites, metrics),
-            { IsOfCluster: true, Metrics: null } => RowsOfRound(summary.MeasuredOn, count: null),
-            _ => Rows(summary.MeasuredOn, summary.Metrics?.Examples),
+            { MeasuredOn: not "test" } => Rows(summary.MeasuredOn, summary.Metrics?.Examples),
+            { TestOwner: TestOwner.SeedNode } => SeedRows,
+            { TestOwner: TestOwner.NoSite } => $"{Rows("test", summary.Metrics?.Examples)} that no site has",
+            { TestOwner: TestOwner.TrainingCode } => $"the training code's {Rows("test", summary.Metrics?.Examples)}",
+            { TestOwner: TestOwner.ReportingSites, Metrics: { } metrics, Centres: { } sites } => Coverage(sites, metrics),
+            _ => $"the sites' {Rows("test", summary.Metrics?.Examples)}",
         };
         return rows is not null && summary.MeasuredRound is { } round ? $"{rows}, {Model(round)}" : rows;
     }

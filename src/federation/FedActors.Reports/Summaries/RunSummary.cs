@@ -23,9 +23,9 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MeasuredOn { get; init; }
 
-    /// <summary>Whether the run had a seed node, whose test rows are not the sites'.</summary>
+    /// <summary>Applies if <see cref="MeasuredOn"/> is <c>test</c>.</summary>
     [JsonIgnore]
-    public bool IsOfCluster { get; init; }
+    public TestOwner TestOwner { get; init; }
 
     /// <summary>The round of the model that the accuracy, loss and metrics refer to, or null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -202,7 +202,12 @@ internal sealed record RunSummary
             return summary with { IsOfCentres = true, Accuracy = centres.PersonalAccuracy?.Mean, Loss = centres.PersonalLoss?.Mean };
         }
 
-        return Metrics is null ? summary.Measured(centres.Metrics, centres.MeasuredOn) : summary;
+        if (Metrics is not null || centres.Metrics is null)
+        {
+            return summary;
+        }
+
+        return summary.Measured(centres.Metrics, centres.MeasuredOn) with { TestOwner = TestOwner.ReportingSites };
     }
 
     /// <summary>Returns a copy with the model's metrics.</summary>
