@@ -52,6 +52,16 @@ public sealed class BenchPageTests
         Assert.InRange(Page.Split([' ', '\n']).Count(word => word.Any(char.IsLetter)), 1, 2500);
 
     [Fact]
+    public void The_gain_that_init_states_for_auto_is_the_recorded_one()
+    {
+        double? ratio = Records["published-aside"].Rows.Single(row => row.What == "auto over the default, median").Value;
+
+        Assert.Contains(
+            $"the median loss was {100 * (1 - ratio):0} % lower", SourceTree.Read("src/FedActors.Cli/Local/InitSummary.cs"),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_page_of_methods_names_every_benchmark() => Assert.All(
         Regex.Matches(CatalogueSource, @"new\(""([\w-]+)"",").Select(entry => entry.Groups[1].Value),
         name => Assert.Contains($"`{name}`", SourceTree.Read("bench/README.md"), StringComparison.Ordinal));

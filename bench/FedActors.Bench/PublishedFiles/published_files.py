@@ -57,20 +57,20 @@ def list_figures(outcomes: list[Outcome]) -> Iterator[Figure]:
 
 def compare_models(tables: list[Outcome]) -> Iterator[Figure]:
     """A table without one of the two losses counts as the worst."""
-    def compare(what: str, ratios: dict[str, float]) -> Iterator[Figure]:
+    def compare(what: str, ratios: dict[str, float], has_marks: bool = False) -> Iterator[Figure]:
+        median_mark, worst_mark = ({"atMost": most} if has_marks else {} for most in (ALLOWED_RATIO, FAR_RATIO))
         known = {name: math.inf if math.isnan(ratio) else ratio for name, ratio in ratios.items()}
         worst = max(known, key=known.__getitem__)
         notes = (f"{name} {ratio:.3f}" for name, ratio in ratios.items())
-        yield create_figure(f"{what}, median", statistics.median(known.values()), "times", notes)
-        yield create_figure(f"{what}, worst table", known[worst], "times", [worst])
+        yield create_figure(f"{what}, median", statistics.median(known.values()), "times", notes, **median_mark)
+        yield create_figure(f"{what}, worst table", known[worst], "times", [worst], **worst_mark)
 
     if not tables:
         return
-    yield from compare("auto over the pooled peer", {each.name: each.loss / each.pooled_loss for each in tables})
+    allowed = {each.name: each.allowed_loss / each.pooled_loss for each in tables}
+    yield from compare("auto over the pooled peer", allowed, has_marks=True)
     yield from compare("the default over the pooled peer", {each.name: each.default_loss / each.pooled_loss for each in tables})
     yield from compare("auto over the default", {each.name: each.loss / each.default_loss for each in tables})
-    mean = statistics.geometric_mean(each.allowed_loss / each.pooled_loss for each in tables)
-    yield create_figure("loss after the pasted answers over the pooled peer, mean", mean, "times", atMost=ALLOWED_RATIO)
 
 
 def compare_builds(own: list[Outcome], other: list[Outcome]) -> Iterator[Figure]:

@@ -90,8 +90,8 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
             : $"The federation starts without a run. {federation.RunFile} is an example that {task}.";
         if (SuggestsAuto)
         {
-            // docs/reference/automatic-model.md has the source of this figure.
-            yield return "--model auto usually predicts better: on 15 tables new to it, the median loss was 13 % lower.";
+            // A test compares this figure with the record of bench published-aside.
+            yield return "--model auto usually predicts better: on 15 tables new to it, the median loss was 4 % lower.";
         }
 
         string[] notices = [.. plan.Costs, .. RunText.DescribeVisibility(plan.Run), .. RunText.DescribeDepartures(plan.Run)];
