@@ -123,4 +123,7 @@ public enum SitePermissions
     /// this site's own sums, as if they were unmasked. The node checks this permission.
     /// </summary>
     OwnSums = 16384,
+
+    /// <summary>Sending training updates without secure aggregation. The node checks this permission.</summary>
+    UnmaskedUpdates = 32768,
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Joining;
 
-/// <summary>The one question that <c>join</c> asks a new site about its joining and its later absences.</summary>
+/// <summary>The question that <c>join</c> asks a new site about its joining and its later absences.</summary>
 internal static class ConsentQuestion
 {
     /// <summary>Explains the decision, and returns the steward's answer, or null if there is none.</summary>
@@ -20,7 +20,8 @@ internal static class ConsentQuestion
         return answer;
     }
 
-    private static bool? Read(TextReader? answers, TextWriter output)
+    /// <summary>Returns null if nobody can be asked.</summary>
+    public static bool? Read(TextReader? answers, TextWriter output)
     {
         if (answers is null)
         {

@@ -122,6 +122,17 @@ internal static class JoinCommand
             }
 
             OfferProjects(kit, file, approved);
+            OfferUnmasked(node.Rules, file);
+        }
+    }
+
+    private static void OfferUnmasked(DataSetRules rules, string file)
+    {
+        bool isDecided = rules.Permissions.HasFlag(SitePermissions.UnmaskedUpdates)
+            || rules is { Approval: ApprovalMode.Manual } or { Policy.EncryptionRequired: true };
+        if (!isDecided && UnmaskedQuestion.Ask(file, Console.IsInputRedirected ? null : Console.In, Console.Out))
+        {
+            AppendSettings(file, $"\n{UnmaskedNotice.Settings}");
         }
     }
 

@@ -144,7 +144,12 @@ internal sealed class InitPlan
         + HoconText.Lines([.. site.Settings, .. NodeSettings])
         + "# Runs may compute their own conditions and derived columns, unless these single out a few rows.\n"
         + "node.policy.permissions += expressions\n"
-        + (WritesConsent(site) ? ConsentNotice.Settings : "");
+        + (WritesConsent(site) ? ConsentNotice.Settings : "")
+        + (AllowsUnmasked(site) ? UnmaskedNotice.Settings : "");
+
+    /// <summary>The person who holds a site's data also holds the seed node, unless their settings demand masks.</summary>
+    public bool AllowsUnmasked(InitSite site) => (UsesSiteData || Run.Data.Source == DataSource.None)
+        && NodeOf(site).Rules.Policy is not { EncryptionRequired: true };
 
     /// <summary>The person who holds a site's table consents for it, unless their settings ask for more protection.</summary>
     public bool WritesConsent(InitSite site) => site is { File: not null, HasImages: false }
@@ -244,7 +249,7 @@ internal sealed class InitPlan
         return hasNoData ? [.. settings, .. RunDefaults.ChooseGeneratedData(stated)] : settings;
     }
 
-    /// <summary>A user's own run file keeps its meaning.</summary>
+    /// <summary>A user's own run file has the defaults of the settings reader alone.</summary>
     private string[] Training(ConfigSection stated) => _runFile is not null ? []
         : RunDefaults.ChooseTraining(
             TabularSettings.Reader, setting => Parse([.. _defaults, setting]),

@@ -135,6 +135,11 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
         {
             yield return ConsentNotice.OfInit;
         }
+
+        if (plan.Sites.Any(plan.AllowsUnmasked))
+        {
+            yield return UnmaskedNotice.OfInit;
+        }
     }
 
     private IEnumerable<string> SummariseConsent()
@@ -143,6 +148,7 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
         [
             .. HasProject ? [InitProject.Summarise(plan.NodeOf(plan.Sites[0]).Rules)] : (string[])[],
             .. plan.Sites.Any(plan.WritesConsent) ? [ConsentNotice.InBrief] : (string[])[],
+            .. plan.Sites.Any(plan.AllowsUnmasked) ? [UnmaskedNotice.InBrief] : (string[])[],
         ];
         return consents is [] ? [] :
         [

@@ -47,12 +47,11 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
         return !(options.CompressesAutomatically || options.AdaptsRing) ? null
             : new RoundEncoding(Math.Round(bits, 2), (int)(plan.Download ?? options.Download).BitsPerValue)
             {
-                // The first upload's speed is reported only after its round.
-                NextUploadBits = plan.Masked is not null ? null
-                    : Choose(plan, node => node.UploadBytesPerSecond ?? node.DownloadBytesPerSecond),
+                NextUploadBits = plan.Masked is null ? ChooseForUploads(plan) : null,
                 Ring = plan.Masked is null ? null : layout is null ? RingKind.Fixed
                     : plan.IsRepetition ? RingKind.Repeated : layout.IsNarrow ? RingKind.Narrow : RingKind.Wide,
-                Spreads = result.Spreads is [_, ..] now ? RingPlanner.Remember(now, last?.Spreads, plan.IsRepetition) : null,
+                Spreads = result.Spreads is [_, ..] now && MayNarrow(plan)
+                    ? RingPlanner.Remember(now, last?.Spreads, plan.IsRepetition) : null,
             };
     }
 
@@ -70,6 +69,14 @@ internal sealed class EncodingPolicy(RunOptions options, Func<ClientId, Capabili
             : null;
 
     private static bool HasRegion(RoundPlan plan) => plan.Slots.Any(slot => slot.Region is not null);
+
+    /// <summary>The default masks round an update only where automatic compression would round an unmasked one.</summary>
+    private bool MayNarrow(RoundPlan plan) => options.Encryption is not { FollowsQuorum: true }
+        || (options.CompressesAutomatically && ChooseForUploads(plan) < Whole);
+
+    /// <remarks>The first upload's speed is reported only after its round.</remarks>
+    private int ChooseForUploads(RoundPlan plan) =>
+        Choose(plan, node => node.UploadBytesPerSecond ?? node.DownloadBytesPerSecond);
 
     private bool RoundsBuffers(UpdateCompression compression) =>
         HasBuffers && compression is { HasLevels: true, ExactBuffers: false };

@@ -11,12 +11,12 @@ internal static class MaskedShifts
 
     public static string DescribeForTraining(RunOptions run)
     {
-        const int Least = SecAggSetting.CohortMin;
+        int least = run.MaskedSitesMin;
         int needed = Math.Max(run.SmallestShift ?? Math.Max(run.FirstMembers, run.UploadsMin), Steering.MaskedMin(run));
-        string lower = needed <= Least || !run.SelectsAll ? ""
-            : $"For shifts of {Least}, start a run with run.uploads-min = {Least}, run.shift-min = {Least} and "
+        string lower = needed <= least || !run.SelectsAll ? ""
+            : $"For shifts of {least}, start a run with run.uploads-min = {least}, run.shift-min = {least} and "
                 + "aggregation.dropout-rate = 0. ";
         return $"With secure aggregation, this run needs {needed} sites online together. {lower}"
-            + $"Shifts of fewer than {Least} sites need a run with aggregation.encryption = none and run.shift-min = 1";
+            + $"Shifts of fewer than {least} sites need a run with aggregation.encryption = none and run.shift-min = 1";
     }
 }

@@ -16,7 +16,7 @@ internal static class RoundNamedMetrics
         IReadOnlyList<NamedMetric>? named = plan.Privacy is not null ? null
             : plan.Masked is null ? NamedMetrics.Pool(sites, out problem)
             : result.MetricSums is { } sums && sites.Any(site => site is not null)
-            ? OfScripts(MetricDigits.Read(sums, notes.Select(note => note.Metrics), out problem))
+            ? OfScripts(MetricDigits.Read(sums, notes.Select(note => note.Metrics), out problem, plan.Masked.Setting.MetricSitesMin))
             : null;
         if (plan is { Local.WantsMetrics: true, Masked.Setting.MetricSlots: 0 } && result.Evaluation is null)
         {

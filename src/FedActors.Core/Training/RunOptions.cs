@@ -98,10 +98,17 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     internal ModelShape? Shape { get; private init; }
 
     /// <summary>Whether the masks choose their ring from the last sums, which they do if no clipping norm fixes it.</summary>
-    internal bool AdaptsRing => this is
-    {
-        Encryption.Kind: not SecAggKind.Paillier, Local.ClipNorm: null, Privacy: null, Versions: null, IsRegion: false,
-    };
+    internal bool AdaptsRing => !IsRingFixed
+        && this is { Encryption.Kind: not SecAggKind.Paillier, Privacy: null, Versions: null, IsRegion: false };
+
+    /// <summary>A fixed ring caps the sites' weights, which the default masks must not do. Other sums weight sites alike.</summary>
+    private bool IsRingFixed => Local.ClipNorm is not null && Encryption is not { FollowsQuorum: true, WeightMax: > 1 };
+
+    /// <summary>The fewest sites in any masked sum of the run, including its sums of columns and scores.</summary>
+    internal int MaskedSitesMin => Encryption?.SitesMin ?? SecAggSetting.CohortMin;
+
+    /// <summary>The fewest sites whose test scores are summed. Sites that outlast a dropout still score the default run.</summary>
+    internal int ScoringSitesMin => Encryption is { FollowsQuorum: true } ? MaskedSitesMin : UploadsMin;
 
     /// <summary>The client-level differential privacy settings; null for none.</summary>
     public ClientPrivacy? Privacy { get; init; }
@@ -176,11 +183,12 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>A site's secret shares must fit in one message, which limits the growth of a masked cohort.</summary>
     internal override int SelectedMax => SelectsAll && Encryption is not null ? Math.Max(SlotsMax, 400) : base.SelectedMax;
 
-    /// <remarks>With masks or a robust rule, the quorum is part of a guarantee.</remarks>
+    /// <remarks>With masks of a stated strength or a robust rule, the quorum is part of a guarantee.</remarks>
     internal override int? SmallestShift => this switch
     {
         not { ShiftMin: not null, SelectsAll: true, IsRegion: false, IsEvaluation: false } => null,
         { Encryption: null, Rule: null } => ShiftMin,
+        { Encryption.FollowsQuorum: true } => Math.Max(ShiftMin ?? 1, MaskedSitesMin),
         _ => Math.Max(ShiftMin ?? 1, UploadsMin),
     };
 

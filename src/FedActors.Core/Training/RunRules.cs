@@ -12,6 +12,7 @@ internal static class RunRules
                 + $"= max or min. The direction is known for {string.Join(", ", ModelMeasures.Names)}, dice, micro-f1 and "
                 + "perplexity.");
         AddProtections(rules, run);
+        AddDefaultMasks(rules, run);
         AddSelection(rules, run);
         AddRobustRule(rules, run, run.Rule);
         string mode = run.Versions is { Mixes: true } ? "fedasync" : "fedbuff";
@@ -125,6 +126,23 @@ internal static class RunRules
             .Refuse("aggregation.encryption with a cohort that cannot hide an update", flaw is not null,
                 $"no secure aggregation parameters meet the security requirements for a cohort of {cohort} "
                 + $"({(run.Versions is null ? "run.cohort" : "run.fedbuff.buffer")}): {flaw}");
+    }
+
+    private static void AddDefaultMasks(SettingRules rules, RunOptions run)
+    {
+        const string Fix = "; set aggregation.encryption = secagg-plus or none.";
+        int survivors = SecAggOptions.CountSurvivorsMin(run.SlotsMax, run.UploadsMin);
+        rules.With("aggregation.encryption = auto", run.Encryption is { FollowsQuorum: true })
+            .Refuse("run.uploads-min = 1", run.UploadsMin < run.MaskedSitesMin,
+                "found 1, but masks cannot hide the update of a single site; set uploads-min = 2, or aggregation.encryption = none.")
+            .Refuse("run.over-selection of 2 or more", run.OverSelection != 1 && run.CohortSize < survivors,
+                $"found {run.OverSelection}, but masks need the updates of most selected sites; lower it to less than 2.")
+            .Refuse("run.mode other than rounds", run.Versions is not null,
+                $"found an asynchronous mode, but aggregation.encryption = auto is for synchronous rounds{Fix}")
+            .Refuse("privacy.mechanism", run.Privacy is not null,
+                $"client-level privacy needs a fixed number of honest sites, but aggregation.encryption is auto{Fix}")
+            .Refuse("aggregation.corruption-rate", run.Encryption?.CorruptionRate != new SecAggOptions().CorruptionRate,
+                $"with aggregation.encryption = auto, the quorum decides how many sites may collude{Fix}");
     }
 
     private static void AddRobustRule(SettingRules rules, RunOptions run, IRobustRule? rule)

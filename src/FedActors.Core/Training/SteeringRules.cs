@@ -17,11 +17,14 @@ internal static class SteeringRules
                 "task sizing cannot be enabled in a run that has differential privacy or takes no local steps. Omit it.")
             .Refuse("run.members-min below 1", change.MembersMin < 1, "a run needs at least 1 site.")
             .Refuse("run.uploads-min below 1", change.UploadsMin < 1, "a run needs at least 1 site.")
-            .Refuse("run.uploads-min with secure aggregation or client-level privacy",
-                quorum is not null && run is not { Encryption: null, Privacy: null },
+            .Refuse("run.uploads-min with a stated kind of masks, or client-level privacy",
+                quorum is not null && run is not { Encryption: null or { FollowsQuorum: true }, Privacy: null },
                 $"run.uploads-min = {run.UploadsMin} is part of the guarantee that "
                 + $"{(run.Encryption is null ? "privacy.mechanism" : "aggregation.encryption")} gives the sites, and cannot "
                 + "change during the run.")
+            .Refuse("run.uploads-min = 1 with aggregation.encryption = auto",
+                quorum < run.MaskedSitesMin && run.Encryption is { FollowsQuorum: true },
+                "masks cannot hide the update of a single site, so run.uploads-min cannot be 1.")
             .Refuse("run.uploads-min above the updates of a round", quorum > run.QuorumMax,
                 $"a round has at most {run.QuorumMax} updates, so run.uploads-min cannot be {quorum}.")
             .Refuse("run.uploads-min below a robust rule's minimum", quorum < run.Rule?.UpdatesMin,

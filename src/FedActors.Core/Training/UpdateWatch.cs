@@ -26,7 +26,8 @@ internal static class UpdateWatch
             Shrinks = options.HidesUpdates || options.Rule is not null,
         };
         int[] excluded = [.. (control.Updates?.Suspects ?? []).Where(site => site.IsExcluded).Select(site => site.Site)];
-        if (options.HidesUpdates && plan.Slots.Count(slot => !excluded.Contains(slot.Client.Value)) < MetricDigits.SitesMin)
+        int sound = plan.Slots.Count(slot => !excluded.Contains(slot.Client.Value));
+        if (options.HidesUpdates && sound < CountMetricSitesMin(plan, options))
         {
             // The other sites' validation losses would be left in too small a sum.
             excluded = [];
@@ -55,8 +56,8 @@ internal static class UpdateWatch
         else
         {
             long[]? sums = (sum as IOpenedSum)?.MetricSums ?? (sum as UnpackedSum)?.MetricSums;
-            usual ??= ReadMean(SizeMetrics.Size, sums, plan.Notes);
-            norm = ReadMean(SizeMetrics.Norm, sums, plan.Notes);
+            usual ??= ReadMean(SizeMetrics.Size, plan, sums, plan.Notes);
+            norm = ReadMean(SizeMetrics.Norm, plan, sums, plan.Notes);
         }
 
         // The huge update has raised the usual size too, so dividing by the excess once would not be enough.
@@ -74,7 +75,7 @@ internal static class UpdateWatch
 
         UpdateHistory past = control.Updates ?? new([]);
         double? size = plan.Masked is null
-            ? FindMedian(notes.Select(note => note.Check?.Size)) : ReadMean(SizeMetrics.Size, result.MetricSums, notes);
+            ? FindMedian(notes.Select(note => note.Check?.Size)) : ReadMean(SizeMetrics.Size, plan, result.MetricSums, notes);
         double? usual = (size + past.Usual) / 2 ?? size ?? past.Usual;
         double? rows = FindMedian(notes.Where(note => note.Examples > 1).Select(note => (double?)note.Examples));
         var history = new UpdateHistory(
@@ -88,8 +89,15 @@ internal static class UpdateWatch
     public static double? FindTypicalNorm(RoundPlan plan, CloseResult result)
     {
         double? size = plan.Masked is null
-            ? plan.Notes.Average(note => note.Check?.Size) : ReadMean(SizeMetrics.Size, result.MetricSums, plan.Notes);
+            ? plan.Notes.Average(note => note.Check?.Size) : ReadMean(SizeMetrics.Size, plan, result.MetricSums, plan.Notes);
         return size is { } known ? Math.Pow(2, known) : null;
+    }
+
+    /// <summary>Anticipates <see cref="SecAggSetting.MetricSitesMin"/>, because the round's masks are planned later.</summary>
+    private static int CountMetricSitesMin(RoundPlan plan, RunOptions options)
+    {
+        int survivors = SecAggOptions.CountSurvivorsMin(plan.Slots.Count, Math.Min(options.UploadsMin, plan.Slots.Count));
+        return Math.Clamp(survivors, options.MaskedSitesMin, SecAggSetting.CohortMin);
     }
 
     private static SuspectSite[] FollowSuspects(
@@ -130,7 +138,8 @@ internal static class UpdateWatch
     private static double? FindMedian(IEnumerable<double?> values) =>
         values.OfType<double>().Order().ToArray() is [_, ..] sorted ? sorted[(sorted.Length - 1) / 2] : null;
 
-    private static double? ReadMean(string name, long[]? sums, IReadOnlyList<UpdateNote> notes) => sums is null ? null
-        : MetricDigits.Read(sums, notes.Select(note => note.Metrics), out _)
+    private static double? ReadMean(string name, RoundPlan plan, long[]? sums, IReadOnlyList<UpdateNote> notes) =>
+        sums is null ? null
+        : MetricDigits.Read(sums, notes.Select(note => note.Metrics), out _, plan.Masked!.Setting.MetricSitesMin)
             ?.FirstOrDefault(metric => metric.Name == name)?.Value;
 }

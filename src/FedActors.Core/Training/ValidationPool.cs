@@ -40,10 +40,11 @@ internal static class ValidationPool
                select (pair.First.Client.Value, loss),
         ];
         int[] sites = [.. told.Select(each => each.Site).Distinct().Order()];
-        if (plan.Masked is not null)
+        if (plan.Masked is { Setting.MetricSitesMin: var sitesMin })
         {
             return result.MetricSums is { } sums
-                && LossIn(MetricDigits.Read(sums, notes.Select(note => note.Metrics), out _)) is { Total: >= 0, Count: >= 1 } all
+                && LossIn(MetricDigits.Read(sums, notes.Select(note => note.Metrics), out _, sitesMin))
+                    is { Total: >= 0, Count: >= 1 } all
                 ? [new(sites, all.Total, all.Count, 0)] : [];
         }
 

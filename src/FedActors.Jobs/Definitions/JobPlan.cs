@@ -11,7 +11,7 @@ internal sealed class JobPlan(string? file, string[] settings, StrategyCatalogue
 
     public bool IsStudy => StudyRun.IsIn(Stated);
 
-    /// <summary>Returns the settings beyond the file, with defaults. A run file keeps its own way of training.</summary>
+    /// <summary>Returns the settings beyond the file, with the defaults that the settings reader does not add.</summary>
     /// <param name="forSites">The defaults that depend on the sites and the place. The last value of a setting wins.</param>
     public string[] Complete(IEnumerable<string> forSites)
     {

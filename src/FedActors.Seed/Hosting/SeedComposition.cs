@@ -83,7 +83,7 @@ internal static class SeedComposition
         return options with
         {
             Federation = LocalCode.NameIn(options.Federation, warning => log.Event(LogLevel.Warning, "code", warning)),
-            WithEarlierDefaults = options.WithEarlierDefaults is { } earlier ? LocalCode.NameIn(earlier, _ => { }) : null,
+            WithEarlierDefaults = options.WithEarlierDefaults.Select(earlier => LocalCode.NameIn(earlier, _ => { })),
         };
     }
 

@@ -30,7 +30,7 @@ internal static class BegunRun
             var change = new Steering(
                 own.Run.MembersMin == begun.MembersMin ? null : own.Run.MembersMin,
                 own.Run.UploadsMin == begun.UploadsMin ? null : own.Run.UploadsMin);
-            FederationOptions? resumed = new[] { own, options.WithEarlierDefaults }.OfType<FederationOptions>()
+            FederationOptions? resumed = options.WithEarlierDefaults.Prepend(own)
                 .Select(read => read with { Run = AsBegun(read.Run, begun) })
                 .Select(read => read.AsBegun(known))
                 .FirstOrDefault(read => read.Configuration == known.Configuration);
@@ -96,7 +96,7 @@ internal static class BegunRun
         return options with
         {
             Federation = Kept(options.Federation),
-            WithEarlierDefaults = options.WithEarlierDefaults is { } earlier ? Kept(earlier) : null,
+            WithEarlierDefaults = options.WithEarlierDefaults.Select(Kept),
         };
     }
 }

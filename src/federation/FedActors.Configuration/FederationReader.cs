@@ -103,7 +103,11 @@ internal sealed class FederationReader(ISettingsModule module, IReadOnlyList<IKi
 
     /// <summary>Reads a seed node's run settings with the defaults of earlier releases.</summary>
     public FederationOptions ReadAsEarlierSeed(ConfigSection root, StrategyCatalogue? strategies = null) =>
-        Read(root, module.ChooseEarlierDefaults, rules: null, strategies);
+        Read(root, module.ChooseEarlierDefaults, rules: null, strategies, isAsStated: true);
+
+    /// <summary>Reads a run that has begun without the defaults that <see cref="FederationOptions.IsAsStated"/> names.</summary>
+    public FederationOptions ReadAsStated(ConfigSection root, StrategyCatalogue? strategies = null) =>
+        Read(root, module.ChooseDefaults, rules: null, strategies, isAsStated: true);
 
     /// <summary>
     /// Reads the settings that a node shares with the run. The node uses all of its data unless <c>data.centres</c> partitions
@@ -140,9 +144,9 @@ internal sealed class FederationReader(ISettingsModule module, IReadOnlyList<IKi
     /// <param name="chooseDefaults">Returns the defaults of a training.</param>
     private FederationOptions Read(
         ConfigSection root, Func<ConfigSection, FederationOptions> chooseDefaults, SettingRules? rules,
-        StrategyCatalogue? strategies) => FindKind(root) is { } kind
-        ? kind.Read(root, Install(FederationSettings.Defaults, strategies))
-        : TrainingReader.Read(root, Install(chooseDefaults(root), strategies), rules);
+        StrategyCatalogue? strategies, bool isAsStated = false) => FindKind(root) is { } kind
+        ? kind.Read(root, Install(FederationSettings.Defaults with { IsAsStated = isAsStated }, strategies))
+        : TrainingReader.Read(root, Install(chooseDefaults(root) with { IsAsStated = isAsStated }, strategies), rules);
 
     private sealed class NoModule : ISettingsModule;
 }

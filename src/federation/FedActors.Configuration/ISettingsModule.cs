@@ -23,9 +23,6 @@ internal interface ISettingsModule
     /// <summary>Returns the defaults that earlier releases applied to a seed node's file.</summary>
     FederationOptions ChooseEarlierDefaults(ConfigSection root) => FederationSettings.Defaults;
 
-    /// <summary>Whether <see cref="ChooseEarlierDefaults"/> gives the file's run other options.</summary>
-    bool HadOtherDefaults(ConfigSection root) => false;
-
     /// <summary>Returns the stated options of any file with what the module's settings imply for other sections.</summary>
     FederationOptions CompleteStated(ConfigSection root, FederationOptions stated) => stated;
 

@@ -27,10 +27,10 @@ internal sealed record SeedOptions
     public Func<Instant>? WaitClock { get; init; }
 
     /// <summary>
-    /// The run's options read with the defaults of earlier releases, or null if those defaults give the same options. They are
-    /// used to resume a run that an earlier release started.
+    /// The run's options with each set of defaults that earlier releases had, read on demand. They are used to resume a run that
+    /// such a release started.
     /// </summary>
-    public FederationOptions? WithEarlierDefaults { get; init; }
+    public IEnumerable<FederationOptions> WithEarlierDefaults { get; init; } = [];
 
     public required string Kit { get; init; }
 
@@ -86,11 +86,11 @@ internal static class SeedReader
 
         // A region's file is read with the defaults of earlier releases. Its training settings come from the parent run, so
         // newer defaults would only change the identity of its stored runs.
-        FederationOptions ReadEarlier() => reader.ReadAsEarlierSeed(root, installed);
         options = options with
         {
-            Federation = options.Upstream.Count > 0 ? ReadEarlier() : reader.Read(root, rules: null, installed),
-            WithEarlierDefaults = reader.Module.HadOtherDefaults(root) ? ReadEarlier() : null,
+            Federation = options.Upstream.Count > 0
+                ? reader.ReadAsEarlierSeed(root, installed) : reader.Read(root, rules: null, installed),
+            WithEarlierDefaults = ReadWithEarlierDefaults(reader, root, installed),
         };
         ConfigSection run = root.Section("run");
         options = options with { SaysCohort = run.HasValue("cohort"), SaysQuorum = run.HasValue("uploads-min") };
@@ -116,6 +116,13 @@ internal static class SeedReader
         || reader.FindKind(root) is not null
         || root.Section("strategy").Value.Fields.Keys.Any(setting => setting != "assembly")
         || SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults).Upstream.Count > 0;
+
+    private static IEnumerable<FederationOptions> ReadWithEarlierDefaults(
+        FederationReader reader, ConfigSection root, StrategyCatalogue? installed)
+    {
+        yield return reader.ReadAsStated(root, installed);
+        yield return reader.ReadAsEarlierSeed(root, installed);
+    }
 }
 
 internal static class SeedSettings

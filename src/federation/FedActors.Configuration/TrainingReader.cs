@@ -13,6 +13,7 @@ internal static class TrainingReader
         var options = new TrainingOptions(usual.Reader.ReadStated(root, usual, usual.Strategy.Catalogue.IsOpen));
         RequireRounds(root, options.Model);
         new FileRules(rules, root, options, isNode: false).AddStatedTraining();
+        options = DefaultMasks.Add(root, AutomaticDefaults.Add(root, options));
 
         options = usual.Reader.Module.CompleteTraining(root, CapCohort(root, AdoptFirstModel(options)));
         options = options.Run.RoundsMax == 0 ? EvaluationRun.Complete(options) : options;
@@ -47,8 +48,12 @@ internal static class TrainingReader
 
         options = usual.Reader.Module.ReduceForNode(options, usual);
         RequireRounds(root, options.Model);
+
+        // Nodes that divide one table must hold out the seed node's test rows. A site's own table is split as each run asks.
+        options = options.Data.Centres > 1 ? AutomaticDefaults.AddSplit(root, options) : options;
         options = options with
         {
+            StatesUnmaskedRun = root.HasValue("name") && DefaultMasks.AreExcluded(root, options, isNode: true),
             IsAutomatic = false, Chosen = [], Run = options.Run with { RoundsMax = Math.Max(1, options.Run.RoundsMax) },
         };
 

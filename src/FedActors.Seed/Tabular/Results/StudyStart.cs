@@ -75,7 +75,7 @@ internal sealed class StudyStart(RunCatalog runs, SiteRoster roster)
             { Core: [_, ..] core } when change.UploadsMin < core.Count || change.MembersMin < core.Count =>
                 $"The quorum was not changed: {string.Join(", ", core)} must be in every sum. "
                 + $"`{restart}` restarts the run without one of them.",
-            { IsMasked: true } when change.UploadsMin < SecAggSetting.ConsentingCohortMin =>
+            { IsMasked: true } when change.UploadsMin < SecAggSetting.PairSize =>
                 "The quorum was not changed: a site cannot mask its sums alone.",
             _ => check.FindRefusal(),
         };

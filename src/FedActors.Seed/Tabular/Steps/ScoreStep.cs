@@ -25,7 +25,7 @@ internal sealed class ScoreStep(StepContext run, RunTables tables) : IRunStep
         try
         {
             if (run.Options.Run.Encryption is not null && run.End is { IsPartial: true }
-                && run.Record.End?.SitesLeft < Math.Max(run.Options.Run.UploadsMin, SecAggSetting.CohortMin))
+                && run.Record.End?.SitesLeft < Math.Max(run.Options.Run.ScoringSitesMin, run.Options.Run.MaskedSitesMin))
             {
                 LogUnknown("too few sites are left for a masked sum");
             }

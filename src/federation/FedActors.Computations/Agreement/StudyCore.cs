@@ -52,7 +52,7 @@ internal static class StudyCore
     {
         string[] small =
             [.. sites.Where(each => each.Table is { Consent: null, IdleConsent: not null }).Select(each => each.Site)];
-        return sites.Count - small.Length >= Math.Max(small.Length, SecAggSetting.ConsentingCohortMin) ? small : [];
+        return sites.Count - small.Length >= Math.Max(small.Length, SecAggSetting.PairSize) ? small : [];
     }
 
     /// <summary>Returns why a site may not join a study that has begun, as a clause, or null if it may.</summary>

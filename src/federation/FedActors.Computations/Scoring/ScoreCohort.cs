@@ -12,7 +12,7 @@ internal static class ScoreCohort
         var scored = sites.Where(site => site.Value.HasScores).ToDictionary();
         var named = sites.Where(site => site.Value.HasMetrics)
             .ToDictionary(site => site.Key, site => site.Value with { Classes = 0, Outputs = 0 });
-        return scored.Count >= Math.Max(quorum, SecAggSetting.CohortMin) || named.Count <= scored.Count ? scored : named;
+        return scored.Count >= quorum || named.Count <= scored.Count ? scored : named;
     }
 
     /// <summary>

@@ -22,8 +22,8 @@ internal sealed record ScoreSum(IReadOnlyDictionary<ClientId, JudgedModel> Cohor
     {
         Dictionary<ClientId, JudgedModel> cohort = run.Encryption is null
             ? ScoreCohort.OfUnmaskedRun(evaluated, reports, exported)
-            : ScoreCohort.OfMaskedRun(evaluated, run.UploadsMin);
-        return new ScoreSum(cohort, Validate(cohort.Values, run.UploadsMin));
+            : ScoreCohort.OfMaskedRun(evaluated, Math.Max(run.ScoringSitesMin, run.MaskedSitesMin));
+        return new ScoreSum(cohort, Validate(cohort.Values, run));
     }
 
     /// <summary>
@@ -39,16 +39,17 @@ internal sealed record ScoreSum(IReadOnlyDictionary<ClientId, JudgedModel> Cohor
             : [.. counted.Select(site => (site.Key, site.Value with { Scores = null }))];
     }
 
-    private static string? Validate(IReadOnlyCollection<JudgedModel> sites, int quorum)
+    private static string? Validate(IReadOnlyCollection<JudgedModel> sites, RunOptions run)
     {
         if (sites.DistinctBy(site => (site.Classes, site.Outputs)).Count() > 1)
         {
             return "the sites' models have different classes";
         }
 
-        if (sites.Count < quorum)
+        if (sites.Count < run.ScoringSitesMin)
         {
-            return $"only {Figures.Count(sites.Count, "site")} evaluated the model, but run.uploads-min is {quorum}";
+            string need = run.Encryption is { FollowsQuorum: true } ? "a masked sum needs" : "run.uploads-min is";
+            return $"only {Figures.Count(sites.Count, "site")} evaluated the model, but {need} {run.ScoringSitesMin}";
         }
 
         return sites.Count > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites evaluated the model" : null;

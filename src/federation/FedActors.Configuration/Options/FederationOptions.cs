@@ -63,6 +63,17 @@ internal abstract record FederationOptions
     /// <summary>Whether the run chooses this setting, or the section that contains it.</summary>
     public bool Chooses(string path) => Chosen.Any(chosen => $"{path}.".StartsWith($"{chosen}.", StringComparison.Ordinal));
 
+    /// <summary>
+    /// Whether the reader adds neither <see cref="AutomaticDefaults"/> nor <see cref="DefaultMasks"/>, because the run has begun
+    /// without them or belongs to a region. This is not a setting.
+    /// </summary>
+    public bool IsAsStated { get; init; }
+
+    /// <summary>
+    /// Whether a node's own file includes the run of this name with a setting that excludes masks. This is not a setting.
+    /// </summary>
+    public bool StatesUnmaskedRun { get; init; }
+
     public TrainingDevice Device { get; init; }
 
     public ModelOptions Model { get; init; } = new();

@@ -32,7 +32,9 @@ internal sealed record ProtectionOffer(int Cohort, int Rounds, double? ClipNorm,
         try
         {
             // An evaluation run uses however many sites are available, so it can guarantee only its minimum number of sites.
+            // So can masks that follow the quorum.
             int cohort = run.IsEvaluation ? Math.Max(run.FirstMembers, run.UploadsMin) : run.Versions?.BufferSize ?? CohortOf(run);
+            cohort = encryption.FollowsQuorum ? run.UploadsMin : cohort;
             return MaskPlan.Of(MaskPlanning.TaskFor(
                 encryption with { Dimension = 1, WeightMax = 1 }, run.RunId, new RoundNumber(1), 1, default, cohort,
                 Math.Min(run.UploadsMin, cohort), clip: 1, privacy: null).Setting);

@@ -38,22 +38,34 @@ internal static class AggregationSettings
 
     private static readonly SettingSection<SecAggOptions?> Encryption = new SettingSection<SecAggOptions?>()
         .Set("encryption", OneOf<EncryptionKind>(),
-            o => o?.Kind switch { null => EncryptionKind.None, SecAggKind.Secagg => EncryptionKind.Secagg, SecAggKind.Paillier => EncryptionKind.Paillier, _ => EncryptionKind.SecaggPlus },
+            o => o switch
+            {
+                null => EncryptionKind.None,
+                { FollowsQuorum: true } => EncryptionKind.Auto,
+                { Kind: SecAggKind.Secagg } => EncryptionKind.Secagg,
+                { Kind: SecAggKind.Paillier } => EncryptionKind.Paillier,
+                _ => EncryptionKind.SecaggPlus,
+            },
             (_, v) => v switch
             {
                 EncryptionKind.None => null,
+                EncryptionKind.Auto => new SecAggOptions { FollowsQuorum = true },
                 EncryptionKind.Secagg => new SecAggOptions { Kind = SecAggKind.Secagg },
                 EncryptionKind.Paillier => new SecAggOptions { Kind = SecAggKind.Paillier },
                 _ => new SecAggOptions { Kind = SecAggKind.SecaggPlus },
             },
-            "How updates are hidden from the aggregator. \"none\": they are not hidden. \"secagg\": sites mask their updates "
+            "How updates are hidden from the aggregator. null means \"auto\" for training on the sites' own data, unless "
+            + "another setting excludes masks; \"secagg\" for a study of three or more sites; and otherwise \"none\". "
+            + "\"auto\": masks that any majority of a round can remove from its sum if it reaches the quorum, even two sites. "
+            + "\"none\": updates are not hidden, which needs each site's permission unmasked-updates. "
+            + "\"secagg\": three or more sites mask their updates "
             + "so that only the cohort's sum can be unmasked, and every site shares secrets with every other. \"secagg-plus\": "
             + "like \"secagg\", but in cohorts of more than a few dozen sites, each site shares secrets with only a random "
             + "subset of the others. \"paillier\": sites encrypt their updates, and a minimum number of key holders must "
             + "cooperate to decrypt the sum. Paillier suits models of a few thousand parameters and cohorts of at most 128; a "
-            + "model that is too large is rejected. Without training.clip-norm, masks take about 8 bits a value. In a "
+            + "model that is too large is rejected. Without training.clip-norm, stated masks take about 8 bits a value. In a "
             + "cluster, a cohort has at most 8192 sites and each site shares secrets with at most 400 others; a seed node "
-            + "checks this at startup.")
+            + "checks this at startup.", usual: "null")
         .With(Hidden, o => o ?? new SecAggOptions(), (o, v) => o is null ? null : v, when: o => o is not null)
             .In(When("aggregation.encryption", o => o.Run.Encryption is not null));
 
@@ -63,4 +75,4 @@ internal static class AggregationSettings
 }
 
 /// <summary>The values of <c>aggregation.encryption</c>.</summary>
-internal enum EncryptionKind { None, Secagg, SecaggPlus, Paillier }
+internal enum EncryptionKind { None, Auto, Secagg, SecaggPlus, Paillier }

@@ -44,7 +44,8 @@ internal static class CompressionSettings
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
         .Set("automatic", Flag, o => o.AutomaticCompression, (o, v) => o with { AutomaticCompression = v },
             "Whether each round chooses 32, 8 or 4 bits a value for both directions, from the model's size and the slowest "
-            + "measured link. Masked updates have a width of their own. See docs/reference/slow-links.md.")
+            + "measured link. Masked updates have a width of their own. null means true, except in a file with other "
+            + "compression settings or with generated or published data. See docs/reference/slow-links.md.", usual: "null")
             .OmittedIfUsual()
             .In(When("training in rounds, without privacy.mechanism or other compression settings",
                 o => o is TrainingOptions { Run.AllowsAutomaticCompression: true }))

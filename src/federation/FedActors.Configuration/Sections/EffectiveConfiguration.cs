@@ -18,6 +18,9 @@ internal static class EffectiveConfiguration
         public Sha256Digest Configuration => Sha256Digest.Of(Encoding.UTF8.GetBytes(CanonicalIdentity(options)));
     }
 
+    /// <summary>Whether a run's <c>data</c> section comes from <see cref="Json"/>, which lists settings of every source.</summary>
+    public static bool HasWritten(ConfigSection data) => data.HasValue("csv.standardise") && data.HasValue("none.spread");
+
     /// <summary>All settings as one line of JSON, in the order of the reference.</summary>
     public static string Json(FederationOptions options) => Write(options, isIdentity: false);
 

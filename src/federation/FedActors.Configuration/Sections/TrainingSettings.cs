@@ -125,7 +125,8 @@ internal static class TrainingSettings
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
         .Set("automatic", Flag, o => o.IsAutomatic,
             "Whether the run chooses its learning rates, its local work and its end, or its number of trees, from validation "
-            + "rows that the sites hold out. Settings that you state stay as they are. See docs/reference/training.md.")
+            + "rows that the sites hold out. Settings that you state stay as they are. null means true, except for Flower and "
+            + "NVFlare clients and in a file with generated or published data. See docs/reference/training.md.", usual: "null")
         .OmittedIfUsual()
         .In(TheRun & When("run.mode = rounds and real training", o => o.CanBeAutomatic))
         .Set("chosen", Texts, o => o.Chosen,

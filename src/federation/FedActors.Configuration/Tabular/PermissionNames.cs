@@ -21,6 +21,7 @@ internal static class PermissionNames
             + "node this site's own sums as if they were unmasked, including those of single rows"),
         (SitePermissions.UnmaskedHistograms, "histograms of boosted trees without secure aggregation, whose bins often hold a "
             + "single row"),
+        (SitePermissions.UnmaskedUpdates, "training whose settings exclude masks, in which the seed node sees this site's updates"),
     ];
 
     /// <summary>Every permission name with its meaning.</summary>

@@ -67,9 +67,10 @@ internal static class RequestSettings
             .In(Tables)
         .Set("split", OneOf<SplitKind>(), o => o.Split,
             "How examples are split into training and test sets. shared: every kind of model gets the same test rows of a table, "
-            + "whatever the random seed; init, start and Job choose this. stable: an example stays in its set when others are "
+            + "whatever the random seed. stable: an example stays in its set when others are "
             + "added, but trees have other test rows than networks. shuffled: all examples are shuffled once. A resumed run "
-            + "keeps its split. See docs/reference/tables.md.")
+            + "keeps its split. null means shared for tables without differential privacy, and otherwise stable. "
+            + "See docs/reference/tables.md.", usual: "null")
             .CountsNever().In(Split | SentToSites)
         .Set("sent-defaults", Texts, o => o.SentDefaults,
             "Written to the store: records which of data.csv.regression and data.csv.test-share the run file explicitly sets "
@@ -107,9 +108,8 @@ internal static class RequestSettings
 
     private static DataOptions Complete(ConfigSection section, DataOptions data)
     {
-        // Detect a generated effective configuration. It lists every setting, so a default value in it is not an explicit
-        // choice.
-        bool isEffective = section.HasValue("csv.standardise") && section.HasValue("none.spread");
+        // An effective configuration lists every setting, so a default value in it is not an explicit choice.
+        bool isEffective = EffectiveConfiguration.HasWritten(section);
         if (isEffective && !section.HasValue("split"))
         {
             // An earlier release wrote this configuration.

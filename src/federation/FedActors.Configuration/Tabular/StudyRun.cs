@@ -66,8 +66,11 @@ internal static class StudyRun
     /// <exception cref="HoconException">A setting is invalid, or is not supported for this form of study.</exception>
     public static StudyOptions Read(ConfigSection root, FederationOptions usual, bool isLocal)
     {
-        FederationOptions stated =
+        FederationOptions read =
             usual.Reader.ReadStated(root, ChooseDefaults(root, usual, isLocal), usual.Strategy.Catalogue.IsOpen);
+
+        // A study has no updates to compress.
+        FederationOptions stated = AutomaticDefaults.Add(root, read) with { Run = read.Run };
         StudyPlan? analyses = StudyReader.Read(root, stated);
         StudyForm form = ChooseForm(stated, analyses);
         var rules = new SettingRules();

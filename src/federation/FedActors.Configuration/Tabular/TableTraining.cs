@@ -48,8 +48,6 @@ internal static class TableTraining
     /// </summary>
     public static FederationOptions EarlierForSeed(ConfigSection root) => MayHaveTables(root) ? ForTables(root) : FederationSettings.Defaults;
 
-    public static bool WasOtherForSeed(ConfigSection root) => HasTable(root) || (MayHaveTables(root) && root.Bool("training.synthetic", false));
-
     /// <summary>Replaces the defaults for tables with the general defaults, once it is known that no site has a table.</summary>
     public static T WithoutTables<T>(T run)
         where T : FederationOptions

@@ -24,8 +24,6 @@ internal sealed class TabularSettings : ISettingsModule
 
     public FederationOptions ChooseEarlierDefaults(ConfigSection root) => TableTraining.EarlierForSeed(root);
 
-    public bool HadOtherDefaults(ConfigSection root) => TableTraining.WasOtherForSeed(root);
-
     public FederationOptions CompleteStated(ConfigSection root, FederationOptions stated)
     {
         stated = ColumnRoles.FillRun(stated);

@@ -17,8 +17,9 @@ internal static class PacedRun
         && (options.Run with { Late = LateUpdatePolicy.Carry }).AddRules(new()).Conflicts.All(rule => rule.Setting != "run.late")
         && options.Strategy.Create(options.Run.Local) is var strategy and not RemoteStrategy && strategy.WeightOf(2) > 1;
 
-    // The values are only looked at. Reading them would make the simulator's other settings count as unknown.
-    private static bool HasSimulatedLimits(ConfigSection root) =>
+    /// <summary>Whether a simulation has regions, or sites without state.</summary>
+    /// <remarks>The values are only looked at. Reading them would make the simulator's other settings count as unknown.</remarks>
+    public static bool HasSimulatedLimits(ConfigSection root) =>
         new ConfigSection(root.Value) is var copy
             && (copy.Int("cluster.regions", 0) > 0 || copy.Bool("membership.on-demand", false));
 }

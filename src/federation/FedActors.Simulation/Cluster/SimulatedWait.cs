@@ -106,7 +106,7 @@ internal sealed class SimulatedWait(SimulatedRun run, TimeSpan limit, TimeSpan? 
     {
         ClientId[] present = leader.Machine.Roster.ListPresent();
         int masksMin = run.Options.Queries is { IsMasked: true }
-            ? SecAggSetting.ConsentingCohortMin
+            ? SecAggSetting.PairSize
             : Steering.MaskedMin(run.Options);
         bool hasQuorum = present.Length >= ShortStart.CountFewest(run.Options, masksMin);
         bool awaitsOthers = run.Journal.LastRound == 0 && present.Length < leader.Machine.Options.MembersExpected;

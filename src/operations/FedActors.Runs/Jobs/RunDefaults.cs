@@ -26,7 +26,7 @@ internal static class RunDefaults
             "data.blobs.examples=1000", "data.blobs.test-examples=200",
         ];
 
-    /// <summary>Turns automatic training and compression on where they take effect.</summary>
+    /// <summary>Gives generated and published data the <see cref="AutomaticDefaults"/> too, which a run file must state.</summary>
     /// <param name="parseWith">Parses the run with one more default.</param>
     /// <param name="isGenerated">Whether the run uses the generated data of <c>init</c>.</param>
     /// <param name="installed">What the program has registered; null for nothing.</param>
@@ -36,23 +36,18 @@ internal static class RunDefaults
         const string Automatic = "training.automatic=true";
         ConfigSection root = parseWith(Automatic);
         FederationOptions tried = reader.ReadForCluster(root, installed);
-        List<string> settings = [];
+        List<string> settings = [.. ChooseLearningRate(tried, isGenerated)];
+        if (AutomaticDefaults.AppliesTo(tried))
+        {
+            return [.. settings];
+        }
 
-        // A client of another framework keeps the plain averaging that it was written for.
-        // What automatic training does with a strategy depends on the strategy, so it must be at hand.
-        if (tried is { IsAutomatic: true, Model.IsAdapted: false }
-            && tried.Strategy.Create(tried.Run.Local) is not RemoteStrategy)
+        if (tried.IsAutomatic && AutomaticDefaults.CanBeAutomatic(tried))
         {
             settings.Add(Automatic);
         }
 
-        settings.AddRange(ChooseLearningRate(tried, isGenerated));
-        if (TrainsOnTables(tried))
-        {
-            settings.Add("data.split=shared");
-        }
-
-        if (tried is TrainingOptions { Run.AllowsAutomaticCompression: true } && !root.HasValue("compression"))
+        if (tried is TrainingOptions && AutomaticDefaults.CanCompress(root, tried))
         {
             settings.Add("compression.automatic=true");
         }
@@ -99,6 +94,13 @@ internal static class RunDefaults
             return [BoundedWait, SiteData, $"run.sites=[{string.Join(", ", sites.Select(HoconText.Quoted))}]"];
         }
 
+        bool hasOwnData = usesSiteData || stated.String("data.source", "") == "none";
+        if (hasOwnData && reader.FindKind(stated) is null && !stated.HasValue("aggregation.encryption"))
+        {
+            // The default masks need a second site. A run that may begin with one does without them.
+            quorumMin = Math.Max(quorumMin, Math.Min(SecAggSetting.PairSize, CountFirstSites(stated, sites.Count)));
+        }
+
         string[] settings = [BoundedWait, .. ChoosePacing(reader, stated, present, quorumMin), $"data.centres={sites.Count}"];
         return usesSiteData ? [.. settings, SiteData] : settings;
     }
@@ -108,10 +110,11 @@ internal static class RunDefaults
     public static IEnumerable<string> ChoosePacing(FederationReader reader, ConfigSection stated, int sites, int quorumMin)
     {
         // Only the masks of a training raise the quorum. The other kinds protect their sites by their own rules.
-        bool isMasked = stated.String("aggregation.encryption", "none") != "none" && reader.FindKind(stated) is null;
-        quorumMin = Math.Max(quorumMin, isMasked ? SecAggSetting.CohortMin : 1);
+        string masks = reader.FindKind(stated) is null ? stated.String("aggregation.encryption", "none") : "none";
+        int maskedMin = masks switch { "none" => 1, "auto" => SecAggSetting.PairSize, _ => SecAggSetting.CohortMin };
+        quorumMin = Math.Max(quorumMin, maskedMin);
         List<string> settings = [];
-        if (isMasked && sites <= FewSites && !stated.HasValue("privacy"))
+        if (maskedMin == SecAggSetting.CohortMin && sites <= FewSites && !stated.HasValue("privacy"))
         {
             // Otherwise a round could not begin with three sites. Among so few, the rate changes nothing else.
             settings.Add("aggregation.dropout-rate=0");
@@ -152,14 +155,6 @@ internal static class RunDefaults
 
     private static bool NeedsFixedCohort(ConfigSection stated) =>
         FixedCohort.Any(stated.HasValue) || stated.String("aggregation.rule", "mean") != "mean";
-
-    /// <summary>A private run's split is part of its guarantee, so such a run does not count.</summary>
-    private static bool TrainsOnTables(FederationOptions run)
-    {
-        bool isPrivate = run is not { PersonPrivacy: null, Run: { Privacy: null, Local.ExamplePrivacy: null } };
-        bool readsTables = run.Data.IsTable || run is { Data.Source: DataSource.Declared, Model.IsBuiltInNetwork: false };
-        return readsTables && !isPrivate && run.TrainsModel;
-    }
 
     /// <summary>At the default rate of 0.1, the first steps of these overshoot, and a short run does not recover.</summary>
     private static string[] ChooseLearningRate(FederationOptions run, bool isGenerated)

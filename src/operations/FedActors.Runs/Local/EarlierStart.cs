@@ -9,6 +9,9 @@ internal sealed record EarlierStart
     /// <summary>The number of local epochs.</summary>
     public int? Epochs { get; init; }
 
+    /// <summary>The values of the settings whose defaults depend on the release that began the run.</summary>
+    public IReadOnlyList<(string Path, string Value)> Choices { get; init; } = [];
+
     public SplitKind? Split { get; init; }
 
     public Schema? Columns { get; init; }
@@ -29,10 +32,17 @@ internal sealed record EarlierStart
         {
             Configuration = registered.Configuration,
             Epochs = settings.Section("training").Int("epochs", 1),
+            Choices = ListChoices(settings),
             Split = settings.Section("data").Choice("split", SplitKind.Shuffled),
             Layout = store.Blobs.Find(registered.InitialModel) is { } file ? ReadLayout(file) : null,
         };
     }
+
+    public static (string Path, string Value)[] ListChoices(ConfigSection written) =>
+    [
+        .. ((string[])["training.automatic", "compression.automatic"]).Select(path => (path, written.Json(path) ?? "false")),
+        ("aggregation.encryption", written.Json("aggregation.encryption") ?? "none"),
+    ];
 
     private static ModelShape ReadLayout(string file) => ModelShape.Of(
     [

@@ -117,13 +117,27 @@ internal sealed class InProcessTraining : TrainingBackend
     private static FederationOptions KeepEarlierDefaults(
         FederationOptions options, EarlierStart? earlier, LocalJob job, ConfigSection root)
     {
+        string[] kept = ListChangedDefaults(options, earlier, root);
+        options = kept is [] ? options : Read(job, job.LoadForProcess(kept));
         if (earlier?.Epochs is { } epochs && epochs != options.Run.Local.Epochs && !root.HasValue("training.epochs"))
         {
-            options = Read(job, job.LoadForProcess($"training.epochs={epochs}"));
+            options = Read(job, job.LoadForProcess([.. kept, $"training.epochs={epochs}"]));
         }
 
         // Code for Flower and NVFlare has a default deadline of its own.
         return root.HasValue("run.deadline") ? options : AdaptedClients.AsBegun(options, earlier?.Configuration);
+    }
+
+    private static string[] ListChangedDefaults(FederationOptions options, EarlierStart? earlier, ConfigSection root)
+    {
+        if (earlier is not { Choices: [_, ..] begun })
+        {
+            return [];
+        }
+
+        var written = new ConfigSection(HoconDocument.ParseText(EffectiveConfiguration.Json(options), "the run"));
+        return [.. begun.Except(EarlierStart.ListChoices(written)).Where(choice => !root.HasValue(choice.Path))
+            .Select(choice => $"{choice.Path}={choice.Value}")];
     }
 
     /// <summary>A resumed run keeps the columns, the test rows and the tensors with which it began.</summary>

@@ -25,7 +25,7 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         FederationOptions run = job.File is { } file
             ? ComposeFromFile(ConfigurationLoader.Load(file, changes), installed)
             : AddDefaults([.. chosen, .. job.FindOwnNetwork()?.ListSettings(".") ?? [], .. changes], installed);
-        if (job.File is null || job.IsMasked)
+        if (job.File is null || job.IsMasked || DefaultMasks.AppliesTo(run))
         {
             RunText.DescribeVisibility(run).ToList().ForEach(cluster.Messages.ReportStatus);
         }

@@ -13,8 +13,13 @@ internal static class RunText
 
         yield return run.Run.Encryption is not null
             ? "Updates are masked, so the seed node sees only their sum."
-            : "The seed node can see each site's update. With --masks and at least three sites, it sees only their sum.";
+            : DescribeUnmasked(run);
     }
+
+    private static string DescribeUnmasked(FederationOptions run) => DefaultMasks.AppliesTo(run)
+        ? "The run's settings exclude masks, so the seed node sees each site's update. A site takes part only with "
+            + "unmasked-updates in its node.policy.permissions."
+        : "The seed node can see each site's update. With --masks and at least three sites, it sees only their sum.";
 
     /// <summary>Says where the automatic settings of a run differ from the framework that its client was written for.</summary>
     public static IEnumerable<string> DescribeDepartures(FederationOptions run)

@@ -88,6 +88,11 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             return new(run, description, options) { Refusal = ofPolicy };
         }
 
+        if (UnmaskedReview.IsAskedBy(description) && !UnmaskedReview.Allows(options, run, hasTrainer, site.Ledgers))
+        {
+            return new(run, description, options) { Refusal = UnmaskedReview.Refusal };
+        }
+
         if (description?.Data.HasExpressions == true && !options.Rules.Permissions.HasFlag(SitePermissions.Expressions))
         {
             const string Lacks = "permissions: the site must add expressions to node.policy.permissions";

@@ -184,6 +184,9 @@ internal sealed class ExitSession(
             ? $"it belongs to run {terms.RunId}"
         : sum is { NeedsMasks: true } && !task.HidesUpdate ? "it asks for an unmasked sum"
         : part.Description is not { } run ? null
+        : run.Protection.IsMasked && task is { HidesUpdate: false, IsKept: false } ? "it asks for an unmasked answer"
+        : run.Method.IsEvaluation && sum is null && !EvaluationOnly.IsAskedBy(task.Local)
+            ? "it asks for training in an evaluation-only run"
         : part.NeedsApproval || run.Study is not null ? run.Violation(task, part.HasCore)
         : sum is null && (part.Code is not null || part.Options.Federation.Model.IsAdapted) ? run.Shortfall(task) : null;
 

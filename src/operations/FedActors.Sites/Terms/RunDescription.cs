@@ -115,7 +115,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
         _ when Method.IsEvaluation =>
             EvaluationOnly.IsAskedBy(task.Local) ? null : "it asks for training in an evaluation-only run",
         { HidesUpdate: false, IsKept: false } when Protection.IsMasked => "it asks for an unmasked answer",
-        _ => (Protection with { UploadsMin = 0 }).Violation(task, task.Terms ?? new RunTerms(Run, 0, 0, null, default)),
+        _ => (Protection with { UploadsMin = 0, Masks = null })
+            .Violation(task, task.Terms ?? new RunTerms(Run, 0, 0, null, default)),
     };
 
     /// <summary>Returns a clause that explains how a task violates this description, or null if it complies.</summary>

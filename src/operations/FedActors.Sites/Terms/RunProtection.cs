@@ -53,6 +53,10 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
         return task.Local.ExamplePrivacy != ExamplePrivacy ? "its example privacy settings differ from the run's description"
             : ClipNorm is { } bound && !(task.Local.ClipNorm <= bound) ? $"it does not clip updates to a norm of {bound}"
             : terms.UploadsMin < UploadsMin ? $"its round may combine as few as {terms.UploadsMin} updates"
+            : IsWeakenedBy(task.Masked?.Setting) ? "its masks allow a sum of only two sites"
             : null;
     }
+
+    private bool IsWeakenedBy(SecAggSetting? masks) =>
+        masks?.SurvivorsMin == SecAggSetting.PairSize && Masks?.SurvivorsMin > SecAggSetting.PairSize;
 }

@@ -8,6 +8,15 @@ public sealed record SecAggOptions
 
     public SecAggKind Kind { get; init; } = SecAggKind.SecaggPlus;
 
+    /// <summary>
+    /// Whether any majority of a cohort that reaches the run's quorum can unmask its sum, even two sites. The masks then withstand
+    /// only as many colluders as that leaves room for.
+    /// </summary>
+    internal bool FollowsQuorum { get; init; }
+
+    /// <summary>The fewest sites in a sum.</summary>
+    internal int SitesMin => FollowsQuorum ? SecAggSetting.PairSize : SecAggSetting.CohortMin;
+
     /// <summary>The fraction of a cohort that may drop out, in [0, 1).</summary>
     public double DropoutRate { get; init; } = 0.2;
 
@@ -28,6 +37,10 @@ public sealed record SecAggOptions
     /// limit gives the values one more bit of precision.
     /// </summary>
     public long WeightMax { get; init; } = 1000;
+
+    /// <summary>Returns the fewest sites that can unmask a sum if the masks follow the quorum.</summary>
+    /// <remarks>Only a majority keeps a seed node from unmasking two sums of one attempt.</remarks>
+    internal static int CountSurvivorsMin(int cohort, int quorum) => Math.Max(quorum, (cohort / 2) + 1);
 
     [Obsolete("Call MaskPlanning.TaskFor as a static method.")]
     public MaskedTask TaskFor(

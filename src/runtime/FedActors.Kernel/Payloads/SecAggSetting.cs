@@ -13,12 +13,12 @@ public sealed record SecAggSetting
     /// </summary>
     public const int CohortMin = 3;
 
-    /// <summary>The minimum if all sites have agreed to reveal their own sums. One site has nobody to share masks with.</summary>
-    internal const int ConsentingCohortMin = 2;
+    /// <summary>The minimum if masks hide the sites only from the seed node. One site has nobody to share masks with.</summary>
+    internal const int PairSize = 2;
 
     /// <summary>Returns the fewest sites in a study's masked sum.</summary>
     /// <param name="coreSize">The number of sites that must be in every sum; null if the study has fixed sites.</param>
-    internal static int CountSitesMin(int? coreSize) => coreSize == 0 ? ConsentingCohortMin : CohortMin;
+    internal static int CountSitesMin(int? coreSize) => coreSize == 0 ? PairSize : CohortMin;
 
     /// <summary>The maximum cohort size, which keeps slot lists within a message of a few megabytes.</summary>
     public const int CohortEnd = 1 << 16;
@@ -159,6 +159,14 @@ public sealed record SecAggSetting
     /// </remarks>
     public int SignersMin(int advertised) => Math.Max(Threshold, ((advertised + ColludersMax) / 2) + 1);
 
+    /// <summary>The fewest sites that must report a metric before its total is published.</summary>
+    internal int MetricSitesMin => Math.Min(CohortMin, SurvivorsMin);
+
+    /// <summary>
+    /// Whether two sites may unmask a sum. Each has only the other to hold its secrets, which is safe only without colluders.
+    /// </summary>
+    private bool AllowsPair => IsMasked && ColludersMax == 0 && CohortMax is PairSize or CohortMin;
+
     public int ParticipantsMin => Math.Max(SurvivorsMin, Threshold + 1);
 
     /// <summary>
@@ -169,8 +177,8 @@ public sealed record SecAggSetting
         RunId.Length is 0 or > RunIdLengthMax || Round.Value < 1 || Attempt < 1
             ? Refused($"The task's identity is invalid: the run name has {RunId.Length} characters (allowed: 1 to "
                 + $"{RunIdLengthMax}), and round {Round} and attempt {Attempt} must be 1 or more.")
-        : CohortMax is < CohortMin or > CohortEnd ? Refused($"The cohort has {CohortMax} slots; {CohortMin} to {CohortEnd} are "
-            + "allowed.")
+        : CohortMax is < CohortMin or > CohortEnd && !AllowsPair
+            ? Refused($"The cohort has {CohortMax} slots; {CohortMin} to {CohortEnd} are allowed.")
         : MetricSlots is < 0 or > MetricSlotsMax ? Refused($"The setting has {MetricSlots} metric slots; 0 to {MetricSlotsMax} "
             + "are allowed.")
         : Encoding.Validate(CohortMax) is { } ring ? ring
@@ -273,11 +281,11 @@ public sealed record SecAggSetting
 
     private SecAggException? ValidateThreshold()
     {
-        int least = Math.Max(SignersMin(CohortMax), ColludersMax + 2);
-        return Degree < 2 || Degree > CohortMax - 1
+        int least = Math.Max(SignersMin(CohortMax), ColludersMax + 2), sharesMin = AllowsPair ? 1 : 2;
+        return Degree < sharesMin || Degree > CohortMax - 1
                 ? new(SecAggRule.Threshold, $"Each site has {Degree} neighbours in a cohort of {CohortMax}; 2 to "
                     + $"{CohortMax - 1} are allowed.")
-            : Threshold < 2 || Threshold > Degree
+            : Threshold < sharesMin || Threshold > Degree
                 ? new(SecAggRule.Threshold, $"The threshold is {Threshold} of {Degree} neighbours; it must be from 2 to "
                     + $"{Degree}, because a single share must not reveal a secret.")
             : ColludersMax < 0 || ((Degree == CohortMax - 1 || !IsMasked) && Threshold <= ColludersMax)

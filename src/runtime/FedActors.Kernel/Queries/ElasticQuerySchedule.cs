@@ -26,7 +26,7 @@ internal sealed class ElasticQuerySchedule(RunMachine run, QueryOptions queries)
 
     private IReadOnlyList<ClientId> Core => Queries.Core!;
 
-    private int Quorum => Math.Max(Run.UploadsMin, Queries.IsMasked ? SecAggSetting.ConsentingCohortMin : 1);
+    private int Quorum => Math.Max(Run.UploadsMin, Queries.IsMasked ? SecAggSetting.PairSize : 1);
 
     public override void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {

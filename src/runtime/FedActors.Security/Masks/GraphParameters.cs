@@ -79,7 +79,7 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
     /// <param name="corruptionRate">The fraction of clients that collude, from 0 to below 1.</param>
     public bool Withstands(int cohort, double corruptionRate, int sigma = SigmaDefault)
     {
-        RequireRates(cohort, 0, corruptionRate);
+        RequireRates(Math.Max(cohort, SecAggSetting.CohortMin), 0, corruptionRate);
         return Degree >= cohort - 1
             ? Threshold > Corrupt(cohort, corruptionRate)
             : Threshold >= SafeThreshold(cohort, Degree, corruptionRate, sigma)

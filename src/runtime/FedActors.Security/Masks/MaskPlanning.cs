@@ -27,6 +27,14 @@ public static class MaskPlanning
         RoundPrivacy? shared = privacy is { Mechanism: PrivacyMechanism.Distributed } ? privacy : null;
         GraphParameters graph = options.GraphOf(cohort);
         int colluders = GraphParameters.Corrupt(cohort, options.CorruptionRate);
+        if (options.FollowsQuorum && graph.Degree == cohort - 1)
+        {
+            // The survivors must hold enough shares of each other's secrets, include two honest sites, and suffice as signers.
+            int needed = SecAggOptions.CountSurvivorsMin(cohort, quorum);
+            graph = graph with { Threshold = Math.Min(graph.Threshold, needed - 1) };
+            colluders = Math.Min(colluders, Math.Min(needed - 2, (2 * needed) - cohort - 1));
+        }
+
         int survivors = SurvivorsOf(options, cohort, quorum);
         int least = Math.Max(quorum, Math.Max(graph.Threshold + 1, colluders + 2)), honest = survivors - colluders;
         var setting = new SecAggSetting
@@ -67,6 +75,8 @@ public static class MaskPlanning
     /// </summary>
     public static GraphParameters GraphOf(this SecAggOptions options, int cohort) => options.Kind switch
     {
+        _ when options.FollowsQuorum && cohort is SecAggSetting.PairSize or SecAggSetting.CohortMin =>
+            new GraphParameters(cohort - 1, cohort - 1),
         SecAggKind.Secagg =>
             GraphParameters.For(cohort, Math.Max(options.DropoutRate, 1e-6), options.CorruptionRate, sigma: int.MaxValue),
         SecAggKind.Paillier =>

@@ -11,12 +11,6 @@ internal static class MetricDigits
     /// <summary>The maximum number of metric slots in a vector, covering both evaluation and training metrics.</summary>
     public const int SlotsMax = SecAggSetting.MetricSlotsMax;
 
-    /// <summary>
-    /// The minimum number of sites that must contribute to a metric's total before it is published. A total over fewer sites
-    /// would disclose too much about each site.
-    /// </summary>
-    public const int SitesMin = SecAggSetting.CohortMin;
-
     /// <summary>The number of elements in a slot: the digits of the total, followed by the digits of the count.</summary>
     public const int SlotLength = SecAggSetting.MetricSlotLength;
 
@@ -53,7 +47,9 @@ internal static class MetricDigits
     /// The metric names reported by the sites in the sum. Names from other sites must not be included.
     /// </param>
     /// <param name="problem">The reason why a metric was omitted; null if none was.</param>
-    public static IReadOnlyList<NamedMetric>? Read(long[] sums, IEnumerable<IReadOnlyList<NamedMetric>?> names, out string? problem)
+    /// <param name="sitesMin">A total over fewer sites would disclose too much about each, and is omitted.</param>
+    public static IReadOnlyList<NamedMetric>? Read(
+        long[] sums, IEnumerable<IReadOnlyList<NamedMetric>?> names, out string? problem, int sitesMin = SecAggSetting.CohortMin)
     {
         IReadOnlyList<NamedMetric>[] sites = [.. names.OfType<IReadOnlyList<NamedMetric>>()];
         int slots = sums.Length / SlotLength;
@@ -66,7 +62,7 @@ internal static class MetricDigits
         foreach (var same in placed.GroupBy(each => each.Metric))
         {
             int[] places = [.. same.Select(each => each.Slot).Distinct()];
-            if (same.Key.Name.StartsWith(OptionalPrefix, StringComparison.Ordinal) && same.Count() < SitesMin)
+            if (same.Key.Name.StartsWith(OptionalPrefix, StringComparison.Ordinal) && same.Count() < sitesMin)
             {
                 continue;
             }
@@ -76,9 +72,9 @@ internal static class MetricDigits
                 left = $"\"{same.Key.Name}\" cannot be summed with secure aggregation, because sites report different metrics. "
                     + "Make every site report metrics with the same names and kinds.";
             }
-            else if (same.Count() < SitesMin)
+            else if (same.Count() < sitesMin)
             {
-                left ??= $"\"{same.Key.Name}\" is withheld: secure aggregation needs {SitesMin} sites, but only {same.Count()} "
+                left ??= $"\"{same.Key.Name}\" is withheld: secure aggregation needs {sitesMin} sites, but only {same.Count()} "
                     + "reported it. Check that the other sites have test data and that their node.policy allows metrics.";
             }
             else

@@ -32,11 +32,11 @@ internal sealed record SecureSum(
     /// </summary>
     public int? FindCohort(int sites, double clipNorm)
     {
-        for (int cohort = sites; sites >= Math.Max(UploadsMin, SecAggSetting.CohortMin) && cohort < 2 * sites; cohort++)
+        for (int cohort = sites; sites >= Math.Max(UploadsMin, Encryption!.SitesMin) && cohort < 2 * sites; cohort++)
         {
             if (ValidateCohort(cohort, clipNorm) is null)
             {
-                SecAggOptions options = Encryption! with { WeightMax = 1, Dimension = Math.Max(1, Encryption.Dimension) };
+                SecAggOptions options = Encryption with { WeightMax = 1, Dimension = Math.Max(1, Encryption.Dimension) };
                 MaskedTask task = MaskPlanning.TaskFor(
                     options, RunId, new RoundNumber(1), 1, default, cohort, UploadsMin, ClipNorm, PrivacyOf(clipNorm));
                 return sites >= task.Setting.ParticipantsMin ? cohort : null;
@@ -96,7 +96,8 @@ internal sealed record SecureSum(
         // The loose bound of a site that counts its rows later would leave the values too few bits.
         long known = plain.Slots.Select(slot => slot.ExamplesMax).Where(rows => rows != UpdateNote.ExamplesOpen)
             .Concat(plain.Guide?.Accepted.Select(update => update.Examples) ?? []).Append(new SecAggOptions().WeightMax).Max();
-        return PlanFixed(plain.With(local => local with { ClipNorm = ClipNorm }), Math.Min(plain.Scale.WeightMax, known));
+        RoundPlan clipped = plain.With(local => local with { ClipNorm = Math.Min(ClipNorm, local.ClipNorm ?? ClipNorm) });
+        return PlanFixed(clipped, Math.Min(plain.Scale.WeightMax, known));
 
         RoundPlan PlanFixed(RoundPlan round, long weightMax)
         {

@@ -1,0 +1,51 @@
+namespace FedActors.Configuration;
+
+/// <summary>
+/// The defaults of a run on real data, however it is described: automatic training, automatic compression and the shared split.
+/// Each yields to the stated settings that exclude it. A file with generated or published data is an experiment, and gets none.
+/// </summary>
+internal static class AutomaticDefaults
+{
+    public static bool AppliesTo(FederationOptions run) => !run.DrawsUpdates
+        && (run.Data.IsTable || run.Data.Source is DataSource.Declared or DataSource.None or DataSource.Pictures);
+
+    /// <summary>Whether the file leaves anything to the defaults. Written options state every choice.</summary>
+    public static bool AreOpen(ConfigSection root, FederationOptions stated) =>
+        AppliesTo(stated) && !stated.IsAsStated && !EffectiveConfiguration.HasWritten(root.Section("data"));
+
+    public static T Add<T>(ConfigSection root, T stated)
+        where T : FederationOptions
+    {
+        if (!AreOpen(root, stated))
+        {
+            return stated;
+        }
+
+        return AddSplit(root, stated) with
+        {
+            IsAutomatic = root.HasValue("training.automatic") ? stated.IsAutomatic : CanBeAutomatic(stated),
+            Run = stated.Run with { AutomaticCompression = stated.Run.AutomaticCompression || CanCompress(root, stated) },
+        };
+    }
+
+    /// <summary>A private run's split is part of its guarantee, so it stays.</summary>
+    public static T AddSplit<T>(ConfigSection root, T stated)
+        where T : FederationOptions
+    {
+        bool isPrivate = stated is not { PersonPrivacy: null, Run: { Privacy: null, Local.ExamplePrivacy: null } };
+        bool readsTables = stated.Data.IsTable || stated is { Data.Source: DataSource.Declared, Model.IsBuiltInNetwork: false };
+        return AreOpen(root, stated) && readsTables && !isPrivate && !root.HasValue("data.split")
+            ? stated with { Data = stated.Data with { Split = SplitKind.Shared } }
+            : stated;
+    }
+
+    /// <summary>
+    /// A client of another framework keeps the plain averaging that it was written for. What automatic training does with a
+    /// strategy depends on the strategy, so that must be at hand.
+    /// </summary>
+    public static bool CanBeAutomatic(FederationOptions run) =>
+        !run.Model.IsAdapted && run.Strategy.Create(run.Run.Local) is not RemoteStrategy;
+
+    public static bool CanCompress(ConfigSection root, FederationOptions run) =>
+        run.Run is { AllowsAutomaticCompression: true, RoundsMax: > 0 } && !root.HasValue("compression");
+}

@@ -1,0 +1,42 @@
+namespace FedActors.Sites.Admission;
+
+/// <summary>Decides whether a site lets the seed node see its training updates.</summary>
+internal static class UnmaskedReview
+{
+    public static RunRefusal Refusal { get; } = new(
+        DeclineCause.Policy, $"policy: {Lacks}", $"policy, rule {Lacks}");
+
+    private const string Lacks = "permissions: the run does not mask updates. Start it with aggregation.encryption = auto, or the "
+        + "site must add unmasked-updates to node.policy.permissions";
+
+    public static bool IsAskedBy(RunDescription? run) =>
+        run is null or { Study: null, Method.IsEvaluation: false, Protection.IsMasked: false };
+
+    /// <param name="hasTrainer">Whether the data are read by the host program's own trainer.</param>
+    public static bool Allows(NodeOptions options, string run, bool hasTrainer, SiteLedgers ledgers)
+    {
+        (DataSetRules rules, FederationOptions own) = (options.Rules, options.Federation);
+        if (!hasTrainer && !HasOwnData(options))
+        {
+            return true;
+        }
+
+        // The request that a steward approves says that updates are not masked.
+        return rules.Permissions.HasFlag(SitePermissions.UnmaskedUpdates) || rules.Approval == ApprovalMode.Manual
+            || (own.StatesUnmaskedRun && own.Name == run) || HasBegunUnmasked(options, run, ledgers);
+    }
+
+    /// <summary>Generated and published data, and a share of a data set that the run divides, are not the site's own.</summary>
+    private static bool HasOwnData(NodeOptions options) => options.Federation switch
+    {
+        { DrawsUpdates: true } => false,
+        { Data.Source: DataSource.None } => true,
+        { Data: { IsOfFiles: true, Source: not DataSource.Idx, Centres: 1 } } => options.Centre is null,
+        _ => false,
+    };
+
+    /// <summary>A run that has begun keeps the site's acceptance. The log, and not the seed node, says how it began.</summary>
+    private static bool HasBegunUnmasked(NodeOptions options, string run, SiteLedgers ledgers) =>
+        ledgers.Memory(options).Find(run) is not null
+        && SiteLog.Read(options.State).Any(entry => entry is { Kind: "update", Masked: false } && entry.Run == run);
+}
