@@ -6,25 +6,25 @@ namespace FedActors.Configuration;
 /// </summary>
 internal static class AutomaticDefaults
 {
+    private const string Compression = "compression.automatic";
+
     public static bool AppliesTo(FederationOptions run) => !run.DrawsUpdates
         && (run.Data.IsTable || run.Data.Source is DataSource.Declared or DataSource.None or DataSource.Pictures);
 
-    /// <summary>Whether the file leaves anything to the defaults. Written options state every choice.</summary>
-    public static bool AreOpen(ConfigSection root, FederationOptions stated) =>
-        AppliesTo(stated) && !stated.IsAsStated && !EffectiveConfiguration.HasWritten(root.Section("data"));
+    /// <summary>Whether the file leaves a setting to its default. Written options omit a choice only if it is off.</summary>
+    public static bool IsOpen(ConfigSection root, FederationOptions stated, string path) =>
+        AppliesTo(stated) && !stated.IsAsStated && !root.HasValue(path)
+        && (root.IsStated(path) || !EffectiveConfiguration.HasWritten(root.Section("data")));
 
     public static T Add<T>(ConfigSection root, T stated)
         where T : FederationOptions
     {
-        if (!AreOpen(root, stated))
-        {
-            return stated;
-        }
-
+        bool trains = IsOpen(root, stated, "training.automatic") && CanBeAutomatic(stated);
+        bool compresses = IsOpen(root, stated, Compression) && CanCompress(root, stated);
         return AddSplit(root, stated) with
         {
-            IsAutomatic = root.HasValue("training.automatic") ? stated.IsAutomatic : CanBeAutomatic(stated),
-            Run = stated.Run with { AutomaticCompression = stated.Run.AutomaticCompression || CanCompress(root, stated) },
+            IsAutomatic = stated.IsAutomatic || trains,
+            Run = stated.Run with { AutomaticCompression = stated.Run.AutomaticCompression || compresses },
         };
     }
 
@@ -34,7 +34,7 @@ internal static class AutomaticDefaults
     {
         bool isPrivate = stated is not { PersonPrivacy: null, Run: { Privacy: null, Local.ExamplePrivacy: null } };
         bool readsTables = stated.Data.IsTable || stated is { Data.Source: DataSource.Declared, Model.IsBuiltInNetwork: false };
-        return AreOpen(root, stated) && readsTables && !isPrivate && !root.HasValue("data.split")
+        return IsOpen(root, stated, "data.split") && readsTables && !isPrivate
             ? stated with { Data = stated.Data with { Split = SplitKind.Shared } }
             : stated;
     }
@@ -47,5 +47,6 @@ internal static class AutomaticDefaults
         !run.Model.IsAdapted && run.Strategy.Create(run.Run.Local) is not RemoteStrategy;
 
     public static bool CanCompress(ConfigSection root, FederationOptions run) =>
-        run.Run is { AllowsAutomaticCompression: true, RoundsMax: > 0 } && !root.HasValue("compression");
+        run.Run is { AllowsAutomaticCompression: true, RoundsMax: > 0 }
+        && (!root.HasValue("compression") || root.IsStated(Compression));
 }

@@ -16,7 +16,7 @@ internal static class DefaultMasks
             return RaiseQuorum(root, stated);
         }
 
-        bool masks = AppliesTo(stated) && AutomaticDefaults.AreOpen(root, stated)
+        bool masks = AppliesTo(stated) && AutomaticDefaults.IsOpen(root, stated, Encryption)
             && !PacedRun.HasSimulatedLimits(root) && !AreExcluded(root, stated, isNode: false);
         return masks ? Mask(root, stated) : stated;
     }
@@ -29,15 +29,14 @@ internal static class DefaultMasks
             return stated.Run.Encryption is null;
         }
 
-        bool allowsSingleSite = root.Int("run.members-min", SecAggSetting.PairSize) < SecAggSetting.PairSize;
-        return allowsSingleSite
-            || ListConflicts(root, Mask(root, stated), isNode).Except(ListConflicts(root, stated, isNode)).Any();
+        return ListConflicts(root, Mask(root, stated), isNode).Except(ListConflicts(root, stated, isNode)).Any();
     }
 
     private static TrainingOptions Mask(ConfigSection root, TrainingOptions stated)
     {
         // A stated number of colluders is a demand, which masks that follow the quorum would not meet.
-        var masks = new SecAggOptions { FollowsQuorum = !root.HasValue("aggregation.corruption-rate") };
+        double usual = new SecAggOptions().CorruptionRate;
+        var masks = new SecAggOptions { FollowsQuorum = root.Double("aggregation.corruption-rate", usual) == usual };
         RunOptions run = AggregationSettings.Section.Read(root.Section("aggregation"), stated.Run with { Encryption = masks });
         return RaiseQuorum(root, stated with { Run = TimeoutSettings.Read(root, run with { Rule = stated.Run.Rule }) });
     }

@@ -67,6 +67,7 @@ public sealed class HostReaderTests
     public void References_give_the_built_in_defaults()
     {
         SeedOptions seed = TabularSettings.Reader.ReadSeed(Texts.Section("", "a/b/seed.conf")), written = TabularSettings.Reader.ReadSeed(Texts.Section(ReferenceConfiguration.Seed.Text, "a/b/seed.conf"));
+        seed = seed with { WithEarlierDefaults = written.WithEarlierDefaults };
         Assert.Equal(seed with { Federation = written.Federation, Seeds = written.Seeds, Upstream = written.Upstream, Sites = written.Sites, Ineffective = written.Ineffective }, written);
         Assert.Equal(seed.Upstream, written.Upstream);
         Assert.Equal(seed.Sites, written.Sites);

@@ -99,8 +99,9 @@ internal static class RunSettings
             + "simulator depend on timing and are not bit-reproducible.")
             .CountsAlways().In(RunOrRegion)
         .Set("uploads-min", Whole(1, Roster.PopulationMax), o => o.UploadsMin,
-            "The quorum: a round with fewer updates is retried instead of committed. The value must not exceed run.cohort. The "
-            + "default is raised to the minimum that a robust aggregation.rule needs, and to at least 2 in a region.")
+            "The quorum: a round with fewer updates is retried instead of committed. The value must not exceed run.cohort. null "
+            + "means 1, but 2 with aggregation.encryption = auto and in a region, and the minimum that a robust aggregation.rule "
+            + "needs.", usual: "null")
             .CountsAlways().In(RunOrRegion)
         .Set("deadline", Wait.Or("auto", Defaults.Deadline), o => o.IsAutoPaced ? null : o.Deadline,
             (o, v) => o with { IsAutoPaced = v is null, Deadline = v ?? o.Deadline },

@@ -110,7 +110,7 @@ internal static class RequestSettings
     {
         // An effective configuration lists every setting, so a default value in it is not an explicit choice.
         bool isEffective = EffectiveConfiguration.HasWritten(section);
-        if (isEffective && !section.HasValue("split"))
+        if (isEffective && !section.IsStated("split"))
         {
             // An earlier release wrote this configuration.
             data = data with { Split = SplitKind.Shuffled };
