@@ -135,10 +135,11 @@ class AdapterTests(InFolder):
         for site in (1, 2):
             Path(f"saved-{site}").touch()
         own = f'{NVFLARE}, model.script = "../client.py", {PYTHON}, data.centres = 1'
+        own += ", node.policy.permissions = [unmasked-updates]"
         self.start_cluster("seed.conf", {"site-1": own, "site-2": f"{own}, node.exit-when-run-ends = true"})
         self.wait_for("saved-1", "3.5")
         self.wait_for("saved-2", "3.5")
-        alone = {"name": "next", "run.members-min": 1, "model.arguments": ["x"]}
+        alone = {"name": "next", "run.members-min": 1, "run.uploads-min": 1, "model.arguments": ["x"]}
         fedactors.connect("olga").start("seed.conf", alone).wait(timeout=120)
         self.wait_for("saved-1", "2.0")
 

@@ -64,8 +64,9 @@ class CheckTests(InFolder):
         sent = {("training", "examples"): "clear", ("test", "dice"): "clear"}
         self.assertEqual({**sent, ("training", "steps"): "no", ("training", "loss"): "no"}, leaving(report))
         self.assertEqual(0.25, report["metrics"][-1]["value"])
-        (problem,) = report["problems"]
-        self.assertIn("cohort-min", problem)
+        of_policy, of_masks = report["problems"]
+        self.assertIn("cohort-min", of_policy)
+        self.assertIn("unmasked-updates", of_masks)
         self.assertEqual(["node.conf", "run.conf", "train.py"], sorted(os.listdir()))
 
     def test_a_slow_task_is_stopped_early_and_held_against_the_deadline(self) -> None:

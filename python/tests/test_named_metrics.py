@@ -26,6 +26,8 @@ for task in fedactors.tasks(model, data=([[0.0]] * 8, [0] * 8), evaluate=evaluat
     task.report(tokens=fedactors.Sum(100), round=task.round)
 """
 SHARED = f'model {{ kind = python, script = "{{}}" }}\ndata.source = none\ntrainer.python = "{sys.executable}"\n'
+# The weight counts the rounds only if the server takes the plain mean.
+MANUAL = "training.automatic = false\n"
 MASKS = "aggregation.encryption = secagg-plus, training.clip-norm = 2\n"
 
 
@@ -39,7 +41,8 @@ class NamedMetricsTests(InFolder):
         super().setUp()
         Path("train.py").write_text(SCRIPT, "utf-8")
         self.shared = SHARED.replace("{}", str(Path("train.py").resolve()))
-        Path("run.conf").write_text(f"{self.shared}name = t, data.centres = 4, threads = 1, run {{ rounds = 4, cohort = 4 }}\n")
+        run = "name = t, data.centres = 4, threads = 1, run { rounds = 4, cohort = 4 }"
+        Path("run.conf").write_text(f"{self.shared}{MANUAL}{run}\n")
 
     def test_metrics_are_pooled_by_their_counts_and_choose_the_best_model(self):
         best = ("--set", "run.best-by=perplexity", "--set", "run.patience=1")
@@ -87,7 +90,7 @@ class NamedMetricsTests(InFolder):
         command("model", "first", "first.conf", "--to", "first.safetensors")
         Path("seed.conf").write_text(
             f"name = t, model {{ kind = python, from = first.safetensors }}, data {{ source = none, centres = 5 }}\n{MASKS}"
-            "run { rounds = 3, cohort = 5, members-min = 5, uploads-min = 3 }\n"
+            f"{MANUAL}run {{ rounds = 3, cohort = 5, members-min = 5, uploads-min = 3 }}\n"
         )
         nodes = {f"site{number}": f"{self.shared}trainer.settings.site = {number}" for number in range(4)}
         policy = 'node.policy { runs = ["*"], metrics = [examples, test-loss] }'

@@ -50,8 +50,16 @@ class ComparisonTests(unittest.TestCase):
     def test_the_advice_keeps_what_the_run_already_provides(self) -> None:
         settings = settings_for([Noise("A", 1), Clipping("A", 10)], Offer(4, 2, clip_norm=3, colluders=1))
         wanted = {"mechanism": "distributed", "noise-multiplier": 1, "epsilon": 8, "clip-norm": 3}
-        others = {"run.cohort": 4, "training.clip-norm": "null"}
+        others = {"run.cohort": 4, "training.clip-norm": "null", "aggregation.encryption": "secagg-plus"}
         self.assertEqual({**{f"privacy.{name}": value for name, value in wanted.items()}, **others}, settings)
+
+    def test_masks_for_two_sites_meet_no_demand_and_cannot_share_the_noise(self) -> None:
+        default = Offer(4, colluders=0)
+        settings = settings_for([Noise("A", 1)], default)
+
+        self.assertIn("no colluding site", Masks("A").shortfall(default))
+        self.assertEqual(("central", 4), (settings["privacy.mechanism"], settings["run.cohort"]))
+        self.assertNotIn("aggregation.encryption", settings)
 
     def test_the_advice_for_masks_has_a_clipping_norm_only_if_the_app_clips(self) -> None:
         self.assertEqual({"aggregation.encryption": "secagg-plus", "run.cohort": 4}, settings_for([Masks("A")], Offer(4)))

@@ -151,10 +151,11 @@ class NvflareProtectionTests(ProtectionCase):
         run = f"model {{ kind = nvflare, from = {json.dumps(str(Path('first.safetensors').absolute()))} }}, data.centres = 3"
         Path("open.conf").write_text(
             f"name = open, {run}, run {{ rounds = 1, members-min = 3, uploads-min = 3 }}\n"
-            "trainer.waived-protections = [secure-aggregation, filters]"
+            "aggregation.encryption = none, trainer.waived-protections = [secure-aggregation, filters]"
         )
         Path("seed.conf").write_text('include "open.conf"\nseed-node.sites = [a, b, c]')
         own = f'model {{ kind = nvflare, script = "../client.py", class = model.first }}, {PYTHON}, data.centres = 1'
+        own += ", node.policy.permissions = [unmasked-updates]"
         self.start_cluster("seed.conf", {name: f"{own}, trainer.waived-protections = [filters]" for name in "abc"})
         self.wait_for("seed.log", "the run has failed")
         Path("next.conf").write_text('include "open.conf"\nname = next')

@@ -44,7 +44,7 @@ for task in fedactors.tasks(model):
 # Batches of 7 rows cannot be halved, and the last of the 50 training rows leaves one rank without a row.
 RUN = f"""model {{ kind = python, script = train.py }}, trainer.python = {json.dumps(sys.executable)}
 data {{ source = csv, centres = 1, test-share = 0.5, csv {{ file = rows.csv, label = y }} }}
-run.rounds = 3, training {{ batch-size = 7, epochs = 2 }}"""
+run.rounds = 3, training {{ automatic = false, batch-size = 7, epochs = 2 }}"""
 LOCAL = 'trainer.torchrun = [--standalone, "--local-addr=127.0.0.1", "--nproc-per-node=2"]'
 
 

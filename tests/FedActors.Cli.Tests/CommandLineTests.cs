@@ -53,7 +53,7 @@ public sealed class CommandLineTests
 
     [Theory]
     [InlineData("run.cohort", "run.cohort = 10   (whole number, 1 to 16777216, or all)")]
-    [InlineData("uploads-min", "run.uploads-min = 1   (whole number, 1 to 16777216)")]
+    [InlineData("uploads-min", "run.uploads-min = null   (whole number, 1 to 16777216)")]
     [InlineData("strategy.fedprox", "strategy.fedprox.mu = 0.1   (number, 0 to 1000000)")]
     [InlineData("seed-node.limits", "seed-node.limits.stream-window = 8 MiB   (size, 65535 B or more)")]
     [InlineData("faults.script", "faults.script.duration = 10 s   (duration, 0 s to 3650 d)")]

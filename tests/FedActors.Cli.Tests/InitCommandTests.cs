@@ -1,10 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
+using FedActors.Analyses.Primitive;
 using FedActors.Cli.Failures;
 using FedActors.Cli.Local;
 using FedActors.Cli.Processes;
+using FedActors.Configuration.Reading;
 using FedActors.Configuration.Tabular;
+using FedActors.Core.Rounds;
 using FedActors.Learning.Predictions;
+using FedActors.Runs.Tabular;
 using FedActors.Sites.Records;
 using Shared;
 
@@ -116,19 +120,67 @@ public sealed class InitCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Init_compresses_automatically_and_says_what_the_seed_node_sees(bool masks)
+    [InlineData("b=b.csv", 2, 2)]
+    [InlineData("b=b.csv c", 2, 2)]
+    [InlineData("b=b.csv c --masks", 3, 3)]
+    [InlineData("b=b.csv c --set aggregation.rule=median", null, 3)]
+    [InlineData("b=b.csv --set aggregation.encryption=none", null, 1)]
+    [InlineData("--set run.rounds=3", null, 1)]
+    public void Init_compresses_automatically_and_says_what_the_seed_node_sees(string options, int? maskedSitesMin, int quorum)
     {
-        string[] arguments = ["init", "--to", "study", "a=a.csv", "b=b.csv", "c", "--label", "the outcome"];
-        CliOutcome init = Run(masks ? [.. arguments, "--masks"] : arguments);
+        CliOutcome init = Run(["init", "--to", "study", "--label", "the outcome", "a=a.csv", .. options.Split(' ')]);
 
-        string visibility = Assert.Single(init.Output.Split('\n'), line => line.Contains("only their sum"));
-        string[] run = File.ReadAllLines(_directory["study/run.conf"]);
-        Assert.Equal(masks, visibility.StartsWith("Updates are masked", StringComparison.Ordinal));
-        Assert.Equal(masks, run.Contains("aggregation.encryption = secagg-plus"));
-        Assert.Contains("compression.automatic = true", run);
-        Assert.DoesNotContain(run, line => line.Contains("clip-norm"));
+        RunOptions run = TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(_directory["study/run.conf"], [])).Run;
+        Assert.Equal((maskedSitesMin, quorum), (run.Encryption?.SitesMin, run.UploadsMin));
+        Assert.Equal(maskedSitesMin is not null, init.Output.Contains("Updates are masked", StringComparison.Ordinal));
+        Assert.Equal(maskedSitesMin is null, init.Output.Contains("sees each site's update", StringComparison.Ordinal));
+        Assert.Equal((true, null), (run.AutomaticCompression, run.Local.ClipNorm));
+    }
+
+    [Theory]
+    [InlineData("a=a.csv b=b.csv --label age --regression", true)]
+    [InlineData("a b --no-run --set data.source=none", true)]
+    [InlineData("a=a.csv b=b.csv c --label age --regression --masks --set node.policy.encryption-required=true", false)]
+    [InlineData("a b", false)]
+    public void Init_permits_unmasked_updates_of_own_data_unless_masks_are_demanded(string options, bool permits)
+    {
+        CliOutcome init = Run(["init", "--to", "study", .. options.Split(' ')]);
+
+        Assert.True(init.Code == ExitCode.Done, init.Errors);
+        Assert.Equal(permits, init.Output.Contains(UnmaskedNotice.OfInit, StringComparison.Ordinal));
+        Assert.All(new LocalFederation(_directory["study"]).Validate().Nodes,
+            node => Assert.Equal(permits, node.Rules.Permissions.HasFlag(SitePermissions.UnmaskedUpdates)));
+    }
+
+    [Fact]
+    public void Check_names_the_withdrawn_permission_only_for_a_run_that_excludes_masks()
+    {
+        const string Node = "study/kits/a/node.conf";
+        Run("init", "--to", "study", "a=a.csv", "b=b.csv", "--label", "the outcome");
+        File.WriteAllText(_directory["study/open.conf"], "include \"run.conf\"\naggregation.encryption = none");
+        Assert.Equal(ExitCode.Done, Run("check", Node, "--run", "study/open.conf").Code);
+
+        File.WriteAllText(_directory[Node], File.ReadAllText(_directory[Node]).Replace("+= unmasked-updates", "+= expressions"));
+        CliOutcome declined = Run("check", Node, "--run", "study/open.conf");
+
+        Assert.Equal((ExitCode.Failed, ExitCode.Done), (declined.Code, Run("check", Node, "--run", "study/run.conf").Code));
+        Assert.Contains("unmasked-updates", declined.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("run")]
+    [InlineData("simulate")]
+    public void Contributions_turn_off_the_default_masks_but_not_stated_ones(string command)
+    {
+        Run("init", "--to", "study", "a=a.csv", "b=b.csv", "--label", "the outcome");
+        string[] measuring = [command, "study", "--rounds", "3", "--contributions", "--json"];
+
+        CliOutcome measured = Run(measuring);
+        CliOutcome refused = Run([.. measuring, "--out", "own", "--set", "aggregation.encryption=auto"]);
+
+        Assert.True(measured.Code == ExitCode.Done, measured.Errors);
+        Assert.Contains("\"lossGain\"", measured.Output, StringComparison.Ordinal);
+        Assert.Contains("contributions cannot be measured", refused.Errors, StringComparison.Ordinal);
     }
 
     [Fact]

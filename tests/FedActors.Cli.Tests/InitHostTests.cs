@@ -80,6 +80,7 @@ public sealed class InitHostTests : IDisposable
 
         Assert.Equal(
             (first, quorum, true, true), (run.Run.FirstMembers, run.Run.UploadsMin, run.Run.SelectsAll, run.IsAutomatic));
+        Assert.Equal(quorum > 1, run.Run.Encryption is not null);
         Assert.Contains("run.deadline=auto", settings);
     }
 
@@ -90,7 +91,7 @@ public sealed class InitHostTests : IDisposable
     {
         string[] settings = new RemoteRun(TabularSettings.Reader, ["model.kind=trees", "data.label=y"]).Complete("first", sites);
 
-        Assert.Contains("training.automatic=true", settings);
+        Assert.True(TabularSettings.Reader.ReadAlone(RemoteRun.Parse(settings)).IsAutomatic);
         Assert.Equal(asks, PermissionNotice.DescribeRun(TabularSettings.Reader.ReadAlone(RemoteRun.Parse(settings)), sites).Any());
         Assert.Equal(
             asks, PermissionNotice.DescribeSite(default, sites).Any(line => line.Contains("trees", StringComparison.Ordinal)));

@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using FedActors.Cli.Processes;
+using FedActors.Configuration.Reading;
+using FedActors.Configuration.Tabular;
 using FedActors.Federation.Programs;
 using FedActors.Federation.Tests.Tasks;
 using Sdcb.SimdCodecs.Png;
@@ -91,7 +93,7 @@ public sealed class InitImagesTests : IDisposable
         Run("init --to study a=a --model resnet18 --set training.automatic=false");
         Run("init --to chosen a=a --model resnet18");
 
-        Assert.Contains("training.automatic = true", File.ReadAllText(_directory["chosen/run.conf"]));
+        Assert.True(TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(_directory["chosen/run.conf"], [])).IsAutomatic);
         Assert.DoesNotContain("learning-rate", File.ReadAllText(_directory["chosen/run.conf"]));
         Assert.Contains("training.learning-rate = 0.003", File.ReadAllText(_directory["study/run.conf"]));
     }

@@ -37,7 +37,14 @@ def settings_for(demands: Sequence[Demand], run: Offer) -> dict[str, Any]:
         settings.update({f"privacy.adaptive-clip.{name}": value for name, value in clippings[0].adaptive.items()})
     if masks:
         settings.update(_masks(masks, run, is_private))
+    elif is_private and run.noise_multiplier is None and run.colluders is not None:
+        settings.update(_masks_under_noise(run))
     return settings
+
+
+def _masks_under_noise(run: Offer) -> dict[str, Any]:
+    """Noise ends the default masks. Shared noise needs stated ones, which a run that allows sums of two sites cannot have."""
+    return _masks([Masks("the run")], run, is_private=True) if run.colluders else {"privacy.mechanism": "central"}
 
 
 def _epsilon(multiplier: float, rounds: int, delta: float) -> int:

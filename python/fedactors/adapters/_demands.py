@@ -101,6 +101,8 @@ class Masks:
             return "does not mask updates"
         if run.cohort < self.cohort_min():
             return f"may have rounds of only {run.cohort} sites"
+        if run.colluders == 0:
+            return "has masks that withstand no colluding site"
         is_enough = run.colluders >= self.colluders(run.cohort)
         return None if is_enough else f"has masks that {run.colluders + 1} colluding sites can remove"
 

@@ -45,7 +45,8 @@ internal static class JobOptions
     }
 
     public static Option<bool> Masks { get; } = Options.Flag("--masks",
-        "Use secure aggregation, so that the seed node sees only the sum of the sites' updates. It needs three sites.");
+        "Use masks that also withstand a colluding site, and need three sites in every sum. The sites' own data are masked "
+            + "by default, from two sites on.");
 
     /// <summary>The options that protect a run, whatever defines it.</summary>
     public static IReadOnlyList<Option> Protection { get; } = [Masks, Epsilon];

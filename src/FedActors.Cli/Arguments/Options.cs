@@ -25,7 +25,7 @@ internal static class Options
 
     public static readonly Option<bool> Contributions = Flag("--contributions",
         "Measure each site's contribution by comparing every round's model with and without the site's update. This needs one "
-        + "evaluation for each update, and enough memory to hold all updates of a round.");
+        + "evaluation for each update, and enough memory to hold all updates of a round. It turns the default masks off.");
 
     extension(ParseResult parsed)
     {

@@ -86,6 +86,12 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             _problems.Add($"node.policy refuses the run under the rule {broken.Rule}: {broken.Detail}.");
         }
 
+        if (site is { Node: { } node, Run: { } asked } && UnmaskedReview.IsAskedBy(RunDescription.Of(asked))
+            && !UnmaskedReview.AllowsNew(node, asked.Name, hasTrainer: false))
+        {
+            _problems.Add($"the node would decline to begin the run: {UnmaskedReview.Refusal.ForSite}.");
+        }
+
         if (site.Run is not null && _code is not null
             && LocalCode.NameIn(site.Run, _warnings.Enqueue).Model.Code is { } named && !named.Matches(_code.Code))
         {

@@ -14,6 +14,21 @@ internal sealed class ChangeOptions(string seed, string data = "Override the dat
 
     public IReadOnlyList<Option> Chosen => [Seed, Rounds, Threads, Data, Options.Set];
 
+    /// <summary><c>--contributions</c> needs each site's update, so the default masks yield to it.</summary>
+    public static ScenarioOverrides AdmitContributions(ParseResult parsed, string path, ScenarioOverrides overrides)
+    {
+        const string Encryption = "aggregation.encryption";
+        if (!parsed.GetValue(Options.Contributions))
+        {
+            return overrides;
+        }
+
+        ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
+        bool hasDefaultMasks = !root.HasValue(Encryption) && !StudyRun.IsIn(root)
+            && Scenario.ReadOptions(path, overrides).Options.Run.Encryption is not null;
+        return hasDefaultMasks ? overrides with { Settings = [.. overrides.Settings, $"{Encryption}=none"] } : overrides;
+    }
+
     public ScenarioOverrides Of(ParseResult parsed) => new()
     {
         Seed = parsed.GetValue(Seed),

@@ -32,7 +32,7 @@ internal static class RunCommand
         }.Does(parsed =>
         {
             (string path, ScenarioOverrides overrides) = FolderRehearsal.Open(parsed.GetValue(file)!, changes.Of(parsed));
-            var job = new RunJob { File = path, Overrides = overrides };
+            var job = new RunJob { File = path, Overrides = ChangeOptions.AdmitContributions(parsed, path, overrides) };
             return Execute(parsed, job, parsed.GetValue(siteModels), new InProcessOptions
             {
                 OutputDirectory = parsed.GetValue(output),

@@ -10,8 +10,8 @@ internal static class RunControlCommands
             + "left permanently.");
 
     private static readonly Option<int?> UploadsMin = Options.Count(
-        "--uploads-min", "Change run.uploads-min, the minimum number of updates in a round. Not allowed if the run uses "
-            + "aggregation.encryption or privacy.mechanism.");
+        "--uploads-min", "Change run.uploads-min, the minimum number of updates in a round. The default masks need at least 2. "
+            + "Other masks and privacy.mechanism allow no change.");
 
     private static readonly Option<string[]> Without = Options.Several(
         "--without", "SITE", "Stop waiting for this site. An analysis or tree run restarts under a new name without it, if the "

@@ -70,6 +70,7 @@ internal static class SimulateCommand
 
     private static int Execute(ParseResult parsed, string path, ScenarioOverrides overrides, string? output)
     {
+        overrides = ChangeOptions.AdmitContributions(parsed, path, overrides);
         string repeat = CommandText.Of(ListArguments(parsed, path, overrides));
         overrides = output is null ? NameAfterFile(path, overrides) : overrides;
         if (SimulateSeveral(parsed, path, overrides, repeat, output) is { } code)

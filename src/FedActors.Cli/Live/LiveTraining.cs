@@ -29,7 +29,9 @@ internal sealed class LiveTraining(
 
     public override UnscoredRun Train(RunLog log, CancellationToken stop)
     {
-        var plan = new LivePlan(scenario.Cluster, _sites) { SeedSettings = SeedSettings(), SiteSettings = RunSettings() };
+        // The person who plays the file holds the data of all its sites, and the seed node too.
+        string[] siteSettings = [.. RunSettings(), "node.policy.permissions+=unmasked-updates"];
+        var plan = new LivePlan(scenario.Cluster, _sites) { SeedSettings = SeedSettings(), SiteSettings = siteSettings };
         using var federation = new TemporaryFederation("live", output, TemporaryFederation.Include(path), _sites, port);
         LocalFederation local = federation.Local;
         if (scenario.Options.Model is { IsKnownToSites: true, From: null })
@@ -62,11 +64,20 @@ internal sealed class LiveTraining(
         ExampleSet examples = ExampleSources.Require(options, overrides.DataDirectory).Train[0];
         return
         [
-            .. run, "data.source=declared", "partition=null", $"data.declared.classes={examples.ClassCount}",
+            .. run, .. ListDeclinedDefaults(options), "data.source=declared", "partition=null",
+            $"data.declared.classes={examples.ClassCount}",
             examples.Picture is { } picture ? $"data.declared.picture=[{InvariantText.Join(',', picture.ToArray())}]"
                 : $"data.declared.features={examples.FeatureCount}",
         ];
     }
+
+    /// <summary>Declared data have defaults that the scenario's own data may not have.</summary>
+    private static IEnumerable<string> ListDeclinedDefaults(FederationOptions options) =>
+    [
+        .. options.IsAutomatic ? (string[])[] : ["training.automatic=false"],
+        .. options.Run.AutomaticCompression ? (string[])[] : ["compression.automatic=false"],
+        .. options.Run.Encryption is null ? ["aggregation.encryption=none"] : (string[])[],
+    ];
 
     private string[] RunSettings() =>
     [

@@ -57,6 +57,11 @@ internal sealed class AddedSite(LocalFederation federation, InitSite site)
         {
             Console.Out.WriteLine(ConsentNotice.OfInit);
         }
+
+        if (node.Rules.Permissions.HasFlag(SitePermissions.UnmaskedUpdates))
+        {
+            Console.Out.WriteLine(UnmaskedNotice.OfInit);
+        }
     }
 
     /// <summary>Only a run's code knows whether such a value names the first site's data, or something that all share.</summary>

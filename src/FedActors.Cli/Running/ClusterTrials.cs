@@ -31,11 +31,15 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         RunStatus end = Await(options.Run, stop);
         double seconds = (Environment.TickCount64 - began) / 1e3;
         ModelPlace? kept = end.Committed > 0 && by is not null && by == options.Run.BestBy ? connection.Ask(client => client.ModelAsync(run)) : null;
-        bool isMeasured = kept?.Value is not null || by == ModelMeasure.Loss || (by is null or ModelMeasure.Accuracy && end.Accuracy is not null);
+
+        // Under masks, the rounds have no loss. It comes with the sites' scores of the final model.
+        bool isMeasured = kept?.Value is not null || (by == ModelMeasure.Loss && end.Loss is not null)
+            || (by is null or ModelMeasure.Accuracy && end.Accuracy is not null);
         CentresSummary? centres = end.Committed > 0 && !isMeasured ? Judged(run, end.Committed, stop) : null;
         TrialResult result = TrialResult.Of(
-            trial, rounds, end.Accuracy ?? centres?.Metrics?.Accuracy ?? centres?.PersonalAccuracy?.Mean, end.Loss,
-            centres?.Metrics, by, seconds, end.Committed < rounds ? null : RunEndReason.RoundsDone);
+            trial, rounds, end.Accuracy ?? centres?.Metrics?.Accuracy ?? centres?.PersonalAccuracy?.Mean,
+            end.Loss ?? centres?.Metrics?.Loss, centres?.Metrics, by, seconds,
+            end.Committed < rounds ? null : RunEndReason.RoundsDone);
         if (result.Reason is null)
         {
             result = result with { EndReason = end.Detail ?? RunFilter.WordFor(end.Phase) };

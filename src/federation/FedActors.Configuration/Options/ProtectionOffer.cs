@@ -50,7 +50,8 @@ internal sealed record ProtectionOffer(int Cohort, int Rounds, double? ClipNorm,
     /// <summary>Returns the fields of the adapter's <c>Offer</c>, or null if there is nothing to protect.</summary>
     public JsonObject? ToJson() => this == NoUpdates ? null : new JsonObject
     {
-        ["cohort"] = Masks?.CohortMax ?? Cohort,
+        // Masks for a pair meet no demand. The advice that replaces them is for the run's own cohort.
+        ["cohort"] = Masks is { CohortMax: > SecAggSetting.PairSize } ? Masks.CohortMax : Cohort,
         ["rounds"] = Rounds,
         ["clip_norm"] = ClipNorm,
         ["noise_multiplier"] = Privacy?.NoiseMultiplier,

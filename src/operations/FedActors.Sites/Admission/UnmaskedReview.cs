@@ -13,7 +13,11 @@ internal static class UnmaskedReview
         run is null or { Study: null, Method.IsEvaluation: false, Protection.IsMasked: false };
 
     /// <param name="hasTrainer">Whether the data are read by the host program's own trainer.</param>
-    public static bool Allows(NodeOptions options, string run, bool hasTrainer, SiteLedgers ledgers)
+    public static bool Allows(NodeOptions options, string run, bool hasTrainer, SiteLedgers ledgers) =>
+        AllowsNew(options, run, hasTrainer) || HasBegunUnmasked(options, run, ledgers);
+
+    /// <summary>Whether the site's settings let it begin such a run.</summary>
+    public static bool AllowsNew(NodeOptions options, string run, bool hasTrainer)
     {
         (DataSetRules rules, FederationOptions own) = (options.Rules, options.Federation);
         if (!hasTrainer && !HasOwnData(options))
@@ -23,7 +27,7 @@ internal static class UnmaskedReview
 
         // The request that a steward approves says that updates are not masked.
         return rules.Permissions.HasFlag(SitePermissions.UnmaskedUpdates) || rules.Approval == ApprovalMode.Manual
-            || (own.StatesUnmaskedRun && own.Name == run) || HasBegunUnmasked(options, run, ledgers);
+            || (own.StatesUnmaskedRun && own.Name == run);
     }
 
     /// <summary>Generated and published data, and a share of a data set that the run divides, are not the site's own.</summary>
