@@ -26,7 +26,7 @@ internal static class Trial
         string address = $"https://localhost:{port}";
         File.WriteAllText(Path.Combine(directory, "run.conf"), $$"""
             name = hospitals
-            run { rounds = 1000000, cohort = {{Hospitals.Length}}, members-min = {{Hospitals.Length}}, uploads-min = 1 }
+            run { rounds = 1000000, cohort = {{Hospitals.Length}}, members-min = {{Hospitals.Length}} }
             """);
         var authority = CertificateAuthority.Init(Path.Combine(directory, "ca"), "hospitals", TimeSpan.FromDays(30));
         string Kit(PeerRole role, string name, string settings)
