@@ -26,7 +26,7 @@ internal static class FirstRoundBench
             foreach ((int index, string? clone) in clones.Index())
             {
                 Programs.OtherClone = clone;
-                seconds[index][turn] = SchemaBench.FirstRound(cluster, kits, table, settings, isCold);
+                seconds[index][turn] = SchemaBench.FirstRound(cluster, kits, table, settings, isCold: isCold);
             }
         }
 

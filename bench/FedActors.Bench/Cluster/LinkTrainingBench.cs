@@ -33,7 +33,8 @@ internal static class LinkTrainingBench
         report.Ours("accuracy with --masks", masked, "%", note: cost);
         if (!report.IsQuick)
         {
-            (double plain, cost) = Train(images.PathOf(""), "plain", ["--set", "compression.automatic=false"]);
+            (double plain, cost) = Train(
+                images.PathOf(""), "plain", ["--set", "aggregation.encryption=none", "--set", "compression.automatic=false"]);
             report.Limit("accuracy of unmasked float32", plain, "%", cost);
             report.Ours("below float32", plain - masked, "points", atMost: 0.5);
         }

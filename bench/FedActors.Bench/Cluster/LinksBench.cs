@@ -25,13 +25,13 @@ internal static class LinksBench
             return;
         }
 
-        (double seconds, double bytes, _) = Round(Masks + Automatic, isLimited: true, Recorded - 1);
+        (double seconds, double bytes, _) = Round(Automatic, isLimited: true, Recorded - 1, isMasked: true);
         report.Ours("a masked round at 50 Mbit/s and 50 ms", seconds, "s", note: $"{bytes / 1e6:0.0} MB for each site");
         report.Ours("over the time of its bytes on the wire", seconds * BytesPerSecond / bytes, "times", atMost: 1.2);
         if (!report.IsQuick)
         {
             Programs.OtherClone = Environment.GetEnvironmentVariable(Benchmark.BaselineVariable);
-            (double wide, _, _) = Round(Masks + "training.clip-norm = 10", isLimited: true, rounds: 2);
+            (double wide, _, _) = Round("training.clip-norm = 10", isLimited: true, rounds: 2, isMasked: true);
             report.Peer("32-bit masks and whole models", wide, "s", Programs.OtherClone is null ? "this clone" : "another clone");
             report.Ours("over 32-bit masks and whole models", seconds / wide, "times", atMost: 0.25);
         }
@@ -116,7 +116,8 @@ internal static class LinksBench
     }
 
     /// <summary>Returns the mean time of the rounds after the first, a site's mean bytes in them, and the last digest.</summary>
-    private static (double Seconds, double Bytes, string? Model) Round(string settings, bool isLimited, int rounds)
+    private static (double Seconds, double Bytes, string? Model) Round(
+        string settings, bool isLimited, int rounds, bool isMasked = false)
     {
         int port = FreePorts.Take();
         var line = new DelayLine(port, TimeSpan.FromMilliseconds(25), BytesPerSecond);
@@ -126,7 +127,7 @@ internal static class LinksBench
             string recording = JsonSerializer.Serialize(new { folder = Recording, sites = Sites });
             using var federation = new ScriptFederation("replay_updates.py", recording)
             {
-                Sites = Sites, Address = address,
+                Sites = Sites, Address = address, IsMasked = isMasked,
                 Settings = $"seed-node {{ listen = \"127.0.0.1:{port}\", advertise = \"{address}\" }}\n{settings}",
             };
             federation.Start(rounds + 1);

@@ -12,6 +12,7 @@ namespace FedActors.Bench.Cluster;
 internal static class SchemaBench
 {
     private const int Sites = 10, Rows = 500, Columns = 10;
+    private const string Unmasked = "aggregation.encryption = none";
     public const string Hiding = "aggregation { encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2), LookEvery = TimeSpan.FromSeconds(1);
@@ -19,7 +20,7 @@ internal static class SchemaBench
     // The maximum processor time, in seconds per second, that the other nodes use in total while they are idle.
     private const double CalmMax = 0.1;
 
-    public static void Clear(BenchReport report) => Measure(report, "", "unmasked", atMost: 1);
+    public static void Clear(BenchReport report) => Measure(report, Unmasked, "unmasked", atMost: 1);
 
     public static void Masked(BenchReport report) => Measure(report, Hiding, "masked", atMost: 2);
 
@@ -30,12 +31,13 @@ internal static class SchemaBench
         string table = Path.Combine(cluster.Path, "table.csv");
         File.WriteAllText(table, Table());
         string columns = string.Join(", ", Enumerable.Range(0, Columns).Select(column => $"{{ name = x{column}, kind = number, mean = 0.5, deviation = 0.29 }}"));
+        string policy = settings == Unmasked ? "node.policy.permissions = [unmasked-updates]" : "";
         int times = report.IsQuick ? 1 : 5;
         double[] written = new double[times], agreed = new double[times];
         for (int i = 0; i < times; i++)
         {
-            written[i] = FirstRound(cluster, kits, table, $"{settings}\ndata.schema {{ label = y, classes = [no, yes], columns = [{columns}] }}");
-            agreed[i] = FirstRound(cluster, kits, table, settings);
+            written[i] = FirstRound(cluster, kits, table, $"{settings}\ndata.schema {{ label = y, classes = [no, yes], columns = [{columns}] }}", policy);
+            agreed[i] = FirstRound(cluster, kits, table, settings, policy);
         }
 
         double beside = Median(written);
@@ -45,7 +47,7 @@ internal static class SchemaBench
 
     /// <param name="isCold">Whether the clock starts with the seed node, and all nodes start together once it serves.</param>
     public static double FirstRound(
-        BenchCluster cluster, IReadOnlyList<string> kits, string table, string settings, bool isCold = false)
+        BenchCluster cluster, IReadOnlyList<string> kits, string table, string settings, string policy = "", bool isCold = false)
     {
         long from = Stopwatch.GetTimestamp();
         using SeedProcess seed = SeedProcess.Start("seed-1", Seed(cluster, kits.Count, settings));
@@ -60,7 +62,7 @@ internal static class SchemaBench
                     from = Stopwatch.GetTimestamp();
                 }
 
-                nodes.Add(SeedProcess.LaunchNode($"node-{site}", Node(cluster, kits[site], seed.Address, table, site)));
+                nodes.Add(SeedProcess.LaunchNode($"node-{site}", Node(cluster, kits[site], seed.Address, table, site, policy)));
             }
 
             return Stopwatch.GetElapsedTime(from, seed.Await("round", Patience).At).TotalSeconds;
@@ -100,12 +102,13 @@ internal static class SchemaBench
         return file;
     }
 
-    private static string Node(BenchCluster cluster, string kit, string seed, string table, int site)
+    private static string Node(BenchCluster cluster, string kit, string seed, string table, int site, string policy)
     {
         string file = Path.Combine(cluster.Path, $"node-{site}.conf");
         File.WriteAllText(file, $$"""
             node { kit = "{{kit}}", seeds = ["{{seed}}"], state = "state-{{site}}-{{Guid.NewGuid():N}}", log.format = json }
             data { source = csv, csv { file = "{{table}}", label = y, test-share = 0 } }
+            {{policy}}
             """);
         return file;
     }

@@ -87,7 +87,7 @@ internal static class RoundCostBench
         [
             "init", "--to", study, "--port", $"{FreePorts.Take()}", .. Sites, "--model", Path.Combine(folder, "round_task.py"),
             "--set", "data.source=none", "--set", $"trainer.python=\"{ScriptFederation.Python}\"", "--set", "run.rounds=100000",
-            "--set", "compression.automatic=false",
+            "--set", "compression.automatic=false", "--set", "aggregation.encryption=none",
         ]);
         try
         {

@@ -47,11 +47,11 @@ class Engine:
 
 
 class FedActors(Engine):
-    """Has the settings of init. The fifth site is not awaited."""
+    """Has the settings of init, but no masks, because Flower has none here either. The fifth site is not awaited."""
 
     def __init__(self, cli: str, seed: str, node: str) -> None:
         self._seed, self._node = seed, node
-        settings = [f"trainer.python={json.dumps(sys.executable)}", "run.members-expected=4"]
+        settings = [f"trainer.python={json.dumps(sys.executable)}", "run.members-expected=4", "aggregation.encryption=none"]
         subprocess.run(
             ["dotnet", cli, "init", "--to", "first", "--port", free_address().split(":")[1], "--model", "app",
              *(word for setting in settings for word in ("--set", setting)), *(f"site-{number}" for number in range(5))],

@@ -116,7 +116,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         if (situation == Situation.Alike)
         {
             _alikeFindings.AddRange(trials.SelectMany(trial => trial.Calm.Findings));
-            MeasureUpload(task, trials[0].Calm);
+            MeasureUpload(task, trials[0].Sites);
         }
 
         if (!selection.HasPeers)
@@ -165,8 +165,8 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
         report.Ours($"{task.Name}, faults: worse than without", costs.Average(), isLoss ? "%" : "points", note: List(costs));
     }
 
-    /// <summary>Reports the bytes of an update if the network has frozen tensors.</summary>
-    private void MeasureUpload(DeepTask task, RunResult result)
+    /// <summary>Reports the bytes of an update if the network has frozen tensors. Masks would widen its values.</summary>
+    private void MeasureUpload(DeepTask task, DeepExample[][] sites)
     {
         using DeepNetwork network = task.CreateNetwork();
         if (network.parameters().All(parameter => parameter.requires_grad))
@@ -174,6 +174,7 @@ internal sealed class DeepNetworksBench(BenchReport report, DeepSelection select
             return;
         }
 
+        RunResult result = task.Simulate(task.Job.With("aggregation.encryption", "none") with { Rounds = 2 }, sites);
         long trained = sizeof(float) * network.parameters().Where(each => each.requires_grad).Sum(each => each.numel());
         string summary = result.ListReportFiles(CancellationToken.None)!.Single(file => file.Name == "summary.json").Text;
         double uploaded = JsonElement.Parse(summary).GetProperty("uploadedBytes").GetDouble();

@@ -68,7 +68,8 @@ internal static class HeartBench
         ReadOnlyMemory<float>[] models = Train(hospitals.Sets, $$"""
             run.rounds = 15
             model { kind = logistic, initialisation = pytorch }
-            training { batch-size = 4, epochs = 1000, steps-max = 100 }
+            training { automatic = false, batch-size = 4, epochs = 1000, steps-max = 100 }
+            aggregation.encryption = none
             {{settings}}
             """);
         report.Peer($"{name}, all test rows, as published by FLamby", published, "%", Listed(byHospital));

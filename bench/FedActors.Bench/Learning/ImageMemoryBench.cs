@@ -20,7 +20,7 @@ internal static class ImageMemoryBench
     private static readonly string[] Network =
     [
         $$"""model { kind = cnn, layers = ["{{Pooling}}", "conv 8 3x3", "pool 2"] }""",
-        "training { automatic = true, batch-size = 32, steps-max = 50 }", "run.deadline = 1 h", "data.source = declared",
+        "training { batch-size = 32, steps-max = 50 }", "run.deadline = 1 h", "data.source = declared",
     ];
 
     public static void Run(BenchReport report)
@@ -47,6 +47,7 @@ internal static class ImageMemoryBench
         long began = Stopwatch.GetTimestamp();
         using SeedProcess node = SeedProcess.LaunchNode("node", cluster.Write("node.conf", $$"""
             node { kit = "{{cluster.Kits(1)[0]}}", seeds = ["{{seed.Address}}"], state = state, log.format = json }
+            node.policy.permissions = [unmasked-updates]
             {{Network[0]}}
             data { source = pictures, centres = 1, pictures.directory = "{{folder}}" }
             """));

@@ -28,7 +28,9 @@ internal sealed class ScriptFederation : IDisposable
 
     public int Sites { get; init; } = 1;
 
-    /// <summary>Further settings of the seed node and its run.</summary>
+    public bool IsMasked { get; init; }
+
+    /// <summary>Further settings of the seed node and its run, which is otherwise plain FedAvg without compression.</summary>
     public string Settings { get; init; } = "";
 
     /// <summary>The address of a proxy through which the nodes connect; null for none.</summary>
@@ -67,7 +69,9 @@ internal sealed class ScriptFederation : IDisposable
             run { rounds = {{rounds}}, cohort = {{Sites}}, members-min = {{Sites}}, deadline = 1 h }
             model { kind = python, from = first.safetensors }
             data { source = none, centres = {{Sites}} }
-            training { epochs = 1, learning-rate = 0.01 }
+            training { automatic = false, epochs = 1, learning-rate = 0.01 }
+            compression.automatic = false
+            aggregation.encryption = {{(IsMasked ? "secagg-plus" : "none")}}
             seed-node { kit = "{{_cluster.SeedKit("seed-1")}}", listen = "127.0.0.1:0", store = "sqlite:store", state = seed }
             seed-node { models-kept = 2, log.format = json }
             {{Settings}}
@@ -78,6 +82,7 @@ internal sealed class ScriptFederation : IDisposable
             _nodes.Add(SeedProcess.LaunchNode($"node-{site}", _cluster.Write($"node-{site}.conf", $$"""
                 {{script}}
                 node { kit = "{{kit}}", seeds = ["{{Address ?? _seed.Address}}"], state = node-{{site}}, log.format = json }
+                {{(IsMasked ? "" : "node.policy.permissions = [unmasked-updates]")}}
                 """)));
         }
 

@@ -57,6 +57,7 @@ internal sealed class SoakCluster : IDisposable
         string table = _cluster.Write($"table-{site}.csv", string.Join('\n', rows.Prepend("age,sex,died")));
         return _cluster.Write($"node-{site}.conf", $$"""
             node { kit = "{{kit}}", seeds = ["{{Address}}"], state = state-{{site}}, log.format = json }
+            node.policy.permissions = [unmasked-updates]
             data { source = csv, csv.file = "{{table}}" }
             node.data-sets.guarded = ${data} { policy.approval = {{(site == 0 ? "manual" : "automatic")}} }
             """);

@@ -5,9 +5,10 @@ namespace FedActors.Bench.Service;
 /// <summary>A kind of run in the soak test, with the outcome that it must have.</summary>
 internal sealed record SoakRun(string Name, string Settings, RunOutcome Outcome = RunOutcome.Finished)
 {
-    // Every round needs all sites, so that a kill cannot change the model.
+    // Every round needs all sites, so that a kill cannot change the model. Only the run "masked" has masks.
     private const string Training = """
         model.kind = logistic, data.label = died, run { rounds = 2, cohort = 3, members-min = 3, uploads-min = 3 }
+        aggregation.encryption = none, training.automatic = false
         """;
 
     private const string Masks = "aggregation { encryption = secagg-plus, dropout-rate = 0, corruption-rate = 0 }";

@@ -43,7 +43,7 @@ internal static class PacingFleets
         File.WriteAllText(path, $$"""
             run { rounds = 100000, cohort = {{Sites}}, members-min = 1, attempts-max = 1000, time-budget = {{(hasLargeSite ? 600 : 200)}}s }
             model { kind = mlp, hidden = [32] }
-            training { epochs = 1, batch-size = 10, learning-rate = {{learningRate}} }
+            training { automatic = false, epochs = 1, batch-size = 10, learning-rate = {{learningRate}} }
             data { source = csv, centres = {{Sites}}, csv { file = rows.csv, label = class, key = site } }
             partition.kind = natural
             devices { compute.median = 200, overhead = 300ms }
