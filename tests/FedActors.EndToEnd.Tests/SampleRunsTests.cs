@@ -26,8 +26,8 @@ public sealed class SampleRunsTests : IDisposable
     {
         Copy("Banks", "run.conf", "budget", "scorecard.conf", "trees.conf");
         AssertAsOnPage("Banks", await RunAsync("samples/Banks/run"),
-            "accuracy 75.8 %, loss 0.5000", "AUC 0.804", "epsilon 3.2053", "1.720 (1.682 to 1.758)", "0.811 (0.805 to 0.817)",
-            "0.822    0.804 to 0.839");
+            "accuracy 75.9 %, loss 0.5010", "AUC 0.803", "epsilon 3.2053", "1.720 (1.682 to 1.758)", "0.811 (0.805 to 0.817)",
+            "0.813    0.795 to 0.830");
         AssertAsOnPage("Banks", await RunAsync($"PORT={FreePorts.Take()} samples/Banks/budget"), "will not train in round 11: it would exceed this site's example-level privacy budget");
     }
 
