@@ -1,4 +1,5 @@
 using FedActors.Core.Rounds;
+using FedActors.Sites.Records;
 using FedActors.Storage;
 using FedActors.Storage.Audit;
 using Shared;
@@ -107,6 +108,35 @@ public sealed class RegionClusterTests
         string model = seed.Until("run-ended").GetProperty("model").GetString()!;
         Assert.Equal(top.InProcess(null, "run { cohort = 7, uploads-min = 7, members-min = 7 }").Model.ToString(), model);
         AssertSound(top);
+    }
+
+    [Fact]
+    public void A_region_takes_the_default_masks_and_its_large_sites_keep_their_weights()
+    {
+        const string Tables = """
+            name = regions, model.kind = logistic, training.automatic = false, run.rounds = 2
+            data { source = declared, test-share = 0 }
+            data.schema { label = ill, classes = [no, yes], columns = [{ name = age, kind = number, mean = 50, deviation = 20 }] }
+            """;
+        using var top = new Cluster(Tables);
+        using Cluster north = top.Region("north", 10, Tables);
+        Site seed = top.Seed();
+        north.Seed();
+        foreach ((int site, int rows) in ((int[])[1500, 200, 1200]).Index())
+        {
+            Cluster cluster = site < 2 ? north : top;
+            string file = Path.ChangeExtension(cluster.RunFile, $"{site}.csv");
+            File.WriteAllLines(file, Enumerable.Range(0, rows).Select(row => 20 + (row % 60))
+                .Select(age => $"{age},{(age < 50 ? "no" : "yes")}").Prepend("age,ill"));
+            cluster.Node(site, PatientTables.Data(file, "ill"));
+        }
+
+        Assert.Equal(2, seed.Await("run-ended").Int("rounds"));
+
+        Assert.All(Records(top), record => Assert.Equal([1200, 1700], record.Accepted.Select(update => update.Weight).Order()));
+        Assert.True(Records(top)[^1].NextModel != Records(top)[0].NextModel);
+        Assert.Equal([true], SiteLog.Read(Path.Combine(north.KitOf("node-0"), "state"))
+            .Where(entry => entry.Kind == "update").Select(entry => entry.Masked).Distinct());
     }
 
     [Fact]

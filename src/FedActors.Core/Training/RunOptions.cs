@@ -155,7 +155,12 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     internal override ISumProtocol Sum => Queries is { IsMasked: true } ? CohortMaskedSum.Instance
         : Privacy is null && Encryption is null ? PlainSum.Instance : SecureSum;
 
-    private SecureSum SecureSum => new(RunId, CohortSize, UploadsMin, AdaptsRing ? UpdateValueMax : ClipNorm, Privacy, Encryption)
+    /// <summary>Whether a region needs no clipping norm, because each task brings the ring of the parent's masks.</summary>
+    internal bool TakesParentRing => this is { IsRegion: true, Encryption.FollowsQuorum: true };
+
+    private SecureSum SecureSum => new(
+        RunId, CohortSize, UploadsMin, AdaptsRing || TakesParentRing ? UpdateValueMax : ClipNorm, Privacy,
+        TakesParentRing ? Encryption! with { WeightMax = 1 } : Encryption)
     {
         Adaptive = AdaptsRing ? Shape ?? ModelShape.Flat(Math.Max(1, Encryption!.Dimension)) : null,
     };

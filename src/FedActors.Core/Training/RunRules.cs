@@ -92,7 +92,8 @@ internal static class RunRules
 
     private static void AddProtections(SettingRules rules, RunOptions run)
     {
-        bool isCentral = run.Privacy?.Mechanism == PrivacyMechanism.Central, hasRange = run.ClipNorm > 0 || run.AdaptsRing;
+        bool isCentral = run.Privacy?.Mechanism == PrivacyMechanism.Central;
+        bool hasRange = run.ClipNorm > 0 || run.AdaptsRing || run.TakesParentRing;
         bool canPlan = run.Encryption is null || (hasRange && !isCentral && run.Privacy?.Validate(run.CohortSize) is null);
         int cohort = run.MaskedMax;
         string? flaw = canPlan ? run.Sum.ValidateCohort(cohort, run.ClipNorm) : null;

@@ -64,6 +64,11 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
 
     public SeedClient ClientOfLeader(string leader) => new(_transport, [leader, .. _seeds]);
 
+    /// <summary>Applies the parent run's settings to the options in the region's file.</summary>
+    /// <inheritdoc cref="SettingsAbove.Apply"/>
+    public FederationOptions Inherit(IReadOnlyDictionary<string, string> above, FederationOptions own) =>
+        SettingsAbove.Apply(above, own with { Run = RegionCentres.TakeDefaultMasks(options, above, own.Run) });
+
     /// <summary>Processes an event of the link to the parent run.</summary>
     public void Hear(LinkEvent happened)
     {

@@ -14,7 +14,7 @@ internal static class MaskedCohort
     {
         for (int cohort = WireLimits.MaskedCohortMax; cohort > run.CohortSize; cohort /= 2)
         {
-            if (MaskPlanning.ValidateFor(encryption, cohort, run.UploadsMin, run.ClipNorm, privacy: null) is null
+            if (run.Sum.ValidateCohort(cohort, run.ClipNorm) is null
                 && encryption.GraphOf(cohort).Degree <= WireLimits.NeighboursMax)
             {
                 return cohort;

@@ -55,6 +55,8 @@ internal sealed record SeedOptions
 
     public bool SaysQuorum { get; init; }
 
+    public bool SaysEncryption { get; init; }
+
     public LeadershipOptions Lease { get; init; } = new();
 
     public ServerLimits Limits { get; init; } = new();
@@ -93,7 +95,11 @@ internal static class SeedReader
             WithEarlierDefaults = ReadWithEarlierDefaults(reader, root, installed),
         };
         ConfigSection run = root.Section("run");
-        options = options with { SaysCohort = run.HasValue("cohort"), SaysQuorum = run.HasValue("uploads-min") };
+        options = options with
+        {
+            SaysCohort = run.HasValue("cohort"), SaysQuorum = run.HasValue("uploads-min"),
+            SaysEncryption = root.HasValue("aggregation.encryption"),
+        };
         options = options with { HasRun = reader.DescribesRun(root) };
         HostSettings.RejectUnknown(root);
         return options with { Ineffective = IneffectiveSettings.InSeed(root, options) };

@@ -155,7 +155,7 @@ internal sealed class ParentBriefs(RunAbove above, FederationOptions file, ILogg
         // The region's file cannot know the inputs of a script that the run brings.
         FederationOptions own = brief.Description?.Method is not { Code.Archive: not null } brought ? file
             : file with { Model = ScriptInputs.Over(brought.Script, file.Model) };
-        own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), own);
+        own = above.Inherit(brief.Settings ?? new Dictionary<string, string>(), own);
         if (own is StudyOptions)
         {
             throw new MalformedInputException("the region's file", "the file defines analyses, but the parent run trains a "
