@@ -121,6 +121,21 @@ public sealed class StandingClusterTests
     }
 
     [Fact]
+    public void Training_without_a_number_of_sites_waits_for_a_pending_approval()
+    {
+        using var federation = new StandingCluster(3);
+        federation.Seed();
+        _ = (federation.Node(0), federation.Node(1), federation.Node(2, Manual));
+
+        federation.Start("open", Training);
+        Until("the wait", () => Text(federation.Status("open"), "waitsFor") == """{"reason":"approval","parties":["node-2"]}""");
+        federation.Decide(2, "approve", "open");
+
+        federation.Await("open", "finished");
+        Assert.Equal("3", Text(federation.Rounds("open")[0], "accepted"));
+    }
+
+    [Fact]
     public async Task A_site_that_declines_neither_counts_nor_gets_the_model_or_the_schema()
     {
         using var federation = new StandingCluster(3);

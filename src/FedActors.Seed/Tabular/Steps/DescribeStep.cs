@@ -7,8 +7,8 @@ namespace FedActors.Seed.Tabular.Steps;
 /// <param name="isAgain">Whether the sites have already described their tables for this run.</param>
 internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAgain = false) : IRunStep
 {
-    // How long to wait for more sites after the latest site has arrived. A run that needs only one site waits longer, because
-    // users often start the other sites a moment later.
+    // How long to wait for more sites after the latest site has arrived. A run without a number of sites waits longer,
+    // because users often start the other sites a moment later.
     private static readonly TimeSpan QuietOfSeveral = TimeSpan.FromMilliseconds(100), QuietOfOne = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
@@ -90,6 +90,7 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         {
             (int membersMin, int uploadsMin) = run.Progress.Quorum;
             int needed = Math.Max(membersMin, uploadsMin);
+            bool isCountOpen = membersMin == 1 && uploadsMin <= CountDefaultQuorum();
             IReadOnlyList<ReportedTable> sites = tables.Reports.Present;
             (count, changed) = sites.Count == count ? (count, changed) : (sites.Count, time.GetTimestamp());
             bool hasSettled = time.GetElapsedTime(changed) >= ShiftQuorum.SettleTime;
@@ -100,13 +101,13 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
             // Every site of a standing federation is known, so nobody else is expected.
             bool isComplete = run.Record.SitesAtSubmission > 1
                 && !run.Sites.Directory.Roster().Valid.Except(sites.Select(site => site.Site)).Any();
-            TimeSpan quiet = (isComplete ? TimeSpan.Zero : needed > 1 || run.Record.SitesAtSubmission > 1
+            TimeSpan quiet = (isComplete ? TimeSpan.Zero : !isCountOpen || run.Record.SitesAtSubmission > 1
                 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
             string[] owed = ListRefusing((earlier?.History.ListHidden() ?? []).Except(sites.Select(site => site.Site)));
             var need = new SiteNeed([.. sites.Select(site => site.Site)]) { Core = owed };
 
             // A run that does not specify its number of sites also waits for sites whose approval is pending.
-            string[] undecided = needed == 1 && !run.Progress.IsQuorumGiven ? run.Sites.Decisions.With(Acceptance.Waiting) : [];
+            string[] undecided = isCountOpen && !run.Progress.IsQuorumGiven ? run.Sites.Decisions.With(Acceptance.Waiting) : [];
             if (Math.Max(needed, Steering.MaskedMin(run.Options.Run)) is var least && sites.Count < least)
             {
                 string[] misfits = [.. tables.Reports.Misfits.Take(5)];
@@ -134,6 +135,8 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
             await heard.WaitAsync(quiet > TimeSpan.Zero ? quiet : PollInterval, cancellation);
         }
     }
+
+    private int CountDefaultQuorum() => run.Options.Run.Encryption is { FollowsQuorum: true } ? SecAggSetting.PairSize : 1;
 
     private bool IsMasked() => run.Options.Run is { Encryption: not null, IsRegion: false };
 
