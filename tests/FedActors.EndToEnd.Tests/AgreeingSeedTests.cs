@@ -71,7 +71,7 @@ public sealed class AgreeingSeedTests
 
     private static string Train(ClusterShape shape, Action<Cluster>? beforeLast = null, Action<Cluster>? later = null)
     {
-        using var cluster = new Cluster($"{PatientTables.Run("none", Sites)}\nrun.uploads-min = {Sites}", shape);
+        using var cluster = new Cluster($"{PatientTables.Run(Sites)}\nrun.uploads-min = {Sites}", shape);
         Site first = (beforeLast ?? later) is null ? cluster.Seed(Exit) : cluster.SeedProcess(Exit, Cluster.LongLease);
         first.Until("leads");
         if (shape.Seeds > 1)

@@ -20,7 +20,7 @@ public sealed class ApprovalClusterTests
     public void Three_hospitals_one_on_PostgreSQL_with_manual_approval_run_two_studies_and_the_log_shows_what_left()
     {
         PostgresServer.Require();
-        using var cluster = new Cluster(PatientTables.Run("none", sites: 3));
+        using var cluster = new Cluster(PatientTables.Run(sites: 3));
         string files = Tables(cluster, 3), approver = cluster.KitOf("node-2"), kit = cluster.Operator();
         Site seed = cluster.Seed();
         cluster.Node(0, Data(files, 0));
@@ -99,7 +99,7 @@ public sealed class ApprovalClusterTests
     [InlineData(false)]
     public void An_approval_survives_a_restart_and_a_withdrawal_stops_the_site_in_the_middle_of_a_run(bool hasTables)
     {
-        using var cluster = new Cluster(PatientTables.Run("none", sites: 2) + "\nrun.rounds = 1000000\n" + (hasTables ? "" : "data { source = blobs, centres = 2 }"));
+        using var cluster = new Cluster(PatientTables.Run(sites: 2) + "\nrun.rounds = 1000000\n" + (hasTables ? "" : "data { source = blobs, centres = 2 }"));
         string files = Tables(cluster, 2), approver = cluster.KitOf("node-1"), kit = cluster.Operator();
         string[] own = [.. hasTables ? Data(files, 1) : [], "node.policy.approval=manual"];
         Site seed = cluster.Seed(), other = cluster.Node(0, hasTables ? Data(files, 0) : []), site = cluster.Node(1, own);
@@ -127,7 +127,8 @@ public sealed class ApprovalClusterTests
         static string Row(int age) => $"{age},{age % 7},{(age % 3 == 0 ? "yes" : "no")}";
         File.WriteAllLines(file, ["age,debt,failed", .. Enumerable.Range(20, 60).Select(Row)]);
         Site seed = cluster.Seed();
-        Site node = cluster.Node(0, [.. Data(Tables(cluster, 1), 0), $"node.data-sets.loans={{ source = csv, csv.file = \"{file}\" }}"]);
+        string loans = $"node.data-sets.loans={{ source = csv, csv.file = \"{file}\" }}";
+        Site node = cluster.Node(0, [.. Data(Tables(cluster, 1), 0), loans, Cluster.AllowsUnmasked]);
         seed.Until("run-ended");
         void Start(string name, params string[] more) => OperatorCommand.Ask(
             ["start", cluster.RunFile, "--kit", kit, .. new[] { $"name={name}", "data.set=loans", "data.label=failed" }.Concat(more).SelectMany(setting => new[] { "--set", setting })]);
@@ -158,7 +159,7 @@ public sealed class ApprovalClusterTests
     [Fact]
     public void A_site_whose_file_cannot_be_trained_on_sends_no_sums_and_has_no_part_in_the_scales()
     {
-        using var cluster = new Cluster(PatientTables.Run("none", sites: 3));
+        using var cluster = new Cluster(PatientTables.Run(sites: 3));
         string files = Tables(cluster, 3), kit = cluster.Operator();
         File.AppendAllLines(string.Format(CultureInfo.InvariantCulture, files, 2), ["50,icu,91 %,yes"]);
         Site seed = cluster.Seed();

@@ -12,6 +12,7 @@ public sealed class AutomaticClusterTests
     {
         using var cluster = new Cluster("""
             name = hospitals
+            aggregation.encryption = none
             run { cohort = 4, uploads-min = 4, members-min = 4 }
             training { automatic = true, clip-norm = 10 }
             model { kind = mlp, hidden = [8] }

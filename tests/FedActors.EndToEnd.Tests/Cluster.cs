@@ -33,6 +33,9 @@ internal sealed class Cluster : IDisposable
     /// </summary>
     public const string LongLease = "seed-node.lease.ttl=20s";
 
+    /// <summary>A node setting with which a site takes part in runs that exclude masks, such as those of a single site.</summary>
+    public const string AllowsUnmasked = "node.policy.permissions=[unmasked-updates]";
+
     private readonly TestFederation _federation = new();
     private readonly List<Site> _sites = [];
     private readonly ClusterShape _shape;

@@ -18,6 +18,7 @@ public sealed class CodeClusterTests : IDisposable
 
     private const string Run = """
         data.source = none
+        training.automatic = false
         model { kind = python, from = first.safetensors }
         run { rounds = 2, cohort = 2, members-min = 2, uploads-min = 2, deadline = 60 s }
         """;
@@ -68,7 +69,7 @@ public sealed class CodeClusterTests : IDisposable
     {
         Write("1", step: 300);
         Site seed = _cluster.Seed();
-        _ = (Node(0), Node(1));
+        _ = (Node(0, Cluster.AllowsUnmasked), Node(1, Cluster.AllowsUnmasked));
         _cluster.Run("unnamed", Run);
         _cluster.Run("waived", $"{Named}\nmodel.code = any");
         _cluster.Run("without", $"{Named}\nrun {{ members-min = 1, uploads-min = 1 }}");
@@ -117,11 +118,11 @@ public sealed class CodeClusterTests : IDisposable
     {
         string[] own =
         [
-            "name=own", "data.source=none", "model.kind=python", "run.cohort=1",
+            "name=own", "data.source=none", "model.kind=python", "run.cohort=1", "training.automatic=false",
             $"model.from=\"{_cluster.PathOf("first.safetensors")}\"",
             $"model.script=\"{_cluster.PathOf("office/train.py")}\"",
         ];
-        Site seed = _cluster.Seed([.. own, "run.rounds=1"]), node = Node(0);
+        Site seed = _cluster.Seed([.. own, "run.rounds=1"]), node = Node(0, Cluster.AllowsUnmasked);
         seed.Until("run-ended");
         StandingCluster.Stop(seed);
         File.Delete(_cluster.PathOf("office/train.py"));
@@ -143,7 +144,7 @@ public sealed class CodeClusterTests : IDisposable
     private string[] Settings(int site) =>
         ["data.source=none", "model.kind=python", $"model.script=\"{_cluster.PathOf($"{site}/train.py")}\""];
 
-    private Site Node(int site) => _cluster.Node(site, [.. Settings(site), "data.csv=null"]);
+    private Site Node(int site, params string[] more) => _cluster.Node(site, [.. Settings(site), "data.csv=null", .. more]);
 
     private string Text(string command, string run) =>
         OperatorCommand.Run(command, "--run", run, "--kit", _cluster.Cluster.Operator());

@@ -11,7 +11,7 @@ public sealed class FoldClusterTests
     [Fact]
     public void Folds_survive_a_restart_of_the_seed_and_leave_the_model_as_it_is_without_them()
     {
-        using var cluster = new Cluster(PatientTables.Run("none", Sites), new ClusterShape { IsProxied = true });
+        using var cluster = new Cluster(PatientTables.Run(Sites), new ClusterShape { IsProxied = true });
         string files = PatientTables.Write(cluster, Sites, (_, patient) =>
             patient.Line("age,ward,pressure,outcome", ',', "1", "0", "surgery"));
         (string kit, string approver) = (cluster.Operator(), cluster.KitOf("node-0"));
@@ -58,7 +58,7 @@ public sealed class FoldClusterTests
         const string Schema = """
             data.schema { label = outcome, classes = [no, yes], columns = [{ name = age, kind = number, mean = 60, deviation = 15 }] }
             """;
-        using var cluster = new Cluster($"{PatientTables.Run("none", 3)}\n{Schema}");
+        using var cluster = new Cluster($"{PatientTables.Run(3)}\n{Schema}");
         string files = PatientTables.Write(cluster, 3, (_, patient) =>
             patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
         Site seed = cluster.Seed("validation.folds=2", "run.uploads-min=3");

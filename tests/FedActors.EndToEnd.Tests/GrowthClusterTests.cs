@@ -58,7 +58,7 @@ public sealed class GrowthClusterTests
         Array.ForEach([0, 1, 2], site => Start(cluster, site, Cluster.Paced));
         seed.UntilRound(2);
         OperatorCommand.Run("pause", "--kit", kit);
-        Start(cluster, 3);
+        Start(cluster, 3, "node.policy.permissions=[new-categories]");
 
         string advice = seed.Await("columns", line => $"{line}".Contains("--with", StringComparison.Ordinal)).Sentence;
         seed.Await("decision");

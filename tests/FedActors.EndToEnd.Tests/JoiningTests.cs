@@ -5,7 +5,7 @@ using Shared;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>Invites, renews and revokes on a running cluster.</summary>
-public sealed class JoiningTests : IDisposable
+public sealed partial class JoiningTests : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("fedactors-joining-").FullName;
     private readonly ClusterLog _log = new();
@@ -76,7 +76,8 @@ public sealed class JoiningTests : IDisposable
         OperatorCommand.Run(start);
         seed.UntilRound(2);
 
-        Join("berlin", "node", "--data", Table("berlin", 3), "--approve", version, "--set", "node.policy.require-project=true");
+        Join("berlin", "node", "--data", Table("berlin", 3), "--approve", version, "--set", "node.policy.require-project=true",
+            "--set", Cluster.AllowsUnmasked);
         using var berlin = HostedSite.Node(_log, "berlin", At("away/berlin"), []);
         seed.Until("round", line => line.GetProperty("counted").GetInt32() == 2);
         OperatorCommand.Run("stop", "--yes", "--kit", At("away/rita"));

@@ -21,6 +21,7 @@ public sealed partial class MarkerTests
         run { rounds = 1, cohort = 4, uploads-min = 3, members-min = 4, deadline = 60 s }
         training { batch-size = 20, clip-norm = 10 }
         data.source = declared
+        aggregation.encryption = none
         """;
 
     private static readonly string[] Header = ["age", "ward", "pressure", "weight", "titre", "dose", "note", "outcome"];
@@ -93,7 +94,7 @@ public sealed partial class MarkerTests
         Site[] nodes =
         [
             .. Enumerable.Range(0, Sites).Select(site => cluster.Node(site,
-                [.. PatientTables.Data(TableOf(directory, site)), "data.csv.test-share=0.25", Key,
+                [.. PatientTables.Data(TableOf(directory, site)), "data.csv.test-share=0.25", Key, Cluster.AllowsUnmasked,
                     $"node.seeds=[\"{tap.Address}\"]", .. settings])),
         ];
         var found = new List<string>();

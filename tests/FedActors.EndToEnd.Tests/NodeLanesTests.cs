@@ -22,7 +22,7 @@ public sealed class NodeLanesTests
         using var cluster = new Cluster($"{Drawn}, run.deadline = 10 min");
         using var slow = new HeldTrainer();
         string table = $"node.data-sets.patients={{ source = csv, csv {{ file = \"{Table(cluster)}\", label = outcome }} }}";
-        Site seed = cluster.Seed(), node = cluster.NodeWith(slow, 0, table, $"node.training-slots={slots}");
+        Site seed = cluster.Seed(), node = cluster.NodeWith(slow, 0, table, $"node.training-slots={slots}", Cluster.AllowsUnmasked);
         slow.AwaitCall();
 
         StartNow(cluster, "quick", $"{OnTables}, data.set = patients");
@@ -40,7 +40,8 @@ public sealed class NodeLanesTests
     {
         using var cluster = new Cluster(Drawn);
         using var trainer = new HeldTrainer();
-        Site seed = cluster.Seed(), node = cluster.NodeWith(trainer, 0, "node.training-slots=2", "node.log.level=debug");
+        Site seed = cluster.Seed();
+        Site node = cluster.NodeWith(trainer, 0, "node.training-slots=2", "node.log.level=debug", Cluster.AllowsUnmasked);
         trainer.AwaitCall();
         StartNow(cluster, "second", Drawn);
         node.Until("training", Of("second"));

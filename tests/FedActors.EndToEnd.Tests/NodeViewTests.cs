@@ -70,7 +70,7 @@ public sealed class NodeViewTests : IDisposable
     public void A_secret_sample_shows_neither_tasks_nor_times()
     {
         _federation.Seed();
-        Array.ForEach([0, 1, 2], site => _federation.Node(site, "node.emulate.overhead=1s"));
+        Array.ForEach([0, 1, 2], site => _federation.Node(site, "node.emulate.overhead=1s", Cluster.AllowsUnmasked));
         (int code, string errors) = _federation.Start("secret", """
             data.schema { label = died, classes = [no, yes], columns = [{ name = age, kind = number, mean = 60, deviation = 15 }] }
             model.kind = logistic, data.label = died, run { rounds = 1000, cohort = 2, uploads-min = 1, members-min = 3 }

@@ -26,7 +26,7 @@ public sealed class PackedCodeTests : IDisposable
         Array.ForEach(nodes, StandingCluster.Stop);
         (code, errors) = Start("--label", "died", "--set", "model.files=[step.txt]");
         Assert.True(code == 0 && errors.Contains("2 features and 2 classes: 4 parameters", StringComparison.Ordinal), errors);
-        Assert.Contains("With --masks and at least three sites, it sees only their sum", errors, StringComparison.Ordinal);
+        Assert.Contains("Updates are masked, so the seed node sees only their sum", errors, StringComparison.Ordinal);
         string digest = Regex.Match(errors, "[0-9a-f]{64}").Value;
         StandingCluster.Stop(seed);
         seed = _cluster.Seed();
@@ -58,7 +58,8 @@ public sealed class PackedCodeTests : IDisposable
         using Cluster region = _cluster.Cluster.Region(
             "north", 10, "name = regional, data.source = none, model.kind = none, run.uploads-min = 1");
         region.Seed();
-        region.Node(0, "model.kind=softmax", "data.source=csv", $"data.csv.file=\"{_cluster.PathOf("0.csv")}\"", Unconfined);
+        region.Node(0, "model.kind=softmax", "data.source=csv", $"data.csv.file=\"{_cluster.PathOf("0.csv")}\"", Unconfined,
+            Cluster.AllowsUnmasked);
         Write("1", "fedactors.settings['step'] + int(sys.argv[1])");
 
         Assert.Equal(0, Start("--set", "data.source=none", "--set", "run.members-min=1",

@@ -46,11 +46,14 @@ internal static class PatientTables
         }
     }
 
+    /// <summary>Returns a run file for these tables with a stated kind of masks.</summary>
+    public static string Run(string encryption, int sites) =>
+        $"{Run(sites)}\naggregation {{ encryption = {encryption}, dropout-rate = 0.2, corruption-rate = 0 }}";
+
     /// <summary>Returns a run file for these tables.</summary>
-    public static string Run(string encryption, int sites) => $$"""
+    public static string Run(int sites) => $$"""
         name = hospitals
         seed = 5
-        {{(encryption == "none" ? "" : $"aggregation {{ encryption = {encryption}, dropout-rate = 0.2, corruption-rate = 0 }}")}}
         run { rounds = 5, cohort = {{sites}}, uploads-min = {{Math.Max(2, sites - 1)}}, members-min = {{sites}}, deadline = 60 s }
         training { batch-size = 20, clip-norm = 10 }
         data { source = declared }

@@ -53,7 +53,7 @@ public sealed class PictureClusterTests
         cluster.Node(1, Data(directory, 1, "cat", "dog"));
         seed.UntilRound(3);
         OperatorCommand.Run("pause", "--kit", kit);
-        cluster.Node(2, Data(directory, 2, "bird", "cat"));
+        cluster.Node(2, [.. Data(directory, 2, "bird", "cat"), "node.policy.permissions=[new-categories]"]);
         seed.Await("model-grown");
         OperatorCommand.Run("resume", "--kit", kit);
         seed.Until("run-ended");

@@ -60,17 +60,19 @@ public sealed class RetrainingTests : IDisposable
     [Fact]
     public void A_newcomer_to_unmasked_rounds_needs_no_decision_and_a_lost_state_is_reported()
     {
-        Site forgetful = Begin("model.kind = logistic, run { rounds = 3, cohort = all, members-expected = 3 }")[0];
+        Site forgetful = Begin(
+            "model.kind = logistic, aggregation.encryption = none, run { rounds = 3, cohort = all, members-expected = 3 }",
+            Cluster.AllowsUnmasked)[0];
         Retrain("first", expected: 0);
 
         Export(3, 400, Header);
-        _cluster.Node(3);
+        _cluster.Node(3, Cluster.AllowsUnmasked);
         StandingCluster.Until(
             "the newcomer", () => Run("members", "--kit", _cluster.Kit).Contains("node-3", StringComparison.Ordinal));
         forgetful.Terminate();
         forgetful.End();
         Array.ForEach(Sites, site => Export(site, 440, Header));
-        _cluster.Node(0, $"node.state=\"{_cluster.PathOf("empty")}\"").Until("cluster");
+        _cluster.Node(0, $"node.state=\"{_cluster.PathOf("empty")}\"", Cluster.AllowsUnmasked).Until("cluster");
         JsonElement third = Retrain("first", expected: 0);
 
         Assert.Contains("lost-record", $"{third.GetProperty("summary")}", StringComparison.Ordinal);
@@ -104,12 +106,12 @@ public sealed class RetrainingTests : IDisposable
 
     private static string? Text(JsonElement json, string name) => json.GetProperty(name).GetString();
 
-    private Site[] Begin(string model)
+    private Site[] Begin(string model, params string[] settings)
     {
         Array.ForEach(Sites, site => Export(site, 400, Header));
-        Site[] nodes = Array.ConvertAll(Sites, site => _cluster.Node(site));
+        Site[] nodes = Array.ConvertAll(Sites, site => _cluster.Node(site, settings));
         string file = _cluster.PathOf("first.conf");
-        File.WriteAllText(file, $"name = first, data {{ source = declared, label = ill, split = shared }}, {model}");
+        File.WriteAllText(file, $"name = first, data {{ source = declared, label = ill }}, {model}");
         Run("start", file, "--wait", "--kit", _cluster.Kit);
         return nodes;
     }

@@ -19,7 +19,7 @@ public sealed class RunCodeClusterTests : IClassFixture<SharedCluster>, IDisposa
 
             // The sandbox has its own tests, and is not available everywhere.
             cluster.Node(0, "data.source=none", "data.csv=null", "node.policy.cell-min=1", "trainer.sandbox.kind=none",
-                "trainer.silence-max=8s", $"trainer.settings.rows=\"{cluster.PathOf("rows.txt")}\"");
+                "trainer.silence-max=8s", Cluster.AllowsUnmasked, $"trainer.settings.rows=\"{cluster.PathOf("rows.txt")}\"");
         });
     }
 
@@ -114,8 +114,11 @@ public sealed class RunCodeClusterTests : IClassFixture<SharedCluster>, IDisposa
                 {{step}}
                 task.count(50)
             """);
-        (int code, string errors) = _cluster.Start(
-            run, $"data.source = none, model {{ kind = python, script = train.py }}, run {{ rounds = 2, cohort = 1 }}\n{more}");
+        (int code, string errors) = _cluster.Start(run, $$"""
+            data.source = none, model { kind = python, script = train.py }, run { rounds = 2, cohort = 1 }
+            training.automatic = false
+            {{more}}
+            """);
         Assert.True(code == 0, errors);
         _cluster.Cluster.Log.Until(
             $"the decision on {run}", line => (line.Who.Name, line.Event) == (Node, "decision") && line.Text("run") == run);

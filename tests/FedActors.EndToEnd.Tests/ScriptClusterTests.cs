@@ -61,7 +61,7 @@ public sealed class ScriptClusterTests
             name = many
             run { rounds = 1, cohort = 4, members-min = 4, deadline = 120 s }
             aggregation { encryption = secagg-plus, dropout-rate = 0, corruption-rate = 0, stage-timeout = 60 s }
-            training.clip-norm = 4
+            training { automatic = false, clip-norm = 4 }
             model { kind = python, from = first.safetensors }
             data { source = declared, declared.classes = 2 }
             """);
@@ -98,6 +98,7 @@ public sealed class ScriptClusterTests
             name = narrow
             run { rounds = 4, cohort = 4, members-min = 4, deadline = 120 s }
             aggregation { encryption = secagg-plus, stage-timeout = 60 s }
+            training.automatic = false
             model { kind = python, from = first.safetensors }
             data { source = declared, declared.classes = 2 }
             """);
@@ -179,7 +180,7 @@ public sealed class ScriptClusterTests
         string[] own = ["model.from=null", $"model.script=\"{script}\"", "data.source=csv", $"data.csv.file=\"{rows}\"", "data.csv.label=ill"];
         File.WriteAllText(Path.Combine(directory, "node.conf"), $"model {{ kind = python, script = \"{script}\" }}, data {{ source = csv, csv {{ file = \"{rows}\", label = ill }} }}, node.seeds = [\"https://localhost:1\"]");
         OperatorCommand.Run("model", "first", Path.Combine(directory, "node.conf"), "--to", Path.Combine(directory, "first.safetensors"));
-        Site seed = cluster.Seed(), node = cluster.Node(0, own);
+        Site seed = cluster.Seed(), node = cluster.Node(0, [.. own, Cluster.AllowsUnmasked]);
         seed.Until("run-ended");
 
         File.WriteAllText(script, File.ReadAllText(script).Replace(before, after, StringComparison.Ordinal));

@@ -23,6 +23,7 @@ public sealed class ScriptSettingsClusterTests
         run { rounds = 2, cohort = 1, uploads-min = 1, members-min = 1, deadline = 60 s }
         model { kind = python, from = first.safetensors, settings { own.step = 1, rounds = 2 }, arguments = ["--factor", 10] }
         data.source = declared
+        training.automatic = false
         """;
 
     [Fact]
@@ -107,7 +108,11 @@ public sealed class ScriptSettingsClusterTests
             model { kind = python, script = train.py, settings.own.step = 0, arguments = ["--factor", 0] }, data.source = none
             """);
         OperatorCommand.Run("model", "first", Path.Combine(directory, "own.conf"), "--to", Path.Combine(directory, "first.safetensors"));
-        return ["model.from=null", "model.settings=null", "model.arguments=null", $"model.script=\"{script}\"", "data.source=none"];
+        return
+        [
+            "model.from=null", "model.settings=null", "model.arguments=null", $"model.script=\"{script}\"", "data.source=none",
+            Cluster.AllowsUnmasked,
+        ];
     }
 
     private static float Weight(Cluster cluster, string kit, string run)

@@ -65,7 +65,7 @@ public sealed class StalledRunTests
     [Fact]
     public void A_site_whose_policy_refuses_the_run_is_named_at_once_and_says_nothing_of_its_data()
     {
-        using var cluster = new Cluster($"{PatientTables.Run("none", sites: 2)}\nrun.uploads-min = 2");
+        using var cluster = new Cluster($"{PatientTables.Run(sites: 2)}\nrun.uploads-min = 2");
         string table = Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, "rows.csv");
         File.WriteAllLines(table, ["age,marker,outcome", .. Enumerable.Range(20, 60).Select(age => string.Create(CultureInfo.InvariantCulture, $"{age},{age % 7},{(age < 50 ? "no" : "yes")}"))]);
         Site seed = cluster.Seed("seed-node.sites=[node-0, node-1]");

@@ -21,7 +21,7 @@ public sealed class SteeringLimitTests(SharedCluster shared) : IClassFixture<Sha
 
     [Theory]
     [InlineData("masked", "aggregation.encryption = secagg, training.clip-norm = 1", "aggregation.encryption")]
-    [InlineData("plain", "", "approval of node-0")]
+    [InlineData("default", "", "approval of node-0")]
     public void Steering_cannot_lower_a_quorum_that_masks_or_an_approval_rely_on(string run, string settings, string reason)
     {
         Assert.Equal(0, _cluster.Start(run, $"{Endless}\n{settings}").Code);

@@ -7,12 +7,13 @@ namespace FedActors.EndToEnd.Tests;
 public sealed class SummaryClusterTests
 {
     private const string AllSites = "node.policy.cell-min-scope=all-sites";
+    private const string Unmasked = "aggregation.encryption = none";
 
     [Fact]
     public void A_site_that_applies_its_threshold_alone_adds_no_small_count()
     {
         const int Sites = 4;
-        using var cluster = new Cluster(PatientTables.Run("none", Sites));
+        using var cluster = new Cluster($"{PatientTables.Run(Sites)}\n{Unmasked}");
         string files = PatientTables.Write(cluster, Sites, (_, patient) =>
             patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
         string kit = cluster.Operator();
@@ -33,7 +34,7 @@ public sealed class SummaryClusterTests
     public void Sites_that_the_threshold_silences_are_pooled_under_masks_as_far_as_that_hides_them()
     {
         const int Sites = 4;
-        using var cluster = new Cluster(PatientTables.Run("none", Sites));
+        using var cluster = new Cluster($"{PatientTables.Run(Sites)}\n{Unmasked}");
         string files = PatientTables.Write(cluster, Sites, (_, patient) =>
             patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
         string kit = cluster.Operator();
@@ -41,7 +42,7 @@ public sealed class SummaryClusterTests
         for (int site = 0; site < Sites; site++)
         {
             string[] data = PatientTables.Data(string.Format(CultureInfo.InvariantCulture, files, site));
-            cluster.Node(site, [.. data, $"node.policy.cell-min={(site == 0 ? 14 : 5)}", AllSites]);
+            cluster.Node(site, [.. data, $"node.policy.cell-min={(site == 0 ? 14 : 5)}", AllSites, Cluster.AllowsUnmasked]);
         }
 
         JsonElement Start(params string[] settings) => OperatorCommand.Ask(

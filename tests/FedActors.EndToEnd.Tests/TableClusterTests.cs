@@ -12,15 +12,15 @@ public sealed class TableClusterTests
     public void Files_in_another_order_separator_and_spelling_train_the_model_that_clean_files_give()
     {
         static (string Head, string Row) Clean(int site, Patient patient) => patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery");
-        string clean = Train("none", Clean);
-        string asPeopleHaveThem = Train("none", (site, patient) => site switch
+        string clean = Train(Clean);
+        string asPeopleHaveThem = Train((site, patient) => site switch
         {
             0 => patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"),
             1 => patient.Line("Outcome;Pressure;AGE;ward ", ';', "Yes", "NO", " Surgery"),
             _ => patient.Line("ward\tage\tresult\tpressure\tbed", '\t', "1", "0", "surgery"),
         }, lastLabel: "result");
         Assert.Equal(clean, asPeopleHaveThem);
-        Assert.Equal(clean, Train("none", Clean, more: "data.schema = { label = outcome, classes = [no, yes] }"));
+        Assert.Equal(clean, Train(Clean, more: "data.schema = { label = outcome, classes = [no, yes] }"));
     }
 
     [Fact]
@@ -77,12 +77,12 @@ public sealed class TableClusterTests
     [Fact]
     public void A_seed_that_ends_with_its_run_still_says_how_good_the_last_model_is_at_the_sites()
     {
-        using var cluster = new Cluster(PatientTables.Run("none", sites: 3));
+        using var cluster = new Cluster(PatientTables.Run(sites: 3));
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
         string file = PatientTables.Write(cluster, 3, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
         Site[] nodes = [.. Enumerable.Range(0, 3).Select(site => cluster.Node(
             site, [.. PatientTables.Data(string.Format(CultureInfo.InvariantCulture, file, site)), "data.csv.test-share=0.3", "node.exit-when-run-ends=true"]))];
-        JsonElement said = seed.Until("model", line => line.GetProperty("round").GetInt32() == 5 && line.GetProperty("sites").GetInt32() == 3);
+        JsonElement said = seed.Until("model", line => line.GetProperty("sites").GetInt32() == 3);
         Assert.Equal(3 * 72, said.GetProperty("examples").GetInt32());
         Assert.All([seed, .. nodes], process => Assert.Equal((0, ""), process.End()));
     }
@@ -101,7 +101,8 @@ public sealed class TableClusterTests
         Assert.All(nodes, node => Assert.Empty(node.Said("disconnected")));
 
         // Each site knows its own counts, but the seed node does not.
-        (double Examples, double Right)[] parts = [.. nodes.Select(node => node.Said("model").Last(line => line.Int("round") == 5)).Select(line => (line.Double("examples"), line.Double("examples") * line.Double("accuracy")))];
+        int exported = together.GetProperty("round").GetInt32();
+        (double Examples, double Right)[] parts = [.. nodes.Select(node => node.Said("model").Last(line => line.Int("round") == exported)).Select(line => (line.Double("examples"), line.Double("examples") * line.Double("accuracy")))];
         Assert.Equal(parts.Sum(part => part.Examples), together.GetProperty("examples").GetDouble());
         Assert.Equal(parts.Sum(part => part.Right) / parts.Sum(part => part.Examples), together.GetProperty("accuracy").GetDouble(), 1e-9);
         Assert.InRange(parts.Min(part => part.Right / part.Examples), together.GetProperty("worstFrom").GetDouble(), together.GetProperty("worstFrom").GetDouble() + 0.05);
@@ -116,7 +117,7 @@ public sealed class TableClusterTests
     public void A_column_that_is_new_in_the_files_is_learnt_from_in_the_next_run_and_a_file_without_it_is_named_at_the_seed()
     {
         const string Before = "age,ward,pressure,outcome", After = "age,ward,pressure,marker,outcome";
-        using var cluster = new Cluster(PatientTables.Run("none", sites: 2));
+        using var cluster = new Cluster(PatientTables.Run(sites: 2));
         Site seed = cluster.Seed();
         Site[] Start(string head)
         {
@@ -126,7 +127,7 @@ public sealed class TableClusterTests
 
         Site[] first = Start(Before);
         seed.Until("run-ended");
-        Assert.Equal(5, seed.Until("model", line => line.GetProperty("sites").GetInt32() == 2).GetProperty("round").GetInt32());
+        Assert.Equal(2 * 60, seed.Await("model", line => line.GetProperty("sites").GetInt32() == 2).Int("examples"));
         Assert.All(first, node => node.Terminate());
         Assert.All(first, node => Assert.Equal((0, ""), node.End()));
         Site[] second = Start(After);
@@ -145,7 +146,7 @@ public sealed class TableClusterTests
     [Fact]
     public void Sites_that_say_the_same_class_in_other_words_hear_which_setting_maps_them_and_train_once_it_is_set()
     {
-        using var cluster = new Cluster(PatientTables.Run("none", sites: 2));
+        using var cluster = new Cluster(PatientTables.Run(sites: 2));
         Site seed = cluster.Seed("seed-node.exit-when-run-ends=true");
         string file = PatientTables.Write(cluster, 2, (site, patient) => patient.Line("age,ward,pressure,outcome", ',', site == 0 ? "dead" : "died", site == 0 ? "alive" : "survived", "surgery"));
         string Own(int site) => string.Format(CultureInfo.InvariantCulture, file, site);
@@ -160,9 +161,9 @@ public sealed class TableClusterTests
         Assert.All([first, mended], node => Assert.Equal((0, ""), node.End()));
     }
 
-    private static string Train(string encryption, Func<int, Patient, (string Head, string Row)> write, string lastLabel = "outcome", params string[] more)
+    private static string Train(Func<int, Patient, (string Head, string Row)> write, string lastLabel = "outcome", params string[] more)
     {
-        using var cluster = new Cluster($"{PatientTables.Run(encryption, sites: 3)}\nrun.uploads-min = 3");
+        using var cluster = new Cluster($"{PatientTables.Run(sites: 3)}\nrun.uploads-min = 3");
         Site seed = cluster.Seed(["seed-node.exit-when-run-ends=true", .. more]);
         string file = PatientTables.Write(cluster, 3, write);
         Site[] nodes = [.. Enumerable.Range(0, 3).Select(site => cluster.Node(

@@ -11,6 +11,7 @@ public sealed class TensorRoleClusterTests
         name = roles
         run { rounds = 2, cohort = 1, uploads-min = 1, members-min = 1, deadline = 60 s }
         strategy.name = fedavgm
+        training.automatic = false
         model { kind = python, from = first.safetensors }
         data.source = none
         """;

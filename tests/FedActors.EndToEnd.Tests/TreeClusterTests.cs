@@ -16,8 +16,10 @@ namespace FedActors.EndToEnd.Tests;
 public sealed class TreeClusterTests
 {
     private const int Banks = 3;
+    // The pooled table has the rows in another order, so only their content can decide which are test rows.
     private const string Run = """
         name = loans
+        data.split = stable
         data.label = defaulted
         model.kind = trees
         model.trees = { count = 30, depth = 4, min-rows = 5, increasing = [late_payments] }

@@ -19,11 +19,12 @@ public sealed class UnequalNodesTests : IDisposable
     public void The_advised_command_brings_a_straggler_into_the_model_and_outlasts_the_seed_node()
     {
         Site seed = _cluster.Seed();
-        _cluster.Node(0, "node.emulate.speed=80");
-        _cluster.Node(1);
-        _cluster.Node(2);
-        _cluster.Node(3);
-        Assert.Equal(0, _cluster.Start("slow", $"{Endless}, run.deadline = 1s, run.attempts-max = 100").Code);
+        _cluster.Node(0, "node.emulate.speed=80", Cluster.AllowsUnmasked);
+        Array.ForEach([1, 2, 3], site => _cluster.Node(site, Cluster.AllowsUnmasked));
+
+        // Only a task of several steps can be shortened, and only an unmasked run is advised to count late updates.
+        const string Tasks = "training.epochs = 5, aggregation.encryption = none";
+        Assert.Equal(0, _cluster.Start("slow", $"{Endless}, {Tasks}, run.deadline = 1s, run.attempts-max = 100").Code);
         string warning = _cluster.Cluster.Log.Until(
             "a warning", line => line.Event == "left-out" && line.Sentence.Contains("node-0")).Sentence;
         Assert.Contains("keeps run.late = refuse", Text(_cluster.Ask(warning.Split('`')[1].Split(' ')[1..]), "note"));

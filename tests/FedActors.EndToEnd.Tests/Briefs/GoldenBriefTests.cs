@@ -80,7 +80,8 @@ public sealed class GoldenBriefTests : IDisposable
     public void A_site_offers_a_class_that_the_schema_lacks()
     {
         File.AppendAllLines(_federation.PathOf("0.csv"), Enumerable.Range(50, 20).Select(age => $"{age},120,moved"));
-        Start($"{Training}, {AllSites}, data.schema = {{ label = died, classes = [no, yes] }}");
+        Start($"{Training}, {AllSites}, data.schema = {{ label = died, classes = [no, yes] }}",
+            first: ["node.policy.permissions=[new-categories]"]);
 
         Check("word-offer");
     }

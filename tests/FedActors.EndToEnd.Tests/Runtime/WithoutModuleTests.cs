@@ -111,6 +111,7 @@ public sealed class WithoutModuleTests : IDisposable
     {
         SeedOptions options = FederationReader.Plain.ReadSeed(Read("seed", $$"""
             data { source = declared, declared { picture = [1, 8, 8], classes = 3 } }
+            aggregation.encryption = none
             run { rounds = 10, cohort = 4, members-min = 3, uploads-min = 2, deadline = 15s }
             seed-node { listen = "127.0.0.1:{{_port}}", kit = "{{_federation.Seed()}}", store = "sqlite:store", state = state }
             seed-node.exit-when-run-ends = true
