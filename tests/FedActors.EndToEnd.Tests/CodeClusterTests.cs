@@ -149,9 +149,11 @@ public sealed class CodeClusterTests : IDisposable
     private string Text(string command, string run) =>
         OperatorCommand.Run(command, "--run", run, "--kit", _cluster.Cluster.Operator());
 
+    /// <summary>Masks change the last digit of a float, so the weight is rounded.</summary>
     private float Weight(string run)
     {
         _cluster.Ask("model", "export", "--run", run, "--to", _cluster.PathOf($"{run}-last.safetensors"));
-        return BitConverter.ToSingle(File.ReadAllBytes(_cluster.PathOf($"{run}-last.safetensors")).AsSpan()[^4..]);
+        byte[] model = File.ReadAllBytes(_cluster.PathOf($"{run}-last.safetensors"));
+        return MathF.Round(BitConverter.ToSingle(model.AsSpan()[^4..]), digits: 3);
     }
 }
