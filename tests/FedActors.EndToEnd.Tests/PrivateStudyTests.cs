@@ -147,7 +147,8 @@ public sealed class PrivateStudyTests : IDisposable
         _banks.Node(1, Budget, Offer);
         _banks.Node(2, Budget, Offer);
         string detail = Text(_banks.Run("blind", Noisy, "declined"), "detail");
-        Assert.Equal(2, detail.AsSpan().Count("must declare its columns in data.schema"));
+        Assert.Matches("node-1.*node-2.*must declare its columns in data.schema", detail);
+        Assert.DoesNotContain("node-0", detail, StringComparison.Ordinal);
 
         _banks.Run("declared", $"{Noisy}, {Schema}, data.test-share = 0, run.uploads-min = 3");
 
