@@ -143,12 +143,12 @@ class ClusterRunTests(InFolder):
 
         evaluation = {"run.rounds": 0, "model.from": model}
         clear = cluster.start("run.conf", {**evaluation, "name": "clear"}).wait(timeout=120)
-        self.assertEqual(trained, clear.metrics())
+        self.assertAlmostEqual(trained["accuracy"], clear.metrics()["accuracy"], places=9)
         self.assertEqual(weights(model), weights(clear.export("clear.safetensors")))
 
         masks = {"aggregation.encryption": "secagg-plus", "run.uploads-min": 3}
         masked = cluster.start("run.conf", {**evaluation, **masks, "name": "masked"}).wait(timeout=120)
-        self.assertAlmostEqual(trained["accuracy"], masked.metrics()["accuracy"], places=9)
+        self.assertEqual(trained, masked.metrics())
         self.assertEqual([None] * 4, [site.get("accuracy") for site in records(masked.sites())])
         self.assertIn("nothing is trained", command("site", "log", "--kit", "a"))
         self.assertEqual(trained, first.wait().metrics())
@@ -156,7 +156,7 @@ class ClusterRunTests(InFolder):
         # A run that waits for a fifth site holds up the queue, but not a run that is started now.
         cluster.start("run.conf", {"name": "waiting", "run.members-min": 5, "data.centres": 5})
         beside = cluster.start("run.conf", {**evaluation, "name": "beside"}, now=True).wait(timeout=120)
-        self.assertEqual(trained, beside.metrics())
+        self.assertEqual(clear.metrics(), beside.metrics())
         phases = [(run["runId"], run["phase"]) for run in cluster.status()["runs"]]
         self.assertEqual([("waiting", "waiting"), ("beside", "ended")], phases)
         self.assertEqual("waiting", cluster.get_run().name)

@@ -45,7 +45,11 @@ public sealed class FoldTests : IDisposable
     [Fact]
     public void A_group_is_never_scored_by_a_model_that_has_seen_it()
     {
-        string[] memoriser = ["--set", "model { kind = mlp, hidden = [64] }", "--set", "data.csv.label=noise"];
+        // Automatic training would keep the network from memorising.
+        string[] memoriser =
+        [
+            "--set", "model { kind = mlp, hidden = [64] }", "--set", "data.csv.label=noise", "--set", "training.automatic=false",
+        ];
 
         Assert.InRange(Score(Json("simulate", memoriser), "auc"), 0.85, 1);
         Assert.InRange(Score(Json("simulate", [.. memoriser, "--set", "data.csv.group=person"]), "auc"), 0, 0.7);

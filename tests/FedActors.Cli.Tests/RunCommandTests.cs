@@ -10,6 +10,9 @@ public sealed class RunCommandTests : IDisposable
         "clientUpdates", "stragglers", "dropouts", "joins", "modelDigest",
     ];
 
+    // A manual run's first rounds do not depend on its length, so a prolonged run can be compared with a longer one.
+    private static readonly string[] OnePass = ["--set", "training { automatic = false, epochs = 1 }"];
+
     private readonly WorkDirectory _directory = new();
 
     public void Dispose() => _directory.Dispose();
@@ -159,11 +162,11 @@ public sealed class RunCommandTests : IDisposable
             return Convert.ToHexString(File.ReadAllBytes(_directory[$"{to}/model.safetensors"]));
         }
 
-        Model("out/parted", 2, "--set", "data.split=shuffled", "--set", "training.epochs=1");
+        Model("out/parted", 2, ["--set", "data.split=shuffled", .. OnePass]);
         string resumed = Model("out/parted", 3, "--resume");
 
-        Assert.Equal(Model("out/whole", 3, "--set", "data.split=shuffled", "--set", "training.epochs=1", "--report", "out/report"), resumed);
-        Assert.NotEqual(Model("out/stable", 3, "--set", "training.epochs=1"), resumed);
+        Assert.Equal(Model("out/whole", 3, ["--set", "data.split=shuffled", .. OnePass, "--report", "out/report"]), resumed);
+        Assert.NotEqual(Model("out/shared", 3, OnePass), resumed);
         Assert.DoesNotContain(Directory.GetFiles(_directory["out"], "*", SearchOption.AllDirectories), file => File.ReadAllBytes(file).AsSpan().IndexOf("Hunter2"u8) >= 0);
     }
 
@@ -172,11 +175,11 @@ public sealed class RunCommandTests : IDisposable
     {
         File.WriteAllText(_directory["pairs.csv"], "x,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 7},{(i % 7 > 3 ? "b" : "a")}\n")));
         File.WriteAllText(_directory["pairs.conf"], "data { source = csv, centres = 2, csv { file = pairs.csv, label = y } }\nmodel.kind = logistic\nrun.cohort = 2\n");
-        Assert.Equal(0, CliProcess.Run(_directory.Path, "run", "pairs.conf", "--out", "out", "--rounds", "2", "--set", "training.epochs=1").Code);
+        Assert.Equal(0, CliProcess.Run(_directory.Path, ["run", "pairs.conf", "--out", "out", "--rounds", "2", .. OnePass]).Code);
         CliOutcome resumed =
             CliProcess.RunFresh(_directory.Path, "run", "pairs.conf", "--out", "out", "--resume", "--rounds", "3");
         Assert.Equal((0, ""), (resumed.Code, resumed.Errors));
-        Assert.Equal(0, CliProcess.Run(_directory.Path, "run", "pairs.conf", "--out", "whole", "--rounds", "3", "--set", "training.epochs=1").Code);
+        Assert.Equal(0, CliProcess.Run(_directory.Path, ["run", "pairs.conf", "--out", "whole", "--rounds", "3", .. OnePass]).Code);
         Assert.Equal(File.ReadAllBytes(_directory["whole/model.safetensors"]), File.ReadAllBytes(_directory["out/model.safetensors"]));
     }
 

@@ -10,6 +10,9 @@ public sealed class TreeRunTests : IDisposable
         data { label = y, csv { file = all.csv, ignored = [bank] } }
         """;
 
+    // The shared split draws each site's test rows as its node would, so they depend on the key column.
+    private const string SameTestRows = "data.split = stable";
+
     private readonly WorkDirectory _directory = new();
 
     public TreeRunTests()
@@ -31,7 +34,7 @@ public sealed class TreeRunTests : IDisposable
     [InlineData("simulate", "data.centres = 2, partition.kind = pathological, partition.classes-per-centre = 1", false)]
     public void Any_division_of_the_rows_gives_the_pooled_model(string command, string settings, bool isMasked)
     {
-        JsonElement pooled = Json("run", ""), divided = Json(command, settings);
+        JsonElement pooled = Json("run", SameTestRows), divided = Json(command, $"{settings}, {SameTestRows}");
 
         Assert.Equal(pooled.GetProperty("modelDigest").GetString(), divided.GetProperty("modelDigest").GetString());
         Assert.Equal(pooled.GetProperty("loss").GetDouble(), divided.GetProperty("loss").GetDouble());
@@ -104,11 +107,13 @@ public sealed class TreeRunTests : IDisposable
     [Fact]
     public void Continuing_from_a_model_equals_training_all_trees_at_once()
     {
-        Json("run", "model.trees.count = 2", "--out", "first");
+        Json("run", $"model.trees.count = 2, {SameTestRows}", "--out", "first");
 
-        JsonElement continued = Json("run", "model { from = first/model.safetensors, trees.count = 4 }, data.csv.key = bank");
+        JsonElement continued =
+            Json("run", $"model {{ from = first/model.safetensors, trees.count = 4 }}, data.csv.key = bank, {SameTestRows}");
 
-        Assert.Equal(Json("run", "").GetProperty("modelDigest").GetString(), continued.GetProperty("modelDigest").GetString());
+        Assert.Equal(
+            Json("run", SameTestRows).GetProperty("modelDigest").GetString(), continued.GetProperty("modelDigest").GetString());
     }
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class FolderRehearsalTests : IDisposable
     {
         Write("south", 70);
         Write("east", 4);
-        Init(Linear);
+        Init($"{Linear} --set aggregation.encryption=none");
 
         string output = Run("simulate study");
 
