@@ -33,7 +33,7 @@ while flare.is_running():
 SAVE = """
 assert flare.receive() is None and not flare.is_running()
 time.sleep(1.2)
-atexit.register(pathlib.Path(f"saved-{site}").write_text, str(w[0]))
+atexit.register(pathlib.Path(f"saved-{site}").write_text, f"{w[0]:.5f}")
 """
 APP = """
 import numpy
@@ -123,7 +123,7 @@ class AdapterTests(InFolder):
         command("check", "run.conf")
         self.assertEqual([], list(Path().glob("saved-*")))
         command("run", "run.conf")
-        self.assertEqual(["3.5", "3.5"], [path.read_text() for path in Path().glob("saved-*")])
+        self.assertEqual(["3.50000", "3.50000"], [path.read_text() for path in Path().glob("saved-*")])
 
     def test_code_after_the_loop_runs_on_a_node_after_each_run(self) -> None:
         self.write(SCRIPT % [100, 300] + SAVE)

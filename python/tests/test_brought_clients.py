@@ -91,6 +91,11 @@ rounds = 4
 """
 
 
+def read_saved() -> dict:
+    """Returns what the server has saved, without the rounding error of masks."""
+    return json.loads(Path("app/saved.json").read_text(), parse_float=lambda text: round(float(text), 5))
+
+
 @needs_program
 @needs("numpy")
 class BroughtClientTests(InFolder):
@@ -155,12 +160,12 @@ class BroughtClientTests(InFolder):
         self.write_app(SERVER % -1)
         self.assertRegex(self.start("whole", "--model", "app"), "4 of 4 rounds.* the app's server: half 2, the model of round 4")
         saved = {"arrays": [[4], [7]], "scores": [0, 0.5, 1, 1.5, 2], "losses": [0, 1, 2, 3]}
-        self.assertEqual(saved, json.loads(Path("app/saved.json").read_text()))
+        self.assertEqual(saved, read_saved())
 
         self.write_app(SERVER % 2)
         output = self.start("failing", "--model", "app", "--set", "run.rounds=3")
         self.assertRegex(output, "has not scored the models of rounds 2-3: .*no test rows")
-        self.assertEqual([[3], [7]], json.loads(Path("app/saved.json").read_text())["arrays"])
+        self.assertEqual([[3], [7]], read_saved()["arrays"])
 
     @needs("flwr")
     def test_up_runs_the_rounds_and_the_evaluation_of_a_legacy_server(self) -> None:

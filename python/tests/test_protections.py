@@ -108,11 +108,11 @@ class ProtectionCase(InFolder):
         return re.search(r"do the same[^:]*: (.*?)\. [A-Z]", self.refusal(settings))[1]
 
     def trained(self, settings: str = "") -> float:
-        """Returns a value of the model after both rounds."""
+        """Returns a value of the model after both rounds, without the rounding error of masks."""
         self.configure(settings)
         out = Path(f"out-{len(list(Path().glob('out-*')))}")
         self.assertRegex(command("run", "run.conf", "--out", out), r"round +2\b")
-        return array("f", (out / "model.safetensors").read_bytes()[-4:])[0]
+        return round(array("f", (out / "model.safetensors").read_bytes()[-4:])[0], 5)
 
 
 @needs_program
