@@ -41,8 +41,9 @@ internal static class DefaultMasks
         return RaiseQuorum(root, stated with { Run = TimeoutSettings.Read(root, run with { Rule = stated.Run.Rule }) });
     }
 
+    /// <summary>A user's selection may choose a single site, unless the stated quorum says otherwise.</summary>
     private static TrainingOptions RaiseQuorum(ConfigSection root, TrainingOptions options) =>
-        options.Run.Encryption is { FollowsQuorum: true } && !root.HasValue(Quorum)
+        options.Run is { Encryption.FollowsQuorum: true, Selection.Own: null } && !root.HasValue(Quorum)
             ? options with { Run = options.Run with { UploadsMin = SecAggSetting.PairSize } }
             : options;
 

@@ -8,7 +8,7 @@ internal static class PermissionNames
         (SitePermissions.Expressions,
             "a run's own conditions, arithmetic and splines, which the site checks for singling out rows"),
         (SitePermissions.NewCategories,
-            "adding the site's classes and categories to a masked training that has begun, whose new weights reveal its part"),
+            "adding the site's classes and categories to a begun run with stated masks, whose new weights reveal its part"),
         (SitePermissions.FreeText, "columns of free text as features of model.kind = auto, whose sums can reveal the words"),
         (SitePermissions.EventTimes, "sums for each event time, which often differ by a single person"),
         (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's contribution despite secure "

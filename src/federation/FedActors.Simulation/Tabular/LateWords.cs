@@ -32,7 +32,7 @@ internal static class LateWords
         {
             var offer = new WordOffer([.. ListWords(task, whole, site).Where(early.Add)])
             {
-                LacksPermission = run.Run.Encryption is not null,
+                LacksPermission = run.Run.Encryption is { FollowsQuorum: false },
             };
             string name = scenario.NameOf(site) ?? task.SiteNames?[site] ?? $"site {site}";
             if (offer.NewWords.Count > 0 && rules.Decide(name, offer).Refusal is { } refusal)

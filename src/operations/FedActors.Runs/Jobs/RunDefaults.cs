@@ -95,7 +95,7 @@ internal static class RunDefaults
         }
 
         bool hasOwnData = usesSiteData || stated.String("data.source", "") == "none";
-        if (hasOwnData && reader.FindKind(stated) is null && !stated.HasValue("aggregation.encryption"))
+        if (hasOwnData && reader.FindKind(stated) is null && !stated.HasValue("aggregation.encryption") && !SelectsSites(stated))
         {
             // The default masks need a second site. A run that may begin with one does without them.
             quorumMin = Math.Max(quorumMin, Math.Min(SecAggSetting.PairSize, CountFirstSites(stated, sites.Count)));
@@ -150,6 +150,10 @@ internal static class RunDefaults
 
     private static bool HasRounds(ConfigSection stated) => stated.String("run.mode", "rounds") == "rounds";
 
+    /// <summary>A user's selection decides how many of the sites a round asks.</summary>
+    private static bool SelectsSites(ConfigSection stated) =>
+        stated.String("selection.name", "").StartsWith(OwnSelection.Prefix, StringComparison.Ordinal);
+
     private static bool SelectsAll(ConfigSection stated) =>
         HasRounds(stated) && (!NeedsFixedCohort(stated) || stated.String("run.cohort", "") == "all");
 
@@ -188,10 +192,7 @@ internal static class RunDefaults
     private static int ChooseQuorumOfCohort(ConfigSection stated, int sites, int quorumMin)
     {
         int updatesMax = Math.Min(sites, VersionSettings.ReadStated(stated)?.BufferSize ?? sites);
-
-        // A user's selection decides how many of the sites a round asks.
-        bool selectsSites = stated.String("selection.name", "").StartsWith(OwnSelection.Prefix, StringComparison.Ordinal);
-        int usual = selectsSites ? quorumMin : ChooseQuorum(stated, sites, quorumMin);
+        int usual = SelectsSites(stated) ? quorumMin : ChooseQuorum(stated, sites, quorumMin);
         return Math.Min(updatesMax, Math.Max(usual, RuleSettings.CountUpdatesMin(stated, updatesMax)));
     }
 

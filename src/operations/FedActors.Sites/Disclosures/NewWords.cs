@@ -31,7 +31,10 @@ internal static class NewWords
             };
         }
 
-        if (run.Protection.IsMasked && !part.Rules.Permissions.HasFlag(SitePermissions.NewCategories))
+        // The default masks let sites join, whose own classes show in the weights as those of a first site do.
+        bool isPartHidden = run.Protection is { IsMasked: true, FollowsQuorum: false }
+            || part.Rules.Policy is { EncryptionRequired: true };
+        if (isPartHidden && !part.Rules.Permissions.HasFlag(SitePermissions.NewCategories))
         {
             return new WordOffer([]) { LacksPermission = true, SeemsMisspelt = found.SeemsMisspelt };
         }

@@ -10,6 +10,10 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
     /// </summary>
     public MaskPlan? Masks { get; init; }
 
+    /// <inheritdoc cref="SecAggOptions.FollowsQuorum"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FollowsQuorum { get; init; }
+
     public double? ClipNorm { get; init; }
 
     public PrivacyTerms? Privacy { get; init; }
@@ -27,6 +31,7 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
         ProtectionOffer.CohortOf(run), run.UploadsMin, run.Encryption is not null, run.Receipts)
     {
         Masks = ProtectionOffer.MasksOf(run),
+        FollowsQuorum = run.Encryption is { FollowsQuorum: true },
         ClipNorm = run.Privacy?.ClipNorm ?? run.Local.ClipNorm,
         Privacy = ProtectionOffer.PrivacyOf(run),
         ExamplePrivacy = run.Local.ExamplePrivacy,
