@@ -43,6 +43,7 @@ public sealed class GrowthTests : IDisposable
     [InlineData(9, "", "node.policy.cell-min = 10", "")]
     [InlineData(9, "", "node.policy { runs = [parts], metrics = [examples] }", "")]
     [InlineData(9, Masked, "", "")]
+    [InlineData(9, "", "node.policy { runs = [parts], metrics = [examples, columns], encryption-required = true }", "")]
     [InlineData(9, Masked, "node.policy.permissions = [new-categories]", "warp south")]
     public void A_site_offers_only_the_words_that_its_threshold_and_policy_allow(int rows, string run, string site, string words)
     {

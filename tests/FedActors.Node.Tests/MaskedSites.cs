@@ -90,7 +90,7 @@ internal sealed class MaskedSites : IDisposable
     {
         SiteContext site = Open("c");
         var request = new DataRequest { Where = where, Derive = derived is null ? null : new Dictionary<string, string> { ["x"] = derived } };
-        using SiteRun part = Review(site, RunDescription.Of(site.Options.Federation) with { Data = request });
+        using SiteRun part = Review(site, DescribeTraining(site) with { Data = request });
         if (part.IsAccepted)
         {
             part.PrepareUpdate();
@@ -100,7 +100,7 @@ internal sealed class MaskedSites : IDisposable
     }
 
     /// <summary>Returns the review of a training run at site c.</summary>
-    public SiteRun ReviewTraining() => Review(RunDescription.Of(Open("c").Options.Federation));
+    public SiteRun ReviewTraining() => Review(DescribeTraining(Open("c")));
 
     public StudyResult Ask(string? where = null, string analysis = Glm)
     {
@@ -134,6 +134,13 @@ internal sealed class MaskedSites : IDisposable
         }
 
         return JsonSerializer.Deserialize(source.Finish(state), ResultJson.Default.StudyResult)!;
+    }
+
+    /// <summary>Describes a masked training with the site's own settings.</summary>
+    public static RunDescription DescribeTraining(SiteContext site)
+    {
+        var run = RunDescription.Of(site.Options.Federation);
+        return run with { Protection = run.Protection with { IsMasked = true } };
     }
 
     private static SiteRun Review(SiteContext site, RunDescription run) =>

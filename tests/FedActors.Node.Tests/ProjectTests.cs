@@ -258,8 +258,11 @@ public sealed class ProjectTests : IDisposable
     {
         Project project = Heart with { Columns = null, Methods = null, RequiresMasks = false };
         Decide(_sites, project, Verdict.Approved);
-        using SiteRun part = _sites.Review(Sign(RunDescription.Of(TabularSettings.Reader.ReadText(
-            "name = model, data.source = declared, run.rounds = 3, training { epochs = 1, batch-size = 10 }", "run")), project));
+        const string Unmasked = "name = model, data.source = declared, run.rounds = 3, training { epochs = 1, batch-size = 10 }, "
+            + "aggregation.encryption = none";
+        using SiteRun part = _sites.Review(
+            Sign(RunDescription.Of(TabularSettings.Reader.ReadText(Unmasked, "run")), project),
+            "node.policy.permissions+=unmasked-updates");
         using var record = new SiteLog(Stream.Null);
         using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(_directory["anna"])));
         var exit = new SiteExit(transport, ["https://localhost:1"], record, NullLogger.Instance, _clock);

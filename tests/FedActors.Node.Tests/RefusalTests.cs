@@ -58,7 +58,7 @@ public sealed class RefusalTests
         NodeOptions options = NodeProgram.Read(directory["node.conf"], [setting]);
         using var record = new SiteLog(Stream.Null);
         var site = new SiteContext(options, "hospitals", record, new SiteLedgers(NullLogger.Instance), HasTrainer: false);
-        RunDescription run = RunDescription.Of(options.Federation) with { Run = "heart", Data = request };
+        RunDescription run = MaskedSites.DescribeTraining(site) with { Run = "heart", Data = request };
         using SiteRun part = new RunReview(site, "", NullLogger.Instance).Examine(run.Run, run, hasPlace);
         return part.Decision();
     }

@@ -16,6 +16,8 @@ namespace FedActors.Federation.Tests.Configuration;
 
 public sealed class FederationReaderTests
 {
+    private const string Manual = "model.kind = softmax, training.automatic = false";
+
     // Without a noise multiplier, the reader would spend seconds on calibrating one.
     private const string Central = "privacy { mechanism = central, noise-multiplier = 5 }";
 
@@ -266,18 +268,18 @@ public sealed class FederationReaderTests
     [InlineData("strategy.name = fedsgd", 20, 1, 0.1, 1)]
     [InlineData("run.mode = fedbuff", 20, 1, 0.1, 1)]
     [InlineData("training.example-privacy.noise-multiplier = 1", 20, 1, 0.1, 1)]
-    public void Tables_are_trained_longer_unless_passes_cost_privacy_or_there_are_none(string more, int rounds, int epochs, double learningRate, double last)
+    public void Manual_runs_train_tables_longer_unless_passes_cost_privacy_or_there_are_none(string more, int rounds, int epochs, double learningRate, double last)
     {
-        RunOptions run = Texts.Options($"data {{ source = csv, csv {{ file = a.csv, label = y }} }}\nmodel.kind = softmax\n{more}").Run;
+        RunOptions run = Texts.Options($"data {{ source = csv, csv {{ file = a.csv, label = y }} }}\n{Manual}\n{more}").Run;
         Assert.Equal((rounds, epochs, learningRate, last), (run.RoundsMax, run.Local.Epochs, run.Local.LearningRate, Math.Round(run.ServerSchedule.At(rounds), 12)));
     }
 
     [Theory]
     [InlineData("", 200, 5)]
     [InlineData("data.declared { features = 4, classes = 2 }", 20, 1)]
-    public void Tables_that_nodes_have_are_trained_like_one_here(string more, int rounds, int epochs)
+    public void Manual_runs_train_the_tables_of_nodes_like_one_here(string more, int rounds, int epochs)
     {
-        RunOptions run = TabularSettings.Reader.Read(Texts.Section($"data.source = declared\nmodel.kind = softmax\n{more}")).Run;
+        RunOptions run = TabularSettings.Reader.Read(Texts.Section($"data.source = declared\n{Manual}\n{more}")).Run;
         Assert.Equal((rounds, epochs), (run.RoundsMax, run.Local.Epochs));
     }
 

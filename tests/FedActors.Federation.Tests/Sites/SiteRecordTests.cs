@@ -123,7 +123,7 @@ public sealed class SiteRecordTests : IDisposable
     [Fact]
     public void A_task_that_goes_beyond_the_description_is_named()
     {
-        RunDescription run = Request("training { epochs = 2, batch-size = 10, clip-norm = 1 }").Description;
+        RunDescription run = Request($"training {{ epochs = 2, batch-size = 10, clip-norm = 1 }}, {Unmasked}").Description;
         var task = new ClientMessage.TrainTask(
             new TaskKey(new RoundNumber(10), 1, 0), default, 1, new LocalTraining { Epochs = 2, BatchSize = 10, ClipNorm = 1 }, TimeSpan.Zero,
             Terms: new RunTerms("study", 3, 2, null, ReceiptDemand.Off));
@@ -145,7 +145,7 @@ public sealed class SiteRecordTests : IDisposable
     [Fact]
     public void A_task_may_change_the_quorum_and_the_rounds_but_not_the_protections_that_a_client_relies_on()
     {
-        RunDescription run = Request("training.clip-norm = 1").Description;
+        RunDescription run = Request($"training.clip-norm = 1, {Unmasked}").Description;
         var task = new ClientMessage.TrainTask(
             new TaskKey(new RoundNumber(99), 1, 0), default, 1, new LocalTraining { ClipNorm = 1 }, TimeSpan.Zero,
             Terms: new RunTerms("study", 3, 1, null, ReceiptDemand.Off));
@@ -173,6 +173,8 @@ public sealed class SiteRecordTests : IDisposable
     [Fact]
     public void An_evaluation_cannot_promise_differential_privacy() => Assert.Contains("without noise", Assert.ThrowsAny<Exception>(
         () => Request($"run.rounds = 0, model.from = \"sha256:{new string('a', 64)}\", training.example-privacy.noise-multiplier = 1")).Message);
+
+    private static string Unmasked => "aggregation.encryption = none";
 
     private static SiteRequest Request(string change = "") => new("trial", RunDescription.Of(TabularSettings.Reader.ReadText(
         $"name = study, data.source = declared, model.kind = softmax, run {{ rounds = 10, cohort = 3, uploads-min = 2 }}\n{change}", "run.conf")),

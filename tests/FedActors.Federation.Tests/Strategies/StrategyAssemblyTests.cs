@@ -47,7 +47,9 @@ public sealed class StrategyAssemblyTests
         FederationOptions seed = Texts.Options($"strategy.assembly = \"{Here}\"");
         FederationOptions Submit(string strategy, StrategyCatalogue installed)
         {
-            var file = ConfigurationLoader.Parse($"data.source = declared, strategy {{ {strategy} }}", "run.conf", []);
+            // Training is automatic by default only if the submitting program has the strategy.
+            var file = ConfigurationLoader.Parse(
+                $"data.source = declared, training.automatic = false, strategy {{ {strategy} }}", "run.conf", []);
             string sent = EffectiveConfiguration.Json(TabularSettings.Reader.ReadForCluster(file));
             return TabularSettings.Reader.ReadAlone(new(HoconDocument.ParseText(sent, "the run")), installed);
         }

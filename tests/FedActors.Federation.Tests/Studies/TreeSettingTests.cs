@@ -44,7 +44,8 @@ public sealed class TreeSettingTests
 
         Assert.Equal((chooses, chooses), (run.Plan.ChoosesTrees, stored.Plan.ChoosesTrees));
         Assert.Equal(run.Configuration, stored.Configuration);
-        Assert.Equal(chooses, run.Configuration != Read(settings).Configuration);
+        Assert.Equal(chooses, run.Configuration != Read($"training.automatic = false\n{settings}").Configuration);
+        Assert.Equal(run.Configuration, Read(settings).Configuration);
     }
 
     [Theory]

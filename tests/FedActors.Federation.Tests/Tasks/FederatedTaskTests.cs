@@ -107,9 +107,10 @@ public sealed class FederatedTaskTests
 
         FederatedTask task = FederatedTask.Create(TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(directory["a.conf"], [])));
 
-        Assert.Equal(30, Enumerable.Range(0, 4).Sum(id => task.ExamplesOf(new ClientId(id))));
-        Assert.Equal(10, task.Evaluator!.Evaluate(task.InitialModel.Memory).Examples);
-        Assert.Contains("4 sites, 30 examples", task.ChartPartition!().ToText());
+        // Each site holds out two of its ten rows, as it would in a file of its own.
+        Assert.Equal(32, Enumerable.Range(0, 4).Sum(id => task.ExamplesOf(new ClientId(id))));
+        Assert.Equal(8, task.Evaluator!.Evaluate(task.InitialModel.Memory).Examples);
+        Assert.Contains("4 sites, 32 examples", task.ChartPartition!().ToText());
     }
 
     [Fact]

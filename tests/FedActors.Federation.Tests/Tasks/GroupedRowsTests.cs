@@ -19,12 +19,25 @@ public sealed class GroupedRowsTests
 
         ExampleSet[] sets = [examples.Test, .. examples.Train, .. examples.LocalTest];
         Assert.Equal((240, 60), (sets.Sum(set => set.Count), sets.Sum(set => set.Features.ToArray().Distinct().Count())));
-        Assert.Contains("rows with the same \"Patient ID\" stay together: 15 of 60 groups are held out for testing, with 60 rows", examples.Notes);
+        int tested = examples.Test.Features.ToArray().Distinct().Count();
+        Assert.InRange(tested, 10, 20);
+        Assert.Contains(
+            $"rows with the same \"Patient ID\" stay together: {tested} of 60 groups are held out for testing, with {4 * tested} rows",
+            examples.Notes);
     }
 
     [Fact]
-    public void Rows_without_a_number_are_drawn_one_by_one() =>
-        Assert.Equal(Load(row => $"P{row}", "").Test.Features.ToArray(), Load(row => row % 2 == 0 ? "" : "NA", "data.csv.group = patient_id").Test.Features.ToArray());
+    public void Rows_without_a_number_are_drawn_one_by_one()
+    {
+        static float[] ListTested(Func<int, string> patientOf, string settings) => Load(patientOf, settings).Test.Features.ToArray();
+        static string Missing(int row) => row % 2 == 0 ? "" : "NA";
+
+        // Only the stable split draws a row without a person as it would without the column.
+        Assert.Equal(
+            ListTested(row => $"P{row}", "data.split = stable"),
+            ListTested(Missing, "data { split = stable, csv.group = patient_id }"));
+        Assert.InRange(ListTested(Missing, "data.csv.group = patient_id").Length, 30, 90);
+    }
 
     [Theory]
     [InlineData("P", 60, "", true)]

@@ -30,7 +30,8 @@ public sealed class ScenarioTests : LibraryTest
     public async Task Events_can_be_scripted_by_time()
     {
         static TimeSpan At(int seconds) => TimeSpan.FromSeconds(seconds);
-        Job job = Mortality.With("devices.overhead", At(10)).With("devices.duration-sigma", 0) with { Deadline = At(60) };
+        Job job = Mortality.With("run.uploads-min", 1).With("devices.overhead", At(10)).With("devices.duration-sigma", 0)
+            with { Deadline = At(60) };
 
         RunResult result = await SimulateAsync(
             job, Sites[0].SlowerBy(3, At(45)), Sites[1].DropsOut(At(15)).Returns(At(35)), Sites[2].Joins(At(25)));

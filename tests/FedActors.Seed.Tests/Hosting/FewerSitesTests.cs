@@ -25,6 +25,8 @@ namespace FedActors.Seed.Tests.Hosting;
 /// <summary>Tests the operator's messages and options after sites have left permanently.</summary>
 public sealed class FewerSitesTests : IDisposable
 {
+    private const string AsReleased = "training.automatic = false, compression.automatic = false, data.split = stable";
+
     private const string Masked = "aggregation.encryption = secagg, training.clip-norm = 1";
 
     private readonly TestFederation _federation = new();
@@ -119,9 +121,22 @@ public sealed class FewerSitesTests : IDisposable
     public void A_run_that_began_under_the_defaults_of_an_earlier_release_keeps_them()
     {
         const string Table = "data { source = csv, csv { file = a.csv, label = y } }";
-        FederationOptions begun = Begin(Seed($"{Table}, training.epochs = 1, run.rounds = 20").Federation);
+        FederationOptions begun = Begin(Seed($"{Table}, {AsReleased}, training.epochs = 1, run.rounds = 20").Federation);
         FederationOptions resumed = BegunRun.Resume(Seed(Table), _store.Store, _log).Federation;
         Assert.Equal((begun.Configuration, 20), (resumed.Configuration, resumed.Run.RoundsMax));
+    }
+
+    [Fact]
+    public void A_run_that_began_without_masks_and_automatic_training_continues_without_them()
+    {
+        const string OnSites = "data.source = declared";
+        FederationOptions begun = Begin(Seed($"{OnSites}, {AsReleased}, aggregation.encryption = none").Federation);
+
+        FederationOptions resumed = BegunRun.Resume(Seed(OnSites), _store.Store, _log).Federation;
+
+        Assert.True(Seed(OnSites).Federation is { IsAutomatic: true, Run.HidesUpdates: true });
+        Assert.Equal(begun.Configuration, resumed.Configuration);
+        Assert.Equal((false, false, begun.Data.Split), (resumed.IsAutomatic, resumed.Run.HidesUpdates, resumed.Data.Split));
     }
 
     [Theory]

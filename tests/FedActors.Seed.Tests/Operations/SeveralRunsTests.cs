@@ -284,7 +284,9 @@ public sealed class SeveralRunsTests : IDisposable
         Assert.NotSame(_state.Current.Exports, open.Exports);
     }
 
-    private static string Settings(string name) => $"name = {JsonValue.Create(name).ToJsonString()}, data.source = declared, run.members-min = 2";
+    /// <summary>These runs may be told to continue with a single site.</summary>
+    private static string Settings(string name) =>
+        $"name = {JsonValue.Create(name).ToJsonString()}, data.source = declared, run {{ members-min = 2, uploads-min = 1 }}";
 
     private static FederationOptions Options(string name) => TabularSettings.Reader.ReadText(Settings(name), "run.conf");
 

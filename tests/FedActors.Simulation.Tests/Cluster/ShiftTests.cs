@@ -59,6 +59,7 @@ public sealed class ShiftTests : IDisposable
     [InlineData("01 23", "run { members-min = 2, uploads-min = 2, shift-min = 2 }", "01 23")]
     [InlineData("01 23 01", "faults.script = [{ at = 1150 s, kind = cold-start, duration = 5 s }]", "23 01")]
     [InlineData("012 345 012", SixMasked + ", run { uploads-min = 3, shift-min = 3 }, aggregation.dropout-rate = 0", "345 012")]
+    [InlineData("01 23 01", "aggregation.encryption = auto", "23 01")]
     public void Training_gives_every_shift_a_turn_before_it_ends(string shifts, string settings, string cohorts)
     {
         (RunEnd end, string[] rounds) = Play(shifts, settings);
@@ -104,6 +105,7 @@ public sealed class ShiftTests : IDisposable
     [InlineData("01 23 01", "run.shift-min = 3", "run.wait-max")]
     [InlineData("01 23 01", "aggregation { encryption = secagg-plus, dropout-rate = 0 }", "needs 3 sites online together")]
     [InlineData("012 345 012", SixMasked, "run.uploads-min = 3, run.shift-min = 3 and aggregation.dropout-rate = 0")]
+    [InlineData("0 1 2 3 0", "aggregation.encryption = auto", "online together")]
     public void A_shift_below_a_stated_or_masked_minimum_does_not_train(string shifts, string settings, string reason)
     {
         RunEnd end = Play(shifts, settings).End;
