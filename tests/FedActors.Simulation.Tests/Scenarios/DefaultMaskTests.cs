@@ -1,6 +1,7 @@
-using FedActors.Core.Compression;
+using FedActors.Core.Randomness;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
+using FedActors.Core.Strategies;
 using FedActors.Simulation.Chaos;
 
 namespace FedActors.Simulation.Tests.Scenarios;
@@ -36,8 +37,7 @@ public sealed class DefaultMaskTests
     {
         var size = new WorldSize(CentresMax: 5, CentresMaxRarely: 5, 10, 20, FaultsMax: 10);
         IEnumerable<ChaosWorld> worlds = Enumerable.Range(1, 1000).Select(seed => ChaosWorld.Draw((ulong)seed, size))
-            .Where(world => world is { Centres: >= 2, HasSlowTail: false, Cluster.Regions: 0 }).Select(Mask)
-            .Where(world => !world.Cluster.Run.AddRules(new()).Conflicts.Any());
+            .Where(world => world is { Centres: >= 2, HasSlowTail: false, Cluster.Regions: 0 }).Select(Mask);
 
         ChaosVerdict[] verdicts = [.. worlds.Take(12).Select(world => ChaosRun.Of(world))];
 
@@ -47,13 +47,13 @@ public sealed class DefaultMaskTests
 
     private static ChaosWorld Mask(ChaosWorld world)
     {
-        RunOptions run = world.Cluster.Run with
+        RunOptions drawn = world.Cluster.Run;
+        var random = new SeededRandom(world.Seed, 0, 0, RandomPurpose.World);
+        RunOptions run = RunDraws.Basic(random, drawn.Seed, world.Centres, hasSlowTail: false, drawn.Deadline) with
         {
-            Encryption = new SecAggOptions { FollowsQuorum = true }, UploadsMin = 2, Late = LateUpdatePolicy.Refuse,
-
-            // A run file with masks cannot state a compression.
-            Local = world.Cluster.Run.Local with { Compression = UpdateCompression.None },
+            HeartbeatInterval = drawn.HeartbeatInterval, Late = LateUpdatePolicy.Refuse, OverSelection = 1,
+            Population = world.Centres, UploadsMin = 2, Encryption = new SecAggOptions { FollowsQuorum = true },
         };
-        return world with { Cluster = world.Cluster with { Run = run } };
+        return world with { Strategy = new FedAvg(), Cluster = world.Cluster with { Run = run } };
     }
 }
