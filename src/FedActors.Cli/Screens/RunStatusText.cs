@@ -145,7 +145,7 @@ internal sealed class RunStatusText(RunStatus run, CentresSummary? sites = null,
 
     private IEnumerable<string> DescribeSites()
     {
-        if (sites?.MeasuredOn is not null && !IsBrief)
+        if (sites is { MeasuredOn: not null } or { MetricsCentres: > 0 } && !IsBrief)
         {
             yield return $"sites: {SiteScoreText.Line(sites)}";
         }
