@@ -64,7 +64,7 @@ public sealed class SummaryClusterTests
         Assert.Equal((4, 16), Coverage(Start("name=all-small", "data.test-share=0.0167")));
         Assert.True(Start("name=best", "data.test-share=0.1", "run.best-by=loss").GetProperty("isOptimistic").GetBoolean());
 
-        JsonElement idle = Start("name=idle", "data.test-share=0.1", "training.automatic=false", "training.learning-rate=1e-9");
+        JsonElement idle = Start("name=idle", "data.test-share=0.1", "training.automatic=false", "training.learning-rate=1e-30");
         Assert.Equal("no-better", idle.GetProperty("againstConstant").GetString());
         seed.Until("weak-model", line => line.GetProperty("run").GetString() == "idle");
     }
