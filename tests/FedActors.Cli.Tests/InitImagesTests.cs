@@ -124,11 +124,9 @@ public sealed class InitImagesTests : IDisposable
     [Fact]
     public void A_simulation_of_the_folder_reads_each_sites_images()
     {
-        // A masked score needs enough test images at both sites.
-        Run("init --to study a=a b=b --model mlp --set model.hidden=[8] --set training.automatic=false "
-            + "--set data.test-share=0.5");
+        Run("init --to study a=a b=b --model mlp --set model.hidden=[8] --set training.automatic=false");
 
-        Assert.Matches(@"(?s)damaged\.png.*accuracy 100\.0 %", Run("simulate study --rounds 40").Output);
+        Assert.Matches(@"(?s)damaged\.png.*accuracy +100\.0 %", Run("simulate study --rounds 40").Output);
     }
 
     [Fact]

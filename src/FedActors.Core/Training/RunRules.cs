@@ -97,6 +97,8 @@ internal static class RunRules
         bool canPlan = run.Encryption is null || (hasRange && !isCentral && run.Privacy?.Validate(run.CohortSize) is null);
         int cohort = run.MaskedMax;
         string? flaw = canPlan ? run.Sum.ValidateCohort(cohort, run.ClipNorm) : null;
+        string forPair = cohort == SecAggSetting.PairSize && run is { Versions: null, Privacy: null, IsRegion: false }
+            ? " The default masks, aggregation.encryption = auto, hide two sites from the seed node." : "";
         rules.With("Client-level privacy, a robust rule or an asynchronous mode")
             .Refuse("run.cohort = all", run.SelectsAll && run is not { Privacy: null, Rule: null, Versions: null },
                 "found all, but privacy.mechanism, robust rules and asynchronous modes need a fixed cohort; set the number of "
@@ -126,7 +128,7 @@ internal static class RunRules
                 + "because masks are valid for only one round; set late = refuse.")
             .Refuse("aggregation.encryption with a cohort that cannot hide an update", flaw is not null,
                 $"no secure aggregation parameters meet the security requirements for a cohort of {cohort} "
-                + $"({(run.Versions is null ? "run.cohort" : "run.fedbuff.buffer")}): {flaw}");
+                + $"({(run.Versions is null ? "run.cohort" : "run.fedbuff.buffer")}): {flaw}{forPair}");
     }
 
     private static void AddDefaultMasks(SettingRules rules, RunOptions run)
