@@ -4,10 +4,13 @@ using FedActors.Analyses.Primitive;
 using FedActors.Cli.Failures;
 using FedActors.Cli.Local;
 using FedActors.Cli.Processes;
+using FedActors.Configuration.Options;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Tabular;
 using FedActors.Core.Rounds;
+using FedActors.Data.Partitions;
 using FedActors.Learning.Predictions;
+using FedActors.Runs.Jobs;
 using FedActors.Runs.Tabular;
 using FedActors.Sites.Records;
 using Shared;
@@ -150,6 +153,29 @@ public sealed class InitCommandTests : IDisposable
         Assert.Equal(permits, init.Output.Contains(UnmaskedNotice.OfInit, StringComparison.Ordinal));
         Assert.All(new LocalFederation(_directory["study"]).Validate().Nodes,
             node => Assert.Equal(permits, node.Rules.Permissions.HasFlag(SitePermissions.UnmaskedUpdates)));
+    }
+
+    [Theory]
+    [InlineData("logistic")]
+    [InlineData("mlp")]
+    public void Init_start_and_a_minimal_run_file_give_the_same_training(string kind)
+    {
+        Run("init", "--to", "study", "a=a.csv", "b=b.csv", "--label", "the outcome", "--model", kind);
+        string[] stated = [$"model.kind={kind}", "data.label=\"the outcome\""];
+
+        FederationOptions[] runs =
+        [
+            TabularSettings.Reader.ReadAlone(ConfigurationLoader.Load(_directory["study/run.conf"], [])),
+            TabularSettings.Reader.ReadAlone(RemoteRun.Parse(new RemoteRun(TabularSettings.Reader, stated).Complete("first", 2))),
+            TabularSettings.Reader.ReadAlone(RemoteRun.Parse([.. stated, "data.source=declared"])),
+        ];
+
+        Assert.All(runs, run =>
+        {
+            Assert.Equal((true, true, SplitKind.Shared), (run.IsAutomatic, run.Run.AutomaticCompression, run.Data.Split));
+            Assert.True(run.Run.Encryption is { FollowsQuorum: true });
+            Assert.Equal((runs[0].Run.Local, runs[0].Run.RoundsMax), (run.Run.Local, run.Run.RoundsMax));
+        });
     }
 
     [Fact]
