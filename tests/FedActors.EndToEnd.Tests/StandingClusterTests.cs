@@ -138,7 +138,7 @@ public sealed class StandingClusterTests
         federation.Follow(federation.Status("long"), "resume");
         Until("a round", () => federation.Rounds("long").Length > 0);
         async Task<bool> GetsSchema(string site) =>
-            JsonElement.Parse((await Get(site, "/v1/brief?after=0&run=")).Body).TryGetProperty("schema", out _);
+            JsonElement.Parse((await Get(site, $"/v1/brief?after=0&run=&protocol={Network.Wire.ProtocolVersion.Current}")).Body).TryGetProperty("schema", out _);
         Assert.Equal((true, false), (await GetsSchema("node-0"), await GetsSchema("node-2")));
         federation.Ask("stop", "--yes");
         federation.Await("long", "stopped");

@@ -29,7 +29,7 @@ internal static class ClusterTables
             table.Add(
                 $"{member.Client}", member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name,
                 MemberStates.Describe(member.State),
-                member.Cluster ?? (member.State == MemberStates.Away ? "-" : "non-member"), member.Task ?? "-",
+                member.Cluster ?? (member.State is MemberStates.Away or MemberStates.Outdated ? "-" : "non-member"), member.Task ?? "-",
                 OtherRuns(member, run),
                 Number(member.Asked), Number(member.Counted), Number(member.Examples), $"{member.Refused ?? 0}", $"{member.Incarnation}", Moment(member.Since), Moment(member.FirstSeen), member.Software ?? "-");
         }

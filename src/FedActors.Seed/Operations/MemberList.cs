@@ -27,10 +27,12 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         Dictionary<ClientId, string> objections = (asked?.Progress.Sessions?.Objections ?? []).Where(each => each.RunId == run)
             .ToDictionary(each => each.Client, each => each.Reason);
         Dictionary<string, SeenNode> seen = presence.Nodes.ToDictionary(node => node.Site.Name);
+        Dictionary<string, SeenNode> outdated = presence.Outdated.ToDictionary(node => node.Site.Name);
 
         // The store registers a site only with its first session.
         IEnumerable<RegisteredSite> sites = runs.Store.Sites.All()
-            .UnionBy(seen.Values.Select(node => new RegisteredSite(node.Site, default, node.FirstSeen, node.FirstSeen)),
+            .UnionBy(seen.Values.Concat(outdated.Values)
+                    .Select(node => new RegisteredSite(node.Site, default, node.FirstSeen, node.FirstSeen)),
                 site => site.Site.Client)
             .OrderBy(site => site.Site.Client);
         SiteDecisions? decisions = asked?.Progress is { HasEnded: false } active ? active.Decisions : null;
@@ -41,9 +43,13 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         {
             Participation? part = isOpen ? book.Of(site.Site.Client.Value) : null;
             string? status = members.GetValueOrDefault(site.Site.Name);
-            string outside = declining.Contains(site.Site.Name) ? MemberStates.NotSelected("it has declined the run")
-                : undecided.Contains(site.Site.Name) ? MemberStates.NotSelected("it has not approved the run yet")
-                : StateBetweenRuns(seen.GetValueOrDefault(site.Site.Name), status);
+            string outside = site.Site.Name switch
+            {
+                var name when outdated.ContainsKey(name) => MemberStates.Outdated,
+                var name when declining.Contains(name) => MemberStates.NotSelected("it has declined the run"),
+                var name when undecided.Contains(name) => MemberStates.NotSelected("it has not approved the run yet"),
+                var name => StateBetweenRuns(seen.GetValueOrDefault(name), status),
+            };
             MemberRow row = Row(site, asked, lanes, part, outside, sees);
             return row with { Cluster = status, Objection = objections.GetValueOrDefault(site.Site.Client) };
         }).ToArray());

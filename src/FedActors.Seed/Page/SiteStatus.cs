@@ -60,6 +60,7 @@ internal sealed record SiteStatus(
         return member.State switch
         {
             MemberStates.Silent => $"{SiteEvents.Name(IncidentKind.Silent)}{duration}",
+            MemberStates.Outdated => member.State,
             MemberStates.Away when member.Since is null => "not connected",
             MemberStates.Away => $"{SiteEvents.Name(IncidentKind.Dropout)}{duration}",
             _ => null,

@@ -27,8 +27,8 @@ internal interface IAnnouncer
     /// <summary>Sets the options on which the sites decide whether to take part.</summary>
     void Describe(FederationOptions options);
 
-    /// <summary>Returns the digest of the description as a node of this protocol version reads it; null without one.</summary>
-    Sha256Digest? FindDigest(int version);
+    /// <summary>Returns the digest of the description; null without one.</summary>
+    Sha256Digest? FindDigest();
 
     /// <summary>Whether the node asks for the run's stages. Other nodes train according to their own configuration.</summary>
     bool Follows(ClientId node);
@@ -60,7 +60,7 @@ internal sealed class SilentAnnouncer : IAnnouncer
     {
     }
 
-    public Sha256Digest? FindDigest(int version) => null;
+    public Sha256Digest? FindDigest() => null;
 
     public bool Follows(ClientId node) => false;
 

@@ -158,7 +158,6 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             Signalled = options.IsMain && progress.Timeline is { } timeline ? timeline.Hear : null,
             MembersMin = rounds.FirstMembers,
             Description = lane.Announcer.FindDigest,
-            RequiresCode = federation.Model.Code is { IsRequired: true },
             Shape = task.Shape,
             Compression = rounds.Local.Compression,
             IsMasked = rounds.Encryption is not null,
@@ -166,12 +165,10 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, RunProgress prog
             IsEncrypted = rounds.Encryption?.Kind == SecAggKind.Paillier
                 || (rounds.Encryption is not null
                     && rounds.Privacy is { AdaptiveClip.Enabled: true } or { Noise: NoiseKind.Skellam }),
-            NamesStrategy = rounds.Local.Strategy is not null
-                || (rounds.Versions is { } versions && (versions.Mixes || rounds.Encryption is not null)),
             StalenessMax = rounds.LatenessMax,
             Welcome = new WelcomeTerms
             {
-                Version = 1,
+                Version = ProtocolVersion.Current,
                 Client = default,
                 Incarnation = default,
                 Epoch = term.Epoch,

@@ -80,8 +80,8 @@ internal static class NodeSettings
             + "the environment.")
         .Set("membership", OneOf<NodeMembership>(), o => o.Membership,
             "Whether the node joins the seed nodes' Akka.NET cluster. \"member\": the node joins over its existing connection. "
-            + "\"guest\": the node takes part in rounds without joining the cluster. A seed node that runs an earlier release "
-            + "or has reached its limit of cluster members treats the node as a guest.")
+            + "\"guest\": the node takes part in rounds without joining the cluster. A seed node that has reached "
+            + "its limit of cluster members treats the node as a guest.")
         .Set("state", HostSettings.Place, o => o.State,
             "The node's state directory. It holds each finished update until its round is committed, so that a restarted node "
             + "does not have to train again. If the strategy produces personal models, they are stored in its own-models "

@@ -129,7 +129,7 @@ public sealed class FollowUpLinksTests : IAsyncLifetime
     public async Task An_answer_in_a_session_without_follow_ups_ends_that_session()
     {
         _seed.Sessions.Lead(_seed.Terms);
-        using TestSocket node = await _seed.Join(version: ProtocolVersion.Binary);
+        using TestSocket node = await _seed.Join();
 
         await node.Send(RoundFrameTests.Encode(new(), RoundFrameTests.OnlyBinary[1]), WebSocketMessageType.Binary);
 

@@ -125,22 +125,6 @@ public sealed class MaskedRoundTests : IAsyncDisposable
         await AssertRefusedAsync(other, clear.Ask(), ring, ringFile, "U32");
     }
 
-    [Fact]
-    public async Task A_node_that_cannot_mask_is_not_let_into_a_run_that_does()
-    {
-        await using SeedFixture seed = await StartAsync(Short);
-        using TestSocket old = await seed.Dial();
-        await old.Send(new WireMessage.Open([1], Guid.NewGuid(), "old"));
-        Refusal refusal = Assert.IsType<WireMessage.Refused>(await old.Receive()).Refusal;
-        Assert.Equal(Reasons.UnsupportedVersion, refusal.Reason);
-        Assert.Contains("this seed node supports 2, 3, 4, 5, 6, 7, 8, 9.", refusal.Detail, StringComparison.Ordinal);
-
-        await using SeedFixture clear = await SeedFixture.Start(shape: Short);
-        using TestSocket welcome = await clear.Dial();
-        await welcome.Send(new WireMessage.Open([1], Guid.NewGuid(), "old"));
-        Assert.IsType<WireMessage.Welcome>(await welcome.Receive());
-    }
-
     private static async Task AssertRefusedAsync(HttpClient http, TaskKey key, Sha256Digest digest, byte[] file, string why)
     {
         Problem problem = await (await http.PutUpdate(key, digest, file)).Problem();

@@ -198,7 +198,7 @@ public sealed class NodeLinkTests : IAsyncDisposable
     public async Task One_release_that_speaks_another_version_does_not_stop_the_node()
     {
         StubSeed old = await _bench.SeedAsync(), current = await _bench.SeedAsync();
-        old.Greet = open => new WireMessage.Refused(ProtocolVersion.Unsupported(open.Versions));
+        old.Greet = _ => new WireMessage.Refused(new Refusal(Reasons.UnsupportedVersion, "no version in common", Retryable: false));
         _bench.Link(old.Address, current.Address);
         Assert.Equal(new Uri(current.Address), (await _bench.NextAsync<LinkEvent.Connected>()).Seed);
     }

@@ -112,24 +112,9 @@ public sealed class QueryTransferTests : IAsyncDisposable
         Assert.Equal(reason, (await response.Problem()).Reason);
     }
 
-    [Fact]
-    public async Task A_node_of_an_earlier_release_gets_no_session_and_no_brief_of_such_a_run()
+    private static async Task<SeedFixture> StartAsync()
     {
-        var refusal = new Refusal(Reasons.NotInCohort, "upgrade", Retryable: true);
-        await using SeedFixture seed = await StartAsync(new EmptyView { ToOlder = refusal });
-        using HttpClient http = seed.Http();
-        TestSocket socket = await seed.Dial();
-
-        await socket.Open(Guid.NewGuid(), ProtocolVersion.Queries - 1);
-
-        Assert.Equal(Reasons.UnsupportedVersion, Assert.IsType<WireMessage.Refused>(await socket.Receive()).Refusal.Reason);
-        Assert.Equal("upgrade", (await (await http.GetAsync(AdminPaths.Brief, TestContext.Current.CancellationToken)).Problem()).Detail);
-        Assert.True((await http.GetAsync($"{AdminPaths.Brief}?protocol=5", TestContext.Current.CancellationToken)).IsSuccessStatusCode);
-    }
-
-    private static async Task<SeedFixture> StartAsync(EmptyView? view = null)
-    {
-        SeedFixture seed = await SeedFixture.Start(leads: false, view: view);
+        SeedFixture seed = await SeedFixture.Start(leads: false);
         seed.Sessions.Lead(seed.Terms with { AsksQueries = true, Welcome = seed.Terms.Welcome with { Tensors = [] } });
         return seed;
     }

@@ -61,6 +61,25 @@ public sealed class SeedClientTests : IAsyncDisposable
         Assert.Equal(Reasons.WrongRole, error.Problem.Reason);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_node_takes_no_run_from_an_older_seed_node_and_says_that_it_needs_the_upgrade(bool hasRoute)
+    {
+        StubSeed seed = await _bench.SeedAsync();
+        seed.Answers[WirePaths.ConcurrentRuns] = """{"version":1,"runs":["a"]}"""u8.ToArray();
+        if (!hasRoute)
+        {
+            seed.Problems.Enqueue(new Problem(404, Reasons.NotFound, "There is no such route.", false));
+        }
+
+        var client = new SeedClient(_transport, [seed.Address]);
+        var error = await Assert.ThrowsAsync<ProblemException>(() => client.ConcurrentRunsAsync(-1, TestContext.Current.CancellationToken));
+
+        Assert.Equal((Reasons.UnsupportedVersion, ReplyKind.Retryable), (error.Problem.Reason, Reply.Classify(error)));
+        Assert.Contains("Upgrade the seed nodes", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task An_answer_that_is_none_is_told_as_such()
     {

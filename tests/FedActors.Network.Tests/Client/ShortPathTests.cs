@@ -84,7 +84,7 @@ public sealed class ShortPathTests : IAsyncDisposable
         using TestSocket other = await seed.Join("hospital-b"), node = await seed.Dial();
         if (reason != Reasons.UnknownType)
         {
-            await node.Open(Guid.NewGuid(), ProtocolVersion.Binary);
+            await node.Open(Guid.NewGuid());
             Assert.IsType<WireMessage.Welcome>(await node.Receive());
         }
 

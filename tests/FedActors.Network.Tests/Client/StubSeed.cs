@@ -61,7 +61,7 @@ internal sealed class StubSeed : IAsyncDisposable
 
     public static WelcomeTerms Terms(params string[] seeds) => new()
     {
-        Version = 1,
+        Version = ProtocolVersion.Current,
         Client = new ClientId(0),
         Incarnation = new Incarnation(1),
         Epoch = new Epoch(1),
@@ -155,6 +155,7 @@ internal sealed class StubSeed : IAsyncDisposable
     {
         using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync(ProtocolVersion.SubProtocol);
         var buffer = new byte[WireLimits.MessageBytesMax];
+        var rounds = new RoundFrames();
         try
         {
             while (true)
@@ -166,7 +167,9 @@ internal sealed class StubSeed : IAsyncDisposable
                     return;
                 }
 
-                switch (WireCodec.Read(buffer.AsSpan(0, part.Count), WireSide.Node))
+                switch (part.MessageType == WebSocketMessageType.Binary
+                    ? rounds.Read(buffer.AsSpan(0, part.Count).ToArray(), WireSide.Node)
+                    : WireCodec.Read(buffer.AsSpan(0, part.Count), WireSide.Node))
                 {
                     case WireMessage.Open open:
                         await SendAsync(socket, Greet(open));

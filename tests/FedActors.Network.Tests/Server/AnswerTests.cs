@@ -46,8 +46,9 @@ public sealed class AnswerTests
         olga POST /v1/runs/run-1/model: 405 method-not-allowed
         olga GET /v1/runs/run-1/wish: 405 method-not-allowed
         olga GET /v1/runs/run-1/rounds/1: 404 not-found
-        hospital-a GET /v1/brief: 200
-        hospital-a PUT /v1/brief: 200
+        hospital-a GET /v1/brief: 400 unsupported-version
+        hospital-a GET /v1/brief?protocol=10: 200
+        hospital-a PUT /v1/brief?protocol=10: 200
         olga GET /v1/brief: 403 wrong-role
         olga PUT /v1/first-models/x: 404 not-found
         olga PUT /v1/first-models/{Digest}: 200
@@ -72,7 +73,7 @@ public sealed class AnswerTests
         olga GET /v1/session: 403 wrong-role
         seed-1 GET /v1/peer: 400 malformed
         hospital-a GET /v1/peer: 403 wrong-role
-        hospital-a GET /v1/cluster: 404 not-found
+        hospital-a GET /v1/cluster?protocol=10: 404 not-found
         olga GET /v1/cluster: 403 wrong-role
         """;
 

@@ -16,12 +16,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
 {
     public Task RunsChanged => Task.CompletedTask;
 
-    /// <summary>The refusal that nodes older than protocol version 5 receive instead of a run description.</summary>
-    public Refusal? ToOlder { get; init; }
-
     public Refusal? RefusalOfOutsider(PeerIdentity node) => null;
-
-    public Refusal? RefusalOfOlder(PeerIdentity node, int version) => version < ProtocolVersion.Queries ? ToOlder : null;
 
     public Task<(RunRow? Row, Problem? Problem)> RestartAsync(string run, RestartOrder order, string by) =>
         Task.FromResult<(RunRow?, Problem?)>((null, null));

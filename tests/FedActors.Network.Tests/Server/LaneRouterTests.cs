@@ -114,7 +114,7 @@ public sealed class LaneRouterTests
         using HttpClient http = seed.Http();
         SessionHub first = Add(seed, "a").Hub;
         Add(seed, "b");
-        ConcurrentRunList both = (await http.GetFromJsonAsync<ConcurrentRunList>(WirePaths.ConcurrentRuns, Stop))!;
+        ConcurrentRunList both = (await http.GetFromJsonAsync<ConcurrentRunList>($"{WirePaths.ConcurrentRuns}?protocol={ProtocolVersion.Current}", Stop))!;
         Assert.Equal(["a", "b"], both.Runs);
 
         Task<(ConcurrentRunList? List, Refusal? Refusal)> next = seed.Lanes.ListAsync(both.Version, Stop);
@@ -129,7 +129,7 @@ public sealed class LaneRouterTests
         await using SeedFixture seed = await SeedFixture.Start(view: new EmptyView());
         using HttpClient http = seed.Http();
         async Task<ConcurrentRunList> List(string query) =>
-            (await http.GetFromJsonAsync<ConcurrentRunList>($"{WirePaths.ConcurrentRuns}?{query}", Stop))!;
+            (await http.GetFromJsonAsync<ConcurrentRunList>($"{WirePaths.ConcurrentRuns}?protocol={ProtocolVersion.Current}&{query}", Stop))!;
         Add(seed, "old").Hub.Tables = new EmptyView();
         SessionHub hub = Add(seed, "new").Hub;
         hub.Tables = new EmptyView();
@@ -140,11 +140,10 @@ public sealed class LaneRouterTests
         {
             seed.Lanes.SetNeedsSites(hub, false);
             string after = $"after={(await List("")).Version}";
-            (Task<ConcurrentRunList> current, Task<ConcurrentRunList> older) = (List($"{after}&protocol=6"), List(after));
+            Task<ConcurrentRunList> current = List(after);
             await Task.Delay(pause, Stop);
             seed.Lanes.SetNeedsSites(hub, true);
             list = await current;
-            Assert.Null((await older).Briefs);
         }
 
         Assert.Equal(["old", "new"], list!.Runs);

@@ -51,6 +51,7 @@ internal sealed class SeedFixture : IAsyncDisposable
             Lanes = Lanes,
             Sites = sites ?? new Sites(),
             Cluster = Cluster,
+            Presence = Presence,
             Blobs = new BlobEndpoint(Blobs, Metrics),
             Admin = view is null ? null : new AdminEndpoint(view),
             Routes = routes,
@@ -68,7 +69,7 @@ internal sealed class SeedFixture : IAsyncDisposable
             StalenessMax = stalenessMax,
             Welcome = new WelcomeTerms
             {
-                Version = 1, Client = default, Incarnation = default, Epoch = new Epoch(3), RunId = "run-1",
+                Version = ProtocolVersion.Current, Client = default, Incarnation = default, Epoch = new Epoch(3), RunId = "run-1",
                 Tensors = [.. shape.Tensors.Select(tensor => new WireTensor(tensor.Name, tensor.Dimensions))],
                 Seeds = [], HeartbeatMilliseconds = 1000, UploadBytesMax = limits.UploadBytesMax, ChunkBytesMax = limits.ChunkBytesMax, UpdateDtype = "float32",
                 EnclosedBytesMax = limits.EnclosedBytesMax,
@@ -99,6 +100,8 @@ internal sealed class SeedFixture : IAsyncDisposable
     public LaneRouter Lanes { get; }
 
     public ClusterEndpoint Cluster { get; } = new();
+
+    public SitePresence Presence { get; } = new(TimeProvider.System);
 
     public SeedServer Server { get; }
 
@@ -170,10 +173,10 @@ internal sealed class SeedFixture : IAsyncDisposable
     }
 
     /// <summary>Connects a node and completes its handshake.</summary>
-    public async Task<TestSocket> Join(string kit = "hospital-a", Guid? boot = null, int version = 1)
+    public async Task<TestSocket> Join(string kit = "hospital-a", Guid? boot = null)
     {
         TestSocket socket = await Dial(kit);
-        await socket.Open(boot ?? Guid.NewGuid(), version);
+        await socket.Open(boot ?? Guid.NewGuid());
         socket.Welcome = Assert.IsType<WireMessage.Welcome>(await socket.Receive()).Terms;
         return socket;
     }

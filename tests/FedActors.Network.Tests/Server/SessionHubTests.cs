@@ -130,15 +130,6 @@ public sealed class SessionHubTests
     }
 
     [Fact]
-    public async Task A_program_of_another_version_is_told_which_are_spoken()
-    {
-        await using SeedFixture seed = await SeedFixture.Start();
-        using TestSocket node = await seed.Dial();
-        await node.Open(Guid.NewGuid(), ProtocolVersion.Current + 1, ProtocolVersion.Current + 2);
-        Assert.Equal((Reasons.UnsupportedVersion, false), await Told(node));
-    }
-
-    [Fact]
     public async Task A_session_ends_when_its_certificate_is_revoked()
     {
         await using SeedFixture seed = await SeedFixture.Start(new ServerLimits { SweepInterval = TimeSpan.FromSeconds(0.2) });

@@ -59,27 +59,10 @@ public sealed class SessionWordsTests
     }
 
     [Fact]
-    public async Task Receipts_of_a_form_that_a_node_cannot_read_are_not_sent_to_it()
+    public async Task What_a_session_has_said_of_receipts_is_not_said_again()
     {
         await using SeedFixture seed = await SeedFixture.Start();
-        using TestSocket old = await seed.Join(version: ProtocolVersion.RoundReceipts - 1), present = await seed.Join("hospital-b", version: ProtocolVersion.RoundReceipts);
-        foreach (int client in (int[])[0, 1])
-        {
-            seed.Sessions.Send(new ClientId(client), new Incarnation(1), new ClientMessage.Receipted(Wire.WireSamples.Receipt));
-            seed.Ask(client);
-        }
-
-        Assert.IsType<ClientMessage.TrainTask>(await old.Next());
-        Assert.IsType<ClientMessage.Receipted>(await present.Next());
-    }
-
-    [Theory]
-    [InlineData(ProtocolVersion.ShortReceipts - 1, false)]
-    [InlineData(ProtocolVersion.ShortReceipts, true)]
-    public async Task What_a_session_has_said_of_receipts_is_not_said_again(int version, bool isShort)
-    {
-        await using SeedFixture seed = await SeedFixture.Start();
-        using TestSocket node = await seed.Join(version: version);
+        using TestSocket node = await seed.Join();
         var offers = new SessionOffers(node.Welcome!);
         int? first = null;
         for (int round = 1; round <= 3; round++)
@@ -89,7 +72,7 @@ public sealed class SessionWordsTests
             var seal = new ReceiptSeal(new Guid(round, 0, 0, new byte[8]), Wire.WireSamples.Model, "the node's"u8.ToArray(), "signature"u8.ToArray());
             var offer = new AggregatorMessage.UpdateReady(key, new UpdateNote(Wire.WireSamples.Body, 60, 6, null, null, null, Seal: seal));
             WireMessage.FromNode said = offers.Shorten(new WireMessage.FromNode(offer));
-            Assert.Equal(isShort && round > 1, Assert.IsType<AggregatorMessage.UpdateReady>(said.Message).Note.Seal!.Certificate.Length == 0);
+            Assert.Equal(round > 1, Assert.IsType<AggregatorMessage.UpdateReady>(said.Message).Note.Seal!.Certificate.Length == 0);
             await node.Send(said);
 
             // The aggregator receives the complete offer, even if only part of it was sent.
@@ -98,13 +81,12 @@ public sealed class SessionWordsTests
             CountersignedReceipt receipt = Wire.WireSamples.Receipt with { Signed = signed, Path = [Wire.WireSamples.Model] };
             seed.Sessions.Send(new ClientId(0), new Incarnation(1), new ClientMessage.Receipted(receipt));
             WireMessage answer = (await node.Receive())!;
-            Assert.Equal(isShort, answer is WireMessage.Countersigned);
-            ClientMessage.Receipted whole = answer is WireMessage.Countersigned { Receipt: var part } ? offers.Complete(part) : (ClientMessage.Receipted)((WireMessage.FromSeed)answer).Message;
+            ClientMessage.Receipted whole = offers.Complete(Assert.IsType<WireMessage.Countersigned>(answer).Receipt);
             Assert.Equal(ReceiptJson.Write(receipt), ReceiptJson.Write(whole.Receipt));
 
             int bytes = Wire.WireSamples.Write(answer).Length;
             first ??= bytes;
-            Assert.Equal(isShort && round > 1, bytes < first);
+            Assert.Equal(round > 1, bytes < first);
         }
 
         // A receipt for an update that was offered in another session is sent in full.
@@ -116,7 +98,7 @@ public sealed class SessionWordsTests
     public async Task An_offer_that_names_no_certificate_ends_a_session_that_has_heard_of_none()
     {
         await using SeedFixture seed = await SeedFixture.Start();
-        using TestSocket node = await seed.Join(version: ProtocolVersion.ShortReceipts);
+        using TestSocket node = await seed.Join();
         await node.Send(new AggregatorMessage.UpdateReady(seed.Ask(), new UpdateNote(Wire.WireSamples.Body, 60, 6, null, null, null, Seal: Wire.WireSamples.Seal with { Certificate = [] })));
         Assert.IsType<ClientMessage.TrainTask>(await node.Next());
         Assert.Null(await node.Receive());

@@ -9,12 +9,13 @@ namespace FedActors.Network.Tests.Server;
 internal sealed class TestSocket(ClientWebSocket socket) : IDisposable
 {
     private readonly byte[] _buffer = new byte[1 << 16];
+    private readonly RoundFrames _rounds = new();
 
     public ClientWebSocket Socket => socket;
 
     public WelcomeTerms? Welcome { get; set; }
 
-    public Task Open(Guid boot, params int[] versions) => Send(new WireMessage.Open(versions.Length == 0 ? [1] : versions, boot, "test 1.0"));
+    public Task Open(Guid boot, params int[] versions) => Send(new WireMessage.Open(versions.Length == 0 ? [ProtocolVersion.Current] : versions, boot, "test 1.0"));
 
     public Task Send(AggregatorMessage message) => Send(new WireMessage.FromNode(message));
 
@@ -47,7 +48,9 @@ internal sealed class TestSocket(ClientWebSocket socket) : IDisposable
             count += result.Count;
             if (result.EndOfMessage)
             {
-                return WireCodec.Read(_buffer.AsSpan(0, count), WireSide.Seed);
+                return result.MessageType == WebSocketMessageType.Binary
+                    ? _rounds.Read(_buffer[..count], WireSide.Seed)
+                    : WireCodec.Read(_buffer.AsSpan(0, count), WireSide.Seed);
             }
         }
     }

@@ -37,7 +37,7 @@ internal static class WireSamples
 
     public static readonly IReadOnlyDictionary<string, WireMessage> All = new Dictionary<string, WireMessage>
     {
-        ["open"] = new WireMessage.Open([1], new Guid("00112233-4455-6677-8899-aabbccddeeff"), "FedActors 0.1.0"),
+        ["open"] = new WireMessage.Open([10], new Guid("00112233-4455-6677-8899-aabbccddeeff"), "FedActors 0.10.0"),
         ["hello"] = FromNode(new AggregatorMessage.Hello(
             6000, Key, new Capabilities(8, 17_179_869_184, ["managed"], [2500, 3500], 12_500_000, 6_250_000.5))),
         ["goodbye"] = FromNode(new AggregatorMessage.Goodbye()),

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Contracts;
@@ -251,12 +252,28 @@ public sealed partial class AccessTests : IDisposable
     }
 
     [Fact]
+    public async Task Members_names_an_older_node_until_it_is_upgraded()
+    {
+        async Task<string> StateOfNorth() => JsonSerializer
+            .Deserialize((await Send("olga", "GET", AdminPaths.Members)).Body, AdminJson.Default.IReadOnlyListMemberRow)!
+            .Single(member => member.Name == "north").State;
+
+        await Send("north", "GET", $"{AdminPaths.Brief}?protocol={ProtocolVersion.Current - 1}");
+        Assert.Equal("outdated: upgrade its node", await StateOfNorth());
+        Assert.Empty(_services.GetRequiredService<SeedView>().Sites.Roster().Connected);
+
+        await Send("north", "GET", $"{AdminPaths.Brief}?protocol={ProtocolVersion.Current}");
+        Assert.Equal(MemberStates.Connected, await StateOfNorth());
+    }
+
+    [Fact]
     public async Task A_site_outside_the_project_gets_no_description_session_or_model_although_it_claims_acceptance()
     {
         BriefBoard board = Offer(RunDescription.Of(Options("annas", "description = secret")), RunStage.Train);
         foreach ((string site, bool isInside) in (ValueTuple<string, bool>[])[("west", false), ("south", true)])
         {
-            (int status, string brief) = await Send(site, "PUT", AdminPaths.Brief, """{"decision":"accepted","run":"annas"}""");
+            (int status, string brief) = await Send(
+                site, "PUT", $"{AdminPaths.Brief}?protocol={ProtocolVersion.Current}", """{"decision":"accepted","run":"annas"}""");
             board.Decisions.Join(site);
 
             Assert.Equal((200, isInside), (status, brief.Contains("secret", StringComparison.Ordinal)));
@@ -414,6 +431,11 @@ public sealed partial class AccessTests : IDisposable
             .Replace("{sha256}", $"{BlobOf(run)}", StringComparison.Ordinal);
         string query = path is AdminPaths.Members or AdminPaths.Results or AdminPaths.PageNextRun or AdminPaths.PageReport
             ? $"?run={run}" : path == AdminPaths.PageData ? $"?show={run}" : "";
+        if (path is AdminPaths.Brief or WirePaths.Cluster || (path, method) is (WirePaths.ConcurrentRuns, "GET"))
+        {
+            query = $"?protocol={ProtocolVersion.Current}";
+        }
+
         string body = path is AdminPaths.Runs or AdminPaths.StartNow
             ? $$"""{"settings":"name = annas, data.source = declared, project = {{project}}"}""" : "null";
         return Send(who, method, path + query, method is "POST" or "PUT" ? body : null);

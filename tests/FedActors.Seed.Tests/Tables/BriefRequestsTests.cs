@@ -66,47 +66,6 @@ public sealed class BriefRequestsTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_cannot_hold_out_its_latest_rows_is_told_to_upgrade()
-    {
-        _run.Board.Describe(RunDescription.Of(
-            TabularSettings.Reader.ReadText("name = first, data { source = declared, time-column = day }", "run.conf")));
-        _run.Announce(new TableStage.Describing("first"));
-
-        Assert.Null(_requests.RefusalOfOlder(Anna, Network.Wire.ProtocolVersion.TimeSplit));
-        Assert.NotNull(_requests.RefusalOfOlder(Ben, Network.Wire.ProtocolVersion.TimeSplit - 1));
-        Assert.StartsWith("ben has declined the run: its node runs an earlier", Assert.Single(ConditionText.DescribeUndecided(_run.Board.Decisions.ListUndecided())));
-    }
-
-    [Fact]
-    public void A_node_that_does_not_know_of_code_gets_the_digest_of_the_description_that_it_reads()
-    {
-        var plain = RunDescription.Of(TabularSettings.Reader.ReadText("model.kind = python", "run.conf"));
-        RunDescription named = plain with { Method = plain.Method with { Code = new("train.py") } };
-        _run.Board.Describe(named);
-
-        Assert.NotEqual(plain.Digest(), named.Digest());
-        Assert.Equal(plain.Digest(), _run.FindDigest(Network.Wire.ProtocolVersion.Code - 1));
-        Assert.Equal(named.Digest(), _run.FindDigest(Network.Wire.ProtocolVersion.Code));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_node_that_cannot_receive_code_declines_only_if_the_run_requires_that(bool isRequired)
-    {
-        const int Older = Network.Wire.ProtocolVersion.CarriedCode - 1;
-        var run = RunDescription.Of(TabularSettings.Reader.ReadText("name = first, model.kind = python", "run.conf"));
-        _run.Board.Describe(run with { Method = run.Method with { Code = new("a.py") { Archive = "1", IsRequired = isRequired } } });
-        _run.Announce(new TableStage.Describing("first"));
-
-        Assert.Equal(
-            (run with { Method = run.Method with { Code = new("a.py") } }).Digest(), _run.FindDigest(Older));
-        Assert.Null(_requests.RefusalOfOlder(Anna, Older + 1));
-        Assert.Equal(isRequired, _requests.RefusalOfOlder(Ben, Older) is not null);
-        Assert.Equal(isRequired, ConditionText.DescribeUndecided(_run.Board.Decisions.ListUndecided()).Any(text => text.Contains("code", StringComparison.Ordinal)));
-    }
-
-    [Fact]
     public async Task What_an_earlier_process_of_a_node_said_does_not_count()
     {
         _run.Announce(new TableStage.Describing("run"));

@@ -81,8 +81,7 @@ internal sealed class BriefAnnouncer : IAnnouncer
         }
     }
 
-    public Sha256Digest? FindDigest(int version) => version >= ProtocolVersion.CarriedCode || Board.Description is not { } whole
-        ? Board.DescriptionDigest : BriefFormat.ReadAs(whole, version).Digest();
+    public Sha256Digest? FindDigest() => Board.DescriptionDigest;
 
     public bool Follows(ClientId node) => Reports.IsAsking(node);
 

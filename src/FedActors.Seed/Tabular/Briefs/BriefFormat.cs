@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Tabular.Briefs;
 
-/// <summary>Writes stages and descriptions in the released format, <see cref="RunBrief"/>, for nodes of every release.</summary>
+/// <summary>Writes stages in the protocol's format, <see cref="RunBrief"/>.</summary>
 internal static class BriefFormat
 {
     public static RunBrief Write(Stage stage) => stage switch
@@ -33,25 +33,6 @@ internal static class BriefFormat
         },
         TableStage.Relayed relayed => relayed.Brief,
         _ => throw new InvariantBrokenException($"The protocol has no brief for the stage {stage.GetType().Name}."),
-    };
-
-    /// <summary>Returns the description as a node of the given protocol version reads it.</summary>
-    public static RunDescription ReadAs(RunDescription whole, int version) => whole.Method switch
-    {
-        var method when version < ProtocolVersion.Code => whole with { Method = method with { Code = null, Automatic = null } },
-        { Code: { } code } method when version < ProtocolVersion.CarriedCode =>
-            whole with { Method = method with { Code = code with { Archive = null, IsRequired = false, LoadsData = null } } },
-        _ => whole,
-    };
-
-    /// <summary>Returns what a run computes that earlier releases cannot, and the protocol version that can.</summary>
-    public static (string What, int Version) FindDemand(RunDescription? run) => run switch
-    {
-        { Method.Code.IsRequired: true } => ("updates with code that a run brings", ProtocolVersion.CarriedCode),
-        { Data.TimeColumn: not null } => ("scores on the latest rows", ProtocolVersion.TimeSplit),
-        { Study: not null } => ("analyses", ProtocolVersion.Queries),
-        { Validation: not null } => ("cross-validated scores", ProtocolVersion.Queries),
-        _ => ("", 0),
     };
 
     private static RunBrief WriteTraining(RunStage stage, FederationOptions options, AgreedColumns? columns) =>

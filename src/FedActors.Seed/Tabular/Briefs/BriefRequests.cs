@@ -65,23 +65,6 @@ internal sealed class BriefRequests(BriefAnnouncer run, Func<Refusal?> notLeadin
     public Refusal? RefusalOfOutsider(PeerIdentity node) => !TurnsAway(node) ? null
         : new Refusal(Reasons.NotInCohort, $"{BriefBoard.OtherProject}.", Retryable: true, RetryAfterMilliseconds: 1000);
 
-    public Refusal? RefusalOfOlder(PeerIdentity node, int version)
-    {
-        RunDescription? asked = _board.Find(node.Name) is { Stage: not RunStage.Ended } brief ? brief.Description : null;
-        (string what, int needed) = BriefFormat.FindDemand(asked);
-        if (version >= needed)
-        {
-            return null;
-        }
-
-        _board.Decisions.Hear(new SiteVerdict(
-            node.Name, Acceptance.Declined, DeclineCause.Unavailable,
-            $"its node runs an earlier release, which cannot compute {what}; upgrade it"));
-        return new Refusal(Reasons.NotInCohort,
-            $"run {asked!.Run} computes {what}, which need protocol version {needed}. Upgrade this node to take part; until "
-            + "then, the node will wait for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
-    }
-
     /// <summary>Deserialises a message, or returns null if it is of another type.</summary>
     private static T? Read<T>(byte[] said, JsonTypeInfo<T> type)
         where T : class

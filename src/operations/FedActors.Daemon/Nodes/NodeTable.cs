@@ -47,7 +47,8 @@ internal static class NodeTable
     }
 
     private static bool IsOlder(MemberRow site) =>
-        site is { Node.Report: NodeReporting.None, Centres: null, State: not (MemberStates.Away or MemberStates.Reconnecting) };
+        site is { Node.Report: NodeReporting.None, Centres: null }
+        && site.State is not (MemberStates.Away or MemberStates.Reconnecting or MemberStates.Outdated);
 
     private static string Name(MemberRow[] sites) => string.Join(", ", sites.Take(NamedMax).Select(site => site.Name))
         + (sites.Length > NamedMax ? $" and {sites.Length - NamedMax} more" : "");

@@ -141,6 +141,23 @@ internal sealed class ClusterConnection : IDisposable
         return first is { Run: null, LeaderAddress: not null } ? Ask(client => client.StatusAsync()) : first;
     }
 
+    /// <summary>A leader of an earlier release would give a new run that release's defaults, which protect less.</summary>
+    /// <exception cref="MalformedInputException">The leader runs an earlier release.</exception>
+    public void RequireUpgradedLeader()
+    {
+        SeedStatus status = FindRecentAnswer().Status;
+        if (status.LeaderAddress is not null && status.Leader != status.Seed)
+        {
+            status = Ask(client => client.StatusAsync());
+        }
+
+        if (status.Protocol is null or < ProtocolVersion.Current)
+        {
+            throw new MalformedInputException($"seed node {status.Seed}",
+                $"it runs an earlier release ({status.Software}). Upgrade the seed nodes, and start the run again.");
+        }
+    }
+
     public void Dispose()
     {
         Renewal?.Dispose();
@@ -158,17 +175,22 @@ internal sealed class ClusterConnection : IDisposable
         return status;
     }
 
-    /// <summary>
-    /// Returns the addresses at which the leader may be. Its own address can be one that only its network reaches.
-    /// </summary>
-    private string[] FindLeader()
+    private StatusAnswer FindRecentAnswer()
     {
         if (_answered is not { Status.LeaderAddress: not null } known || Stopwatch.GetElapsedTime(known.At) >= LeaderKnownFor)
         {
             Status();
         }
 
-        (Uri seed, SeedStatus status, _) = _answered!;
+        return _answered!;
+    }
+
+    /// <summary>
+    /// Returns the addresses at which the leader may be. Its own address can be one that only its network reaches.
+    /// </summary>
+    private string[] FindLeader()
+    {
+        (Uri seed, SeedStatus status, _) = FindRecentAnswer();
         if (status.LeaderAddress is not { } advertised)
         {
             return [];

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace FedActors.Runs.Remote;
 
 /// <summary>Executes runs on a cluster. The caller owns the connection.</summary>
@@ -26,14 +28,7 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
     public StartedClusterRun Submit(FederationOptions run, CancellationToken cancellation = default)
     {
         cluster.Module.CheckSubmission(run);
-        if (IsConcurrent && cluster.LeaderStatus() is { Runs: null } earlier)
-        {
-            throw new MalformedInputException(
-                "--now",
-                $"seed node {earlier.Seed} runs an earlier release ({earlier.Software}), which supports only one run at a time. "
-                + "Upgrade the seed nodes, or remove --now to queue the run.");
-        }
-
+        cluster.RequireUpgradedLeader();
         using var upload = new RunUpload(cluster, cancellation);
         FederationOptions prepared = upload.Prepare(run);
         FederationOptions signed = cluster.Signer.Sign(prepared, cluster);
@@ -41,11 +36,8 @@ internal sealed class ClusterRunner(ClusterConnection cluster) : Runner
 
         // A request that is cancelled halfway may still start a run, of which the caller would have no handle.
         cancellation.ThrowIfCancellationRequested();
-        RunRow row = RunSubmission.Send(signed, cluster.Messages, Send, SignWithoutCode);
-        return new StartedClusterRun(cluster, row, run);
-
-        FederationOptions SignWithoutCode() =>
-            cluster.Signer.Sign(prepared with { Model = prepared.Model with { Code = null } }, cluster);
+        string settings = JsonNode.Parse(EffectiveConfiguration.Json(signed))!.ToJsonString();
+        return new StartedClusterRun(cluster, Send(settings), run);
     }
 
     /// <summary>Returns a handle of a run that was started earlier.</summary>

@@ -70,7 +70,7 @@ internal sealed class RunComposer(ClusterConnection cluster, ServerStarter? serv
         var plan = new RemoteRun(cluster.Module.Reader, stated, installed);
         if (plan.BringsCode)
         {
-            RunUpload.RequireSupport(cluster);
+            cluster.RequireUpgradedLeader();
         }
 
         IReadOnlyList<string>? listed = cluster.Signer.FindSites(plan.Project, cluster);

@@ -63,16 +63,12 @@ internal sealed class RunUpload(ClusterConnection cluster, CancellationToken can
     private static bool NamesCode(StartingModel from) =>
         !from.IsStored && ModelCard.Read(from.Open().Notes, from.Path).Code is not null;
 
-    /// <summary>While the code starts, checks the run against the leader and its project, and then uploads the code.</summary>
+    /// <summary>While the code starts, checks the run against its project, and then uploads the code.</summary>
     private FederationOptions WithRequiredCode(FederationOptions run)
     {
         _code = new PreparedCode(run.Model.CodeDemand == CodeDemand.Same ? CodePacker.Pack(run.Model) : null);
         FederationOptions named = WithArchive(NameCode(run), isRequired: true);
-        var allowed = Task.Run(() =>
-        {
-            RequireSupport(cluster);
-            cluster.Signer.Sign(named with { Trainer = new() }, cluster);
-        }, cancellation);
+        Task allowed = Task.Run(() => cluster.Signer.Sign(named with { Trainer = new() }, cluster), cancellation);
 
         // An adapter has yet to add its server's record.
         _earlyUpload = _code.Archive is { } archive && !run.Model.IsAdapted ? UploadAsync(archive, after: allowed) : null;
@@ -91,7 +87,6 @@ internal sealed class RunUpload(ClusterConnection cluster, CancellationToken can
 
         try
         {
-            RequireSupport(cluster);
             _code = new PreparedCode(CodePacker.Pack(run.Model));
             return WithArchive(Initialise(run, allowed: Task.CompletedTask), isRequired: false);
         }
@@ -137,16 +132,5 @@ internal sealed class RunUpload(ClusterConnection cluster, CancellationToken can
     {
         await after.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         cluster.Ask(client => client.KeepCodeAsync(archive.Digest, archive.Bytes).WaitAsync(cancellation));
-    }
-
-    /// <exception cref="MalformedInputException">The leader cannot pass code on.</exception>
-    public static void RequireSupport(ClusterConnection cluster)
-    {
-        if (cluster.LeaderStatus() is { Protocol: null or < ProtocolVersion.CarriedCode } earlier)
-        {
-            throw new MalformedInputException($"seed node {earlier.Seed}", $"it runs an earlier release ({earlier.Software}), "
-                + "which cannot pass code on to the sites. Upgrade the seed nodes, or install the code at each site and set "
-                + "model.from (docs/guides/python.md).");
-        }
     }
 }

@@ -14,6 +14,9 @@ internal static class MemberStates
     /// <summary>The node is not in the run.</summary>
     public const string Connected = "connected";
 
+    /// <summary>The node is refused, because it speaks an earlier protocol version.</summary>
+    public const string Outdated = "outdated: upgrade its node";
+
     public const string Idle = "idle", Working = "working";
 
     private const string NotSelectedPrefix = "not selected: ";
@@ -28,5 +31,5 @@ internal static class MemberStates
     /// <summary>Returns a state in the words of the screens.</summary>
     public static string Describe(string state) => state == Silent ? "silent" : state;
 
-    public static bool IsMissing(string state) => state is Away or Silent;
+    public static bool IsMissing(string state) => state is Away or Silent or Outdated;
 }

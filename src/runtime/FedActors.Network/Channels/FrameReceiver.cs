@@ -20,11 +20,11 @@ internal sealed class FrameReceiver(WebSocket socket, WireSide from, int emptyMa
     public DateTimeOffset HeardAt { get; private set; } = time.GetUtcNow();
 
     /// <summary>Returns the next message, or null if the peer has closed. Its body is valid until the next call.</summary>
-    /// <param name="version">The session's protocol version; 0 during the handshake.</param>
+    /// <param name="isWelcomed">Whether this is a session after its handshake. Only that has <see cref="RoundFrames"/>.</param>
     /// <param name="answerBytesMax">See <see cref="WelcomeTerms.AnswerBytesMax"/>.</param>
     /// <exception cref="WireException">The frame is not a valid message.</exception>
     public async ValueTask<WireMessage?> NextAsync(
-        ConnectionChannel? channel, int version, int answerBytesMax, CancellationToken cancellation)
+        ConnectionChannel? channel, bool isWelcomed, int answerBytesMax, CancellationToken cancellation)
     {
         Replace([]);
         for (int count = 0, empty = 0; ;)
@@ -39,7 +39,7 @@ internal sealed class FrameReceiver(WebSocket socket, WireSide from, int emptyMa
             HeardAt = count == 0 ? time.GetUtcNow() : HeardAt;
             (count, empty) = (count + part.Count, part.Count == 0 ? empty + 1 : empty);
             bool isBinary = part.MessageType == WebSocketMessageType.Binary;
-            if (isBinary && (count == 0 ? part.EndOfMessage : version < ProtocolVersion.Binary || !RoundFrames.Begins(_first)))
+            if (isBinary && (count == 0 ? part.EndOfMessage : !isWelcomed || !RoundFrames.Begins(_first)))
             {
                 await (channel ?? throw new WireException(Reasons.UnknownType, "received a binary frame; messages must be JSON "
                     + "in text frames.")).ReceiveAsync(socket, cancellation, part.EndOfMessage, _first.AsMemory(0, count));

@@ -15,7 +15,8 @@ internal sealed class ClusterLink(PeerTransport transport) : IAsyncDisposable
     // temporary.
     private static readonly TimeSpan RefusedWait = TimeSpan.FromMinutes(5);
 
-    private readonly string _query = $"?{WirePaths.ClusterProcess}={Guid.NewGuid():N}";
+    private readonly string _query =
+        $"?{WirePaths.ClusterProcess}={Guid.NewGuid():N}&{WirePaths.ProtocolQuery}={ProtocolVersion.Current}";
     private readonly LatestTask _holding = new();
 
     /// <summary>Called with the reason when the connection is temporarily refused.</summary>

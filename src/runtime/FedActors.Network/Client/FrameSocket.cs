@@ -33,8 +33,8 @@ internal sealed class FrameSocket : IDisposable
     /// <summary>The cluster channel; null if there is none.</summary>
     public ConnectionChannel? Channel { get; set; }
 
-    /// <summary>The protocol version of the session; 0 before it is agreed.</summary>
-    public int Version { get; set; }
+    /// <summary>Whether this is a session after its handshake.</summary>
+    public bool IsWelcomed { get; set; }
 
     /// <summary>The reason for which the peer closed the connection.</summary>
     public string CloseReason => _socket.CloseStatus is { } status
@@ -115,7 +115,7 @@ internal sealed class FrameSocket : IDisposable
     {
         _frames.HasMore = hasMore;
         _out.ResetWrittenCount();
-        RoundFrames.Write(message, _out, Version >= ProtocolVersion.Binary ? _binary : null);
+        RoundFrames.Write(message, _out, IsWelcomed ? _binary : null);
         WebSocketMessageType type = RoundFrames.Begins(_out.WrittenSpan)
             ? WebSocketMessageType.Binary : WebSocketMessageType.Text;
         return _socket.SendAsync(_out.WrittenMemory, type, endOfMessage: true, cancellation);
@@ -133,7 +133,7 @@ internal sealed class FrameSocket : IDisposable
         _frames.IsAwaited = true;
         try
         {
-            return await _receiver.NextAsync(Channel, Version, answerBytesMax: 0, cancellation);
+            return await _receiver.NextAsync(Channel, IsWelcomed, answerBytesMax: 0, cancellation);
         }
         finally
         {

@@ -63,7 +63,7 @@ internal sealed class NodeSession : IDisposable
             string[]? channels = cluster is null ? null : [ConnectionChannel.Name];
             channels = options.FollowUp is null ? channels : [.. channels ?? [], WireMessage.FollowUp.Channel];
             AggregatorMessage.Hello? hello = isFirst ? earlyHello() : null;
-            await socket.SendAsync(new WireMessage.Open(ProtocolVersion.Supported, options.Boot, options.Software, channels),
+            await socket.SendAsync(new WireMessage.Open([ProtocolVersion.Current], options.Boot, options.Software, channels),
                 patience.Token, hasMore: hello is not null);
             if (hello is not null)
             {
@@ -74,7 +74,7 @@ internal sealed class NodeSession : IDisposable
             {
                 case WireMessage.Welcome welcome:
                     RequireVersion(welcome.Terms);
-                    socket.Version = welcome.Terms.Version;
+                    socket.IsWelcomed = true;
                     var session = new NodeSession(seed, socket, welcome.Terms) { FollowUp = options.FollowUp };
                     if (cluster is not null && welcome.Terms.Channel == ConnectionChannel.Name)
                     {
@@ -173,7 +173,7 @@ internal sealed class NodeSession : IDisposable
 
     private static void RequireVersion(WelcomeTerms terms)
     {
-        if (!ProtocolVersion.Supported.Contains(terms.Version))
+        if (terms.Version != ProtocolVersion.Current)
         {
             throw new WireException(Reasons.UnsupportedVersion, $"the seed node chose protocol version {terms.Version}, which "
                 + "was not offered.");

@@ -279,9 +279,11 @@ internal sealed class SeedClient
         {
             try
             {
-                T answer = await AskOneAsync(seed, body is null ? HttpMethod.Get : HttpMethod.Put, path, Json(body), type, cancellation);
+                HttpMethod method = body is null ? HttpMethod.Get : HttpMethod.Put;
+                SeedAnswer answer = await SendAsync(seed, method, path, Json(body), isRefusalPassedOn: false, cancellation, RequireProtocol);
+                T parsed = Parse(answer.Body, path, type);
                 Leader = seed;
-                return answer;
+                return parsed;
             }
             catch (ProblemException error) when (error.Problem.Leader is { } named)
             {
@@ -289,6 +291,20 @@ internal sealed class SeedClient
                 throw;
             }
         }, cancellation, retries: true);
+
+    /// <summary>
+    /// The node's version check. A seed node of an earlier release answers without one, or lacks the route. Its other refusals
+    /// stand, because they can name a leader that is upgraded.
+    /// </summary>
+    private static void RequireProtocol(HttpResponseMessage response)
+    {
+        string? stated = response.Headers.TryGetValues(WirePaths.ProtocolHeader, out IEnumerable<string>? values) ? values.First() : null;
+        if (response.StatusCode is HttpStatusCode.OK or HttpStatusCode.NotFound
+            && ProtocolVersion.Compare(ProtocolVersion.Current, ProtocolVersion.Parse(stated)) is { } refusal)
+        {
+            throw new ProblemException(Problem.From(refusal));
+        }
+    }
 
     private static Func<HttpContent>? Json(byte[]? body) =>
         body is null ? null : () => new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
@@ -342,7 +358,9 @@ internal sealed class SeedClient
         }
     }
 
-    private async Task<SeedAnswer> SendAsync(Uri seed, HttpMethod method, string path, Func<HttpContent>? body, bool isRefusalPassedOn, CancellationToken cancellation)
+    private async Task<SeedAnswer> SendAsync(
+        Uri seed, HttpMethod method, string path, Func<HttpContent>? body, bool isRefusalPassedOn, CancellationToken cancellation,
+        Action<HttpResponseMessage>? validate = null)
     {
         using var request =
             new HttpRequestMessage(method, seed.At(path)) { Version = HttpVersion.Version11, Content = body?.Invoke() };
@@ -350,6 +368,7 @@ internal sealed class SeedClient
         double mebibytes = (request.Content?.Headers.ContentLength ?? 0) / (double)(1 << 20);
         using var clock = new TransferClock(_transport.ForLink(AnswerTimeout) + (UploadTimeout * mebibytes), cancellation);
         using HttpResponseMessage response = await _transport.Bulk.SendAsync(request, clock.Token);
+        validate?.Invoke(response);
         if (response.StatusCode != HttpStatusCode.OK && !isRefusalPassedOn)
         {
             throw await ProblemException.ReadAsync(response, clock.Token);

@@ -16,7 +16,7 @@ internal sealed class SessionOffers(WelcomeTerms terms)
     /// <summary>Omits the certificate from an offer if the seed node already has it from an earlier offer.</summary>
     public WireMessage.FromNode Shorten(WireMessage.FromNode message)
     {
-        if (terms.Version < ProtocolVersion.ShortReceipts || message.Message is not AggregatorMessage.UpdateReady { Note.Seal: { } seal } offer)
+        if (message.Message is not AggregatorMessage.UpdateReady { Note.Seal: { } seal } offer)
         {
             return message;
         }

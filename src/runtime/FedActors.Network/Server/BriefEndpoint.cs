@@ -20,7 +20,7 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
     {
         string[] known = lanes.Listed;
         (ConcurrentRunList? list, Refusal? refusal) = await lanes.ListAsync(After(context), context.RequestAborted);
-        if (list?.Runs.Except(known).ToArray() is [_, ..] added && context.Request.Query.ContainsKey(WirePaths.ProtocolQuery))
+        if (list?.Runs.Except(known).ToArray() is [_, ..] added)
         {
             list = list with { Briefs = await FirstStepsAsync(added, Peer.Of(context)) };
         }
@@ -51,19 +51,8 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
             (body, after) = (null, -1);
         }
 
-        // Refuses a node whose release is too old for the run. The check is repeated after the long poll, because an analysis
-        // run can start in the meantime.
-        int version = !context.Request.Query.TryGetValue(WirePaths.ProtocolQuery, out var stated) ? 1
-            : Math.Max(
-                ProtocolVersion.Queries, int.TryParse($"{stated}", CultureInfo.InvariantCulture, out int number) ? number : 0);
-        Problem? Outdated() => hub.Tables!.RefusalOfOlder(peer.Identity, version) is { } older ? Problem.From(older) : null;
-        if (Outdated() is { } outdated)
-        {
-            return outdated;
-        }
-
         (byte[]? brief, Problem? problem) = await hub.Tables!.AnswerAsync(peer.Identity, body, after, context.RequestAborted);
-        return brief is null ? problem : Outdated() ?? await Send(context, brief);
+        return brief is null ? problem : await Send(context, brief);
     }
 
     private async Task<Dictionary<string, JsonElement>> FirstStepsAsync(string[] runs, Peer peer)

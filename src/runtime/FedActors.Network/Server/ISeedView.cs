@@ -106,11 +106,6 @@ internal interface ITableRegistry
     /// </param>
     Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation);
 
-    /// <summary>
-    /// Returns the refusal for a node whose release is too old for the run, or null.
-    /// </summary>
-    Refusal? RefusalOfOlder(PeerIdentity node, int version);
-
     /// <summary>Returns the refusal for a site that is not in the run's project; null for other sites.</summary>
     Refusal? RefusalOfOutsider(PeerIdentity node);
 }

@@ -6,15 +6,13 @@ internal sealed record LeaderTerms
     public required IInbox<RunInput> Aggregator { get; init; }
 
     /// <summary>
-    /// The template for welcome messages. The version, client, incarnation and heartbeat interval are set per node; the
+    /// The template for welcome messages. The client, incarnation and heartbeat interval are set per node; the
     /// template's heartbeat interval is the minimum.
     /// </summary>
     public required WelcomeTerms Welcome { get; init; }
 
-    /// <summary>
-    /// Supplies <see cref="WelcomeTerms.Description"/> for a protocol version. An operator can change it during the run.
-    /// </summary>
-    public Func<int, Sha256Digest?>? Description { get; init; }
+    /// <summary>Supplies <see cref="WelcomeTerms.Description"/>. An operator can change it during the run.</summary>
+    public Func<Sha256Digest?>? Description { get; init; }
 
     public required ModelShape Shape { get; init; }
 
@@ -27,14 +25,8 @@ internal sealed record LeaderTerms
     /// <summary>Whether updates are masked or encrypted, in which case they do not have the model's tensors.</summary>
     public bool IsMasked { get; init; }
 
-    /// <summary>Whether updates use a form of secure aggregation that nodes using protocol version 2 do not support.</summary>
+    /// <summary>Whether secure aggregation can make updates longer than the model's ring.</summary>
     public bool IsEncrypted { get; init; }
-
-    /// <summary>
-    /// Whether tasks require more than plain training: running a strategy's site-side code, sending whole models, or keeping an
-    /// update until it is requested.
-    /// </summary>
-    public bool NamesStrategy { get; init; }
 
     /// <summary>Whether tasks are queries, each of which specifies the length of its answers.</summary>
     public bool AsksQueries { get; init; }
@@ -44,13 +36,6 @@ internal sealed record LeaderTerms
 
     /// <summary>Receives the progress of the sites' tasks, on any thread.</summary>
     public Action<TaskSignal>? Signalled { get; init; }
-
-    /// <summary>Whether nodes must be able to receive the run's code, even those that never ask for its description.</summary>
-    public bool RequiresCode { get; init; }
-
-    /// <summary>The minimum protocol version that supports the run's tasks.</summary>
-    public int VersionMin => AsksQueries ? ProtocolVersion.Queries
-        : NamesStrategy ? ProtocolVersion.Strategies : IsEncrypted ? ProtocolVersion.Encrypting : IsMasked ? ProtocolVersion.Masking : 1;
 
     /// <summary>
     /// Verifies the receipt in each UpdateReady message before the message reaches the aggregator; null if the run uses no

@@ -72,8 +72,6 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     /// <summary>The leader's run parameters at the time the session was accepted; null before the handshake completes.</summary>
     public LeaderTerms? Terms { get; set; }
 
-    public int Version { get; set; }
-
     /// <inheritdoc cref="WelcomeTerms.AnswerBytesMax"/>
     public int AnswerBytesMax { get; set; }
 
@@ -121,7 +119,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     }
 
     /// <summary>Returns a receipt's frame, omitting the parts already sent in this session.</summary>
-    public byte[] FrameOf(ClientMessage.Receipted receipt) => _receipts.FrameOf(receipt, Version);
+    public byte[] FrameOf(ClientMessage.Receipted receipt) => _receipts.FrameOf(receipt);
 
     /// <summary>Queues a frame for sending.</summary>
     /// <param name="isHeld">
@@ -261,7 +259,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     /// <exception cref="WireException">The frame is not a valid protocol message.</exception>
     /// <exception cref="WebSocketException">The connection is broken, or the peer violated the WebSocket protocol.</exception>
     public async Task<WireMessage?> Receive(CancellationToken cancellation) =>
-        await _receiver.NextAsync(_channel, Version, AnswerBytesMax, cancellation) is { } message
+        await _receiver.NextAsync(_channel, isWelcomed: Terms is not null, AnswerBytesMax, cancellation) is { } message
             ? _receipts.Complete(message)
             : null;
 

@@ -12,6 +12,7 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
 
     private readonly TokenBucket _lines = new(limits.RefusalLinesPerSecond, limits.RefusalLinesPerSecond, time);
     private readonly ConcurrentDictionary<ClientId, (long Count, string? Last)> _ofNodes = new();
+    private readonly ConcurrentDictionary<ClientId, bool> _loggedVersions = new();
     private long _unsaid, _unsaidRoutine;
 
     /// <summary>Returns the number of a node's non-routine refusals and the reason for the last one.</summary>
@@ -31,15 +32,37 @@ internal sealed partial class RefusalLog(ILogger log, NetworkMetrics metrics, Se
             _ofNodes.AddOrUpdate(node, (1, last), (_, known) => (known.Count + 1, last));
         }
 
+        // A node of another release asks again and again until somebody upgrades it, so one line must do.
+        ClientId? ofOtherRelease = reason == Reasons.UnsupportedVersion ? who?.Client : null;
+        if (ofOtherRelease is { } logged && _loggedVersions.ContainsKey(logged))
+        {
+            return;
+        }
+
         if (_lines.Take(1) != TimeSpan.Zero)
         {
             Interlocked.Increment(ref isRoutine ? ref _unsaidRoutine : ref _unsaid);
             return;
         }
 
+        // A node's first requests arrive together.
+        if (ofOtherRelease is { } first && !_loggedVersions.TryAdd(first, true))
+        {
+            return;
+        }
+
         LogCount(ref _unsaid, LogLevel.Warning);
         LogCount(ref _unsaidRoutine, LogLevel.Information);
         Refused(log, isRoutine ? LogLevel.Information : LogLevel.Warning, reason, who?.Role.ToString() ?? "somebody", who?.Name ?? "unknown", Plain(what), Plain(detail));
+    }
+
+    /// <summary>Forgets the refusals of a node's earlier process, if they were for its version.</summary>
+    public void ForgetVersion(ClientId node)
+    {
+        if (_loggedVersions.TryRemove(node, out _))
+        {
+            _ofNodes.TryRemove(node, out _);
+        }
     }
 
     /// <summary>Logs an internal error.</summary>

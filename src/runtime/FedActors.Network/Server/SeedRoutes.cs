@@ -24,7 +24,7 @@ internal static class SeedRoutes
         held.MapMethods(WirePaths.Peer, Upgrades, Handler(watchers.Accept)).RequireAuthorization(Access.Seeds)
             .WithMetadata(new RouteShape(null));
         held.MapMethods(WirePaths.Cluster, Upgrades, Handler(seed.Cluster.Accept)).RequireAuthorization(Access.Members)
-            .WithMetadata(new RouteShape(null, null, WirePaths.ClusterProcess));
+            .WithMetadata(new RouteShape(null, null, WirePaths.ClusterProcess, WirePaths.ProtocolQuery), ProtocolGate.Required);
         held.MapMethods(WirePaths.Probe, Upgrades, Handler(new ProbeEndpoint(seed).Accept)).AllowAnonymous()
             .WithMetadata(new RouteShape(null, null, WirePaths.ProbeInvitation));
 
@@ -39,10 +39,12 @@ internal static class SeedRoutes
             });
         var briefs = new BriefEndpoint(seed.Lanes);
         app.MapGet(WirePaths.ConcurrentRuns, Handler(briefs.ListRuns)).RequireAuthorization(Access.Nodes)
+            .WithMetadata(ProtocolGate.Required)
             .WithMetadata(new RouteShape(AdminJson.Default.ConcurrentRunList, null, "after", WirePaths.ProtocolQuery));
         if (seed.Lanes.Queue.Tables is not null)
         {
             app.MapMethods(AdminPaths.Brief, ["GET", "PUT"], Handler(briefs.Brief)).RequireAuthorization(Access.Nodes)
+                .WithMetadata(ProtocolGate.Required)
                 .WithMetadata(new RouteShape(
                     RouteBody.AnyObject, RouteBody.AnyObject, WirePaths.RunQuery, "after", WirePaths.ProtocolQuery));
         }

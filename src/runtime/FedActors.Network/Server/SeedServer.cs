@@ -23,6 +23,7 @@ internal sealed class SeedServer : IAsyncDisposable
 {
     private readonly SeedServerOptions _options;
     private readonly RefusalLog _refusals;
+    private readonly ProtocolGate _gate;
     private readonly WebApplication _app;
     private readonly WatcherHub _watchers;
     private readonly SessionEndpoint _sessions;
@@ -35,7 +36,8 @@ internal sealed class SeedServer : IAsyncDisposable
         ILogger log = options.Log.CreateLogger("FedActors.Network");
         _refusals = new RefusalLog(log, options.Metrics, options.Limits, options.Time);
         _watchers = new WatcherHub(options.Limits);
-        _sessions = new SessionEndpoint(options, _refusals);
+        _gate = new ProtocolGate(options.Presence, _refusals);
+        _sessions = new SessionEndpoint(options, _gate, _refusals);
         _sweep = new SessionSweep(options, _refusals);
         (options.Lanes.Queue.Refusals, options.Cluster.Refusals, options.Blobs.Lanes) = (_refusals, _refusals, options.Lanes);
         _tunnels = options.AcceptsTunnels ? new TunnelEndpoint(options.Limits, _refusals, options.Time) : null;
@@ -135,6 +137,7 @@ internal sealed class SeedServer : IAsyncDisposable
         app.Use(Guard);
         app.UseRouting();
         app.Use(access.Identify);
+        app.Use(_gate.Guard);
         app.Use(_options.Presence.Observe);
         app.UseAuthorization();
         app.Use(RefuseUnknown);

@@ -7,7 +7,7 @@ namespace FedActors.Network.Server;
 /// Handles a node's session from the upgrade to its end: finds the hub of the requested run, admits the node, and forwards its
 /// messages to the hub.
 /// </summary>
-internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusals)
+internal sealed class SessionEndpoint(SeedServerOptions seed, ProtocolGate gate, RefusalLog refusals)
 {
     private static readonly TimeSpan LastWordTime = TimeSpan.FromMilliseconds(300);
 
@@ -143,9 +143,10 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         WireMessage.Open open = await Opening(session, cancellation);
         session.Software = open.Software;
         session.AnswersFollowUps = open.Channels?.Contains(WireMessage.FollowUp.Channel) == true;
-        if (ProtocolVersion.Negotiate(open.Versions) is not { } version)
+        int version = open.Versions.Contains(ProtocolVersion.Current) ? ProtocolVersion.Current : open.Versions.DefaultIfEmpty().Max();
+        if (gate.Check(session.Peer, version) is { } otherRelease)
         {
-            return ProtocolVersion.Unsupported(open.Versions);
+            return otherRelease;
         }
 
         long began = _time.GetTimestamp();
@@ -172,16 +173,6 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         if ((hub.Tables?.RefusalOfOutsider(session.Identity) ?? terms.Refusal?.Invoke(session.Identity)) is { } notYet)
         {
             return notYet;
-        }
-
-        if (terms.RequiresCode && hub.Tables?.RefusalOfOlder(session.Identity, version) is { } older)
-        {
-            return older;
-        }
-
-        if (version < terms.VersionMin)
-        {
-            return ProtocolVersion.Unsupported(open.Versions, terms.VersionMin);
         }
 
         try
@@ -211,13 +202,12 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         Func<PeerIdentity, ChannelQueue, IChannelEnd>? cluster = isMember ? seed.Cluster.Attach : null;
         Refusal? refusal = hub.Enter(session, terms, terms.Welcome with
         {
-            Version = version,
-            AnswerBytesMax = version >= ProtocolVersion.Binary && terms.AsksQueries ? AnswerBytesMax(terms.MembersMin) : 0,
+            AnswerBytesMax = terms.AsksQueries ? AnswerBytesMax(terms.MembersMin) : 0,
             StreamsUpdates = terms is { IsMasked: true, AsksQueries: false },
             Client = session.Client,
             Incarnation = session.Incarnation,
             Channel = cluster is null ? null : ConnectionChannel.Name,
-            Description = terms.Description?.Invoke(version),
+            Description = terms.Description?.Invoke(),
             HeartbeatMilliseconds =
                 Math.Max(terms.Welcome.HeartbeatMilliseconds, (int)(1000 * Crowd / _limits.GreetingsPerSecond)),
         });

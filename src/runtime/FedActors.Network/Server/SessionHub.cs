@@ -194,11 +194,11 @@ internal sealed class SessionHub : IClientLinks
             }
         }
 
-        if (_sessions.TryGetValue(client, out NodeSession? session) && session.Incarnation == incarnation && MayRead(session, message))
+        if (_sessions.TryGetValue(client, out NodeSession? session) && session.Incarnation == incarnation)
         {
             EnclosedBody? enclosed = message is ClientMessage.TrainTask { Deferred: null } task && _short is { } known && known.Digest == task.Model ? known.Body : null;
             byte[] frame = message is ClientMessage.Receipted receipt ? session.FrameOf(receipt)
-                : SessionFrames.Of(new WireMessage.FromSeed(message, enclosed, Attachments.Post(message)), EncoderOf(session));
+                : SessionFrames.Of(new WireMessage.FromSeed(message, enclosed, Attachments.Post(message)), _binary);
             Put(session, frame, message is ClientMessage.Answer { Outcome: UpdateAnswer.Counted or UpdateAnswer.CountedLate });
         }
     }
@@ -313,7 +313,7 @@ internal sealed class SessionHub : IClientLinks
             // Queue the welcome message before adding the session to the table, so that it is the first frame. Release it
             // afterwards, so that a node that has been welcomed is always in the table.
             session.Send(frame, isHeld: true);
-            (session.Terms, session.Version, session.AnswerBytesMax) = (terms, welcome.Version, welcome.AnswerBytesMax);
+            (session.Terms, session.AnswerBytesMax) = (terms, welcome.AnswerBytesMax);
             _sessions[session.Client] = session;
             session.Release();
         }
@@ -424,26 +424,15 @@ internal sealed class SessionHub : IClientLinks
     private void TellOfCommit(ClientMessage.RoundCommitted committed)
     {
         int round = committed.Round.Value;
-        byte[]? text = null, binary = null;
+        byte[]? frame = null;
         foreach ((ClientId client, int asked) in _untold)
         {
             if (asked <= round && _untold.TryRemove(new KeyValuePair<ClientId, int>(client, asked)) && _sessions.TryGetValue(client, out NodeSession? session))
             {
-                Put(session, EncoderOf(session) is { } encoder
-                    ? binary ??= SessionFrames.Of(new WireMessage.FromSeed(committed), encoder)
-                    : text ??= SessionFrames.Of(committed));
+                Put(session, frame ??= SessionFrames.Of(new WireMessage.FromSeed(committed), _binary));
             }
         }
     }
-
-    private RoundFrames? EncoderOf(NodeSession session) => session.Version >= ProtocolVersion.Binary ? _binary : null;
-
-    /// <summary>
-    /// Whether the node can parse the message. An older node would reject a receipt with a per-round signature as malformed,
-    /// and end the session.
-    /// </summary>
-    private static bool MayRead(NodeSession session, ClientMessage message) =>
-        message is not ClientMessage.Receipted || session.Version >= ProtocolVersion.RoundReceipts;
 
     private void Put(NodeSession session, byte[] frame, bool canWait = false)
     {

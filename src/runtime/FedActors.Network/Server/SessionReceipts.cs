@@ -27,8 +27,8 @@ internal sealed class SessionReceipts
     /// <summary>
     /// Returns a receipt's frame. The short form is used only for the update most recently offered in this session.
     /// </summary>
-    public byte[] FrameOf(ClientMessage.Receipted message, int version) => SessionFrames.Of(
-        version >= ProtocolVersion.ShortReceipts && message.Receipt.Signed.Seal.Nonce == _offered?.Nonce
+    public byte[] FrameOf(ClientMessage.Receipted message) => SessionFrames.Of(
+        message.Receipt.Signed.Seal.Nonce == _offered?.Nonce
             ? new WireMessage.Countersigned(ShortReceipt.Of(message.Receipt, _seed.Say(message.Receipt.Certificate)))
             : new WireMessage.FromSeed(message));
 }
@@ -41,7 +41,7 @@ internal static class SessionFrames
 
     public static byte[] Of(ClientMessage message, EnclosedBody? enclosed = null, AttachmentNote? letter = null) => Of(new WireMessage.FromSeed(message, enclosed, letter));
 
-    /// <param name="binary">The encoder for a session that reads binary frames; otherwise null.</param>
+    /// <param name="binary">The encoder of binary frames; null for a text frame.</param>
     public static byte[] Of(WireMessage message, RoundFrames? binary = null)
     {
         ArrayBufferWriter<byte> buffer = s_spare ??= new ArrayBufferWriter<byte>(WireLimits.MessageBytesMax);

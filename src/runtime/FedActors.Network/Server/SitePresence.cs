@@ -13,6 +13,7 @@ internal sealed class SitePresence(TimeProvider time)
     private static readonly TimeSpan AskIntervalMax = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, Site> _sites = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, SeenNode> _outdated = new(StringComparer.Ordinal);
 
     /// <summary>Called when a site connects that was not connected.</summary>
     public Action? Connected { get; set; }
@@ -29,6 +30,21 @@ internal sealed class SitePresence(TimeProvider time)
         Absence = Volatile.Read(ref site.Requests) > 0 ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref site.LeftAt)),
     });
 
+    /// <summary>The nodes that last asked with an earlier protocol version. They do not count as connected.</summary>
+    public IEnumerable<SeenNode> Outdated => _outdated.Values;
+
+    public void NoteRelease(Peer node, bool isOutdated)
+    {
+        string name = node.Identity.Name;
+        if (!isOutdated)
+        {
+            _outdated.TryRemove(name, out _);
+            return;
+        }
+
+        _outdated.TryAdd(name, new SeenNode(new SiteName(name, node.Client), time.GetUtcNow()));
+    }
+
     /// <summary>Returns the certificate whose serial number <see cref="All"/> lists, in base64.</summary>
     public string? FindCertificate(string site) => _sites.GetValueOrDefault(site)?.Certificate;
 
@@ -44,6 +60,7 @@ internal sealed class SitePresence(TimeProvider time)
 
         return context.Request.Path.Value is WirePaths.Session or WirePaths.Cluster or WirePaths.ConcurrentRuns or AdminPaths.Brief
             && context.Features.Get<Peer>() is { Identity.Role: PeerRole.Node } peer
+            && !_outdated.ContainsKey(peer.Identity.Name)
             ? During(peer, context, next)
             : next(context);
     }
@@ -87,7 +104,9 @@ internal sealed class SitePresence(TimeProvider time)
                 Volatile.Write(ref site.AbortedAt, time.GetTimestamp());
             }
 
-            Volatile.Write(ref site.LeftAt, time.GetTimestamp());
+            // A session states its version only after it has begun. If that was refused, no pause is to be bridged.
+            bool isOutdated = _outdated.ContainsKey(peer.Identity.Name);
+            Volatile.Write(ref site.LeftAt, isOutdated ? 0 : time.GetTimestamp());
             Interlocked.Decrement(ref site.Requests);
         }
     }

@@ -20,10 +20,12 @@ internal static class WirePaths
     /// <summary>The query parameter that names a concurrent run. An empty value means the run queue.</summary>
     public const string RunQuery = "run";
 
-    /// <summary>
-    /// The query parameter for a node's protocol version when it requests a run's description; absent before version 5.
-    /// </summary>
+    /// <summary>The query parameter for a node's protocol version when it asks for runs or joins the cluster.</summary>
     public const string ProtocolQuery = "protocol";
+
+    /// <summary>The header in which a seed node states its protocol version to nodes.</summary>
+    public const string ProtocolHeader = "Fedactors-Protocol";
+
     public const string ConcurrentRuns = "/v1/concurrent-runs";
     /// <summary>The subprotocol of the WebSocket that carries a TLS connection through an ingress, on any path.</summary>
     public const string TunnelProtocol = "fedactors.tunnel.v1";
