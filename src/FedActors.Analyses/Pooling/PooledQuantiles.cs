@@ -6,15 +6,15 @@ namespace FedActors.Analyses.Pooling;
 /// The rounds that find pooled quantiles, which become bin edges, knots and a label's range. A quantile needs enough people at
 /// or beyond it on each side. The search never enters the tails, so they are in no query, checkpoint or model.
 /// </summary>
-/// <param name="keepsExtremes">Whether the tails are searched too, as existing run files for trees require.</param>
+/// <param name="keepsExtremes">Whether the tails are searched too, as for trees that have no threshold at all.</param>
 internal sealed class PooledQuantiles(Study study, bool keepsExtremes = false)
 {
     private const string Counts = "bin counts", Beyond = "people beyond the bins";
 
-    private readonly int _threshold = keepsExtremes ? 1 : Extremes.ChooseThreshold(study.CellMin);
+    private readonly int _threshold = keepsExtremes ? 1 : Extremes.ChooseThreshold(study.Fit.PeopleMin);
 
     // Nodes of earlier releases count only rows here.
-    private readonly bool _countsPeople = study.CountsPeople && study.Uses(Capability.ProtectedEdges);
+    private readonly bool _countsPeople = study.Fit.CountsPeople && study.Uses(Capability.ProtectedEdges);
 
     /// <summary>
     /// Whether a straggler counts only its share of the rows after the first round. That round has fixed the ranks, and the later

@@ -2,8 +2,8 @@ namespace FedActors.Analyses.Pooling;
 
 /// <summary>
 /// The rule for a class that no site may name, for every kind of model. Its rows are left out with a warning, unless the run
-/// file lists it or it is the other answer of a yes-or-no label. A study also leaves out a class that is scarce: too few people
-/// have it at all sites together, so a leaf would describe them.
+/// file lists it or it is the other answer of a yes-or-no label. A class that is scarce by the <see cref="FitThreshold"/> is
+/// left out even then, and a run that would lose its outcome is refused.
 /// </summary>
 /// <param name="declaration">The setting that lists the label's classes.</param>
 internal sealed class RareClasses(string label, int cellMin, string declaration)
@@ -13,20 +13,34 @@ internal sealed class RareClasses(string label, int cellMin, string declaration)
     public static RareClasses InStudy(string label, int cellMin) =>
         new(label, cellMin, $"model.trees.levels {{ \"{label}\" = [...] }}");
 
+    /// <summary>Returns why no model may be fitted if fewer than two classes are not scarce; otherwise null.</summary>
+    /// <param name="scarce">A class that some people have, but too few.</param>
+    /// <param name="frequent">The number of classes that are not scarce.</param>
+    public static string? ValidateOutcome(string label, string scarce, int frequent, FitThreshold fit) => frequent >= 2
+        ? null
+        : $"the class \"{scarce}\" of \"{label}\" has fewer than {fit.PeopleMin} people to train on at all sites together "
+            + "(cell-min), and a model of it would describe them. Without it, fewer than two classes remain. Add rows or sites "
+            + "with that class, or choose another label.";
+
     /// <param name="people">The people of each class in the training rows of all sites.</param>
-    /// <exception cref="AnalysisException">A class is scarce, so the study must begin again without its rows.</exception>
+    /// <exception cref="AnalysisException">A class is scarce, so the study must begin again without its rows, or end.</exception>
     public static void RequireNoneScarce(Study study, StudyColumn label, long[] people)
     {
-        string[] scarce = [.. (label.Levels ?? []).Where((_, level) => Threshold.IsFew(people[level], study.CellMin))];
+        FitThreshold fit = study.Fit;
+        string[] scarce = [.. (label.Levels ?? []).Where((_, level) => people[level] > 0 && fit.IsScarce(people[level]))];
         if (scarce is [])
         {
             return;
         }
 
-        // A node of an earlier release keeps the rows, so a third attempt would fail too.
+        if (ValidateOutcome(label.Name, scarce[0], people.Count(each => !fit.IsScarce(each)), fit) is { } refusal)
+        {
+            throw new AnalysisException(refusal) { NeedsOtherSites = true };
+        }
+
         IReadOnlyList<string> known = study.ScarceClasses ?? [];
-        throw new AnalysisException($"the class \"{scarce[0]}\" of \"{label.Name}\" has fewer than {study.CellMin} "
-            + (study.CountsPeople ? "people in the training rows " : "training rows ")
+        throw new AnalysisException($"the class \"{scarce[0]}\" of \"{label.Name}\" has fewer than {fit.PeopleMin} "
+            + (fit.CountsPeople ? "people in the training rows " : "training rows ")
             + "in total across all sites (node.policy.cell-min). Merge it with another class, or exclude its rows with "
             + "data.where.")
         {

@@ -101,6 +101,20 @@ public sealed partial record Study(IReadOnlyList<StudyColumn> Columns, IReadOnly
     [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Remarks { get; init; }
 
+    /// <summary>
+    /// The threshold for a model of tables that belong to the run's author; otherwise null. The author gets all other figures
+    /// without a threshold.
+    /// </summary>
+    [JsonInclude, JsonPropertyOrder(AfterSwitches), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal FitThreshold? AuthorsFit { get; init; }
+
+    /// <summary>At the seed node, agrees on the study again without <see cref="AuthorsFit"/>, for a run that began so.</summary>
+    internal Func<Study>? AgreeWithoutAuthorsFit { get; init; }
+
+    /// <summary>The threshold for the parts of a model.</summary>
+    internal FitThreshold Fit =>
+        new(Math.Max(CellMin, AuthorsFit?.PeopleMin ?? 1), Math.Max(RowsPerPerson, AuthorsFit?.RowsPerPerson ?? 0));
+
     /// <summary>Whether people have several rows, so that answers have a <see cref="PeopleField"/>.</summary>
     internal bool CountsPeople => RowsPerPerson > 0;
 

@@ -43,6 +43,10 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
         init => Edition = EditionJson.ReadNames(Edition, value);
     }
 
+    /// <summary>Whether the run began with <see cref="Study.AuthorsFit"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasAuthorsFit { get; init; }
+
     /// <inheritdoc cref="Study.ScarceClasses"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? ScarceClasses { get; init; }

@@ -21,6 +21,7 @@ internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, C
         bool isSame = grown == state.Grown && known.Study.Edition == EditionJson.Resume(known.Study.Edition, state.Edition)
             && known.Study.Restarts == (state.Attendance?.Restarts ?? 0)
             && (state.Attendance?.Cohort ?? []).SequenceEqual(known.Study.Cohort ?? [])
+            && (state.HasAuthorsFit || known.Study.AuthorsFit is null)
             && (state.ScarceClasses ?? []).SequenceEqual(known.Study.ScarceClasses ?? []);
         return isSame ? known : Renew(state);
     }
@@ -31,7 +32,7 @@ internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, C
         Study study = Load(state);
         Edition edition = EditionJson.Resume(study.Edition, state.Edition);
         Finding[] findings =
-            [.. (state.ScarceClasses ?? []).Select(name => new Finding.ScarceClass(study.Label!, name, study.CellMin))];
+            [.. (state.ScarceClasses ?? []).Select(name => new Finding.ScarceClass(study.Label!, name, study.Fit.PeopleMin))];
         study = study.AddFindings(findings) with
         {
             Edition = edition,
@@ -70,8 +71,14 @@ internal sealed class StudyRevisions(Study first, PageStore pages, Func<Study, C
         new(study, JsonSerializer.SerializeToElement(study with { Findings = null, Remarks = null }, ResultJson.Default.Study),
             create(study));
 
-    private Study Load(StudyState state) => state.Grown is { } key
-        ? JsonSerializer.Deserialize(pages.Get(key), ResultJson.Default.Study)!
-            with { Observe = first.Observe, Foresee = first.Foresee }
-        : first;
+    private Study Load(StudyState state)
+    {
+        Study study = state switch
+        {
+            { Grown: { } key } => JsonSerializer.Deserialize(pages.Get(key), ResultJson.Default.Study)!,
+            { HasAuthorsFit: false } when first is { AuthorsFit: not null, AgreeWithoutAuthorsFit: { } agree } => agree(),
+            _ => first,
+        };
+        return study with { Observe = first.Observe, Foresee = first.Foresee };
+    }
 }

@@ -36,6 +36,7 @@ internal sealed class StudySource : IStudySource
     public byte[] Start() => Write(new StudyState(0, null, [])
     {
         Screening = _screening.Start(_study), Edition = _study.Edition, Attendance = StudyAttendance.Start(_study),
+        HasAuthorsFit = _study.AuthorsFit is not null,
     });
 
     public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;

@@ -51,7 +51,7 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
     /// <summary>Fits the site's own model. No disclosure threshold applies, because nothing leaves the site.</summary>
     private Predicted PredictAlone(FoldScheme scheme, int fold, ISiteData data, List<string> warnings)
     {
-        Study alone = study with { CellMin = 1, IsMasked = false };
+        Study alone = study with { CellMin = 1, AuthorsFit = null, IsMasked = false };
         var open = new UncheckedRows(data, staysAtSite: true);
         AnalysisResult fit = LocalComputation.Run(method.CreateForFold(_settings, alone),
             open.Subset(scheme.RowsOf(data, fold, false)));

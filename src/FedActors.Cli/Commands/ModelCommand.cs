@@ -179,7 +179,7 @@ internal static class ModelFirstCommand
 
     public static void Write(FederationOptions options, string file)
     {
-        FederatedTask task = FederatedTask.Create(options);
+        FederatedTask task = FederatedTask.Create(options with { Data = options.Data with { HoldsAllSites = true } });
         using (task.Processes)
         {
             ModelShape shape = SharedLayout.ModelOf(task.Shape);

@@ -190,11 +190,13 @@ internal partial record Finding
             + $"the run file: {Declaration}.";
     }
 
-    /// <summary>It is raised when a study has counted its classes.</summary>
-    public sealed record ScarceClass(string Label, string Class, int CellMin) : Finding
+    /// <summary>It is raised when a run has counted its classes.</summary>
+    /// <param name="Class">Null if the model does not name the class.</param>
+    public sealed record ScarceClass(
+        string Label, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] string? Class, int CellMin) : Finding
     {
-        public override string Describe() =>
-            $"the class \"{Class}\" of \"{Label}\" has fewer than {CellMin} people to train on at all sites together "
+        public override string Describe() => (Class is null ? "a class" : $"the class \"{Class}\"")
+            + $" of \"{Label}\" has fewer than {CellMin} people to train on at all sites together "
             + "(node.policy.cell-min), and a model of it would describe them. Its rows are left out of training and of the "
             + "scores, and the model never predicts it. Merge it with another class, or add rows or sites.";
     }

@@ -36,7 +36,7 @@ public sealed class ExtremeValueTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Only_existing_run_files_for_trees_send_the_bill_as_an_edge(bool protectsEdges)
+    public void Only_trees_without_protected_edges_send_the_bill_as_an_edge(bool protectsEdges)
     {
         List<JsonElement> queries = [];
         ContestTrial trial = Plant("data.regression = true, model.trees.count = 1", visits: 8);

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Studies;
 using FedActors.Computations.Agreement;
 using FedActors.Core.Findings;
 using FedActors.Reports.Tabular.Studies;
@@ -40,8 +41,6 @@ public sealed class RareClassTests
     [InlineData("trees", true, "moved", "back", "home")]
     [InlineData("auto", true, "moved", "back", "home")]
     [InlineData("auto", false, "moved", "back", "home")]
-    [InlineData("trees", true, "yes", "no")]
-    [InlineData("auto", true, "yes", "no")]
     public void A_class_of_three_people_leaves_no_trace_in_the_model(
         string kind, bool isMasked, string rare, params string[] usual)
     {
@@ -58,6 +57,17 @@ public sealed class RareClassTests
 
         Assert.Equal(low.Result.Model!.Value.GetRawText(), high.Result.Model!.Value.GetRawText());
         Assert.Contains(new Finding.ScarceClass("y", rare, 5), low.Result.TestSummary!.Findings!);
+    }
+
+    [Theory]
+    [InlineData("trees")]
+    [InlineData("auto")]
+    public void An_outcome_of_three_people_is_refused(string kind)
+    {
+        IEnumerable<string> rows = Enumerable.Range(0, 60).Select(row => $"{row % 17},{(row == 0 ? "yes" : "no")}");
+        var trial = new ContestTrial("", MadeUpTables.AtSites(_ => ContestTrial.Table("x,y", rows))) { Kind = kind };
+
+        Assert.Contains("fewer than two classes remain", Assert.Throws<AnalysisFailedException>(trial.Run).Message);
     }
 
     [Fact]

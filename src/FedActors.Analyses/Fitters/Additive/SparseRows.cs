@@ -31,7 +31,8 @@ internal sealed class SparseRows
     }
 
     /// <summary>Takes some consecutive rows, and numbers them from 0.</summary>
-    public SparseRows(AdditiveBasis basis, PlannedRows rows, int offset, int length)
+    /// <param name="moves">For a fit, each feature's result of <see cref="ScarceSlots.ChooseMove"/>.</param>
+    public SparseRows(AdditiveBasis basis, PlannedRows rows, int offset, int length, int[][]? moves = null)
     {
         IReadOnlyList<PlannedFeature> features = basis.Plan.Features;
         int[] order = [.. Enumerable.Range(0, features.Count).OrderBy(feature => basis.Starts[feature])];
@@ -47,6 +48,7 @@ internal sealed class SparseRows
             {
                 Span<double> values = buffer.AsSpan(0, count);
                 rows.Features[order[at]].CopyTo(offset + first, values);
+                ScarceSlots.Move(features[order[at]], moves?.ElementAtOrDefault(order[at]) ?? [], values);
                 Encode(features[order[at]], values, _blocks[block].AsSpan(at), order.Length);
             }
         }

@@ -28,14 +28,14 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
 
     public static SumLayout Layout(TreeProblem problem) =>
         new SumLayout().Fixed(SumTopic.Labels, "rows", 4).Fixed(SumTopic.Labels, "labels", CountCells(problem))
-            .WithPeople(SumTopic.Labels, problem.Study, 1 + problem.Classes);
+            .WithPeople(SumTopic.Labels, CountAsFit(problem), 1 + problem.Classes);
 
     /// <param name="capped">The labels that the model learns; null if they are those of the data.</param>
     public static void Answer(TreeProblem problem, ISiteData data, TrainingRows rows, SumWriter sum, double[]? capped = null)
     {
         ReadOnlySpan<long> sizes = [rows.Training.Length, rows.Scored.Length, rows.Repeated, Math.Min(1, rows.Scored.Length)];
         sizes.CopyTo(sum.Integers("rows"));
-        sum.WritePeople(problem.Study, () => [data.People.Subset(rows.Scored).All, .. data.People.Subset(rows.Training)
+        sum.WritePeople(CountAsFit(problem), () => [data.People.Subset(rows.Scored).All, .. data.People.Subset(rows.Training)
             .CountByCell(problem.Classes, at => problem.Classes > 0 ? (int)data[problem.Label.Name][rows.Training[at]] : -1)]);
         CountLabels(problem, capped ?? data[problem.Label.Name], rows.Training, sum.Integers("labels"));
     }
@@ -83,9 +83,13 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
     public static LabelCensus Read(TreeProblem problem, SumReader total)
     {
         LabelCensus census = ReadPart(problem, total);
-        census.RequireTrainable(problem, total.ReadPeople(problem.Study)?[1..] ?? census.Classes);
+        census.RequireTrainable(problem, ReadPeople(problem, total));
         return census;
     }
+
+    /// <summary>Returns the people of each class in the training rows.</summary>
+    public static long[] ReadPeople(TreeProblem problem, SumReader total) =>
+        total.ReadPeople(CountAsFit(problem))?[1..] ?? total.Integers("labels")[..problem.Classes];
 
     /// <summary>Reads the counts of some of the sites, which need not suffice for training.</summary>
     public static LabelCensus ReadPart(TreeProblem problem, SumReader total)
@@ -136,6 +140,9 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
         return new BoostSetup(edges, margins, weights, Math.ScaleB(2, Math.ILogB(float.BitDecrement(weights.Max()))), countsRows, hasFewRows);
     }
 
+    private static Study CountAsFit(TreeProblem problem) =>
+        problem.Study with { RowsPerPerson = problem.Study.Fit.RowsPerPerson };
+
     private void RequireTrainable(TreeProblem problem, long[] people)
     {
         if (Rows < problem.LeafRowsMin)
@@ -149,7 +156,7 @@ internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, dou
             throw new AnalysisException($"there are {Rows} training rows; the limit is {BoostSetup.RowsMax}.");
         }
 
-        if (Classes.Count(rows => rows > 0) == 1 && problem.Study.ScarceClasses is null)
+        if (Classes.Count(rows => rows > 0) == 1)
         {
             throw new AnalysisException(
                 $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class.")

@@ -4,7 +4,8 @@ using FedActors.Analyses.SavedModels.TreeModels;
 namespace FedActors.Analyses.Fitters.Boosting;
 
 /// <summary>Finds the split of one node that gains most over the projections of a <see cref="GradientSketch"/>.</summary>
-internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, long hessianMin, long rowsMin)
+/// <param name="sideRowsMin">The fewest rows that may decide the side of a level or of the missing values.</param>
+internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, long hessianMin, long rowsMin, long sideRowsMin)
 {
     private const double GradientUnit = 1.0 / (1 << BoostSetup.GradientBits);
 
@@ -47,10 +48,17 @@ internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, l
     }
 
     /// <summary>Each projection orders the levels in its own way. A model file needs at least one level on the right.</summary>
-    private TreeNode? SplitLevels(int feature, Sums[] levels)
+    private TreeNode? SplitLevels(int feature, Sums[] all)
     {
+        var own = new NodeLevels(Array.ConvertAll(all, level => level.First.Rows), _node.First.Rows, sideRowsMin);
+        Sums[] levels = Array.ConvertAll(own.Kept, level => all[level]);
+        if (own.Host is { } host)
+        {
+            levels[host] += FindMissing(levels);
+        }
+
         TreeNode? best = Improves(FindMissing(levels))
-            ? new TreeNode(feature, 0, -1) { MissingGoesLeft = true, RightLevels = [.. Enumerable.Range(0, levels.Length)] }
+            ? own.CreateSplit(feature, [.. Enumerable.Range(0, levels.Length)], missingGoesLeft: true)
             : null;
         for (int projection = 0; projection < GradientSketch.Projections; projection++)
         {
@@ -58,8 +66,7 @@ internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, l
             int[] order = [.. Enumerable.Range(0, levels.Length).OrderBy(Weigh)];
             if (Scan(Array.ConvertAll(order, level => levels[level]), levels.Length - 1) is var (lefts, missingGoesLeft))
             {
-                int[] right = [.. order[lefts..].Order()];
-                best = new TreeNode(feature, 0, -1) { MissingGoesLeft = missingGoesLeft, RightLevels = right };
+                best = own.CreateSplit(feature, order[lefts..], missingGoesLeft);
             }
         }
 
@@ -72,11 +79,12 @@ internal sealed class SharedSplitSearch(TreeProblem problem, BoostSetup setup, l
     {
         (Sums missing, Sums left) = (FindMissing(bins), default);
         (int, bool)? best = null;
+        bool mayMoveMissing = missing.First.Rows >= Math.Max(1, sideRowsMin);
         for (int bin = 0; bin < leftsMax; bin++)
         {
             left += bins[bin];
             best = Improves(left) ? (bin + 1, false) : best;
-            best = missing.First.Rows > 0 && Improves(left + missing) ? (bin + 1, true) : best;
+            best = mayMoveMissing && Improves(left + missing) ? (bin + 1, true) : best;
         }
 
         return best;

@@ -21,6 +21,9 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     private readonly double _hessianUnit = setup.HessianUnit, _l2 = (float)problem.Options.L2;
     private readonly long _hessianMin = (long)Math.Clamp(Math.Ceiling(problem.Options.MinChildWeight / setup.HessianUnit), 1, 4e18);
     private readonly long _rowsMin = setup.CountsRows ? problem.LeafRowsMin : 0;
+
+    // The fewest rows of a node that may decide the side of a level or of the missing values.
+    private readonly long _sideRowsMin = setup.CountsRows && problem.Study.Fit is { Applies: true } fit ? fit.RowsMin : 0;
     private readonly bool _isConstrained = problem.Monotone.Any(direction => direction != 0);
     private NodeTotals _node;
     private float _nodeScore, _bestGain;
@@ -53,7 +56,7 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
     public (TreeNode Split, NodeTotals Left, NodeTotals Right)? Find(NodeTotals node, ReadOnlySpan<long> histogram, HistogramLayout layout)
     {
         (TreeNode best, GradientSum bestLeft, double relativeGain) = problem.Options.SharesSplits
-            ? new SharedSplitSearch(problem, setup, _hessianMin, _rowsMin).Run(histogram, layout)
+            ? new SharedSplitSearch(problem, setup, _hessianMin, _rowsMin, _sideRowsMin).Run(histogram, layout)
             : Search(node, histogram, layout);
         double square = setup.GradientBound * setup.GradientBound, gain = relativeGain * square;
         if (gain <= GainMin * Math.Min(1, square) || gain < problem.Options.MinGain)
@@ -106,7 +109,8 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
         }
 
         GradientSum left = _node.Sum;
-        for (int at = below == left ? 0 : bins.Length - width; at > 0; at -= width)
+        bool mayMoveMissing = below != left && left.Rows - below.Rows >= _sideRowsMin;
+        for (int at = mayMoveMissing ? bins.Length - width : 0; at > 0; at -= width)
         {
             left -= GradientSum.At(bins, at, format);
             if (screen.Reaches(left, bar) && bins[at + filled] != 0 && Improves(left, direction))
@@ -126,12 +130,25 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
 
     private TreeNode? ScanLevels(int feature, ReadOnlySpan<long> bins, BinFormat format)
     {
-        var levels = new (float Weight, int Level, GradientSum Sum)[bins.Length / format.Width];
+        var rows = new long[bins.Length / format.Width];
+        for (int level = 0; level < rows.Length; level++)
+        {
+            rows[level] = GradientSum.At(bins, level * format.Width, format).Rows;
+        }
+
+        var own = new NodeLevels(rows, _node.Sum.Rows, _sideRowsMin);
+        var levels = new (float Weight, int Level, GradientSum Sum)[own.Kept.Length];
         GradientSum missing = _node.Sum;
         for (int level = 0; level < levels.Length; level++)
         {
-            GradientSum sum = GradientSum.At(bins, level * format.Width, format);
+            GradientSum sum = GradientSum.At(bins, own.Kept[level] * format.Width, format);
             (levels[level], missing) = ((FreeWeight(sum), level, sum), missing - sum);
+        }
+
+        if (own.Host is { } host)
+        {
+            GradientSum sum = levels[host].Sum + missing;
+            (levels[host], missing) = ((FreeWeight(sum), host, sum), default);
         }
 
         (int Start, int Count, bool MissingGoesLeft)? best = null;
@@ -160,11 +177,8 @@ internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
             }
         }
 
-        return best is not { } split ? null : new TreeNode(feature, 0, -1)
-        {
-            MissingGoesLeft = split.MissingGoesLeft,
-            RightLevels = [.. levels.Skip(split.Start).Take(split.Count).Select(each => each.Level).Order()],
-        };
+        return best is not { } split ? null : own.CreateSplit(
+            feature, [.. levels.Skip(split.Start).Take(split.Count).Select(each => each.Level)], split.MissingGoesLeft);
     }
 
     /// <summary>Records the candidate split if it is valid and better than all earlier candidates.</summary>

@@ -11,6 +11,8 @@ internal sealed class AdmissionStage(ContestProblem problem) : IContestStage<Wit
 {
     private const string NegativeSites = "sites with negative labels";
 
+    private readonly SlotCensus _slots = new(problem);
+
     public static bool IsDue(ContestProblem problem, WithSetup state) =>
         state.Setup.Survey.Roll is { } roll && problem.ListPresent().Except(roll.Sites).Any();
 
@@ -21,7 +23,8 @@ internal sealed class AdmissionStage(ContestProblem problem) : IContestStage<Wit
         Stayers = [.. problem.Cohort.IntersectBy(state.Setup.Survey.Roll!.Sites, each => each.Site)],
     };
 
-    public SumLayout Layout(ContestQuery query) => LabelCensus.Layout(problem.Raw).Fixed(SumTopic.Features, NegativeSites);
+    public SumLayout Layout(ContestQuery query) =>
+        _slots.AddTo(LabelCensus.Layout(problem.Raw).Fixed(SumTopic.Features, NegativeSites), problem.BasisOf(query).Plan);
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
     {
@@ -33,6 +36,7 @@ internal sealed class AdmissionStage(ContestProblem problem) : IContestStage<Wit
         ContestRows rows = problem.RowsOf(query, data);
         RequireSpacing(rows.Basis.Plan, data);
         CensusStage.CountLabels(problem, rows, sum);
+        _slots.Answer(rows, sum);
         if (rows.Basis.Plan.IsNonNegative && rows.Outcomes.Any(label => label < 0))
         {
             sum.Integers(NegativeSites)[0] = problem.MayRestart ? 1 : throw new DisclosureException(
@@ -49,7 +53,7 @@ internal sealed class AdmissionStage(ContestProblem problem) : IContestStage<Wit
 
         (SiteRoll known, LabelCensus labels) = (state.Setup.Survey.Roll!, state.Setup.Labels);
         LabelCensus added = LabelCensus.ReadPart(problem.Raw, total);
-        long[] people = total.ReadPeople(problem.Study)?[1..] ?? added.Classes;
+        long[] people = LabelCensus.ReadPeople(problem.Raw, total);
         RareClasses.RequireNoneScarce(
             problem.Study, problem.Raw.Label, [.. people.Zip(known.Classes, (late, early) => late + early)]);
         var roll = new SiteRoll(
@@ -62,7 +66,9 @@ internal sealed class AdmissionStage(ContestProblem problem) : IContestStage<Wit
         {
             Rows = hasTrees ? labels.Rows : roll.Rows, LabelBound = Math.Max(labels.LabelBound, added.LabelBound),
         };
-        return state with { Setup = state.Setup with { Survey = state.Setup.Survey with { Roll = roll }, Labels = labels } };
+        SiteSurvey survey = state.Setup.Survey;
+        string? slots = survey.Slots is null ? null : _slots.Read(problem.PlanOf(state.Setup), total, survey.Slots);
+        return state with { Setup = state.Setup with { Survey = survey with { Roll = roll, Slots = slots }, Labels = labels } };
     }
 
     private void RequireSpacing(FeaturePlan plan, ISiteData data)

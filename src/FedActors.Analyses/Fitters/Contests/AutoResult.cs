@@ -208,9 +208,9 @@ internal sealed class AutoResult(ContestProblem problem, ContestOutcome state, P
                 + "earlier rows, or shorten the horizon.";
         }
 
-        if (model.Trees.Count > 0 && problem.Study is { CountsPeople: true, RowsMin: > 100 })
+        if (model.Trees.Count > 0 && problem.Study.Fit is { CountsPeople: true, RowsMin: > 100 })
         {
-            yield return $"Each leaf has at least {problem.Study.RowsMin} rows, because node.policy.cell-min counts "
+            yield return $"Each leaf has at least {problem.Study.Fit.RowsMin} rows, because node.policy.cell-min counts "
                 + "the groups of data.csv.group as people. If they are machines or places, "
                 + "name their column in model.series instead.";
         }

@@ -15,6 +15,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
     private const string Folds = "validation rows", Moments = "moments";
     private const int RowsMin = 20;
 
+    private readonly SlotCensus _slots = new(problem);
+
     public static void CountLabels(ContestProblem problem, ContestRows rows, SumWriter sum)
     {
         LabelCensus.Answer(problem.Raw, rows.Data, rows.Divide(ContestRows.NoFold), sum, rows.Labels);
@@ -33,8 +35,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         FeaturePlan plan = problem.BasisOf(query).Plan;
         SumLayout layout = LabelCensus.Layout(problem.Raw).Fixed(SumTopic.Labels, Folds, 3 * TrainingRows.TrialFolds)
             .Exact(SumTopic.Features, Moments, PooledMoments.Length * (plan.Features.Count + 1));
-        return ListTexts(plan)
-            .Aggregate(layout, (all, column) => all.Fixed(SumTopic.Words, NameWords(column), HashedWords.Buckets));
+        return ListTexts(plan).Aggregate(
+            _slots.AddTo(layout, plan), (all, column) => all.Fixed(SumTopic.Words, NameWords(column), HashedWords.Buckets));
     }
 
     public void Answer(ContestQuery query, ISiteData data, SumWriter sum)
@@ -42,6 +44,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         ContestRows rows = problem.RowsOf(query, data);
         FeaturePlan plan = rows.Basis.Plan;
         CountLabels(problem, rows, sum);
+        _slots.Answer(rows, sum);
         for (int fold = 0; fold < problem.Options.FoldsMax; fold++)
         {
             int[] scored = rows.SelectValidation(fold);
@@ -74,7 +77,7 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
         (float Mean, float Deviation)[] moments =
             [.. total.Values(Moments).Chunk(PooledMoments.Length).Select(PooledMoments.Read)];
         CostPlan costs = problem.PlanCosts(labels.Rows);
-        (int bucketsMax, int rowsMin) = (problem.PlanCosts(plan, labels.Rows).BucketsPerText, Math.Max(2, problem.Study.RowsMin));
+        int bucketsMax = problem.PlanCosts(plan, labels.Rows).BucketsPerText, rowsMin = Math.Max(2, problem.Study.Fit.RowsMin);
         plan = plan with
         {
             Label = plan.Label with { Mean = moments[^1].Mean, Deviation = moments[^1].Deviation },
@@ -99,8 +102,8 @@ internal sealed class CensusStage(ContestProblem problem) : IContestStage<Taking
             return new Decided(setup, new Ranking([], new Candidate(CandidateKind.Smoothing, Loss: null)), model);
         }
 
-        var next =
-            new FindingEdges(state.Survey with { Roll = roll }, key, labels with { Mean = plan.Label.Mean }, folds, searches);
+        SiteSurvey survey = state.Survey with { Roll = roll, Slots = _slots.Read(plan, total) };
+        var next = new FindingEdges(survey, key, labels with { Mean = plan.Label.Mean }, folds, searches);
         return EdgeStage.Continue(problem, next);
     }
 

@@ -46,7 +46,7 @@ internal static class ContestAlone
     {
         Study study = run.Study with
         {
-            CellMin = 1, RowsPerPerson = 0, IsMasked = false, Pages = null, Observe = null, Core = null,
+            CellMin = 1, RowsPerPerson = 0, AuthorsFit = null, IsMasked = false, Pages = null, Observe = null, Core = null,
         };
         var problem = new ContestProblem(run.Options with { TestShare = 0, FoldsMax = 1 }, study);
         ContestState.Decided last = LocalContest.Run(problem, rows, cancellation).End;

@@ -17,6 +17,9 @@ internal sealed record ContestQuery(ContestStage Stage)
     /// <summary>The range that caps the labels. It comes with the plan, except for test scores, which use true labels.</summary>
     public NumberRange? LabelRange { get; init; }
 
+    /// <summary>For each feature, the result of <see cref="ScarceSlots.ChooseMove"/>. It comes with the plan.</summary>
+    public int[][]? SlotMoves { get; init; }
+
     public EdgeQuery[]? Edges { get; init; }
 
     /// <inheritdoc cref="CountPacking.Bits"/>
@@ -63,4 +66,5 @@ internal sealed record GrowthQuery(bool IsStacked, int Fold, LevelQuery Level)
 [JsonSerializable(typeof(AutoTrainingQuery))]
 [JsonSerializable(typeof(CrossProducts))]
 [JsonSerializable(typeof(FeaturePlan))]
+[JsonSerializable(typeof(long[][]))]
 internal sealed partial class ContestJson : JsonSerializerContext;

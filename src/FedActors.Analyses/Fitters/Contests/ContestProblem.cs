@@ -17,6 +17,7 @@ internal sealed class ContestProblem
     private const int RestartsMax = 3;
 
     private readonly ConcurrentDictionary<string, BoostSetup> _setups = new();
+    private readonly ConcurrentDictionary<string, int[][]> _slotMoves = new();
     private ReadPlan? _lastPlan;
 
     /// <exception cref="AnalysisException">The options do not match the study's columns.</exception>
@@ -115,8 +116,11 @@ internal sealed class ContestProblem
 
     public ContestQuery AskWithPlan(ContestStage stage, ContestSetup setup) => AskWithPlan(stage, setup.Plan, setup.Survey);
 
-    public ContestQuery AskWithPlan(ContestStage stage, string plan, SiteSurvey survey) =>
-        new(stage) { Plan = Pages.Get(plan), LabelRange = survey.LabelRange };
+    public ContestQuery AskWithPlan(ContestStage stage, string plan, SiteSurvey survey) => new(stage)
+    {
+        Plan = Pages.Get(plan), LabelRange = survey.LabelRange,
+        SlotMoves = survey.Slots is { } key ? _slotMoves.GetOrAdd(key, ChooseSlotMoves) : null,
+    };
 
     /// <summary>Returns the labels of the site's whole table, capped if the query has their pooled range.</summary>
     public double[] ReadLabels(ContestQuery query, ISiteData data) => data.Cached((this, query.LabelRange), () =>
@@ -131,7 +135,10 @@ internal sealed class ContestProblem
         AdditiveBasis basis = BasisOf(query);
         StrongBox<ContestRows> kept = data.Cached(this, () => new StrongBox<ContestRows>());
         double[] labels = ReadLabels(query, data);
-        return kept.Value is { } rows && rows.Matches(basis, labels) ? rows : kept.Value = new(Raw, basis, data, labels);
+        int[][] moves = query.SlotMoves ?? [];
+        return kept.Value is { } rows && rows.Matches(basis, labels, moves)
+            ? rows
+            : kept.Value = new(Raw, basis, data, labels) { SlotMoves = moves };
     }
 
     /// <summary>Returns the site's rows under the plan of a saved model.</summary>
@@ -154,6 +161,9 @@ internal sealed class ContestProblem
         };
         return new PlannedModel(link, constants, Array.ConvertAll(weights, weight => (float)(weight * unit)), []);
     }
+
+    private int[][] ChooseSlotMoves(string key) =>
+        Array.ConvertAll(Load(key, ContestJson.Default.Int64ArrayArray), people => ScarceSlots.ChooseMove(people, Study.Fit));
 
     private CostPlan PlanCosts(ContestSize size) => TreeRecipe.PlanCosts(Study, size);
 

@@ -37,6 +37,9 @@ internal sealed class ContestRows
 
     public AdditiveBasis Basis { get; }
 
+    /// <inheritdoc cref="ContestQuery.SlotMoves"/>
+    public int[][] SlotMoves { get; init; } = [];
+
     /// <summary>The table's own columns.</summary>
     public ISiteData Data { get; }
 
@@ -60,7 +63,7 @@ internal sealed class ContestRows
 
     public int[] Training => Divide(NoFold).Training;
 
-    /// <summary>A site that hides small cells leaves out the terms that only a few of its people have.</summary>
+    /// <summary>The terms without scarce slots. A site that hides small cells has no term of only a few of its people.</summary>
     public SparseRows Design => _design ??= CreateDesign();
 
     /// <summary>
@@ -72,7 +75,12 @@ internal sealed class ContestRows
     /// <summary>Makes room for the trees. The design is made again if a newcomer reopens the linear fits.</summary>
     public void ReleaseDesign() => _design = null;
 
-    public bool Matches(AdditiveBasis basis, double[] labels) => Basis == basis && _labels == labels;
+    public bool Matches(AdditiveBasis basis, double[] labels, int[][] moves) => Basis == basis && _labels == labels
+        && moves.Length == SlotMoves.Length && moves.Zip(SlotMoves).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second));
+
+    /// <summary>Counts the people of the training rows in each slot of each feature.</summary>
+    public long[][] CountPeopleBySlot() =>
+        ScarceSlots.CountPeople(Basis.Plan, Planned, Training, _raw.Study.Fit.SelectPeople(Data.People, Data.Rows));
 
     /// <summary>Divides the training rows for a fold. Without a fold, the test rows are held out.</summary>
     public TrainingRows Divide(int fold) => fold switch
@@ -211,7 +219,10 @@ internal sealed class ContestRows
 
     private SparseRows CreateDesign()
     {
-        var design = new SparseRows(Basis, Planned);
+        int[][] moves = _hidesSmallCells
+            ? Array.ConvertAll(CountPeopleBySlot(), people => ScarceSlots.ChooseMove(people, _raw.Study.Fit))
+            : SlotMoves;
+        var design = new SparseRows(Basis, Planned, offset: 0, Planned.Count, moves);
         design.Omitted = _hidesSmallCells ? FindRareTerms(design) : null;
         return design;
     }

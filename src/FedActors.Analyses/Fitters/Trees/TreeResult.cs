@@ -95,7 +95,7 @@ internal static class TreeResult
                 : $"The prediction never rises as one of these features rises: {string.Join(", ", options.Decreasing)}.",
             problem.LeafRowsMin == options.MinRows ? null
                 : $"Each leaf has at least {problem.LeafRowsMin} rows, because that is the sites' highest disclosure threshold"
-                    + $"{(problem.Study.CountsPeople ? ", allowing for people with several rows" : "")}.",
+                    + $"{(problem.Study.Fit.CountsPeople ? ", allowing for people with several rows" : "")}.",
             Explain(outcome.Choice),
             options.BestBy is not { } metric ? null
                 : $"Training stopped after {Counted(outcome.Trained)}; the model keeps the number of trees that gave the best "

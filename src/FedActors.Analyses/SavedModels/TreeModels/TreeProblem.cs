@@ -62,7 +62,7 @@ internal sealed class TreeProblem
     public float[]?[] StatedEdges { get; }
 
     /// <summary>The minimum number of rows in a leaf.</summary>
-    public int LeafRowsMin => Math.Max(Options.MinRows, Study.RowsMin);
+    public int LeafRowsMin => Math.Max(Options.MinRows, Study.Fit.RowsMin);
 
     private static TreeObjective ObjectiveOf(TreeOptions options, StudyColumn label) => (options.IsRegression, label.Levels) switch
     {

@@ -211,6 +211,7 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         }
 
         run.Log.Event(LogLevel.Warning, "columns", warning);
+        ScarceClassCheck.CheckUncounted(run, draft, sites);
         return AgreedColumns.Unscaled(draft);
     }
 

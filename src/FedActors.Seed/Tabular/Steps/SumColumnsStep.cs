@@ -31,12 +31,17 @@ internal sealed class SumColumnsStep(StepContext run, RunTables tables, Concurre
                 await new DescribeStep(run, tables, isAgain: true).RunAsync(cancellation);
                 continue;
             }
+            catch (AgreementException error)
+            {
+                throw ScarceClassCheck.Refuse(run, error);
+            }
             catch (Exception error) when (error is not StoreException && !cancellation.IsCancellationRequested)
             {
                 run.Log.Event(LogLevel.Error, "columns",
                     $"the sites' column statistics cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numeric "
                     + "columns using only its own rows.",
                     ("reason", error.Message));
+                ScarceClassCheck.CheckUncounted(run, draft, giving);
                 tables.Columns = AgreedColumns.Unscaled(draft);
             }
 
@@ -72,7 +77,10 @@ internal sealed class SumColumnsStep(StepContext run, RunTables tables, Concurre
             $"the column statistics cover {found.Rows} rows from {sites}; numeric columns are scaled by the pooled means and "
             + "standard deviations", ("rows", found.Rows),
             ("run", sums.Name));
-        Schema scaled = found.Complete(draft.Schema);
+        bool isComplete = counted >= tables.Reports.Visitors.Count(site => site.Table is not null);
+        (ScarceValues? scarce, Finding[] findings) = scaling.FindScarce(totals.Values, found, isComplete);
+        ScarceClassCheck.Report(run, findings);
+        Schema scaled = found.Complete(draft.Schema) with { Scarce = scarce };
         scaled = tables.FirstShift is null ? scaled : ScaleConstants(scaled, found, draft.Schema);
         scaled = found.UniteVectors(scaled, run.Options.Model);
         if (scaling.FindClipping(totals.Values, scaled, run.Options.Model.Kind) is { } clipping)

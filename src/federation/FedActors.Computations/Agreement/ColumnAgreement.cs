@@ -14,7 +14,11 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         ModelFit.Require(run, draft.Schema);
 
         SiteTable[] tables = [.. sites.Select(site => site.Table)];
-        draft = draft with { Notes = [.. draft.Notes, .. KindAgreement.WarnOfUndeclared(run, tables)] };
+        draft = draft with
+        {
+            Schema = new ScarceWords(tables).MarkUnnamed(draft.Schema),
+            Notes = [.. draft.Notes, .. KindAgreement.WarnOfUndeclared(run, tables)],
+        };
         bool sharesHoldOut = run.Data is { Split: SplitKind.Shared, TimeColumn: null };
         Finding[] findings =
         [

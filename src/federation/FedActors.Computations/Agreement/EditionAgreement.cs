@@ -11,6 +11,8 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
     /// <summary>Whether a site's groups or repeated rows make the earlier split of studies wrong.</summary>
     public bool NeedsSharedHoldOut => sites.Any(each => each.Table.HoldOut?.IsNeeded ?? each.Table.RowsPerPerson > 1);
 
+    private bool HasThreshold => sites.Any(each => each.Table is { CellMin: > 1 } or { AuthorsFit.Applies: true });
+
     /// <summary>Adds this release's capabilities to a site's description.</summary>
     public static SiteTable Announce(SiteTable description, StudyTable table) => description with
     {
@@ -87,8 +89,8 @@ internal sealed class EditionAgreement(StudyPlan plan, IReadOnlyList<(string Sit
         Capability.OriginForecasts => plan.Forecasts,
         Capability.LocalCalendar or Capability.BoundedCorrections => plan.Forecasts || plan.NeedsForScoring(capability),
 
-        // Only an existing run file for trees keeps its bin edges.
-        Capability.ProtectedEdges => plan.HoldsOut && (plan.SharesHoldOut || !plan.TrainsTrees),
+        // Only trees without any threshold have the bin edges of XGBoost.
+        Capability.ProtectedEdges => plan.HoldsOut && (plan.SharesHoldOut || !plan.TrainsTrees || HasThreshold),
         Capability.UnitCounts => sites.Any(each => each.Table.HasDependentRows == true),
         Capability.OutcomeCheck => !plan.TrainsModel && sites.Count > 1,
         Capability.EventCheck => plan.Analyses.Any(analysis => analysis.Kind == "cox") && sites.Count > 1,

@@ -45,6 +45,8 @@ internal sealed record SiteChecks(Dictionary<string, ColumnMagnitude[]> Magnitud
     public SiteChecks Add(Finding.ClippedValues clipping) =>
         this with { OnTables = [.. (OnTables ?? []).Where(finding => finding is not Finding.ClippedValues), clipping] };
 
+    public SiteChecks AddFindings(Finding[] more) => this with { OnTables = [.. OnTables ?? [], .. more] };
+
     /// <summary>Returns all findings on the sites' tables.</summary>
     public Finding[] ListFindings(Schema? schema) =>
     [

@@ -50,6 +50,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// </summary>
     public int? CellMin { get; init; }
 
+    /// <summary>Set by <see cref="AuthorsTables"/>; null from a node.</summary>
+    [JsonIgnore]
+    public FitThreshold? AuthorsFit { get; init; }
+
     /// <summary>The fewest sites with which this site trains, by its policy or approval; null if it has no minimum.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? SitesMin { get; init; }

@@ -66,7 +66,9 @@ internal sealed class StudyMerge
         List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
         List<StudyColumn> columns = [.. merge.Columns(_notes).Where(IsUsable).Select(ColumnOf).Select(AddOther)
             .OrderBy(column => (uint)order.IndexOf(column.Name))];
-        columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!, merge.CellMin)];
+        FitThreshold? authors = _sites.Select(each => each.Table.AuthorsFit).OfType<FitThreshold>().FirstOrDefault();
+        int peopleMin = Math.Max(merge.CellMin, authors?.PeopleMin ?? 1);
+        columns = _features is null ? columns : [.. _features.Arrange(columns, _needs.Outcome!, peopleMin)];
 
         _onColumns.AddAll(merge.OnColumns, expectsOwnLevels: name => StudyNeeds.IsSite(name)
             || StudyNeeds.For(_plan.Levels, name) is not null
@@ -116,7 +118,7 @@ internal sealed class StudyMerge
         _notes.AddRange([.. _onColumns.ListWarnings(), .. remarks]);
         var study = new Study(columns, names)
         {
-            CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0,
+            CellMin = cellMin, RowsPerPerson = countsPeople ? rowsPerPerson : 0, AuthorsFit = authors,
             Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
             Label = _features is null ? null : _needs.Outcome, MissingWords = _features?.MissingWords(columns),
             Findings = units is [] ? null : units,

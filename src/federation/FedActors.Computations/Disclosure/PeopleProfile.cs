@@ -13,7 +13,7 @@ internal static class PeopleProfile
         }
 
         var reader = new ValueReader(rows.Table,
-            [.. profile.Columns.Where(column => column.Present > 0 && (IsReadable(column) || IsLongFeature(column)))
+            [.. profile.Columns.Where(column => column.Present > 0 && CanCount(column))
                 .Select(column => (column, (IReadOnlyList<string>?)null))]) { SkipsInvalid = true };
         Dictionary<string, ColumnProfile> read =
             reader.Run().ToDictionary(column => column.Name, column => OfColumn(column, people, cellMin));
@@ -28,6 +28,9 @@ internal static class PeopleProfile
             Columns = [.. profile.Columns.Select(column => read.GetValueOrDefault(column.Name) ?? Unread(column))],
         };
     }
+
+    /// <summary>Whether the people with each of the column's values can be counted.</summary>
+    public static bool CanCount(ColumnProfile column) => IsReadable(column) || IsLongFeature(column);
 
     public static bool IsReadable(ColumnProfile column) =>
         column is { Doubt: null } and not { Kind: ColumnKind.Category, Categories: [] };

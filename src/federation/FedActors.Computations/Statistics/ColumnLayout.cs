@@ -23,7 +23,10 @@ internal sealed class ColumnLayout
 
     private const int HistogramColumnsMax = 2000;
 
-    private readonly int[] _offsets;
+    /// <summary>The number of people that a value of 1 represents. A site counts no further.</summary>
+    internal const int PeopleUnit = 1 << 12;
+
+    private readonly int[] _offsets, _peopleOffsets;
 
     public ColumnLayout(SchemaDraft draft)
     {
@@ -40,6 +43,14 @@ internal sealed class ColumnLayout
         {
             _offsets[i] = next;
             next += Fields[i].Words?.Count ?? ((Rounds * Moments) + Bins);
+        }
+
+        // The people come last, because the stored sums of earlier releases lack them.
+        _peopleOffsets = new int[Fields.Count];
+        for (int i = 0; i < Fields.Count; i++)
+        {
+            _peopleOffsets[i] = next;
+            next += Fields[i].Words?.Count ?? 0;
         }
 
         Length = next;
@@ -62,6 +73,12 @@ internal sealed class ColumnLayout
     internal long RowsOf(double share) => (long)Math.Round(Math.Max(0, share) * RowsUnit);
 
     internal int OffsetOf(int field) => _offsets[field];
+
+    /// <summary>Returns the offset in the vector of the numbers of people with each level or class.</summary>
+    internal int PeopleOffsetOf(int field) => _peopleOffsets[field];
+
+    internal long[] ReadPeople(ReadOnlySpan<float> sums, int field) => Array.ConvertAll(
+        sums.Slice(_peopleOffsets[field], Fields[field].Words!.Count).ToArray(), share => (long)Math.Round(share * PeopleUnit));
 
     /// <summary>Returns the offset in the vector of a numeric column's moments for the given round.</summary>
     internal int MomentsOf(int field, int round) => _offsets[field] + ((round - 1) * Moments);

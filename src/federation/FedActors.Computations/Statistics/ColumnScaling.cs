@@ -35,6 +35,11 @@ internal sealed class ColumnScaling(SchemaDraft draft, IReadOnlyList<SiteTable> 
     public FederationStatistics Read(ReadOnlySpan<float> totals) =>
         FederationStatistics.Of(new ColumnLayout(draft), totals, RowsMin, _cellMin);
 
+    /// <inheritdoc cref="ScarceWords.Count"/>
+    public (ScarceValues? Scarce, Finding[] Findings) FindScarce(
+        ReadOnlySpan<float> totals, FederationStatistics found, bool isComplete) =>
+        new ScarceWords(giving).Count(new ColumnLayout(draft), totals, found, isComplete);
+
     /// <summary>Finds the columns whose pooled histogram has many values beyond the limit. It works under masks too.</summary>
     public Finding.ClippedValues? FindClipping(ReadOnlySpan<float> totals, Schema scaled, ModelKind kind)
     {

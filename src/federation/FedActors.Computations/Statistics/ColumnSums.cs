@@ -17,6 +17,15 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
     public long Rows { get; } =
         profile.Rows - (Unusable(layout.Fields[^1], profile) is var few && Threshold.IsFew(few, cellMin) ? few : 0);
 
+    /// <summary>The rows behind the profile, if people may have several; otherwise null.</summary>
+    public SiteRows? Source { get; init; }
+
+    /// <summary>
+    /// The disclosure threshold in people. Without masks, the site says only whether a level or class reaches it. Null if the
+    /// site belongs to the run's author, and so always gives its number.
+    /// </summary>
+    public int? PeopleMin { get; init; } = cellMin;
+
     /// <summary>Writes this site's contribution to a round.</summary>
     /// <param name="round">The round number, 1 or 2.</param>
     /// <param name="sums">The summed vector after the previous round.</param>
@@ -24,6 +33,11 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
     public void Fill(int round, ReadOnlySpan<float> sums, Span<float> part)
     {
         part.Clear();
+        if (round == 1)
+        {
+            WritePeople(part);
+        }
+
         if (Rows < cellMin)
         {
             return;
@@ -83,6 +97,37 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
         }
 
         return counts;
+    }
+
+    private void WritePeople(Span<float> part)
+    {
+        ColumnLayout.Field[] fields = [.. layout.Fields.Where(field => field.Words is not null)];
+        Dictionary<string, long[]> people = Source is { People.Repeat: true } rows ? LevelPeople.Count(rows, fields) : [];
+        foreach ((int at, ColumnLayout.Field field) in layout.Fields.Index())
+        {
+            if (field.Words is null || profile.Find(field.Name) is not { } column)
+            {
+                continue;
+            }
+
+            int rowsPerPerson = Source?.People.RowsMax ?? 1;
+            long[] counts = people.GetValueOrDefault(field.Name)
+                ?? Array.ConvertAll(Count(column, field), count => (count + rowsPerPerson - 1) / rowsPerPerson);
+            for (int i = 0; i < counts.Length; i++)
+            {
+                part[layout.PeopleOffsetOf(at) + i] = Math.Min(1, (float)LimitPeople(counts[i]) / ColumnLayout.PeopleUnit);
+            }
+        }
+    }
+
+    private long LimitPeople(long people)
+    {
+        if (isMasked || PeopleMin is not { } least)
+        {
+            return people;
+        }
+
+        return people < least ? 0 : least;
     }
 
     private long[] Limit(long[] counts)

@@ -11,7 +11,7 @@ internal static class SumsReading
     /// <param name="part">The output of <see cref="ColumnSums.Fill"/>.</param>
     public static JsonObject Of(ColumnLayout layout, int round, ReadOnlySpan<float> sums, ReadOnlySpan<float> part)
     {
-        var columns = new JsonObject();
+        JsonObject columns = [], people = [];
         for (int field = 0; field < layout.Fields.Count; field++)
         {
             ColumnLayout.Field column = layout.Fields[field];
@@ -22,10 +22,14 @@ internal static class SumsReading
             else if (round == 1)
             {
                 columns[column.Name] = Counts(layout, column.Words, part.Slice(layout.OffsetOf(field), column.Words.Count));
+                people[column.Name] = new JsonObject(column.Words.Zip(layout.ReadPeople(part, field))
+                    .Where(each => each.Second > 0).Select(each => KeyValuePair.Create(each.First, (JsonNode?)each.Second)));
             }
         }
 
-        return round == 1 ? new JsonObject { ["rows"] = layout.RowsOf(part[0]), ["columns"] = columns } : new JsonObject { ["columns"] = columns };
+        return round == 1
+            ? new JsonObject { ["rows"] = layout.RowsOf(part[0]), ["columns"] = columns, ["people at least"] = people }
+            : new JsonObject { ["columns"] = columns };
     }
 
     private static JsonObject Numbers(ColumnLayout layout, int field, int round, (double Centre, double Unit) frame, ReadOnlySpan<float> part)

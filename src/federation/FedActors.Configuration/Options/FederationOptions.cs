@@ -8,7 +8,7 @@ internal abstract record FederationOptions
 {
     public const ulong SeedDefault = 1;
 
-    public const int CellMinDefault = 5;
+    public const int CellMinDefault = SourceOptions.CellMinDefault;
 
     /// <summary>
     /// The trainer kinds of external processes. Runs with <c>model.settings</c> require <see cref="ScriptKind"/>, which

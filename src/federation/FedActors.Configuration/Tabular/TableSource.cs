@@ -39,7 +39,24 @@ internal sealed class TableSource : IExampleSource
             ? (SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName())
                 .InOrder(options.Data.ColumnOrder)
             : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
+        FitThreshold fit = ChooseThreshold(options, selected);
+        if (!isFitted && fit.Applies)
+        {
+            schema = PooledTable.SkipRareClasses(schema, table, selected.People.RowsMin(fit.PeopleMin));
+        }
+
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
+        PooledTable? pooled = isFitted && fit.Applies ? new PooledTable(schema, rows, fit) : null;
+
+        // With example-privacy, noise protects what is fitted, and no exact count may decide which rows train.
+        bool isPrivate = options.Run.Local.ExamplePrivacy is not null;
+        string[] classesOfFew = pooled is null || isPrivate ? [] : pooled.CheckClasses(table.Profile.Source);
+        if (given is null && pooled?.WithholdWords(said, classesOfFew) is { } withheld)
+        {
+            (schema, rows) = (withheld, table.ReadRaw(withheld));
+            pooled = new PooledTable(schema, rows, fit);
+        }
+
         TimeSplit? time = selected.TimesOf(rows.Lines) is { } times ? new(times, selected.PeopleOf([.. rows.Lines])) : null;
         (int[] test, int[] train) = options.Data.Split switch
         {
@@ -54,12 +71,25 @@ internal sealed class TableSource : IExampleSource
             (trained[site], kept[site]) = time.Divide([.. trained[site], .. kept[site]], options.Partition.TestShare);
         }
 
+        int[] training = [.. trained.SelectMany(held => held).Order()];
         if (isFitted)
         {
+            Dictionary<int, (float, float)>? bounds = pooled?.FindBounds(training);
+            schema = pooled is null || isPrivate ? schema : schema with { Scarce = pooled.FindScarce(bounds!) };
             bool isOwn = options.Model.IsKnownToSites;
             (schema, rows) = TableScale.Fit(
-                isOwn ? AddSlots(schema, table) : schema, rows, [.. trained.SelectMany(held => held).Order()], csv.Standardise,
-                unitesVectors: isOwn);
+                isOwn ? AddSlots(schema, table) : schema, rows, training, csv.Standardise, unitesVectors: isOwn, bounds);
+        }
+
+        if (schema.Scarce is { } scarce && !isPrivate)
+        {
+            People people = EncodedPeople.FindGroups(rows);
+            people = fit.Applies ? fit.SelectPeople(people, rows.Examples.Count) : people;
+            var hidden = new ScarceRows(schema, scarce, rows, people);
+            hidden.ReplaceFeatures(training);
+            bool[] isDropped = hidden.FindDroppedClasses();
+            int[] Keep(int[] held) => isDropped is [] ? held : Array.FindAll(held, row => !isDropped[rows.Examples.Labels[row]]);
+            (trained, kept, test) = (Array.ConvertAll(trained, Keep), Array.ConvertAll(kept, Keep), Keep(test));
         }
 
         ExampleSet RowsOf(int[] held)
@@ -84,6 +114,7 @@ internal sealed class TableSource : IExampleSource
             SeriesColumn = selected.SeriesColumn,
             Warnings = selected.Warnings,
             ClippedColumns = clipped,
+            ScarceClasses = [.. classesOfFew.Select(name => ReportScarce(schema, name, fit)).Distinct()],
             CopiedTables = options.Data.Split == SplitKind.Shared && selected.TestsOnCopies
                 ? [Path.GetFileName(table.Profile.Source)]
                 : [],
@@ -100,18 +131,28 @@ internal sealed class TableSource : IExampleSource
         };
 
         // The test rows are those of SiteExamples.OwnTestOf.
-        ILookup<string?, int> pooled = test.Where(_ => loaded.Names is not null).ToLookup(row => rows.Keys?[row]);
-        OwnRows ListRows(int[] training, int site)
+        ILookup<string?, int> bySite = test.Where(_ => loaded.Names is not null).ToLookup(row => rows.Keys?[row]);
+        OwnRows ListRows(int[] held, int site)
         {
-            IEnumerable<int> part = trained.Length == 1 ? test : pooled[loaded.Names?[site]];
+            IEnumerable<int> part = trained.Length == 1 ? test : bySite[loaded.Names?[site]];
             HashSet<int> tested = [.. kept[site] is [] ? part : kept[site]];
-            int[] all = [.. training.Union(tested).Order()];
+            int[] all = [.. held.Union(tested).Order()];
             return new(loaded.Names?[site] ?? $"site {site}", selected, Array.ConvertAll(all, row => rows.Lines[row]),
                 Array.ConvertAll(all, row => tested.Contains(row) ? Side.Test : Side.Training));
         }
 
         return loaded with { OwnRows = [.. trained.Select(ListRows)] };
     }
+
+    /// <summary>A site's table has no threshold here, because the agreed schema says what is scarce.</summary>
+    private static FitThreshold ChooseThreshold(FederationOptions options, SiteRows rows) => options.Data.HoldsAllSites
+        ? FitThreshold.ForAuthor(options.Data.CellMin, rows.People.All, rows.People.RowsMax)
+        : new FitThreshold(PeopleMin: 1);
+
+    /// <summary>The model's file repeats a finding, so it names only a class that the schema lists.</summary>
+    private static Finding ReportScarce(Schema schema, string name, FitThreshold fit) => schema.Label.Classes.Contains(name)
+        ? new Finding.ScarceClass(schema.Label.Name, name, fit.PeopleMin)
+        : new Finding.ScarceClass(schema.Label.Name, Class: null, fit.PeopleMin);
 
     private static Schema AddSlots(Schema schema, Table table) => schema with
     {

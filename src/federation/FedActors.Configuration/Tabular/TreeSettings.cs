@@ -31,8 +31,8 @@ internal static class TreeSettings
             "The minimum sum of the Hessians in a leaf. Larger values prevent small leaves. For regression, the sum equals the "
             + "number of rows.")
         .Set("min-rows", Whole(1), o => o.MinRows,
-            "The minimum number of training rows in a leaf. On a cluster, this minimum is raised if any site sets a larger "
-            + "node.policy.cell-min.")
+            "The minimum number of training rows in a leaf. It is raised so that a leaf covers node.policy.cell-min or "
+            + "data.cell-min people.")
         .Set("bins", Whole(2, TreeOptions.BinsMax), o => o.Bins,
             "The maximum number of bins per numeric column. Fewer bins mean smaller messages and coarser splits.")
         .Set("row-share", Number(0.001, 1), o => o.RowShare,

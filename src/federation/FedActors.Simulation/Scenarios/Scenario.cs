@@ -100,7 +100,8 @@ internal sealed class Scenario
     /// <summary>Loads the data of a run, or of its sites.</summary>
     public static FederatedTask CreateTask(FederationOptions options, ScenarioOverrides overrides, TrainingSecrets secrets) =>
         options.Rehearsed is []
-            ? FederatedTask.Create(options, overrides.DataDirectory, secrets)
+            ? FederatedTask.Create(
+                options with { Data = options.Data with { HoldsAllSites = true } }, overrides.DataDirectory, secrets)
             : overrides.Rehearse!(options, overrides, secrets);
 
     /// <summary>Returns all settings that determine the examples, the model and the evaluator, as text.</summary>

@@ -6,6 +6,8 @@ namespace FedActors.Data.Options;
 /// </summary>
 internal abstract record SourceOptions
 {
+    public const int CellMinDefault = 5;
+
     public DataSource Source { get; init; } = DataSource.Synthetic;
 
     public int Centres { get; init; } = 30;
@@ -57,6 +59,9 @@ internal abstract record SourceOptions
 
     /// <summary>Whether the run asks for a numeric label, whatever the sites' data would give.</summary>
     public abstract bool IsRegression { get; }
+
+    /// <summary>Whether one process reads the examples of all sites for a model. This property is not a setting.</summary>
+    public bool HoldsAllSites { get; init; }
 
     /// <summary>The fraction of the examples that is held out for testing.</summary>
     public abstract double TestShare { get; }

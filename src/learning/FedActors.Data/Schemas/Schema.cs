@@ -28,6 +28,9 @@ internal sealed record Schema
     /// <summary>The run's <c>data.derive</c>, which predictions repeat; null if it has none.</summary>
     public IReadOnlyDictionary<string, string>? Derived { get; init; }
 
+    /// <summary>Null if nothing is scarce, or if nobody has counted.</summary>
+    public ScarceValues? Scarce { get; init; }
+
     /// <summary>
     /// If the schema has grown, the feature of the run's first schema that encoded each feature's value; otherwise null. It is
     /// not serialised.

@@ -26,11 +26,14 @@ internal sealed record SchemaText(string Label)
 
     public IReadOnlyDictionary<string, string>? Derived { get; init; }
 
+    public ScarceValues? Scarce { get; init; }
+
     public static SchemaText Of(Schema schema) => new(schema.Label.Name)
     {
         Columns = schema.Picture is null ? [.. schema.Columns.Select(SchemaColumnText.Of)] : null,
         Picture = schema.Picture?.ToArray(),
         Derived = schema.Derived,
+        Scarce = schema.Scarce,
         Classes = schema.Label.IsClass ? schema.Label.Classes : null,
         YesNo = schema.Label.IsYesNo,
         Mean = schema.Label.Mean,
@@ -49,6 +52,7 @@ internal sealed record SchemaText(string Label)
                 + "for example [3, 32, 32]."),
         Ignored = Ignored ?? [],
         Derived = Derived,
+        Scarce = Scarce,
         MissingWords = MissingWords ?? [],
     };
 }

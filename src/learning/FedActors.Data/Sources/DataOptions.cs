@@ -7,6 +7,9 @@ internal sealed record DataOptions : SourceOptions
 
     public SqlOptions Sql { get; init; } = new();
 
+    /// <summary>The threshold for a model of the tables that a run file names.</summary>
+    public int CellMin { get; init; } = CellMinDefault;
+
     /// <summary>The feature columns in the order in which the model receives them; empty if the run does not state it.</summary>
     public IReadOnlyList<string> ColumnOrder { get; init; } = [];
 

@@ -14,9 +14,11 @@ internal static class TableScale
     /// Whether features are standardised. Missing values are filled with the mean in either case.
     /// </param>
     /// <param name="unitesVectors">Whether <see cref="VectorScale"/> applies.</param>
+    /// <param name="bounds">By feature, the range to which values are capped for their mean and deviation.</param>
     /// <returns>The schema with the fitted scaling, and the scaled examples.</returns>
     public static (Schema Schema, TableRows Rows) Fit(
-        Schema schema, TableRows rows, ReadOnlySpan<int> trained, bool isStandardised, bool unitesVectors = false)
+        Schema schema, TableRows rows, ReadOnlySpan<int> trained, bool isStandardised, bool unitesVectors = false,
+        IReadOnlyDictionary<int, (float Least, float Greatest)>? bounds = null)
     {
         int width = schema.FeatureCount;
         var columns = new List<SchemaColumn>(schema.Columns);
@@ -29,7 +31,8 @@ internal static class TableScale
             }
         }
 
-        (double[] means, double[] deviations) = Moments(rows.Features, width, [.. places.Select(place => place.Feature)], trained);
+        (double[] means, double[] deviations) =
+            Moments(rows.Features, width, [.. places.Select(place => place.Feature)], trained, bounds);
         for (int i = 0; i < places.Count; i++)
         {
             columns[places[i].Column] = columns[places[i].Column] with
@@ -72,15 +75,21 @@ internal static class TableScale
         return (schema with { Label = label }, rows with { Examples = rows.Examples.WithTargetScale(label.Mean, label.Deviation) });
     }
 
-    private static (double[] Means, double[] Deviations) Moments(float[] matrix, int width, int[] places, ReadOnlySpan<int> trained)
+    private static (double[] Means, double[] Deviations) Moments(
+        float[] matrix, int width, int[] places, ReadOnlySpan<int> trained,
+        IReadOnlyDictionary<int, (float Least, float Greatest)>? bounds = null)
     {
+        (float Least, float Greatest) open = (float.MinValue, float.MaxValue);
+        (float Least, float Greatest)[] ranges =
+            Array.ConvertAll(places, place => bounds?.GetValueOrDefault(place, open) ?? open);
+        float Read(int row, int i) => Math.Clamp(matrix[(row * width) + places[i]], ranges[i].Least, ranges[i].Greatest);
         double[] means = new double[places.Length], squares = new double[places.Length];
         var counts = new int[places.Length];
         foreach (int row in trained)
         {
             for (int i = 0; i < places.Length; i++)
             {
-                float value = matrix[(row * width) + places[i]];
+                float value = Read(row, i);
                 if (!float.IsNaN(value))
                 {
                     means[i] += value;
@@ -98,7 +107,7 @@ internal static class TableScale
         {
             for (int i = 0; i < places.Length; i++)
             {
-                double difference = matrix[(row * width) + places[i]] - means[i];
+                double difference = Read(row, i) - means[i];
                 squares[i] += double.IsNaN(difference) ? 0 : difference * difference;
             }
         }

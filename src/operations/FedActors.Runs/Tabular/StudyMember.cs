@@ -16,6 +16,9 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
     /// <summary>The rows as they were read, before a guard has left any out; null in a private study.</summary>
     public StudyTable? Read { get; } = Part.Data?.Study?.Table;
 
+    /// <summary>The threshold for a model of a site that belongs to the run's author; 1 for any other site.</summary>
+    public int AuthorsCellMin { get; private init; } = 1;
+
     /// <summary>How the site's data were read, for the user.</summary>
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
@@ -40,7 +43,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
             SiteRun part = study is null
                 ? site.JoinStudy(description, table)
                 : site.JoinPrivateStudy(description, study, tables.People![number]);
-            return new(name, part, table.Rows) { ListRows = () => tables.Rows[number] };
+            return new(name, part, table.Rows) { ListRows = () => tables.Rows[number], AuthorsCellMin = run.Data.CellMin };
         }
 
         return [.. tables.Sites.Select((each, number) => Open(each.Site, each.Table, number))];
@@ -61,7 +64,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
         StudyTable table = StudyTable.Read(rows, run.Plan, needs, permissions: site.Rules.Permissions);
         return new(site.Name, open.JoinStudy(description, table), table.Rows)
         {
-            Notes = [.. LocalTables.Describe(rows)], Warnings = rows.Warnings,
+            Notes = [.. LocalTables.Describe(rows)], Warnings = rows.Warnings, AuthorsCellMin = site.Rules.CellMin,
             ListRows = () => OwnRows.FromStudy(site.Name, rows, table),
         };
     }

@@ -10,6 +10,7 @@ internal sealed class StudyRehearsal
     private readonly IReadOnlyList<StudyMember> _sites;
     private readonly StudyAgreement _agreement;
     private readonly Func<int, string>? _regionOf;
+    private readonly AuthorsTables? _authors;
     private readonly Dictionary<string, StudyAddition> _newcomers = [];
     private readonly StudyRelease?[] _answers;
     private readonly ConcurrentDictionary<(int Site, string Name), AnalysisResult> _kept = new();
@@ -33,18 +34,20 @@ internal sealed class StudyRehearsal
         };
         Names = [.. sites.Select((site, number) => regionOf?.Invoke(number) ?? site.Name).Distinct()];
         StudyMember[] accepting = [.. sites.Where(site => site.Accepts)];
-        Study = Agree(needs, [.. accepting.ExceptBy(late?.Sites ?? [], site => site.Name)]);
+        _authors = CountAuthorsTables(options.Plan, accepting);
+        Study = Agree(needs, _authors, [.. accepting.ExceptBy(late?.Sites ?? [], site => site.Name)]);
         if (late is not null)
         {
             // Two sites begin under masks only if both have consented. Otherwise the run keeps waiting.
             bool needsMore = Study.IsMasked && Study.Sites.Count < Study.MaskedSitesMin;
-            Study = needsMore ? Agree(needs, accepting) : ReviewNewcomers(Study, late);
+            Study = needsMore ? Agree(needs, _authors, accepting) : ReviewNewcomers(Study, late);
         }
 
         Source = options.QueriesFor(Study with
         {
             Observe = report => Observe?.Invoke(report), Foresee = outlook => Foresee?.Invoke(outlook),
             Widen = (study, site) => _newcomers[site].Widen(study),
+            AgreeWithoutAuthorsFit = () => Agree(needs, authors: null, accepting),
         });
         _answers = [.. sites.Select((site, number) => TakesPart(site) ? Join(site, number) : null)];
     }
@@ -101,12 +104,23 @@ internal sealed class StudyRehearsal
             new Dictionary<string, string>(), dataSet);
     }
 
+    /// <summary>Returns null unless the run trains an exact model on its author's tables, and has a threshold.</summary>
+    private static AuthorsTables? CountAuthorsTables(StudyPlan plan, StudyMember[] sites)
+    {
+        StudyMember[] own = Array.FindAll(sites, site => site is { Part.IsOpen: true, Read: not null });
+        int cellMin = own.Max(site => (int?)site.AuthorsCellMin) ?? 1;
+        return plan.TrainsModel && cellMin > 1 ? new(plan, Array.ConvertAll(own, site => site.Read!), cellMin) : null;
+    }
+
+    private static SiteTable Describe(StudyMember site, AuthorsTables? authors) =>
+        authors is not null && site.Part.IsOpen ? authors.Withhold(site.Table, site.Read!) : site.Table;
+
     private bool TakesPart(StudyMember site) =>
         _regionOf is not null || Study.Sites.Contains(site.Name) || _newcomers.ContainsKey(site.Name);
 
-    private Study Agree(AnalysisNeeds needs, StudyMember[] founders)
+    private Study Agree(AnalysisNeeds needs, AuthorsTables? authors, StudyMember[] founders)
     {
-        (string Site, SiteTable Table)[] described = [.. founders.Select(site => (site.Name, site.Table))];
+        (string Site, SiteTable Table)[] described = [.. founders.Select(site => (site.Name, Describe(site, authors)))];
         if (_regionOf is null)
         {
             return _agreement.Reach(needs, described);
@@ -129,7 +143,8 @@ internal sealed class StudyRehearsal
         {
             try
             {
-                _newcomers[site.Name] = _agreement.ReviewNewcomer(study, founders, _newcomers.Keys, site.Name, site.Table);
+                _newcomers[site.Name] =
+                    _agreement.ReviewNewcomer(study, founders, _newcomers.Keys, site.Name, Describe(site, _authors));
             }
             catch (AgreementException refusal)
             {

@@ -158,6 +158,8 @@ internal sealed class TrainingRehearsal
         if (ColumnScaling.ValidateCount(_run.Run, giving.Length) is { } warning)
         {
             _warnings.Add(warning);
+            SiteTable[] described = [.. Accepting.Select(part => TableRelease.Describe(part)).OfType<SiteTable>()];
+            agreement = Report(agreement, new ScarceWords(described).CheckUncounted(draft.Schema));
             return brief with { Schema = ColumnScaling.RemoveScales(draft), IsUnscaled = true };
         }
 
@@ -165,7 +167,9 @@ internal sealed class TrainingRehearsal
         var scaling = new ColumnScaling(draft, [.. giving.Select(part => TableRelease.Describe(part)!)]);
         float[] totals = AddingTrainer.AddUp(sums);
         FederationStatistics found = scaling.Read(totals);
-        Schema scaled = found.UniteVectors(found.Complete(draft.Schema), _run.Model);
+        (ScarceValues? scarce, Finding[] findings) = scaling.FindScarce(totals, found, giving.Length == Accepting.Length);
+        agreement = Report(agreement, findings);
+        Schema scaled = found.UniteVectors(found.Complete(draft.Schema), _run.Model) with { Scarce = scarce };
         if (scaling.FindClipping(totals, scaled, _run.Model.Kind) is { } clipping)
         {
             agreement = agreement with { Checks = agreement.Checks.Add(clipping) };
@@ -173,6 +177,9 @@ internal sealed class TrainingRehearsal
 
         return brief with { Schema = scaled };
     }
+
+    private static ColumnAgreement Report(ColumnAgreement agreement, Finding[] findings) =>
+        agreement with { Checks = agreement.Checks.AddFindings(findings) };
 
     private SiteExamples Read(SiteRun part, RunBrief brief) => Ask(part, brief.Schema, () =>
     {

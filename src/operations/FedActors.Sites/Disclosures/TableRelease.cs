@@ -67,7 +67,11 @@ internal static class TableRelease
         }
 
         var layout = new ColumnLayout(draft);
-        return SumsRun.PartOf(layout, new(layout, profile, cellMin, part.Description?.Protection.IsMasked == true), filled);
+        var sums = new ColumnSums(layout, profile, cellMin, part.Description?.Protection.IsMasked == true)
+        {
+            Source = rows, PeopleMin = part.IsOpen ? null : part.Rules.CellMin,
+        };
+        return SumsRun.PartOf(layout, sums, filled);
     }
 
     private static SiteTable? DescribeForRounds(SiteRun part, bool withSums)

@@ -17,6 +17,9 @@ internal sealed record SiteSurvey(long HidingSites, long SitesAgainstTrees, bool
 
     /// <summary>Null if the sites are fixed.</summary>
     public SiteRoll? Roll { get; init; }
+
+    /// <summary>The key of the totals of the <see cref="SlotCensus"/>; null if there are none.</summary>
+    public string? Slots { get; init; }
 }
 
 /// <summary>What is fixed before the first candidate is fitted.</summary>

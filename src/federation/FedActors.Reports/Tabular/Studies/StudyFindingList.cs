@@ -13,7 +13,7 @@ internal static class StudyFindingList
 
     private static Finding[] FindRareClass(StudyResult? result) =>
         result is { Study.Label: { } label, Participants.WithRareLevels: { } columns } && columns.Contains(label)
-            ? [RareClasses.InStudy(label, result.Study.CellMin).ReportLeftOut()]
+            ? [RareClasses.InStudy(label, result.Study.Fit.PeopleMin).ReportLeftOut()]
             : [];
 
     private static IEnumerable<ListedFinding> Read(AnalysisResult analysis) =>

@@ -17,7 +17,8 @@ internal static class StudyWarnings
         .. participants.Sites.Where(site => site is { Analysed: 0, Incomplete: 0 or null, HoldsBack: false }).Select(site =>
             $"{site.Site} contributes no row. If that is unexpected, check how the site spells the values in data.where."),
         .. (participants.WithRareLevels ?? []).Where(column => column == study.Label)
-            .Select(label => StudyNumbers.Capitalised(RareClasses.InStudy(label, study.CellMin).ReportLeftOut().Describe())),
+            .Select(label => RareClasses.InStudy(label, study.Fit.PeopleMin).ReportLeftOut().Describe())
+            .Select(StudyNumbers.Capitalised),
         .. (study.Notes ?? []).Except(study.Remarks ?? []).Select(ToSentence),
     ];
 
@@ -35,7 +36,7 @@ internal static class StudyWarnings
     private static string ToSentence(string note) => $"{StudyNumbers.Capitalised(note).TrimEnd('.')}.";
 
     private static string DescribeRare(Study study, string[] columns) =>
-        $"{Wording.NameColumns(columns)} has levels that no site may disclose, because no site has at least {study.CellMin} "
-        + $"{study.Unit} with that level (node.policy.cell-min). These levels are treated as missing values. To use them, "
-        + $"list all levels in the run file: model.trees.levels {{ \"{columns[0]}\" = [...] }}";
+        $"{Wording.NameColumns(columns)} has levels that no site may disclose, because no site has at least "
+        + $"{study.Fit.PeopleMin} {study.Unit} with that level (node.policy.cell-min). These levels are treated as missing "
+        + $"values. To use them, list all levels in the run file: model.trees.levels {{ \"{columns[0]}\" = [...] }}";
 }

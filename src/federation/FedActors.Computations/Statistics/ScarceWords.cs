@@ -1,0 +1,98 @@
+using FedActors.Analyses.Pooling;
+
+namespace FedActors.Computations.Statistics;
+
+/// <summary>Decides a schema's <see cref="ScarceValues"/> for training in rounds, on any host.</summary>
+/// <param name="tables">The descriptions of the sites whose people count.</param>
+internal sealed class ScarceWords(IReadOnlyList<SiteTable> tables)
+{
+    private readonly FitThreshold _fit = new(tables.Max(table => table.CellMin) ?? DataSetRules.CellMinDefault);
+
+    private bool HasRareClass => tables.Any(table => table.HasRareClass);
+
+    /// <summary>Until the people are counted, a word is scarce unless a site has named it.</summary>
+    public Schema MarkUnnamed(Schema schema)
+    {
+        IEnumerable<ScarceValue> ListUnnamed(
+            string? column, IReadOnlyList<string> words, IEnumerable<IReadOnlyList<string>?> bySite)
+        {
+            var index = new CategoryIndex(words);
+            HashSet<int> named = [.. bySite.SelectMany(own => own ?? []).Select(word => index.Of(word))];
+            return words.Where((_, at) => !named.Contains(at)).Select(word => new ScarceValue(column, word));
+        }
+
+        if (!_fit.Applies || schema.Picture is not null)
+        {
+            return schema;
+        }
+
+        IEnumerable<ScarceValue> levels = schema.Columns.Where(column => column.HasCategories).SelectMany(
+            column => ListUnnamed(column.Name, column.Categories, tables.Select(table => table.Find(column.Name)?.Words)));
+        IEnumerable<ScarceValue> classes = ListUnnamed(null, schema.Label.Classes, tables.Select(table => table.Classes));
+        return schema with { Scarce = ScarceValues.Create(_fit.PeopleMin, [.. classes, .. levels]) };
+    }
+
+    /// <summary>Returns the findings on the scarce classes of a schema whose people no sum has counted.</summary>
+    /// <exception cref="AgreementException">Fewer than two classes remain.</exception>
+    public Finding[] CheckUncounted(Schema schema)
+    {
+        string[] scarce = schema.Scarce?.ListClasses() ?? [];
+        return CheckClasses(schema.Label, scarce, HasRareClass ? scarce : [], isPooled: false);
+    }
+
+    /// <summary>Replaces the marks of <see cref="MarkUnnamed"/> by what the column sums show.</summary>
+    /// <param name="isComplete">Whether the sums include every site that has described its table.</param>
+    /// <exception cref="AgreementException">Fewer than two classes remain.</exception>
+    public (ScarceValues? Scarce, Finding[] Findings) Count(
+        ColumnLayout layout, ReadOnlySpan<float> totals, FederationStatistics found, bool isComplete)
+    {
+        if (!_fit.Applies)
+        {
+            return (null, []);
+        }
+
+        Schema draft = layout.Draft.Schema;
+        List<ScarceValue> scarce = [];
+        List<string> classesOfFew = [];
+        for (int field = 0; field < layout.Fields.Count; field++)
+        {
+            string? column = field < draft.Columns.Count ? draft.Columns[field].Name : null;
+            if (layout.Fields[field].Words is not { } words)
+            {
+                // A site reports a column as constant if only a few of its people differ.
+                scarce.AddRange(column is null || found.Columns[field].Deviation > 0 ? [] : [new ScarceValue(column)]);
+                continue;
+            }
+
+            foreach ((string word, long people) in words.Zip(layout.ReadPeople(totals, field)))
+            {
+                var value = new ScarceValue(column, word);
+                bool mayBeElsewhere = !isComplete && draft.Scarce?.Values.Contains(value) != true;
+                if (_fit.IsScarce(people) && people < ColumnLayout.PeopleUnit && !mayBeElsewhere)
+                {
+                    scarce.Add(value);
+                    classesOfFew.AddRange(column is null && (people > 0 || HasRareClass) ? [word] : []);
+                }
+            }
+        }
+
+        var marks = ScarceValues.Create(_fit.PeopleMin, scarce);
+        long[] classes = draft.Label.IsClass ? layout.ReadPeople(totals, draft.Columns.Count) : [];
+        bool isPooled = classes.Any(people => Threshold.IsFew(people, _fit.PeopleMin));
+        return (marks, CheckClasses(draft.Label, marks?.ListClasses() ?? [], [.. classesOfFew], isPooled));
+    }
+
+    /// <param name="ofFew">Those of the scarce classes that somebody may have.</param>
+    /// <param name="isPooled">Whether the sites are known to have added their small counts.</param>
+    private Finding[] CheckClasses(SchemaLabel label, string[] scarce, string[] ofFew, bool isPooled)
+    {
+        if (ofFew is [var first, ..]
+            && RareClasses.ValidateOutcome(label.Name, first, label.Classes.Count - scarce.Length, _fit) is { } refusal)
+        {
+            throw new AgreementException(
+                isPooled ? refusal : $"{refusal} A site's few people count only if the run masks its column sums.");
+        }
+
+        return [.. ofFew.Select(name => new Finding.ScarceClass(label.Name, name, _fit.PeopleMin))];
+    }
+}
