@@ -106,7 +106,7 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
     /// <summary>Starts a run whose code and models the seed nodes have. Two callers choose the same name, and one wins.</summary>
     private void Submit(FederationOptions run)
     {
-        string settings = EffectiveConfiguration.Json(cluster.Retry(() => cluster.Signer.SignAgain(run, cluster), cancellation));
+        string settings = EffectiveConfiguration.Json(cluster.Retry(SignForLeader, cancellation));
         cancellation.ThrowIfCancellationRequested();
         try
         {
@@ -120,6 +120,12 @@ internal sealed class Retraining(ClusterConnection cluster, CancellationToken ca
             {
                 throw;
             }
+        }
+
+        FederationOptions SignForLeader()
+        {
+            cluster.RequireUpgradedLeader();
+            return cluster.Signer.SignAgain(run, cluster);
         }
     }
 
