@@ -13,7 +13,7 @@ from typing import Any, Callable, Iterator, Mapping
 
 from . import _session as session
 from ._errors import ShareableError
-from ._frameworks import seed_all
+from ._generators import seed_evaluation
 from ._metrics import Metric, MetricSet, number
 from ._pipe import PROGRESS
 from ._test_batches import BATCH_SIZE, TestBatches
@@ -64,7 +64,7 @@ class Evaluator:
 
     def _measure(self, batches: TestBatches, data: Any, centre: int, wants_answers: bool) -> tuple[dict[str, Any], bytes]:
         # Random test transforms must not depend on what this process did before.
-        seed_all(session.start.get("seed", 0))
+        seed_evaluation(session.start.get("seed", 0))
         with self._evaluating():
             if self._evaluate is None:
                 return self._score(batches, wants_answers)

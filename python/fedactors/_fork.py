@@ -14,7 +14,7 @@ import warnings
 from typing import Any
 
 from . import _session as session
-from ._frameworks import seed_all
+from ._generators import seed_set_up
 from ._pipe import Pipe
 
 FORK = 21
@@ -71,7 +71,7 @@ class Forks:
             self._known = set(sys.modules)
             session.pipe = Pipe()
             session.enter(session.pipe.start)
-            seed_all(session.start["seed"])
+            seed_set_up(session.start["seed"])
         return child
 
     def note_imports(self) -> None:

@@ -13,7 +13,7 @@ from ._batches import SiteData, of_site
 from ._errors import ShareableError, describe_lack, warn_once
 from ._evaluation import Evaluator
 from ._fork import FORK
-from ._frameworks import seed_task
+from ._generators import seed_task, setting_up
 from ._images import FetchedRows
 from ._pipe import EVALUATE, EVALUATED, EXAMPLES, FAILED, FINISH, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED, Incoming
 from ._sites import Sites, announce_examples
@@ -106,7 +106,9 @@ def tasks(
                 before, stored = stored, None
                 session.enter(text)
                 seed_task((text["seed"] + session.rank) % 2**32)
-                task = Task(trained, text, SiteData(sets.get(text["set"], data), text["centre"]), turn, pipe)
+                with setting_up() if callable(data) else contextlib.nullcontext():
+                    of_task = SiteData(sets.get(text["set"], data), text["centre"])
+                task = Task(trained, text, of_task, turn, pipe)
                 task._begin(numbers)
                 session.state = task.state = {} if before is None else _state.load(before, model)
             elif text.get("wants_labels"):

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import os
-import sys
 from typing import Any, Iterator
 
-from ._frameworks import SeedAtImport, seed_all
+from . import _generators
 from ._pipe import Pipe
 from ._ranks import Ranks
 
@@ -39,8 +38,7 @@ is_ready = False
 _values = {"settings": start.get("settings") or {}, "site": start.get("site") or "client-0", "centre": start.get("centre", 0)}
 
 if pipe is not None:
-    sys.meta_path.insert(0, SeedAtImport(start["seed"]))
-    seed_all(start["seed"])
+    _generators.begin(start["seed"], is_at_node=bool(start.get("is_alone")))
 
 
 def __getattr__(name: str) -> Any:

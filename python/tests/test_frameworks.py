@@ -8,7 +8,7 @@ from pathlib import Path
 
 SCRIPT = """
 import importlib.util, sys
-from fedactors._frameworks import SeedAtImport
+from fedactors._generators import SeedAtImport
 sys.meta_path.insert(0, SeedAtImport(7))
 importlib.util.find_spec("numpy")
 import numpy

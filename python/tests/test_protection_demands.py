@@ -12,8 +12,9 @@ from unittest import mock
 from built_program import InFolder
 
 from fedactors.adapters._advice import settings_for
-from fedactors.adapters._demands import Clipping, Masks, Noise, Offer
+from fedactors.adapters._demands import Budget, Clipping, Masks, Noise, Offer
 from fedactors.adapters._protections import Protections, UnprotectedRun
+from fedactors.adapters.flower import names
 from fedactors.adapters.flower.protection import Protection
 from fedactors.adapters.flower.reachable import named_later, reachable
 from fedactors.adapters.nvflare.job_demands import demands_of_job
@@ -36,6 +37,8 @@ class ComparisonTests(unittest.TestCase):
         for demand, enough, too_little in (
             (Noise("A", 1.1), Offer(noise_multiplier=1.1), Offer(noise_multiplier=1.0)),
             (Noise("A", 1.1), Offer(noise_multiplier=2), Offer(clip_norm=1, colluders=3)),
+            (Budget("A", 8, 1e-5), Offer(epsilon=8, delta=1e-5), Offer(epsilon=8.1, delta=1e-9)),
+            (Budget("A", 8, 1e-6), Offer(epsilon=1, delta=1e-7), Offer(epsilon=1, delta=1e-5)),
             (Clipping("A", 2), Offer(clip_norm=2), Offer(clip_norm=2.1, noise_multiplier=9)),
             (Clipping("A"), Offer(clip_norm=99), Offer()),
             (Clipping("A", 2, {"quantile": 0.5}), Offer(clip_norm=3, noise_multiplier=1), Offer(clip_norm=3)),
@@ -110,15 +113,53 @@ class FlowerDemandTests(unittest.TestCase):
             vars(module).update({each.__name__: each for each in (self.fixed, self.adaptive, self.workflow)})
         self.mods = modules["flwr.client.mod"]
         vars(self.mods).update(secagg_mod=secagg_mod, fixedclipping_mod=fixedclipping_mod)
+        self.moved = modules["flwr.moved"] = ModuleType("moved")
+        for name in ("add_gaussian_noise_inplace", *names.CLIPPING_FUNCTIONS):
+            self.define(f"def {name}(): ...")
         patch = mock.patch.dict(sys.modules, modules)
         patch.start()
         self.addCleanup(patch.stop)
+
+    def define(self, code: str) -> None:
+        vars(self.moved)["__name__"] = "flwr.moved"
+        exec(code, vars(self.moved))
+
+    def accounted(self, **accountant: object) -> object:
+        config = SimpleNamespace(max_epsilon=3, target_delta=1e-6)
+        return self.fixed(noise_multiplier=0.7, clipping_norm=3, accountant=SimpleNamespace(**{"config": config, **accountant}))
 
     def refusal(self, server: object = None, mod: str = "") -> str:
         protection = Protection(protections())
         with self.assertRaises(UnprotectedRun) as caught:
             protection.check([getattr(self.mods, mod, None)], [server], list)
         return str(caught.exception)
+
+    def test_a_function_is_found_in_any_module(self) -> None:
+        self.assertIn("use of clip_by_l2 asks for clipping of unknown strength", self.refusal(self.moved.clip_by_l2))
+
+    def test_a_release_that_lacks_a_required_name_is_refused_unless_its_protection_is_waived(self) -> None:
+        del self.moved.add_gaussian_noise_inplace
+        with self.assertRaisesRegex(UnprotectedRun, r"Flower lacks add_gaussian_noise_inplace, .* = \[noise\]$"):
+            Protection(protections())
+        Protection(protections(("noise",))).check(None, [], list)
+
+    def test_a_protection_under_a_new_name_is_refused(self) -> None:
+        self.define("def add_laplace_noise(): ...\nclass SecAggNext: ...\nclass PrivacyBudgetSpent(Exception): ...\nclass Grid: ...")
+        self.assertIn("add_laplace_noise asks for differential privacy", self.refusal(self.moved.add_laplace_noise))
+        self.assertIn("SecAggNext asks for secure aggregation", self.refusal(self.moved.SecAggNext()))
+        Protection(protections()).check(None, [self.moved.PrivacyBudgetSpent, self.moved.Grid()], list)
+
+    def test_the_budget_of_an_accountant_binds_the_run(self) -> None:
+        self.assertIn("privacy.epsilon = 3, privacy.delta = 0.000001,", self.refusal(self.accounted()))
+        offer = {"noise_multiplier": 0.7, "clip_norm": 3, "delta": 1e-6}
+        with self.assertRaisesRegex(UnprotectedRun, "may spend an epsilon of 4"):
+            Protection(protections(epsilon=4, **offer)).check(None, [self.accounted()], list)
+        Protection(protections(epsilon=3, **offer)).check(None, [wrapper := self.accounted()], list)
+        self.assertIsNone(wrapper.accountant)
+
+    def test_a_budget_that_cannot_be_read_or_is_partly_spent_is_refused(self) -> None:
+        self.assertIn("budget of unknown size", self.refusal(self.accounted(config=None)))
+        self.assertIn("partly spent", self.refusal(self.accounted(num_releases=2)))
 
     def test_a_subclass_inside_another_wrapper_is_found(self) -> None:
         own = type("Own", (self.fixed,), {})(noise_multiplier=0.7, clipping_norm=3)

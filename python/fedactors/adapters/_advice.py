@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from typing import Any, Sequence
 
-from ._demands import Clipping, Demand, Masks, Noise, Offer
+from ._demands import Budget, Clipping, Demand, Masks, Noise, Offer
 
 # The defaults of privacy.delta, aggregation.dropout-rate and aggregation.corruption-rate.
 _DELTA, _DROPOUT_RATE, _CORRUPTION_RATE = 1e-5, 0.2, 0.1
@@ -14,16 +14,23 @@ _DELTA, _DROPOUT_RATE, _CORRUPTION_RATE = 1e-5, 0.2, 0.1
 def settings_for(demands: Sequence[Demand], run: Offer) -> dict[str, Any]:
     """Returns the settings with which the run meets all demands that can be met. They keep what the run already provides."""
     noises = [each.multiplier for each in demands if isinstance(each, Noise)]
+    budgets = [each for each in demands if isinstance(each, Budget)]
     clippings = [each for each in demands if isinstance(each, Clipping)]
     masks = [each for each in demands if isinstance(each, Masks)]
-    is_private = bool(noises) or run.noise_multiplier is not None
+    is_private = bool(noises or budgets) or run.noise_multiplier is not None
     settings: dict[str, Any] = {}
     if is_private:
         settings["privacy.mechanism"] = "distributed" if masks or run.colluders is not None else "central"
+    delta = min([run.delta or _DELTA, *(each.delta for each in budgets)])
+    epsilons = [each.epsilon for each in budgets]
     if noises:
         multiplier = max([*noises, run.noise_multiplier or 0])
         settings["privacy.noise-multiplier"] = multiplier
-        settings["privacy.epsilon"] = _epsilon(multiplier, run.rounds, run.delta or _DELTA)
+        epsilons.append(_epsilon(multiplier, run.rounds, delta))
+    if epsilons:
+        settings["privacy.epsilon"] = min(epsilons)
+        if delta < (run.delta or _DELTA):
+            settings["privacy.delta"] = delta
         # Noise needs a fixed cohort, and the run may have cohort = all.
         settings["run.cohort"] = run.cohort
     norms = [norm for norm in (run.clip_norm, *(each.norm for each in clippings)) if norm is not None]

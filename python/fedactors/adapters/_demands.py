@@ -20,6 +20,7 @@ class Offer:
     rounds: int = 1
     clip_norm: float | None = None
     noise_multiplier: float | None = None
+    epsilon: float | None = None
     delta: float | None = None
     #: How many sites can collude with the aggregator without unmasking an update; None without secure aggregation.
     colluders: int | None = None
@@ -41,6 +42,25 @@ class Noise:
             return "adds no noise"
         is_enough = run.noise_multiplier >= self.multiplier * (1 - _TOLERANCE)
         return None if is_enough else f"has a noise multiplier of {run.noise_multiplier:.6g}"
+
+
+@dataclass(frozen=True)
+class Budget:
+    """The most privacy that all rounds together may spend."""
+
+    kind: ClassVar[str] = NOISE
+    source: str
+    epsilon: float
+    delta: float
+
+    def describe(self) -> str:
+        return f"a privacy budget with an epsilon of {self.epsilon:.6g} and a delta of {self.delta:.6g}"
+
+    def shortfall(self, run: Offer) -> str | None:
+        if run.epsilon is None or run.delta is None:
+            return "adds no noise"
+        is_within = run.epsilon <= self.epsilon * (1 + _TOLERANCE) and run.delta <= self.delta * (1 + _TOLERANCE)
+        return None if is_within else f"may spend an epsilon of {run.epsilon:.6g} with a delta of {run.delta:.6g}"
 
 
 @dataclass(frozen=True)
@@ -122,4 +142,4 @@ class Unmatched:
         return "has no equivalent"
 
 
-Demand = Union[Noise, Clipping, Masks, Unmatched]
+Demand = Union[Noise, Budget, Clipping, Masks, Unmatched]

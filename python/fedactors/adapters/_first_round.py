@@ -12,7 +12,7 @@ import mmap
 from typing import TYPE_CHECKING, Any, Callable, Collection, Iterator
 
 from .._errors import warn_once
-from .._frameworks import seed_task
+from .._generators import seed_task
 
 if TYPE_CHECKING:
     from ._loop import Turn

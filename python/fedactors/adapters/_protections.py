@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any, Iterable, Sequence
+from decimal import Decimal
+from typing import Any, Iterable, Mapping, Sequence
 
 from .. import _session as session
 from .._errors import ShareableError, warn_once
@@ -17,6 +18,10 @@ class UnprotectedRun(ShareableError):
 def _joined(parts: Iterable[str]) -> str:
     *others, last = dict.fromkeys(parts)
     return f"{', '.join(others)} and {last}" if others else last
+
+
+def _written(value: Any) -> str:
+    return value if isinstance(value, str) else f"{Decimal(f'{value:.12g}'):f}"
 
 
 def _asked(demands: Sequence[Demand]) -> str:
@@ -46,12 +51,23 @@ class Protections:
         if unmet:
             warn_once(f"{_asked(unmet)}. This site trains even without that, because of trainer.waived-protections.")
 
+    def require_names(self, framework: str, missing: Mapping[str, str]) -> None:
+        """Refuses the run if the framework lacks a name by which a protection is recognised. `missing` has each name's kind."""
+        refused = {name: kind for name, kind in missing.items() if kind not in self._waived}
+        if refused and self.offer is not None:
+            kinds = [kind for kind in KINDS if kind in self._waived or kind in refused.values()]
+            raise UnprotectedRun(
+                f"the installed {framework} lacks {_joined(refused)}, so FedActors cannot tell whether the app asks for "
+                f"{_joined(refused.values())}. Install a release that FedActors knows, or upgrade FedActors. To train without "
+                f"that protection, each site sets trainer.waived-protections = [{', '.join(kinds)}]"
+            )
+
     def _refusal(self, demands: Sequence[Demand], refused: Sequence[Demand], run: Offer) -> str:
         unmatched = [each for each in refused if isinstance(each, Unmatched)]
         sentences = []
         if matched := [each for each in refused if not isinstance(each, Unmatched)]:
             settings = settings_for(demands, run)
-            lines = (f"{name} = {value if isinstance(value, str) else f'{value:.12g}'}" for name, value in settings.items())
+            lines = (f"{name} = {_written(value)}" for name, value in settings.items())
             sites = settings.get("run.cohort", 0)
             sentences += [
                 f"{_asked(matched)}, but the run {_joined(str(each.shortfall(run)) for each in matched)}",

@@ -7,11 +7,11 @@ import json
 import os
 from typing import Any, Iterable
 
-from ._demands import Clipping, Demand, Masks, Noise, Unmatched
+from ._demands import Budget, Clipping, Demand, Masks, Noise, Unmatched
 
 #: The name of a record that is sent with the code.
 SENT = "fedactors-server.json"
-_DEMANDS = {kind.__name__: kind for kind in (Noise, Clipping, Masks, Unmatched)}
+_DEMANDS = {kind.__name__: kind for kind in (Noise, Budget, Clipping, Masks, Unmatched)}
 
 
 def read(path: str) -> dict[str, Any]:

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using TorchSharp;
 using static TorchSharp.torch;
 
@@ -11,7 +12,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     private readonly Dictionary<int, OwnExamples> _sites = [];
     private readonly HashSet<string> _warnings = [];
     private IReadOnlyList<int>? _picture;
-    private bool _hasNoLabel;
+    private bool _hasNoLabel, _isAtNode;
     private int _batchSize;
     private IExamples? _sample;
     private bool? _needsTwoRows;
@@ -42,6 +43,7 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
     public (TrainerMessage.Ready Ready, float[] First) Start(TrainerMessage.Start start)
     {
         var context = new NetworkContext(start);
+        _isAtNode = start.IsAlone;
         try
         {
             Device chosen = TorchDevice.Choose(device, Warn);
@@ -240,8 +242,9 @@ internal sealed partial class NetworkTrainer(NetworkSource source, string device
         Tensors.BeginTraining();
         turn.Stepped = task.FreezesStatistics ? Normalisation.AlternateWithStored() : null;
 
-        // Seed the network's own randomness, such as dropout, with the task's random seed.
-        random.manual_seed(task.Seed);
+        // Seed nodes know the task's random seed, and code that makes the update itself may add privacy noise to it.
+        bool isSecret = _isAtNode && (Network.Loop is not null || Network.Module is ICustomLoss or ICustomOptimizer);
+        random.manual_seed(isSecret ? BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) : task.Seed);
     }
 
     private GradientTerms? CreateTerms(TrainerMessage.Train task, float[] anchor, float[]? correction)

@@ -184,6 +184,42 @@ public sealed class AdapterTests : IDisposable
     }
 
     [Theory]
+    [InlineData("model { kind = python, class = null }, data.source = none", """
+        import fedactors, numpy
+        model, split = {"w": numpy.zeros(3, "float32")}, numpy.random.rand()
+        for task in fedactors.tasks(model, lambda site: [numpy.random.rand()]):
+            model["w"][:] = split, next(task.batches()), numpy.random.rand()
+            task.count(9)
+        """)]
+    [InlineData("model.class = three.first", """
+        import numpy, nvflare.client as flare
+        split = numpy.random.rand(2)
+        while flare.is_running():
+            noise = numpy.random.rand()
+            flare.send(flare.FLModel(params={"numpy_key": 0 * flare.receive().params["numpy_key"] + [*split, noise]}))
+        """)]
+    public void A_node_repeats_the_set_up_of_a_script_but_not_its_noise(string settings, string script)
+    {
+        File.WriteAllText(Path.Combine(_directory, "three.py"), "def first(): return [0.0] * 3");
+        FederationOptions options = OptionsOf(script, $"{settings}, data.centres = 1");
+        float[] Train()
+        {
+            FederatedTask task = FederatedTask.Create(options with { Site = new(0, "north", IsTrial: false) });
+            using (task.Processes)
+            {
+                var update = new float[3];
+                task.TrainerOf(new(0)).Train(new(1, new(1), new(0), new()), [0, 0, 0], update, TestContext.Current.CancellationToken);
+                return update;
+            }
+        }
+
+        (float[] first, float[] second) = (Train(), Train());
+
+        Assert.DoesNotContain(0, first);
+        Assert.Equal([true, true, false], first.Zip(second, (a, b) => a == b));
+    }
+
+    [Theory]
     [InlineData("strategy.name = scaffold", "strategy.name")]
     [InlineData("data.source = blobs", "data.source")]
     [InlineData("training.parameters = [head]", "training.parameters")]

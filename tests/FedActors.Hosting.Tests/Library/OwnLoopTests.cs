@@ -1,4 +1,7 @@
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Tabular;
 using FedActors.Federation.Programs;
+using FedActors.Federation.Tasks;
 using FedActors.Learning.Processes;
 using FedActors.Torch.Native;
 using static TorchSharp.torch;
@@ -84,6 +87,29 @@ public sealed class OwnLoopTests : LibraryTest
             manual_seed(5);
             return rand(1).item<float>();
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_a_node_hides_the_random_numbers_of_a_loop(bool isAtNode)
+    {
+        FederationOptions options = TabularSettings.Reader.ReadText($$"""
+            name = secret, threads = 1, data { source = blobs, centres = 1 }, run.cohort = 1
+            model { kind = module, assembly = "{{typeof(Reconstruct).Assembly.Location.Replace('\\', '/')}}", class = Reconstruct }
+            """, "run.conf");
+        FederatedTask task = FederatedTask.Create(options with { Site = isAtNode ? new(0, "north", IsTrial: false) : null });
+        using TrainerProcesses? processes = task.Processes;
+        float[] model = [.. Enumerable.Range(0, task.Shape.Dimension).Select(at => 0.1f * (1 + (at % 7)))];
+        float[] Train()
+        {
+            var update = new float[model.Length];
+            task.TrainerOf(new(0)).Train(new(1, new(1), new(0), new()), model, update, TestContext.Current.CancellationToken);
+            Assert.Contains(update, value => value != 0);
+            return update;
+        }
+
+        Assert.Equal(isAtNode, !Train().SequenceEqual(Train()));
     }
 
     [Fact]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import sys
 from typing import Any, Callable
 
 import flwr
@@ -10,7 +11,7 @@ from flwr.common import ConfigRecord, Context, Message, RecordDict
 
 from ... import _session as session
 from ..._errors import ShareableError, warn_once, warnings
-from ..._frameworks import seed_secretly
+from ..._generators import seed_secretly
 from .. import _record
 from .._errors import AdapterError, not_carried_over
 from .._first_round import RoundWatch, as_first, begin_again
@@ -74,6 +75,7 @@ class App:
 
     def _write_record(self, path: str) -> None:
         fields = describe(self._plan, self._messages, self._tensors, self._rounds, self._has_tests)
+        fields["has_budgets"] = True
         # A record that is sent belongs to one run. It omits the settings, which may name this machine's files.
         is_installed = not path.endswith(_record.SENT)
         scope = {"inputs": self._inputs, "rounds_max": min(self._rounds, ROUNDS_MAX)} if is_installed else {}
@@ -88,6 +90,9 @@ class App:
             record = _record.read(options["record"])
         except OSError:
             # A site that confines its installed code hides its kit.
+            return None
+        if "has_budgets" not in record and "flwr.supercore.differential_privacy" in sys.modules:
+            # Release 0.9.0 has written this record, and has overlooked the budgets and noise functions of this Flower.
             return None
         fits = record["inputs"] == self._inputs and self._rounds <= record["rounds_max"]
         return record if fits or session.start.get("is_trial") else None

@@ -7,19 +7,30 @@ import importlib
 import sys
 from typing import Any
 
+# Modules that `import flwr` does not load in every release. No release has all of them.
+_MODULES = """
+client.dpfedavg_numpy_client client.mod clientapp.mod common.differential_privacy common.dp server.strategy server.workflow
+serverapp.strategy supercore.differential_privacy supercore.privacy_accounting
+"""
 
-def find(modules: str, *names: str) -> tuple[Any, ...]:
-    """Returns the named objects that the installed release has in these modules of flwr, which are separated by spaces."""
-    found = []
-    for module in modules.split():
+
+def load() -> None:
+    for module in _MODULES.split():
         with contextlib.suppress(ImportError):
-            contents = vars(importlib.import_module(f"flwr.{module}"))
-            found += [contents[name] for name in names if name in contents]
-    return tuple(found)
+            importlib.import_module(f"flwr.{module}")
+
+
+def find(*names: str) -> tuple[Any, ...]:
+    """Returns the objects with these names in any loaded module of flwr, because releases move them."""
+    found = (contents[name] for name in names for contents in _contents() if name in contents)
+    return tuple({id(each): each for each in found if callable(each)}.values())
 
 
 def replace(original: Any, substitute: Any) -> None:
     """Replaces a function in every module of flwr that has imported it. Call this before the app is imported."""
-    for name, module in list(sys.modules.items()):
-        if name.startswith("flwr."):
-            vars(module).update({key: substitute for key, value in vars(module).items() if value is original})
+    for contents in _contents():
+        contents.update({key: substitute for key, value in contents.items() if value is original})
+
+
+def _contents() -> list[dict[str, Any]]:
+    return [vars(module) for name, module in list(sys.modules.items()) if name.startswith("flwr.") and module is not None]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import copy
 import logging
-import random
 import traceback
 from types import SimpleNamespace
 from typing import Any, Iterator, Mapping
@@ -14,6 +13,7 @@ import flwr.server
 from flwr.common import Array, ArrayRecord, ConfigRecord, Message, RecordDict, ndarrays_to_parameters, parameters_to_ndarrays
 
 from ..._errors import ShareableError
+from ..._generators import keeping_random
 from .._errors import AdapterError, OtherWorkflow, not_carried_over
 from .._first_round import RoundWatch
 from .server import Grid, Plan
@@ -34,13 +34,13 @@ def arrays_of(record: Any) -> dict[str, Any]:
 @contextlib.contextmanager
 def _quietly() -> Iterator[None]:
     """Keeps a strategy's sampling of placeholder nodes out of the log and out of the client's random state."""
-    logger, state = logging.getLogger("flwr"), random.getstate()
+    logger = logging.getLogger("flwr")
     was_disabled, logger.disabled = logger.disabled, True
     try:
-        yield
+        with keeping_random():
+            yield
     finally:
         logger.disabled = was_disabled
-        random.setstate(state)
 
 
 def _is_making_reply() -> bool:

@@ -6,14 +6,14 @@ import functools
 import math
 from typing import Any, Callable, Sequence
 
-from ..._frameworks import seed_secretly
-from .._demands import Clipping, Demand, Masks
+from ..._generators import seed_secretly
+from .._demands import MASKS, Clipping, Demand, Masks
 from .._protections import Protections
-from .library import find, replace
+from . import names
+from .library import find, load, replace
 from .reachable import reachable
-from .server_demands import demands_of_server, noise_functions, release_adaptive_bounds
-
-_MODS = "client.mod clientapp.mod"
+from .server_demands import demands_of_server, noise_functions, release_accountants, release_adaptive_bounds
+from .unknown import missing_names, unknown_protections
 
 
 class Protection:
@@ -21,7 +21,9 @@ class Protection:
 
     def __init__(self, protections: Protections) -> None:
         self._protections = protections
-        self._masks = {mod.__name__: self._replace_masks(mod) for mod in find(_MODS, "secaggplus_mod", "secagg_mod")}
+        load()
+        protections.require_names("Flower", missing_names())
+        self._masks = {mod.__name__: self._replace_masks(mod) for mod in find(*names.MASKING_MODS)}
         for function in noise_functions():
             replace(function, _secretly(function))
         #: Entries that the client needs in each message's configuration, and that the strategy does not supply.
@@ -36,20 +38,22 @@ class Protection:
     def check(self, client: Any, server: Sequence[Any], first_config: Callable[[], Any]) -> None:
         """Raises UnprotectedRun if the run lacks something. `first_config` returns the keys of round 1's configuration."""
         of_client, of_server = reachable([client]), reachable(server)
-        used, local = {id(each) for each in of_client}, find(_MODS, "LocalDpMod")
+        used, local = {id(each) for each in of_client}, find(names.NOISE_MOD)
         self.adds_noise = any(issubclass(type(each), local) for each in of_client)
         self.of_server += demands_of_server(of_server)
+        release_accountants(of_server)
         demands = list(self.of_server)
         if not any(isinstance(each, Masks) for each in demands):
             demands += [Masks(name) for name, mod in self._masks.items() if id(mod) in used]
+            demands += [Masks(each.__name__) for each, kind in unknown_protections(of_client) if kind == MASKS]
         offer = self._protections.offer
         if offer is not None and offer.noise_multiplier is not None:
             release_adaptive_bounds(of_server)
             fixed = [each for each in demands if isinstance(each, Clipping) and not each.adaptive]
             self.clip_norm = min((each.norm for each in fixed if each.norm and not each.shortfall(offer)), default=None)
         clippers = [
-            *((mod, "clipping_norm") for mod in find(_MODS, "fixedclipping_mod", "adaptiveclipping_mod")),
-            *((wrapper, "dpfedavg_clip_norm") for wrapper in find("client.dpfedavg_numpy_client", "DPFedAvgNumPyClient")),
+            *((mod, "clipping_norm") for mod in find(*names.CLIPPING_MODS)),
+            *((wrapper, "dpfedavg_clip_norm") for wrapper in find(names.CLIPPING_CLIENT)),
         ]
         for clipper, key in clippers:
             if id(clipper) in used and key not in first_config():

@@ -186,7 +186,7 @@ def tell_differences(plan: Plan) -> None:
     for strategy in plan.layers():
         name, owner = type(strategy).__name__, next(c for c in type(strategy).__mro__ if aggregate in vars(c))
         # The run is checked for what Flower's privacy wrappers do.
-        if owner not in (*find("server.strategy serverapp.strategy", "FedAvg"), *privacy_wrappers()):
+        if owner not in (*find("FedAvg"), *privacy_wrappers()):
             nearest = f"; the closest match is {_INSTEAD[owner.__name__]}" if owner.__name__ in _INSTEAD else ""
             not_carried_over(f"the aggregation of the server strategy {name}", f"strategy.name is used instead{nearest}")
     if any(0 < fraction < 1 for fraction in plan.values("fraction_train", "fraction_fit", "fraction_evaluate")):

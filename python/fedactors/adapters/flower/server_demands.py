@@ -5,13 +5,11 @@ from __future__ import annotations
 import math
 from typing import Any, Iterator, Sequence
 
-from .._demands import CLIPPING, MASKS, NOISE, Clipping, Demand, Masks, Noise, Unmatched
+from .._demands import CLIPPING, MASKS, NOISE, Budget, Clipping, Demand, Masks, Noise, Unmatched
+from . import names
 from .library import find
+from .unknown import unknown_protections
 
-_STRATEGIES = "server.strategy serverapp.strategy"
-# The bases of the Message API's wrappers, from which an app can derive its own.
-_BASES = "serverapp.strategy.dp_fixed_clipping serverapp.strategy.dp_adaptive_clipping"
-_FUNCTIONS = "common.differential_privacy common.dp"
 _UNREADABLE = {
     NOISE: ("differential privacy", "privacy.mechanism, privacy.noise-multiplier and privacy.clip-norm"),
     CLIPPING: ("clipping", "training.clip-norm"),
@@ -19,23 +17,17 @@ _UNREADABLE = {
 }
 
 
-def _wrappers(clipping: str) -> tuple[Any, ...]:
-    names = [f"DifferentialPrivacy{side}Side{clipping}Clipping" for side in ("Server", "Client")]
-    base = "DifferentialPrivacyFixedClippingBase" if clipping == "Fixed" else "DifferentialPrivacyAdaptiveBase"
-    return (*find(_STRATEGIES, *names), *find(_BASES, base))
-
-
 def privacy_wrappers() -> tuple[Any, ...]:
-    return (*_wrappers("Fixed"), *_wrappers("Adaptive"), *find(_STRATEGIES, "DPFedAvgAdaptive", "DPFedAvgFixed"))
+    return find(*names.FIXED, *names.ADAPTIVE, *names.DPFEDAVG)
 
 
 def demands_of_server(objects: Sequence[Any]) -> list[Demand]:
     """Returns the demands among the objects that the server app would have used."""
     readers = [
-        *((base, NOISE, _fixed) for base in _wrappers("Fixed")),
-        *((base, NOISE, _adaptive) for base in _wrappers("Adaptive")),
-        *((base, NOISE, _dpfedavg) for base in find(_STRATEGIES, "DPFedAvgAdaptive", "DPFedAvgFixed")),
-        *((base, MASKS, _workflow) for base in find("server.workflow", "SecAggWorkflow", "SecAggPlusWorkflow")),
+        *((base, NOISE, _fixed) for base in find(*names.FIXED)),
+        *((base, NOISE, _adaptive) for base in find(*names.ADAPTIVE)),
+        *((base, NOISE, _dpfedavg) for base in find(*names.DPFEDAVG)),
+        *((base, MASKS, _workflow) for base in find(*names.WORKFLOWS)),
     ]
     demands: list[Demand] = []
     bases = tuple(base for base, _, _ in readers)
@@ -50,24 +42,26 @@ def demands_of_server(objects: Sequence[Any]) -> list[Demand]:
     unread = [(base, kind) for base, kind, _ in readers if not any(isinstance(each, base) for each in instances)]
     if not any(each.kind in (NOISE, CLIPPING) for each in demands):
         unread += [(each, NOISE) for each in noise_functions()]
-        unread += [(each, CLIPPING) for each in find(
-            _FUNCTIONS, "clip_inputs_inplace", "adaptive_clip_inputs_inplace", "compute_clip_model_update",
-            "compute_adaptive_clip_model_update", "clip_by_l2",
-        )]  # fmt: skip
+        unread += [(each, CLIPPING) for each in find(*names.CLIPPING_FUNCTIONS)]
     used = {id(each) for each in objects}
-    return demands + [_unreadable(kind, each.__name__) for each, kind in unread if id(each) in used]
+    unread = [(each, kind) for each, kind in unread if id(each) in used] + unknown_protections(objects)
+    demands += [_unreadable(kind, each.__name__) for each, kind in unread]
+    return demands + _budgets(objects)
 
 
 def noise_functions() -> tuple[Any, ...]:
-    return find(
-        _FUNCTIONS, "add_gaussian_noise_inplace", "add_gaussian_noise_to_params", "add_localdp_gaussian_noise_to_params",
-        "add_gaussian_noise",
-    )  # fmt: skip
+    return find(*names.NOISE_FUNCTIONS)
+
+
+def release_accountants(objects: Sequence[Any]) -> None:
+    """Leaves accounting to the run. A wrapper's accountant is never charged here, and would reject the placeholder nodes."""
+    for wrapper in _accounted(objects):
+        wrapper.accountant = None
 
 
 def release_adaptive_bounds(objects: Sequence[Any]) -> None:
     """Leaves clipping to the run. A wrapper's bound adapts only when it aggregates, so clients would keep the first one."""
-    wrappers, older = _wrappers("Adaptive"), find(_STRATEGIES, "DPFedAvgAdaptive")
+    wrappers, older = find(*names.ADAPTIVE), find("DPFedAvgAdaptive")
     for each in objects:
         if issubclass(type(each), wrappers):
             each.clipping_norm = math.inf
@@ -83,6 +77,27 @@ def _unreadable(kind: str, name: str) -> Unmatched:
         f"Start one of Flower's wrappers or workflows first, so that its numbers can be read, or set {settings} yourself and "
         "waive the app's protection",
     )  # fmt: skip
+
+
+def _accounted(objects: Sequence[Any]) -> list[Any]:
+    wrappers = privacy_wrappers()
+    return [each for each in objects if issubclass(type(each), wrappers) and getattr(each, "accountant", None) is not None]
+
+
+def _budgets(objects: Sequence[Any]) -> list[Demand]:
+    """Reads the budgets of the wrappers' accountants, and of those that the app's own code charges."""
+    source, kinds = "the server app's accountant", find(names.BUDGET)
+    accountants = [wrapper.accountant for wrapper in _accounted(objects)]
+    configs: list[Any] = [getattr(each, "config", None) for each in accountants]
+    configs += [each for each in objects if issubclass(type(each), kinds)]
+    nearest = "Set privacy.epsilon and privacy.delta to the budget that is left, and waive the app's protection"
+    try:
+        limits = {(float(each.max_epsilon), float(each.target_delta)) for each in configs if each.max_epsilon is not None}
+    except AttributeError:
+        return [Unmatched(NOISE, source, "a privacy budget of unknown size", nearest)]
+    if limits and any(getattr(each, "num_releases", 0) for each in accountants):
+        return [Unmatched(NOISE, source, "a privacy budget that is partly spent", nearest)]
+    return [Budget(source, epsilon, delta) for epsilon, delta in sorted(limits)]
 
 
 def _noisy(source: str, multiplier: float, clipping: Clipping) -> Iterator[Demand]:
@@ -102,7 +117,7 @@ def _adaptive(source: str, wrapper: Any) -> Iterator[Demand]:
 
 
 def _dpfedavg(source: str, wrapper: Any) -> Iterator[Demand]:
-    if isinstance(wrapper, find(_STRATEGIES, "DPFedAvgAdaptive")):
+    if isinstance(wrapper, find("DPFedAvgAdaptive")):
         return _adapting(source, wrapper, wrapper.clip_norm, wrapper.clip_norm_target_quantile, wrapper.clip_count_stddev)
     return _noisy(source, wrapper.noise_multiplier, Clipping(source, float(wrapper.clip_norm)))
 

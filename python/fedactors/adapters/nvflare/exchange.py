@@ -18,11 +18,14 @@ class Request:
 
     #: NVFlare's name for the task: train or validate.
     name: str
+    #: Is called when the script first asks for the task, which ends its set-up.
+    begin: Callable[[], None]
     #: Builds the FLModel when the script first receives it.
     open: Callable[[], Any]
     #: Consumes the FLModel that the script sends.
     close: Callable[[Any], None]
     received: Any = None
+    is_begun: bool = False
     is_sent: bool = False
     #: The values passed to tracking writers, by name.
     logged: dict[str, list[float]] = field(default_factory=dict)
@@ -82,7 +85,12 @@ class Exchange:
             self._outcomes.put(None)
             request = self._requests.get()
             self._request, self.is_closed = request or self._request, request is None
-        return None if self.is_closed else self.request
+        if self.is_closed:
+            return None
+        if not self.request.is_begun:
+            self.request.is_begun = True
+            self.request.begin()
+        return self.request
 
     def _run(self) -> None:
         outcome: BaseException | None = None

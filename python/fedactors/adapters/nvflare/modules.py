@@ -8,6 +8,7 @@ import importlib.util
 import sys
 from typing import Any
 
+from .._errors import AdapterError
 from . import api, tracking, types
 
 _CONTENTS: dict[str, dict[str, Any]] = {
@@ -34,6 +35,12 @@ def install() -> Any:
             functions, FLModel=types.FLModel, ParamsType=types.ParamsType, AnalyticsDataType=types.AnalyticsDataType
         )
     client = importlib.import_module("nvflare.client")
+    for name in ("init", "is_running", "receive", "send"):
+        if getattr(client, name, None) is not getattr(api, name):
+            raise AdapterError(
+                f"the installed nvflare does not take {name} from nvflare.client.api, so FedActors cannot replace it. Remove "
+                "nvflare, which the adapter does not need, or install an earlier release"
+            )
     vars(client).update(api=api, tracking=tracking)
     return client
 

@@ -11,7 +11,7 @@ from typing import Any, Callable, Mapping
 from ... import _session as session
 from ..._errors import ShareableError, warn_once
 from ..._evaluation import AssumedCount
-from ..._frameworks import seed_all, seed_task
+from ..._generators import seed_set_up, seed_task
 from .. import _record
 from .._errors import AdapterError, missing_module, not_carried_over
 from .._first_round import RoundWatch, as_first, begin_again
@@ -150,7 +150,6 @@ class Script:
         answers: list[tuple[float | None, dict[str, float]]] = []
 
         def receive() -> Any:
-            seed_task(turn.seed)
             meta = {**api.system_info(), **copy.deepcopy(session.settings)}
             meta.update(start_round=0, current_round=turn.round - 1, total_rounds=turn.rounds)
             model = self._flare.FLModel(params=self._params(), current_round=turn.round - 1, total_rounds=turn.rounds, meta=meta)
@@ -170,8 +169,8 @@ class Script:
             answers.append((weight or None, numbers_of(model.metrics or meta.get(MetaKey.INITIAL_METRICS) or {})))
 
         # Make the script's start-up randomness, such as a data split, the same after a restart.
-        seed_all((session.start["seed"] + session.centre) % 2**32)
-        request = Request(name, receive, send)
+        seed_set_up((session.start["seed"] + session.centre) % 2**32)
+        request = Request(name, lambda: seed_task(turn.seed, trains=name == "train"), receive, send)
         self._exchange.ask(request)
         for key, values in request.logged.items():
             answers[0][1].setdefault(key, statistics.fmean(values))

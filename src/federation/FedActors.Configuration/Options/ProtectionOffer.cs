@@ -52,6 +52,7 @@ internal sealed record ProtectionOffer(int Cohort, int Rounds, double? ClipNorm,
         ["rounds"] = Rounds,
         ["clip_norm"] = ClipNorm,
         ["noise_multiplier"] = Privacy?.NoiseMultiplier,
+        ["epsilon"] = Privacy?.EpsilonMax,
         ["delta"] = Privacy?.Delta,
         ["colluders"] = Masks is null ? null : Math.Max(Masks.ColludersMax, Masks.Threshold - 1),
     };
