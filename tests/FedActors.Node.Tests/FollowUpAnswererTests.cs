@@ -20,6 +20,7 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     private readonly SumRelease _sum = new(SumRelease.AnswerKind, "the answer to a query", needsMasks: false);
     private readonly PeerTransport _transport = new(null!);
     private readonly Queue<Action> _work = new();
+    private readonly SemaphoreSlim _uploadEnded = new(0);
     private readonly SiteLog _log;
     private readonly SiteRun _part;
     private readonly ExitSession _exit;
@@ -41,7 +42,7 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     public async ValueTask DisposeAsync()
     {
         await _exit.DisposeAsync();
-        Array.ForEach<IDisposable>([_part, _log, _transport, _sites, _state], each => each.Dispose());
+        Array.ForEach<IDisposable>([_part, _log, _transport, _sites, _state, _uploadEnded], each => each.Dispose());
     }
 
     [Fact]
@@ -119,7 +120,15 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
         return [7];
     }
 
-    TellResult IInbox<ClientInput>.Tell(ClientInput message) => TellResult.Accepted;
+    TellResult IInbox<ClientInput>.Tell(ClientInput message)
+    {
+        if (message is ClientInput.UploadFailed)
+        {
+            _uploadEnded.Release();
+        }
+
+        return TellResult.Accepted;
+    }
 
     private static TaskKey KeyOf(int round) => new(new(round), 1, 0);
 
@@ -133,6 +142,9 @@ public sealed class FollowUpAnswererTests : IAsyncDisposable, IQueryAnswerer, II
     {
         _sum.IsHistogram = isHistogram;
         _exit.Upload(KeyOf(round), QueryWork.UpdateOf([7]), this);
+
+        // The exit's worker logs the answer, and hands it to a link that has no session.
+        Assert.True(_uploadEnded.Wait(TimeSpan.FromSeconds(30)));
     }
 
     private bool IsAnswered(int round, int queryBytes = 1)

@@ -73,11 +73,8 @@ public sealed class AuditCommandTests : IDisposable
     {
         _site.Log(Release(0, "a", "one"), Release(1, "a", "two"));
         byte[] whole = File.ReadAllBytes(LogFile);
-        using (var buffer = new LogBuffer(LogFile))
-        {
-            buffer.TryAdd(whole, end: 0);
-        }
-
+        File.WriteAllBytes(
+            LogBuffer.PathOf(LogFile), [.. BitConverter.GetBytes(0L), .. BitConverter.GetBytes((long)whole.Length), .. whole]);
         File.WriteAllBytes(LogFile, whole[..20]);
         Says(Verify().Output, "at line 2", "sound");
     }

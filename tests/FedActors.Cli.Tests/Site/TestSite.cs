@@ -78,8 +78,10 @@ internal sealed class TestSite : IDisposable
         using SiteLog log = SiteLog.Open(State);
         foreach (SiteLogEntry entry in entries)
         {
-            log.Write(entry);
+            log.Add(entry);
         }
+
+        log.Flush();
     }
 
     /// <summary>Runs <c>fedactors site</c> with this kit.</summary>

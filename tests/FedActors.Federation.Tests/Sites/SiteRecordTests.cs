@@ -38,52 +38,19 @@ public sealed class SiteRecordTests : IDisposable
         Assert.Equal(["first", "this line of the log cannot be read", "approved by dana: ethics vote 12", "second"], SiteLog.Read(State).Select(entry => entry.Summary));
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void Entries_of_fast_rounds_can_be_read_at_once_and_survive_a_killed_process(int seed)
-    {
-        var random = new Random(seed);
-        List<string> written = [];
-        string killed = _directory["killed"];
-        Directory.CreateDirectory(killed);
-        using SiteLog log = SiteLog.Open(State);
-        for (int round = 1; round <= 400; round++)
-        {
-            written.Add($"{round} {new string('é', random.Next(10) == 0 ? random.Next(LogBuffer.Capacity / 4) : 20)}");
-            log.Write(new SiteLogEntry(Noon, SiteLogEvent.Release, "update", written[^1]) { Round = round });
-            if (random.Next(40) == 0)
-            {
-                Assert.Equal(written, SiteLog.Read(State).Select(entry => entry.Summary));
-
-                // Copy the open files, to get the state that a killed process would leave.
-                Array.ForEach(Directory.GetFiles(State), file => File.Copy(file, Path.Combine(killed, Path.GetFileName(file)), overwrite: true));
-                SiteLog.Open(killed).Dispose();
-                Assert.Equal(written.Count, File.ReadAllLines(SiteLog.PathIn(killed)).Length);
-                Assert.Equal(written, SiteLog.Read(killed).Select(entry => entry.Summary));
-            }
-        }
-
-        log.Flush();
-        Assert.Equal(written.Count, File.ReadAllLines(SiteLog.PathIn(State)).Length);
-    }
-
     [Fact]
-    public void A_process_that_is_killed_while_it_empties_the_buffer_neither_loses_nor_repeats_an_entry()
+    public void The_buffer_of_a_killed_earlier_release_neither_loses_nor_repeats_an_entry()
     {
         string path = SiteLog.PathIn(State);
         Write("first", Noon);
         byte[] line = File.ReadAllBytes(path);
-        using (var buffer = new LogBuffer(path))
-        {
-            Assert.True(buffer.TryAdd([.. line, .. line], end: line.Length));
-        }
-
+        File.WriteAllBytes(LogBuffer.PathOf(path),
+            [.. BitConverter.GetBytes((long)line.Length), .. BitConverter.GetBytes(2L * line.Length), .. line, .. line]);
         File.AppendAllBytes(path, [.. line, .. line[..10]]);
         Write("last", Noon);
 
         Assert.Equal(["first", "first", "first", "last"], SiteLog.Read(State).Select(entry => entry.Summary));
+        Assert.False(File.Exists(LogBuffer.PathOf(path)));
     }
 
     [Theory]

@@ -4,13 +4,18 @@ namespace FedActors.Sites.Exit;
 
 /// <summary>
 /// The per-session part of <see cref="SiteExit"/>, placed between the client actor and its connection. It validates each task
-/// against the run that the site accepted, filters each outgoing message, and logs tasks and messages.
+/// against the run that the site accepted, filters each outgoing message, and logs tasks and messages. A message leaves
+/// from a worker, once its entry is on disk, so the actor never waits for the log.
 /// </summary>
 internal sealed class ExitSession(
     NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
     : IClientPort, IStreamingPort, IInbox<ClientInput>, IFollowUpExit, IAsyncDisposable
 {
     private readonly AnswerSeries _series = new(exit, time);
+    private readonly ExitWorker _worker = new();
+
+    // The steps of uploads that wait for the worker, and have not been cancelled.
+    private readonly HashSet<Outgoing> _waiting = [];
     private volatile ClientMessage.TrainTask? _task;
     private volatile SiteLogEntry? _histograms;
     private volatile string[]? _followUpContents;
@@ -19,10 +24,11 @@ internal sealed class ExitSession(
     private volatile SiteRun? _exact;
 
     // The last logged message of each kind. The client resends messages until they are answered, and repeats are not logged.
+    // Only the worker writes these.
     private (SiteRun? Part, TaskKey Key, string? Reason) _answered;
     private (SiteRun? Part, TaskKey Key, Sha256Digest Body) _uploaded;
     private (SiteRun? Part, TaskKey Key, SecAggStage Stage) _secured;
-    private (SiteRun? Part, long Examples) _greeted;
+    private volatile Greeting? _greeted;
 
     /// <summary>The metrics that the site may disclose in addition to updates, based on the site's row count.</summary>
     public MetricsPolicy Metrics => metrics;
@@ -67,48 +73,54 @@ internal sealed class ExitSession(
     public void Send(AggregatorMessage message)
     {
         AggregatorMessage filtered = Outbound.Of(message, metrics);
-        if (link.CanSend(filtered) && Admitted() is { } part && Record(part, filtered))
+        Outgoing outgoing = Capture(default);
+        if (!link.CanSend(filtered) || Admitted() is not { } part)
+        {
+            return;
+        }
+
+        // A heartbeat whose content is in the log must not wait behind a slow disk.
+        if (filtered is AggregatorMessage.Hello hello && _greeted == new Greeting(part, hello.Examples))
         {
             link.Send(filtered);
+            _worker.Queue(() => exit.Record(null));
+            return;
         }
+
+        _worker.Queue(() =>
+        {
+            if (IsStillAdmitted(part) && Record(part, filtered, outgoing))
+            {
+                link.Send(filtered);
+            }
+        });
     }
 
     public void BeginUpload(TaskKey key, GrowingUpdate update, IInbox<ClientInput> replyTo)
     {
-        SiteLogEntry Entry(SiteRun run) =>
-            exit.Release(run, "message", $"began to send a masked update of {update.Bytes} bytes") with
+        bool RecordBeginning(SiteRun part, Outgoing outgoing) => exit.Record(
+            exit.Release(part, "message", $"began to send a masked update of {update.Bytes} bytes") with
             {
-                Round = key.Round.Value, Masked = true, Noise = FindUpdateNoise(run, hasFigures: update.Metrics is not null),
+                Round = key.Round.Value, Masked = true,
+                Noise = FindUpdateNoise(part, outgoing, hasFigures: update.Metrics is not null),
                 Values = update.Metrics is not { } named ? null
                     : SiteExit.ElementOf(new JsonObject { ["metrics"] = ReleaseText.Of(named) }),
-            };
+            },
+            first: part.PrepareUpdate);
 
-        if (Admitted() is { } part && exit.Record(Entry(part), first: part.PrepareUpdate))
-        {
-            link.BeginUpload(key, update, replyTo);
-        }
+        QueueUploadStep(key, RecordBeginning, () => link.BeginUpload(key, update, replyTo));
     }
 
-    public void OfferEarly(AggregatorMessage.UpdateReady offer)
-    {
-        if (Admitted() is { } part && _uploaded == (part, offer.Key, offer.Note.Body))
-        {
-            link.OfferEarly((AggregatorMessage.UpdateReady)Outbound.Of(offer, metrics));
-        }
-    }
+    public void OfferEarly(AggregatorMessage.UpdateReady offer) => QueueUploadStep(
+        offer.Key, (part, _) => _uploaded == (part, offer.Key, offer.Note.Body),
+        () => link.OfferEarly((AggregatorMessage.UpdateReady)Outbound.Of(offer, metrics)));
 
-    public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
-    {
-        if (Admitted() is { } part && (update.IsHidden || sum is not { NeedsMasks: true })
-            && Record(part, key, Outbound.Of(update.Note, metrics), update))
-        {
-            link.Upload(key, update, replyTo);
-        }
-        else
-        {
-            replyTo.Tell(new ClientInput.UploadFailed(key, "the site has withheld the update"));
-        }
-    }
+    public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo) => QueueUploadStep(
+        key,
+        (part, outgoing) => (update.IsHidden || sum is not { NeedsMasks: true })
+            && Record(part, key, Outbound.Of(update.Note, metrics), update, outgoing),
+        () => link.Upload(key, update, replyTo),
+        withhold: () => replyTo.Tell(new ClientInput.UploadFailed(key, "the site has withheld the update")));
 
     public long[]? Histograms(IQueryAnswerer answerer, ReadOnlyMemory<byte> query)
     {
@@ -132,7 +144,14 @@ internal sealed class ExitSession(
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => link.Fetch(key, model, replyTo);
 
-    public void Cancel(TaskKey key) => link.Cancel(key);
+    public void Cancel(TaskKey key)
+    {
+        lock (_waiting)
+        {
+            _waiting.RemoveWhere(step => step.Key == key);
+            link.Cancel(key);
+        }
+    }
 
     /// <summary>Returns the model if it is still cached from the last task; otherwise null.</summary>
     public ModelVector? Held(Sha256Digest model) => link.Held(model);
@@ -151,6 +170,7 @@ internal sealed class ExitSession(
 
     public async ValueTask DisposeAsync()
     {
+        await _worker.EndAsync();
         await link.DisposeAsync();
         _series.Close();
         exit.Record(null);
@@ -166,8 +186,10 @@ internal sealed class ExitSession(
 
         if (link.Interrupt())
         {
-            exit.Record(exit.Release(gate.Part!, "message", "notified the seed node that the site is leaving, because "
+            // A goodbye has no content, so a withdrawal need not wait for the disk.
+            exit.Note(exit.Release(gate.Part!, "message", "notified the seed node that the site is leaving, because "
                 + (gate.Part!.Setback?.ForOperator ?? "the approval was withdrawn")));
+            _worker.Queue(() => exit.Record(null));
             Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("this site has withdrawn from the run")));
         }
 
@@ -192,8 +214,11 @@ internal sealed class ExitSession(
         const string Reason = $"{TaskRefusal.PolicyPrefix}approval";
         exit.Warn("trouble", $"policy, rule approval: refused the task for round {task.Key.Round}, because {violation}, which "
             + "the site has not accepted.");
-        exit.Record(Request(part, task.Key, "declined", $"the task does not match what the site has accepted: {violation}"));
-        link.Send(new AggregatorMessage.TaskDeclined(task.Key, Reason));
+        string summary = $"the task does not match what the site has accepted: {violation}";
+        if (exit.Record(Request(part, task.Key, "declined", summary, _task)))
+        {
+            link.Send(new AggregatorMessage.TaskDeclined(task.Key, Reason));
+        }
 
         // Reconnect. If the run's description has changed, the next welcome message carries the new digest.
         if (link.Interrupt())
@@ -204,41 +229,70 @@ internal sealed class ExitSession(
         }
     }
 
-    /// <returns>Whether the message may be sent.</returns>
-    private bool Record(SiteRun part, AggregatorMessage message)
+    /// <summary>Runs on the actor's thread. By the time that the worker logs a message, the site may have its next task.</summary>
+    private Outgoing Capture(TaskKey key)
     {
+        _worker.ThrowIfFaulted();
+        return new Outgoing(key, _task, sum?.Values, sum?.Contents, sum is { IsHistogram: true });
+    }
+
+    private bool IsStillAdmitted(SiteRun part) => Admitted() == part;
+
+    /// <param name="record">Logs the step, and returns whether it may be sent.</param>
+    private void QueueUploadStep(TaskKey key, Func<SiteRun, Outgoing, bool> record, Action send, Action? withhold = null)
+    {
+        Outgoing outgoing = Capture(key);
+        SiteRun? part = gate.Part;
+        lock (_waiting)
+        {
+            _waiting.Add(outgoing);
+        }
+
+        _worker.Queue(() =>
+        {
+            bool mayLeave = part is not null && IsStillAdmitted(part) && record(part, outgoing);
+            lock (_waiting)
+            {
+                if (_waiting.Remove(outgoing))
+                {
+                    (mayLeave ? send : withhold)?.Invoke();
+                }
+            }
+        });
+    }
+
+    /// <returns>Whether the message may be sent.</returns>
+    private bool Record(SiteRun part, AggregatorMessage message, Outgoing outgoing)
+    {
+        bool isWritten;
         switch (message)
         {
-            case AggregatorMessage.TaskAccepted accepted when _answered != (part, accepted.Key, null)
-                && sum is not { IsHistogram: true }:
+            case AggregatorMessage.TaskAccepted accepted when _answered != (part, accepted.Key, null) && !outgoing.IsHistogram:
                 _answered = (part, accepted.Key, null);
-                exit.Note(Request(part, accepted.Key, "accepted", sum is null ? "train" : "add up"));
+                exit.Note(Request(part, accepted.Key, "accepted", sum is null ? "train" : "add up", outgoing.Task));
                 return true;
             case AggregatorMessage.TaskDeclined declined when _answered != (part, declined.Key, declined.Reason):
-                _answered = (part, declined.Key, declined.Reason);
+                string sums = declined.OpenedSums is null ? "" : ", with the cohorts of the sums that it would unmask again";
+                isWritten = exit.Record(
+                    Request(part, declined.Key, "declined", $"reported to the seed node: {declined.Reason}{sums}", outgoing.Task));
+                _answered = isWritten ? (part, declined.Key, declined.Reason) : default;
                 if (TaskRefusal.Decode(declined.Reason) is { IsOfPolicy: true })
                 {
                     sum?.Decline();
                 }
 
-                string sums = declined.OpenedSums is null ? "" : ", with the cohorts of the sums that it would unmask again";
-                return exit.Record(
-                    Request(part, declined.Key, "declined", $"reported to the seed node: {declined.Reason}{sums}"));
-            case AggregatorMessage.Hello hello when _greeted != (part, hello.Examples):
-                bool isWritten = exit.Record(exit.Release(part, "presence", ReleaseText.Of(hello)));
-                _greeted = isWritten ? (part, hello.Examples) : default;
                 return isWritten;
-            case AggregatorMessage.Hello:
-                return exit.Record(null);
+            case AggregatorMessage.Hello hello when _greeted != new Greeting(part, hello.Examples):
+                isWritten = exit.Record(exit.Release(part, "presence", ReleaseText.Of(hello)));
+                _greeted = isWritten ? new Greeting(part, hello.Examples) : null;
+                return isWritten;
             case AggregatorMessage.Secured secured when _secured != (part, secured.Key, secured.Reply.Stage):
-                _secured = (part, secured.Key, secured.Reply.Stage);
-                exit.Note(exit.Release(part, "key-exchange", ReleaseText.Of(secured.Reply)) with
-                {
-                    Round = secured.Key.Round.Value,
-                });
-                return true;
+                isWritten = exit.Record(
+                    exit.Release(part, "key-exchange", ReleaseText.Of(secured.Reply)) with { Round = secured.Key.Round.Value });
+                _secured = isWritten ? (part, secured.Key, secured.Reply.Stage) : default;
+                return isWritten;
             case AggregatorMessage.UpdateReady ready:
-                return Record(part, ready.Key, ready.Note, update: null);
+                return Record(part, ready.Key, ready.Note, update: null, outgoing);
             default:
                 return true;
         }
@@ -247,48 +301,49 @@ internal sealed class ExitSession(
     /// <param name="update">
     /// The update, or null if the message carries no update because the update was already sent or is kept at the site.
     /// </param>
-    private bool Record(SiteRun part, TaskKey key, UpdateNote note, LocalUpdate.Ready? update)
+    private bool Record(SiteRun part, TaskKey key, UpdateNote note, LocalUpdate.Ready? update, Outgoing outgoing)
     {
         if (_uploaded == (part, key, note.Body))
         {
             return true;
         }
 
-        JsonNode? values = sum?.Values?.DeepClone();
+        JsonNode? values = outgoing.Values?.DeepClone();
         if ((update?.HiddenMetrics ?? note.Metrics) is { } named)
         {
             (values ??= new JsonObject())["metrics"] = ReleaseText.Of(named);
         }
 
-        string purpose = _task is { Query.Purpose: { Length: > 0 } stated } task && task.Key == key ? $": {stated}" : "";
+        string purpose =
+            outgoing.Task is { Query.Purpose: { Length: > 0 } stated } task && task.Key == key ? $": {stated}" : "";
         SiteLogEntry entry = exit.Release(part, sum?.Kind ?? "update", (sum?.Summary ?? ReleaseText.Of(note)) + purpose) with
         {
             Round = key.Round.Value,
             Bytes = update?.BodyBytes,
             Digest = update is null ? null : note.Body.ToString(),
             Masked = update?.IsHidden,
-            Contents = sum?.Contents,
+            Contents = outgoing.Contents,
             Values = values is null ? null : SiteExit.ElementOf(values),
         };
         bool hasFigures =
             values is not null || note is not { TrainLoss: null, GlobalLoss: null, GlobalAccuracy: null, Score: null };
-        entry = sum is null ? entry with { Noise = FindUpdateNoise(part, hasFigures) } : entry;
+        entry = sum is null ? entry with { Noise = FindUpdateNoise(part, outgoing, hasFigures) } : entry;
         bool Write(SiteLogEntry written) => exit.Record(written, first: part.PrepareUpdate);
-        if (sum is not { IsHistogram: true })
+        if (!outgoing.IsHistogram)
         {
             _series.Close();
         }
 
-        bool isWritten = sum is { IsHistogram: true } ? _series.Record(entry, Write) : Write(entry);
+        bool isWritten = outgoing.IsHistogram ? _series.Record(entry, Write) : Write(entry);
         _uploaded = isWritten ? (part, key, note.Body) : default;
-        _histograms = isWritten && sum is { IsHistogram: true } ? entry with { Summary = sum.Summary } : null;
+        _histograms = isWritten && outgoing.IsHistogram ? entry with { Summary = sum!.Summary } : null;
         FollowUps?.OnSent(key, _histograms is not null);
         return isWritten;
     }
 
     /// <param name="hasFigures">Whether losses or metrics go with the update. No noise covers them.</param>
-    private ReleaseNoise FindUpdateNoise(SiteRun part, bool hasFigures) =>
-        hasFigures || _exact == part ? ReleaseNoise.None : FindNoise(_task);
+    private ReleaseNoise FindUpdateNoise(SiteRun part, Outgoing outgoing, bool hasFigures) =>
+        hasFigures || _exact == part ? ReleaseNoise.None : FindNoise(outgoing.Task);
 
     private static ReleaseNoise FindNoise(ClientMessage.TrainTask? task) => task switch
     {
@@ -297,10 +352,27 @@ internal sealed class ExitSession(
         _ => ReleaseNoise.None,
     };
 
-    private SiteLogEntry Request(SiteRun part, TaskKey key, string decision, string summary) =>
+    private SiteLogEntry Request(SiteRun part, TaskKey key, string decision, string summary, ClientMessage.TrainTask? task) =>
         new(time.GetUtcNow(), SiteLogEvent.Request, "task", summary)
         {
             Run = part.Run, DataSet = part.DataSet, Round = key.Round.Value, Decision = decision,
-            Digest = _task is { } task && task.Key == key ? task.Model.ToString() : null,
+            Digest = task?.Key == key ? task.Model.ToString() : null,
         };
+
+    private sealed record Greeting(SiteRun Part, long Examples);
+
+    /// <summary>What the log says about a message, as it was when the client sent it. Each instance is one step.</summary>
+    private sealed class Outgoing(
+        TaskKey key, ClientMessage.TrainTask? task, JsonNode? values, string[]? contents, bool isHistogram)
+    {
+        public TaskKey Key => key;
+
+        public ClientMessage.TrainTask? Task => task;
+
+        public JsonNode? Values => values;
+
+        public string[]? Contents => contents;
+
+        public bool IsHistogram => isHistogram;
+    }
 }

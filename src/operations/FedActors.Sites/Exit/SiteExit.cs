@@ -126,8 +126,15 @@ internal sealed class SiteExit(
         };
         if (part is not null && told.Flaw is not null && _told != (part.Run, told))
         {
-            _told = (part.Run, told);
-            Record(Release(part, "message", $"reported to the seed node why the site is not taking part: {told.Flaw}"));
+            if (Record(Release(part, "message", $"reported to the seed node why the site is not taking part: {told.Flaw}")))
+            {
+                _told = (part.Run, told);
+            }
+            else if (told.Failure is null)
+            {
+                // The run must not wait for this site. The kind of a failure, such as a full disk, says nothing about rows.
+                told = told with { Flaw = "the site cannot log its reason, and therefore withholds it" };
+            }
         }
 
         return BriefAsync(JsonSerializer.SerializeToUtf8Bytes(told, AgreementJson.Default.SiteDecision), -1, cancellation);
@@ -168,7 +175,7 @@ internal sealed class SiteExit(
             {
                 Values = JsonSerializer.SerializeToElement(told, AgreementJson.Default.SiteTable),
             };
-        bool mayLeave = part.IsAccepted && (table is null || Record(EntryOf(table), isDurable: true));
+        bool mayLeave = part.IsAccepted && (table is null || Record(EntryOf(table)));
         return mayLeave
             ? SendAsync(table!, AgreementJson.Default.SiteTable, cancellation, known) : Task.FromResult<RunBrief?>(null);
     }
@@ -180,7 +187,7 @@ internal sealed class SiteExit(
         WordOffer offer = NewWords.Limit(found, part);
         JsonElement values = JsonSerializer.SerializeToElement(offer, AgreementJson.Default.WordOffer);
         SiteLogEntry entry = Release(part, "columns", "classes and categories that the run lacks") with { Values = values };
-        if (!part.IsAccepted || (_offered != (part.Run, values.GetRawText()) && !Record(entry, isDurable: true)))
+        if (!part.IsAccepted || (_offered != (part.Run, values.GetRawText()) && !Record(entry)))
         {
             return Task.FromResult<RunBrief?>(null);
         }
@@ -294,10 +301,10 @@ internal sealed class SiteExit(
         };
 
     /// <summary>
-    /// Writes an entry, or only flushes the queued entries if the entry is null. Returns false if the log cannot be written, in
-    /// which case nothing may be sent.
+    /// Writes an entry and waits for the disk, or only writes the queued entries if the entry is null. Returns false if the log
+    /// cannot be written, in which case nothing may be sent.
     /// </summary>
-    internal bool Record(SiteLogEntry? entry, bool isDurable = false, Action? first = null)
+    internal bool Record(SiteLogEntry? entry, Action? first = null)
     {
         try
         {
@@ -308,7 +315,7 @@ internal sealed class SiteExit(
             }
             else
             {
-                record.Write(entry, isDurable);
+                record.Write(entry);
             }
 
             return true;

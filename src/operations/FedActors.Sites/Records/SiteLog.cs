@@ -1,46 +1,41 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// A site's append-only audit log of requests, decisions and disclosures. The node writes each entry before it sends the data
-/// that the entry describes. Thread-safe.
+/// A site's append-only audit log of requests, decisions and disclosures. The node flushes each entry to disk before it sends
+/// the data that the entry describes. Thread-safe.
 /// </summary>
 internal sealed class SiteLog : IDisposable
 {
     private const string FileName = "site-log.jsonl";
 
-    // Log entries about rounds are buffered if they arrive within this interval after a write.
-    private const int BurstMilliseconds = 100;
-
     private readonly Lock _gate = new();
     private readonly Stream _file;
-    private readonly LogBuffer? _buffer;
-    private readonly List<SiteLogEntry> _pending = [];
+    private readonly ConcurrentQueue<SiteLogEntry> _pending = [];
     private readonly ArrayBufferWriter<byte> _lines = new(), _entry = new();
     private readonly Utf8JsonWriter _json;
     private Action<SiteLogEntry>? _writing;
+    private IDisk? _disk;
     private Sha256Digest _head;
-    private long _burstEnd;
     private bool _isCutOff, _isDisposed;
 
-    public SiteLog(Stream file, LogBuffer? buffer = null) =>
-        (_file, _buffer, _json) = (file, buffer, new Utf8JsonWriter(_entry, new JsonWriterOptions { SkipValidation = true }));
+    /// <summary>Creates a log that is not on a disk.</summary>
+    public SiteLog(Stream file) =>
+        (_file, _json) = (file, new Utf8JsonWriter(_entry, new JsonWriterOptions { SkipValidation = true }));
 
     /// <summary>Opens the log in a node's state directory. The calling process must hold the directory's lock.</summary>
     /// <param name="writing">Gets each entry of <see cref="Write"/> first, one at a time. It may throw to prevent it.</param>
-    public static SiteLog Open(string state, Action<SiteLogEntry>? writing = null)
+    public static SiteLog Open(string state, Action<SiteLogEntry>? writing = null, IDisk? disk = null)
     {
         string path = PathIn(state);
-        FileStream file = JsonLines.OpenForAppend(path, LogBuffer.Read(path));
-        Sha256Digest head = HashChain.HeadOf(path);
-        try
+        disk ??= LocalDisk.Instance;
+        FileStream file = JsonLines.OpenForAppend(path, LogBuffer.Read(path), disk);
+        if (File.Exists(LogBuffer.PathOf(path)))
         {
-            return new(file, new LogBuffer(path)) { _head = head, _writing = writing };
+            disk.Flush(file);
+            File.Delete(LogBuffer.PathOf(path));
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            // Some file systems do not support memory mapping. Entries are then written directly to the log.
-            return new(file) { _head = head, _writing = writing };
-        }
+
+        return new(file) { _head = HashChain.HeadOf(path), _writing = writing, _disk = disk };
     }
 
     public static string PathIn(string state) => Path.Combine(state, FileName);
@@ -72,39 +67,30 @@ internal sealed class SiteLog : IDisposable
     /// <summary>
     /// Queues an entry that does not describe a disclosure. The next <see cref="Write"/> or <see cref="Flush"/> writes it.
     /// </summary>
-    public void Add(SiteLogEntry entry)
-    {
-        lock (_gate)
-        {
-            _pending.Add(entry);
-        }
-    }
+    public void Add(SiteLogEntry entry) => _pending.Enqueue(entry);
 
-    /// <summary>Writes an entry immediately.</summary>
-    /// <param name="isDurable">Whether the entry must survive a power failure. Every entry survives a process crash.</param>
-    /// <exception cref="IOException">The entry was not written, so the data that it describes must not be sent.</exception>
-    public void Write(SiteLogEntry entry, bool isDurable = false)
+    /// <summary>Writes an entry, and blocks until it is on disk. An actor must leave this to a worker.</summary>
+    /// <exception cref="IOException">The entry is not on disk, so the data that it describes must not be sent.</exception>
+    public void Write(SiteLogEntry entry)
     {
         lock (_gate)
         {
             _writing?.Invoke(entry);
-            _pending.Add(entry);
-            WritePending(mayBuffer: !isDurable && entry.Round is not null && Environment.TickCount64 < _burstEnd);
-            if (isDurable)
-            {
-                (_file as FileStream)?.Flush(flushToDisk: true);
-            }
+            _pending.Enqueue(entry);
+            WritePending();
+            _disk?.Flush(_file);
         }
     }
 
+    /// <summary>Writes the queued entries, which then survive a crash of the process.</summary>
     /// <exception cref="IOException">The entries were not written.</exception>
     public void Flush()
     {
         lock (_gate)
         {
-            if (_pending.Count > 0 || (_buffer is { IsEmpty: false } && !_isDisposed))
+            if (!_pending.IsEmpty)
             {
-                WritePending(mayBuffer: false);
+                WritePending();
             }
         }
     }
@@ -113,30 +99,17 @@ internal sealed class SiteLog : IDisposable
     {
         lock (_gate)
         {
-            try
-            {
-                if (!_isDisposed && _buffer is { IsEmpty: false })
-                {
-                    _buffer.MoveTo(_file);
-                }
-            }
-            catch (IOException)
-            {
-                // The entries remain in the buffer file, where readers and the next process find them.
-            }
-
             _isDisposed = true;
-            _buffer?.Dispose();
             _file.Dispose();
         }
     }
 
-    private void WritePending(bool mayBuffer)
+    private void WritePending()
     {
         // The chain advances only if the lines are written.
         Sha256Digest head = _head;
         _lines.ResetWrittenCount();
-        foreach (SiteLogEntry entry in _pending)
+        while (_pending.TryDequeue(out SiteLogEntry? entry))
         {
             _entry.ResetWrittenCount();
             _json.Reset();
@@ -144,23 +117,9 @@ internal sealed class SiteLog : IDisposable
             head = HashChain.Link(head, _entry.WrittenSpan, _lines);
         }
 
-        _pending.Clear();
         if (_isDisposed)
         {
             throw new IOException("the node has closed its site log");
-        }
-
-        if (mayBuffer && _buffer?.TryAdd(_lines.WrittenSpan, _file.Position) == true)
-        {
-            _head = head;
-            return;
-        }
-
-        // Disable buffering until a write to the log has succeeded.
-        _burstEnd = 0;
-        if (_buffer is { IsEmpty: false })
-        {
-            _buffer.MoveTo(_file);
         }
 
         if (_isCutOff)
@@ -170,7 +129,7 @@ internal sealed class SiteLog : IDisposable
 
         _isCutOff = true;
         _file.Write(_lines.WrittenSpan);
-        (_head, _isCutOff, _burstEnd) = (head, false, Environment.TickCount64 + BurstMilliseconds);
+        (_head, _isCutOff) = (head, false);
     }
 
     private static SiteLogEntry EntryOf(Approval decision)
