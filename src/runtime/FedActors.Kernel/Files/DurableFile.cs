@@ -13,7 +13,7 @@ internal static class DurableFile
     /// unchanged.
     /// </summary>
     /// <param name="path">The target path. The temporary file has the same path with <c>.tmp</c> appended.</param>
-    /// <param name="mode">The file permissions; null uses the process's defaults.</param>
+    /// <param name="mode">The permissions of a file that replaces none; see <see cref="StagedFile"/>.</param>
     /// <param name="isDurable">Whether the file must survive a power failure. If false, nothing is flushed.</param>
     public static void Replace(string path, Action<Stream> write, UnixFileMode? mode = null, bool isDurable = true, IDisk? disk = null)
     {

@@ -6,7 +6,7 @@ namespace FedActors.Core.Files;
 [StructLayout(LayoutKind.Explicit, Size = 256)]
 internal partial struct PathStatus
 {
-    private const int CurrentDirectory = -100, FollowLink = 0, KeepLink = 0x100, WantsModeAndOwners = 0x1B;
+    private const int CurrentDirectory = -100, FollowLink = 0, KeepLink = 0x100, EmptyPath = 0x1000, WantsModeAndOwners = 0x1B;
     private const int TypeBits = 0xF000, RegularType = 0x8000, DirectoryType = 0x4000, PermissionBits = 0x1FF;
 
     [FieldOffset(20)]
@@ -17,6 +17,10 @@ internal partial struct PathStatus
 
     [FieldOffset(28)]
     public ushort Mode;
+
+    public readonly bool IsFile => Type == RegularType;
+
+    public readonly UnixFileMode Permissions => (UnixFileMode)(Mode & PermissionBits);
 
     private readonly int Type => Mode & TypeBits;
 
@@ -29,6 +33,10 @@ internal partial struct PathStatus
             : null;
     }
 
+    /// <summary>Examines a file that the caller keeps open. Only for Linux.</summary>
+    public static PathStatus? Find(SafeFileHandle file) =>
+        Statx((int)file.DangerousGetHandle(), "", EmptyPath, WantsModeAndOwners, out PathStatus found) == 0 ? found : null;
+
     /// <summary>Whether the path names a device, a pipe, or an open descriptor such as <c>/dev/stdout</c>.</summary>
     public static bool IsStream(string path)
     {
@@ -38,24 +46,6 @@ internal partial struct PathStatus
             || Find(full, followsLink: true) is { Type: not (RegularType or DirectoryType) };
     }
 
-    /// <summary>Gives a new file the owners and permissions of the one that it will replace, if this process may.</summary>
-    public static void CopyAccess(string replaced, SafeFileHandle file)
-    {
-        // Under another owner, the same permissions could lock out the program that reads the file.
-        if (OperatingSystem.IsLinux() && Find(replaced, followsLink: false) is { Type: RegularType } old
-            && ChangeOwner(file, old.User, old.Group) == 0)
-        {
-            // A file system without permissions refuses this, and has none to lose.
-            _ = ChangeMode(file, old.Mode & PermissionBits);
-        }
-    }
-
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Statx(int directory, string path, int flags, int fields, out PathStatus status);
-
-    [LibraryImport("libc", EntryPoint = "fchown")]
-    private static partial int ChangeOwner(SafeFileHandle file, uint user, uint group);
-
-    [LibraryImport("libc", EntryPoint = "fchmod")]
-    private static partial int ChangeMode(SafeFileHandle file, int mode);
 }

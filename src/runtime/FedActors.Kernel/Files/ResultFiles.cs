@@ -73,7 +73,7 @@ internal sealed partial class ResultFiles : IDisposable
     }
 
     /// <summary>Builds a file. Files are renamed in the order in which they were added, so add the decisive one last.</summary>
-    /// <param name="mode">The permissions; null keeps those of the file that is replaced.</param>
+    /// <param name="mode">The permissions of a file that replaces none; see <see cref="StagedFile"/>.</param>
     /// <returns>The path at which the content can be read until the commit.</returns>
     public string Add(string path, Action<Stream> write, UnixFileMode? mode = null)
     {
@@ -84,11 +84,6 @@ internal sealed partial class ResultFiles : IDisposable
         string temporary = $"{stem}.new-{Path.GetRandomFileName().Remove(8, 1)}.tmp";
         var file = new StagedFile(path, temporary, isStream ? Private : mode, Disk);
         _staged.Add(file);
-        if (mode is null && file.Content is FileStream content)
-        {
-            PathStatus.CopyAccess(path, content.SafeFileHandle);
-        }
-
         write(file.Content);
         file.Close();
 

@@ -22,6 +22,18 @@ internal static class WindowsAccess
     public static void RestrictFolder(string path) => new DirectoryInfo(path).SetAccessControl(
         Restrict(new DirectorySecurity(), InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit));
 
+    /// <summary>Returns the step that gives a new file the access list of the file that it will replace.</summary>
+    public static Action<FileStream> PrepareCopy(string replaced)
+    {
+        byte[] list = new FileInfo(replaced).GetAccessControl(AccessControlSections.Access).GetSecurityDescriptorBinaryForm();
+        return file =>
+        {
+            var security = new FileSecurity();
+            security.SetSecurityDescriptorBinaryForm(list, AccessControlSections.Access);
+            new FileInfo(file.Name).SetAccessControl(security);
+        };
+    }
+
     public static bool IsOpenToAllUsers(string file) => new FileInfo(file).GetAccessControl(AccessControlSections.Access)
         .GetAccessRules(includeExplicit: true, includeInherited: true, typeof(SecurityIdentifier)).Cast<FileSystemAccessRule>()
         .Where(rule => rule.AccessControlType == AccessControlType.Allow)
