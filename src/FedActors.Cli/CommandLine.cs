@@ -114,7 +114,7 @@ internal static class CommandLine
             string kind = isOption ? "option" : at.Command.Subcommands.Count > 0 ? "command" : "argument";
             string? meant = at.Command is RootCommand root ? UsualCommands.Find(root, unknown) : null;
             string nearest = (meant ?? Names.Nearest(unknown.Split('=')[0], names)) is { } name ? $" Did you mean {name}?" : "";
-            return $"unknown {kind} '{unknown}'.{nearest} {help}";
+            return $"unknown {kind} '{Passwords.Hide(unknown)}'.{nearest} {help}";
         }
 
         if (at.Command is { Subcommands.Count: > 0, Action: null })

@@ -85,9 +85,30 @@ public sealed class StoreAddressTests
     [InlineData("postgres://fed@db/trials?password=s3cret")]
     [InlineData("postgres://fed:s3cret@db")]
     [InlineData("postgresx://fed:s3cret@db/trials")]
+    [InlineData("postgres://fed:1?s3cret")]
+    [InlineData("postgres://fed@db/trials?PassWord=a@b/c?s3cret")]
+    [InlineData("postgres:/fed:s3cret@db/trials")]
+    [InlineData("Host=db;Username=fed;Pwd=s3cret")]
     public void Password_is_never_shown(string text)
     {
         Assert.DoesNotContain("s3cret", Assert.Throws<MalformedInputException>(() => StoreAddress.Parse(text)).Message);
         Assert.DoesNotContain("s3cret", StoreAddress.Parse("postgres://fed:s3cret@db/trials").ToString());
     }
+
+    [Fact]
+    public void A_password_with_any_two_special_characters_is_read_whole_and_never_shown()
+    {
+        const string Special = "?/@:#&=,;[]\\\"' %+";
+        Assert.All(Special.SelectMany(first => Special.Select(second => $"12{first}QQ{second}ZZ")), password =>
+        {
+            var read = Assert.IsType<StoreAddress.Postgres>(StoreAddress.Parse($"postgres://fed:{password}@db/trials?schema=a"));
+            Assert.Equal((password, "postgres://fed@db:5432/trials?schema=a"), (read.Password, $"{read}"));
+            Assert.All(["db", "db:x/trials", "db/trials?other=1"], rest => Assert.DoesNotMatch("12|QQ|ZZ",
+                Assert.Throws<MalformedInputException>(() => StoreAddress.Parse($"postgres://fed:{password}@{rest}")).Message));
+        });
+    }
+
+    [Fact]
+    public void A_user_in_the_settings_may_have_an_at_sign() => Assert.Equal(
+        "anna@ward", Assert.IsType<StoreAddress.Postgres>(StoreAddress.Parse("postgres://db:5432/trials?user=anna@ward")).User);
 }

@@ -95,7 +95,8 @@ internal static class Options
         {
             foreach (Token token in result.Tokens.Where(token => token.Value.IndexOf('=') < 1))
             {
-                result.AddError($"--set is '{token.Value}'; expected path=value, for example run.cohort=20.");
+                result.AddError(
+                    $"--set is '{Passwords.Hide(token.Value)}'; expected path=value, for example run.cohort=20.");
             }
         });
         return option;

@@ -27,7 +27,8 @@ internal static class DatasetCommand
             return manifest;
         }
 
-        return manifest.At(mirror) ?? throw new UsageException($"--from is '{mirror}'; expected an http or https address.");
+        return manifest.At(mirror) ?? throw new UsageException(
+            $"--from is '{LoginAddress.Quote(mirror)}'; expected an http or https address.");
     }
 
     private static int Fetch(DatasetManifest manifest, string directory) => Session.Interruptible(stop =>

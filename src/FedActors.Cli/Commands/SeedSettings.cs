@@ -24,7 +24,8 @@ internal static class SeedSettings
             return null;
         }
 
-        Uri uri = SeedUri.Parse(url) ?? throw new UsageException($"--advertise is '{url}'; expected {SeedUri.Rule}.");
+        Uri uri = SeedUri.Parse(url)
+            ?? throw new UsageException($"--advertise is '{LoginAddress.Quote(url)}'; expected {SeedUri.Rule}.");
         string host = uri.IdnHost.Trim('[', ']');
         return order.Hosts.Contains(host, StringComparer.OrdinalIgnoreCase) ? uri.Text()
             : throw new UsageException($"--advertise is {url}, but {host} is not one of the --host values "

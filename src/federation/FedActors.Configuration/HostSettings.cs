@@ -97,7 +97,8 @@ internal static class HostSettings
 
     /// <summary>Returns the normalised form of a seed node's address.</summary>
     private static string Address(ConfigSection section, string name, string written) =>
-        SeedUri.Parse(written)?.Text() ?? throw section.Error(name, $"found \"{written}\"; expected {SeedUri.Rule}.");
+        SeedUri.Parse(written)?.Text()
+        ?? throw section.Error(name, $"found \"{LoginAddress.Quote(written)}\"; expected {SeedUri.Rule}.");
 
     /// <summary>The login is not checked, because people write characters there that a URI must not have.</summary>
     private static bool IsProxyAddress(string written)

@@ -108,7 +108,8 @@ internal static class HoconDocument
     internal static ObjectNode ParseOverride(string assignment, HoconParseOptions options)
     {
         var source = new Source(
-            $"--set {HidePassword(assignment)}", QuoteWindowsPath(assignment), options.BaseDirectory, HasLines: false);
+            $"--set {Passwords.HideInAssignment(assignment)}", QuoteWindowsPath(assignment), options.BaseDirectory,
+            HasLines: false);
         return Parser.RequireObject(new Parser(source, new SourceFiles(options), KeyPath.Root).ParseDocument(), "");
     }
 
@@ -117,19 +118,5 @@ internal static class HoconDocument
         foreach (var assignment in options.Overrides)
             root.MergeOver(ParseOverride(assignment, options));
         return new Resolver(root, options.Environment, options.KeepsUndefined).ResolveRoot();
-    }
-
-    /// <summary>Messages quote an assignment, whose value may be an address of the form SCHEME://USER:PASSWORD@HOST.</summary>
-    private static string HidePassword(string assignment)
-    {
-        // A proxy's address that is refused can have its password anywhere.
-        if (assignment.Split('=', 2) is [var path, _] && path.Contains("proxy", StringComparison.Ordinal))
-        {
-            return $"{path}=***";
-        }
-
-        int scheme = assignment.IndexOf("://", StringComparison.Ordinal), at = assignment.LastIndexOf('@');
-        int colon = assignment.IndexOf(':', scheme + 1);
-        return colon >= 0 && colon < at ? $"{assignment[..colon]}:***{assignment[at..]}" : assignment;
     }
 }

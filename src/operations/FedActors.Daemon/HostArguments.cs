@@ -39,7 +39,7 @@ internal sealed record HostArguments
                 case "--with-parent": parsed = parsed with { EndsWithParent = true }; break;
                 case "--help" or "-h": parsed = parsed with { WantsHelp = true }; break;
                 case var _ when shorthands?.TryGetValue(word, out string? path) == true: given.Add((path, Value())); break;
-                default: throw new ArgumentException($"unknown argument '{word}'; allowed: "
+                default: throw new ArgumentException($"unknown argument '{Passwords.Hide(word)}'; allowed: "
                     + $"{string.Join(", ", (shorthands?.Keys ?? []).Prepend("--config").Prepend("--kit").Append("--set"))}, "
                     + "--with-parent and --help.");
             }
@@ -77,5 +77,6 @@ internal sealed record HostArguments
 
     private static string Setting(string text) => text.IndexOf('=') > 0
         ? text
-        : throw new ArgumentException($"--set is '{text}'; expected path=value, for example run.rounds=20.");
+        : throw new ArgumentException(
+            $"--set is '{Passwords.Hide(text)}'; expected path=value, for example run.rounds=20.");
 }

@@ -15,11 +15,11 @@ internal sealed class PostgresAddressParser(string text, string source)
 
     public StoreAddress.Postgres Parse()
     {
-        (string location, string query) = Split(text[(text.IndexOf("://", StringComparison.Ordinal) + 3)..], '?');
-        (string authority, string path) = Split(location, '/');
-        int at = authority.LastIndexOf('@');
-        string[] login = [.. authority[..Math.Max(at, 0)].Split(':', 2).Select(Uri.UnescapeDataString)];
-        Dictionary<string, string> settings = ParseSettings(query);
+        (string address, string written) = LoginAddress.SplitDatabase(text);
+        string[] login = [.. written.Split(':', 2).Select(Uri.UnescapeDataString)];
+        (string location, string query) = Split(Split(address, "://").After, "?");
+        (string servers, string path) = Split(location, "/");
+        Dictionary<string, string> settings = ParseSettings(query, mayQuote: login is [[_, ..]]);
         string user = settings.GetValueOrDefault("user", login[0]);
         string database = settings.GetValueOrDefault("dbname", Uri.UnescapeDataString(path.Trim('/')));
         if (database.Length == 0 || database.Contains('/') || user.Length == 0)
@@ -28,7 +28,7 @@ internal sealed class PostgresAddressParser(string text, string source)
         }
 
         return new StoreAddress.Postgres(
-            ParseServers(authority[(at + 1)..], settings), database, user, login.ElementAtOrDefault(1),
+            ParseServers(servers, settings), database, user, login.ElementAtOrDefault(1),
             settings.GetValueOrDefault("schema", SchemaDefault))
         {
             NeedsPrimary = settings.GetValueOrDefault("target_session_attrs", "any") != "any",
@@ -86,7 +86,8 @@ internal sealed class PostgresAddressParser(string text, string source)
             ? number : throw Refuse($"cannot be read. {Form}");
     }
 
-    private Dictionary<string, string> ParseSettings(string query)
+    /// <param name="mayQuote">False if the query could be the rest of a password.</param>
+    private Dictionary<string, string> ParseSettings(string query, bool mayQuote)
     {
         var settings = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (string setting in query.Split('&', StringSplitOptions.RemoveEmptyEntries))
@@ -95,13 +96,13 @@ internal sealed class PostgresAddressParser(string text, string source)
             settings[pair[0]] = pair switch
             {
                 ["schema", var name] when IsSchemaName(name) => name,
-                ["schema", var name] => throw new MalformedInputException(
-                    source, $"\"{name}\" is not a valid schema name. Use 1 to 63 characters of a-z, 0-9 and _, not starting "
-                        + "with a digit or pg_."),
+                ["schema", _] => throw Refuse("has a schema that is not a valid schema name. Use 1 to 63 characters of a-z, 0-9 "
+                    + "and _, not starting with a digit or pg_."),
                 ["sslmode", "disable" or "allow" or "prefer" or "require" or "verify-ca" or "verify-full"] => pair[1],
                 ["target_session_attrs", "any" or "read-write" or "primary"] => pair[1],
                 ["host" or "port" or "user" or "dbname", var value] => value,
-                _ => throw Refuse($"has the setting \"{pair[0]}\"; the supported settings are schema=NAME and "
+                _ => throw Refuse((mayQuote ? $"has the setting \"{pair[0]}\"" : "has an unsupported setting")
+                    + "; the supported settings are schema=NAME and "
                     + "sslmode=disable|allow|prefer|require|verify-ca|verify-full, and libpq's host, port, user, dbname and "
                     + "target_session_attrs=any|read-write|primary."),
             };
@@ -110,9 +111,10 @@ internal sealed class PostgresAddressParser(string text, string source)
         return settings;
     }
 
-    private MalformedInputException Refuse(string why) => new(source, $"\"{StoreAddress.WithoutPassword(text)}\" {why}");
+    /// <summary>Does not quote the address, because a malformed one can have its password anywhere.</summary>
+    private MalformedInputException Refuse(string why) => new(source, $"the address {why}");
 
-    private static (string Before, string After) Split(string whole, char separator) =>
+    private static (string Before, string After) Split(string whole, string separator) =>
         whole.Split(separator, 2) is [var before, var after] ? (before, after) : (whole, "");
 
     private static bool IsHere(string host) =>

@@ -69,20 +69,14 @@ internal abstract record StoreAddress
                 : throw new MalformedInputException(source, "\"sqlite:\" does not specify a directory; use sqlite:DIRECTORY.");
         }
 
-        return PostgresSchemes.Any(scheme => text.StartsWith(scheme, StringComparison.Ordinal))
-            ? new PostgresAddressParser(text, source).Parse()
-            : throw new MalformedInputException(
-                source, $"\"{WithoutPassword(text)}\" is not a store address. Use sqlite:DIRECTORY for a store on this machine, "
-                    + "or postgres://user@host:port/database?schema=name for a store that several seed nodes share.");
-    }
+        if (PostgresSchemes.Any(scheme => text.StartsWith(scheme, StringComparison.Ordinal)))
+        {
+            return new PostgresAddressParser(text, source).Parse();
+        }
 
-    public static string WithoutPassword(string text)
-    {
-        // The setting "password" is refused, but its value must not appear in that message.
-        const string Setting = "password=";
-        text = text.IndexOf(Setting, StringComparison.Ordinal) is >= 0 and var start ? $"{text[..start]}{Setting}..." : text;
-        int authority = text.IndexOf("://", StringComparison.Ordinal), at = text.LastIndexOf('@');
-        int colon = authority < 0 ? -1 : text.IndexOf(':', authority + 3);
-        return at > colon && colon > 0 ? string.Concat(text.AsSpan(0, colon), text.AsSpan(at)) : text;
+        // Any other form of address or connection string may hold a password.
+        string shown = text.AsSpan().ContainsAny(":=@") ? "the value" : $"\"{text}\"";
+        throw new MalformedInputException(source, $"{shown} is not a store address. Use sqlite:DIRECTORY for a store on this "
+            + "machine, or postgres://user@host:port/database?schema=name for a store that several seed nodes share.");
     }
 }

@@ -125,6 +125,7 @@ public sealed class MlflowTests
     [Theory]
     [InlineData("file:///srv/mlruns")]
     [InlineData("databricks")]
+    [InlineData("http://localhost:1/rest-of-a-password@127.0.0.1:1")]
     public void An_address_that_is_no_server_is_told_and_nobody_is_asked(string address)
     {
         var said = new List<string>();

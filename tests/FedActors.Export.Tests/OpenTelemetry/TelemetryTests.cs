@@ -83,10 +83,12 @@ public sealed class TelemetryTests
         }
     }
 
-    [Fact]
-    public void That_nobody_listens_at_the_collectors_address_is_said_once()
+    [Theory]
+    [InlineData("", "collector")]
+    [InlineData("olga:secret@", "the details are withheld")]
+    public void That_nobody_listens_at_the_collectors_address_is_said_once(string login, string words)
     {
-        Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT", $"http://127.0.0.1:{FreePorts.Take()}");
+        Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT", $"http://{login}127.0.0.1:{FreePorts.Take()}");
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf");
         Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", "100");
         var lines = new ConcurrentQueue<string>();
@@ -96,7 +98,7 @@ public sealed class TelemetryTests
             Assert.True(SpinWait.SpinUntil(() => !lines.IsEmpty, TimeSpan.FromSeconds(60)));
         }
 
-        Assert.Contains("collector", Assert.Single(lines), StringComparison.Ordinal);
+        Assert.Contains(words, Assert.Single(lines), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -236,6 +236,7 @@ public sealed class SqlSettingsTests
     [InlineData("postgresql", "Pasword=Hunter2;Hunter2=1")]
     [InlineData("postgresql", "jdbc:postgresql://u:Hunter2@/d?sslmode=require")]
     [InlineData("postgresql", "Port=Hunter2")]
+    [InlineData("postgresql", "postgresql://u:1/Hunter2#?@127.0.0.1:port/d")]
     [InlineData("sqlite", "Data Source=absent/ward.db;Password=Hunter2")]
     [InlineData("odbc", "Driver=Hunter2;PWD=Hunter2")]
     public void A_password_is_in_no_error_and_no_effective_configuration(string driver, string connection)
@@ -245,6 +246,23 @@ public sealed class SqlSettingsTests
 
         Assert.DoesNotContain("hunter2", $"{error} {EffectiveConfiguration.Json(run)} {run.Data}", StringComparison.OrdinalIgnoreCase);
         Assert.Equal(run.Configuration, Texts.Options(EffectiveConfiguration.Json(run)).Configuration);
+    }
+
+    [Theory]
+    [InlineData("DSN=ward;PWD={QQ;ZZ=}}XX};UID=reader")]
+    [InlineData("Password=\"QQ;ZZ=\"\"XX\";Database=ward;Username=reader")]
+    public void A_driver_cannot_quote_a_piece_of_a_password(string connection) => Assert.Equal(
+        "ward, reader: *** *** ***", FedActors.Data.Sql.SqlConnections.WithoutSecrets("ward, reader: QQ ZZ XX", connection));
+
+    [Fact]
+    public void An_address_keeps_a_password_with_special_characters_whole()
+    {
+        FederationOptions run = Texts.Options(
+            $"data {{ source = sql, sql {{ driver = postgresql, connection = \"postgres://u:1/a?b#c@d@db/ward\", {Query} }} }}");
+        using System.Data.Common.DbConnection connection = FedActors.Data.Sql.SqlConnections.Create(run.Data.Sql);
+        var read = new NpgsqlConnectionStringBuilder(connection.ConnectionString);
+
+        Assert.Equal(("db", "ward", "1/a?b#c@d"), (read.Host, read.Database, read.Password));
     }
 
     [Theory]

@@ -1,10 +1,11 @@
 namespace FedActors.Hocon.Syntax;
 
-/// <summary>Shortens configuration text for error messages, and makes control characters visible.</summary>
+/// <summary>Shortens configuration text for error messages, hides passwords, and makes control characters visible.</summary>
 internal static class Excerpt
 {
     public static string Of(string text, int lengthMax)
     {
+        text = Passwords.Hide(text);
         var end = Math.Min(text.Length, lengthMax);
         // Do not split a surrogate pair, which would be shown as a question mark.
         if (end < text.Length && char.IsHighSurrogate(text[end - 1]))

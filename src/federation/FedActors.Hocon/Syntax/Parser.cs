@@ -30,6 +30,23 @@ internal sealed class Parser
     /// <summary>Parses the whole source: an object, with or without braces, or a list.</summary>
     public Node ParseDocument()
     {
+        try
+        {
+            return ParseRoot();
+        }
+        catch (HoconException error) when (error.Origin.File == _source.Name && Passwords.MayBeIn(LineOf(error.Origin)))
+        {
+            // A quote or a backslash in a password breaks it into tokens, any of which the message might show.
+            throw new HoconException(error.Origin, "", "found an error in a line that may hold a password, so no part of it is "
+                + "shown. Put the whole value in double quotes, and within them write \\\\ for a backslash and \\\" for a quote.");
+        }
+    }
+
+    private string LineOf(HoconOrigin origin) =>
+        _source.HasLines ? _source.Text.Split('\n').ElementAtOrDefault(origin.Line - 1) ?? "" : _source.Text;
+
+    private Node ParseRoot()
+    {
         Advance();
         var origin = _token.Origin;
         SkipNewlines();

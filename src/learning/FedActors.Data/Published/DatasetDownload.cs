@@ -134,7 +134,8 @@ internal sealed class DatasetDownload(HttpClient client, TimeProvider time)
                 if (attempt == TriesMax)
                 {
                     throw new MalformedInputException($"{address}", $"the download failed after {TriesMax} attempts; the last "
-                        + $"error was: {e.Message} {part.Length} bytes are kept in {part.Path}; run the command again to "
+                        + $"error was: {LoginAddress.HideIn(e.Message)} "
+                        + $"{part.Length} bytes are kept in {part.Path}; run the command again to "
                         + "continue.");
                 }
 

@@ -1,12 +1,13 @@
 using System.Data.Common;
 using System.Data.Odbc;
+using System.Text.RegularExpressions;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
 namespace FedActors.Data.Sql;
 
 /// <summary>Creates the database connection for a SQL source, and keeps the credentials out of error messages.</summary>
-internal static class SqlConnections
+internal static partial class SqlConnections
 {
     private static readonly string[] SecretKeys = ["pass", "pwd", "psw", "secret", "token", "key"];
 
@@ -67,10 +68,15 @@ internal static class SqlConnections
     /// <summary>Removes the connection string and its secrets from a driver's message.</summary>
     public static string WithoutSecrets(string message, string connection)
     {
-        IEnumerable<string> secrets = connection.Split(';').Select(pair => pair.Split('=', 2))
-            .Where(pair => pair.Length == 1 || SecretKeys.Any(key => pair[0].Contains(key, StringComparison.OrdinalIgnoreCase)))
-            .Select(pair => pair[^1].Trim(' ', '"', '\'', '{', '}'));
-        return secrets.Prepend(connection).Where(secret => secret.Length > 0)
+        IEnumerable<string> values =
+            from setting in Setting().Matches(connection)
+            let key = setting.Groups["key"].Value
+            where key.Length == 0 || SecretKeys.Any(secret => key.Contains(secret, StringComparison.OrdinalIgnoreCase))
+            select setting.Groups["value"].Value.Trim(' ', '"', '\'', '{', '}');
+
+        // A driver that knows no quotes takes the pieces of a password for settings.
+        return values.SelectMany(value => value.Split(';', '=', '"', '\'', '{', '}').Append(value)).Append(connection)
+            .Where(secret => secret.Length > 0).OrderByDescending(secret => secret.Length)
             .Aggregate(message, (text, secret) => text.Replace(secret, "***", StringComparison.Ordinal));
     }
 
@@ -92,7 +98,7 @@ internal static class SqlConnections
     private static NpgsqlConnection Postgres(string text)
     {
         bool isAddress = text.StartsWith("postgres://", StringComparison.Ordinal) || text.StartsWith("postgresql://", StringComparison.Ordinal);
-        NpgsqlConnectionStringBuilder builder = isAddress ? OfAddress(new Uri(text)) : new(text);
+        NpgsqlConnectionStringBuilder builder = isAddress ? OfAddress(text) : new(text);
         if (!text.Contains("gss", StringComparison.OrdinalIgnoreCase))
         {
             // Disable GSS encryption, because attempting it prints an error on machines without Kerberos.
@@ -103,9 +109,11 @@ internal static class SqlConnections
         return new NpgsqlConnection(builder.ConnectionString);
     }
 
-    private static NpgsqlConnectionStringBuilder OfAddress(Uri address)
+    private static NpgsqlConnectionStringBuilder OfAddress(string text)
     {
-        string?[] user = [.. address.UserInfo.Split(':', 2).Select(part => part.Length == 0 ? null : Uri.UnescapeDataString(part))];
+        (string place, string login) = LoginAddress.SplitDatabase(text);
+        var address = new Uri(place);
+        string?[] user = [.. login.Split(':', 2).Select(part => part.Length == 0 ? null : Uri.UnescapeDataString(part))];
         var builder = new NpgsqlConnectionStringBuilder
         {
             Host = address.IdnHost, Port = address.Port > 0 ? address.Port : NpgsqlConnection.DefaultPort, Username = user[0],
@@ -128,4 +136,8 @@ internal static class SqlConnections
         (builder.DataSource, builder.Mode, builder.Pooling) = (isPath ? Path.Combine(directory, builder.DataSource) : builder.DataSource, SqliteOpenMode.ReadOnly, false);
         return new SqliteConnection(builder.ConnectionString);
     }
+
+    // A value in quotes or braces can have semicolons, and doubles its closing character.
+    [GeneratedRegex("""(?<key>[^=;]*=)?\s*(?<value>("([^"]|"")*"|'([^']|'')*'|\{([^}]|\}\})*\})?[^;]*)""")]
+    private static partial Regex Setting();
 }

@@ -103,7 +103,7 @@ internal sealed class MlflowServer(MlflowSettings settings) : IDisposable
         }
         catch (HttpRequestException error)
         {
-            string cause = error.GetBaseException().Message.TrimEnd('.');
+            string cause = Core.LoginAddress.HideIn(error.GetBaseException().Message).TrimEnd('.');
             throw new IOException(error.HttpRequestError switch
             {
                 HttpRequestError.SecureConnectionError => $"{cause}. To trust a private certificate authority, set "

@@ -5,7 +5,8 @@ namespace FedActors.Export.OpenTelemetry;
 /// <summary>
 /// Logs the first failure to export to a collector. OpenTelemetry reports such failures only to event listeners.
 /// </summary>
-internal sealed class CollectorFailureLog(ILogger log) : EventListener
+/// <param name="hasLogin">Whether a collector's address has a login, of which the library's reasons can quote any part.</param>
+internal sealed class CollectorFailureLog(ILogger log, bool hasLogin) : EventListener
 {
     private int _isSaid;
 
@@ -22,7 +23,8 @@ internal sealed class CollectorFailureLog(ILogger log) : EventListener
         if (Interlocked.Exchange(ref _isSaid, 1) == 0)
         {
             // The last payload item is an exception with its stack trace; keep its first line.
-            string reason = $"{eventData.Payload?.LastOrDefault()}".Split('\n')[0].Trim();
+            string reason = hasLogin ? $"{eventData.EventName}; the details are withheld, because the address has a login"
+                : Core.LoginAddress.HideIn($"{eventData.Payload?.LastOrDefault()}".Split('\n')[0].Trim());
             log.Event(LogLevel.Warning, "export-trouble", $"Export to the OpenTelemetry collector failed: {reason}. The run is "
                 + "not affected", ("reason", reason));
         }

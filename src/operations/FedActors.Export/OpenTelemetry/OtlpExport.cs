@@ -20,9 +20,9 @@ internal sealed class OtlpExport : IDisposable
     private readonly Action<LogEntry>? _copy;
     private readonly CollectorFailureLog? _trouble;
 
-    private OtlpExport(Action<ResourceBuilder> process, bool traces, bool metrics, bool logs, HostLog? log)
+    private OtlpExport(Action<ResourceBuilder> process, bool traces, bool metrics, bool logs, HostLog? log, bool hasLogin)
     {
-        _trouble = log is null ? null : new CollectorFailureLog(log);
+        _trouble = log is null ? null : new CollectorFailureLog(log, hasLogin);
 
         // UseOtlpExporter is the only API that reads the per-signal environment variables. It always exports traces, metrics
         // and logs, so a signal is disabled by registering no source for it.
@@ -47,9 +47,10 @@ internal sealed class OtlpExport : IDisposable
         log!.Copy += _copy;
     }
 
-    public static OtlpExport Start(string service, string instance, bool traces, bool metrics, bool logs, HostLog? log) => new(
+    public static OtlpExport Start(
+        string service, string instance, bool traces, bool metrics, bool logs, HostLog? log, bool hasLogin) => new(
         process => process.Clear().AddService(service, serviceVersion: HostSoftware.Version, autoGenerateServiceInstanceId: false, serviceInstanceId: instance)
-            .AddTelemetrySdk().AddEnvironmentVariableDetector(), traces, metrics, logs, log);
+            .AddTelemetrySdk().AddEnvironmentVariableDetector(), traces, metrics, logs, log, hasLogin);
 
     /// <summary>Flushes pending data, with a timeout in case the collector is unreachable.</summary>
     public void Dispose()

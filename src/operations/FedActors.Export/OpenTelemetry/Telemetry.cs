@@ -22,11 +22,15 @@ internal static class Telemetry
     {
         bool Wants(string signal) => Exports(signal, environment);
         (bool traces, bool metrics, bool logs) = (Wants("TRACES"), Wants("METRICS"), log is not null && Wants("LOGS"));
-        return traces || metrics || logs ? OtlpExport.Start(service, instance(), traces, metrics, logs, log) : null;
+        string[] endpoints = [Endpoint, EndpointOf("TRACES"), EndpointOf("METRICS"), EndpointOf("LOGS")];
+        bool hasLogin = endpoints.Any(name => environment(name)?.Contains('@') == true);
+        return traces || metrics || logs ? OtlpExport.Start(service, instance(), traces, metrics, logs, log, hasLogin) : null;
     }
 
     public static bool IsConfigured(Func<string, string?> environment) =>
         Exports("TRACES", environment) || Exports("METRICS", environment) || Exports("LOGS", environment);
+
+    private static string EndpointOf(string signal) => $"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT";
 
     private static bool Exports(string signal, Func<string, string?> environment)
     {
@@ -34,7 +38,7 @@ internal static class Telemetry
         bool usesOtlp = environment($"OTEL_{signal}_EXPORTER") is not { Length: > 0 } named
             || named.Split(',', StringSplitOptions.TrimEntries).Contains("otlp", StringComparer.OrdinalIgnoreCase);
         bool hasEndpoint =
-            environment(Endpoint) is { Length: > 0 } || environment($"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT") is { Length: > 0 };
+            environment(Endpoint) is { Length: > 0 } || environment(EndpointOf(signal)) is { Length: > 0 };
         return !isOff && usesOtlp && hasEndpoint;
     }
 }

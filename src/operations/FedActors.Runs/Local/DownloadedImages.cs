@@ -45,7 +45,8 @@ internal static class DownloadedImages
         }
 
         return manifest.At(mirror)
-            ?? throw new MalformedInputException("data.idx.mirror", $"found {mirror}; expected an http or https address.");
+            ?? throw new MalformedInputException("data.idx.mirror",
+                $"found {LoginAddress.Quote(mirror)}; expected an http or https address.");
     }
 
     /// <summary>

@@ -102,7 +102,7 @@ internal sealed class RunDirectory
         {
             return StoreAddress.Parse(text, "--store") as StoreAddress.Sqlite
                 ?? throw new UsageException(
-                    $"--store is {text}; a single-process run needs a local store: use sqlite:DIRECTORY.");
+                    $"--store names a PostgreSQL database; a single-process run needs a local store: use sqlite:DIRECTORY.");
         }
         catch (MalformedInputException error)
         {

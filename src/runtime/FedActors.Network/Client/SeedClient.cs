@@ -23,7 +23,8 @@ internal sealed class SeedClient
     {
         _transport = transport;
         Seeds = [.. seeds.Select(seed => SeedUri.Parse(seed)
-            ?? throw new ArgumentException($"'{seed}' is not a valid seed node address; use {SeedUri.Rule}.", nameof(seeds)))];
+            ?? throw new ArgumentException(
+                $"'{LoginAddress.Quote(seed)}' is not a valid seed node address; use {SeedUri.Rule}.", nameof(seeds)))];
         ArgumentOutOfRangeException.ThrowIfZero(Seeds.Count, nameof(seeds));
     }
 

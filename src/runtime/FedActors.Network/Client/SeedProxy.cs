@@ -43,7 +43,7 @@ internal sealed class SeedProxy
 
         if (setting != Environment)
         {
-            (string stated, string user) = SplitLogin(setting);
+            (string stated, string user) = LoginAddress.Split(setting);
             return new SeedProxy(new Uri(stated), user, except: null);
         }
 
@@ -52,7 +52,7 @@ internal sealed class SeedProxy
             return null;
         }
 
-        (string address, string login) = SplitLogin(written.Trim());
+        (string address, string login) = LoginAddress.Split(written.Trim());
         string[] except = (Either("no_proxy") ?? "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
         return new SeedProxy(ParseAddress(address), login, except);
 
@@ -67,14 +67,6 @@ internal sealed class SeedProxy
 
     /// <summary>Whether the connection is meant to use the proxy, but the environment gives no valid address for it.</summary>
     public bool IsInvalidFor(Uri destination) => _address is null && !IsBypassed(destination);
-
-    /// <summary>Takes USER:PASSWORD out of an address, because people write characters there that a URI must not have.</summary>
-    private static (string Address, string Login) SplitLogin(string written)
-    {
-        int scheme = written.IndexOf("://", StringComparison.Ordinal), at = written.LastIndexOf('@');
-        int start = scheme < 0 ? 0 : scheme + "://".Length;
-        return at < start ? (written, "") : (written[..start] + written[(at + 1)..], written[start..at]);
-    }
 
     private static NetworkCredential? ParseLogin(string login)
     {

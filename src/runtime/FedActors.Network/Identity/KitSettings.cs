@@ -32,5 +32,6 @@ internal sealed record KitSettings
     /// <summary>Returns a seed node's address in the canonical form used in configuration files.</summary>
     /// <exception cref="ArgumentException">The text is not a valid address for a seed node.</exception>
     public static string RequireSeed(string address) =>
-        SeedUri.Parse(address)?.Text() ?? throw new ArgumentException($"--seed is '{address}'; expected {SeedUri.Rule}.");
+        SeedUri.Parse(address)?.Text()
+        ?? throw new ArgumentException($"--seed is '{LoginAddress.Quote(address)}'; expected {SeedUri.Rule}.");
 }
