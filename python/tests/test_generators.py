@@ -22,6 +22,8 @@ def show(name, code):
     for _ in range(2):
         reader, writer = os.pipe()
         if os.fork() == 0:
+            # Python gives a fork's generator a new seed.
+            generators.seed_set_up(7)
             names = dict(globals())
             exec(code, names)
             os.write(writer, json.dumps(names["found"]).encode())

@@ -144,7 +144,8 @@ class FlowerDemandTests(unittest.TestCase):
         Protection(protections(("noise",))).check(None, [], list)
 
     def test_a_protection_under_a_new_name_is_refused(self) -> None:
-        self.define("def add_laplace_noise(): ...\nclass SecAggNext: ...\nclass PrivacyBudgetSpent(Exception): ...\nclass Grid: ...")
+        self.define("def add_laplace_noise(): ...\nclass SecAggNext: ...")
+        self.define("class PrivacyBudgetSpent(Exception): ...\nclass Grid: ...")
         self.assertIn("add_laplace_noise asks for differential privacy", self.refusal(self.moved.add_laplace_noise))
         self.assertIn("SecAggNext asks for secure aggregation", self.refusal(self.moved.SecAggNext()))
         Protection(protections()).check(None, [self.moved.PrivacyBudgetSpent, self.moved.Grid()], list)

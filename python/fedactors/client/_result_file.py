@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import errno
+import functools
 import os
 import secrets
 import shutil
@@ -25,8 +26,8 @@ def copy_whole(source: Path, to: Path) -> Path:
     temporary = target.with_name(f"{target.name}.new-{secrets.token_hex(6)[:11]}.tmp")
     try:
         # Nobody else may open the copy before it has its access.
-        mode = 0o600 if target.exists() else 0o666
-        with source.open("rb") as original, open(temporary, "xb", opener=lambda *given: os.open(*given, mode)) as copy:
+        create = functools.partial(os.open, mode=0o600 if target.exists() else 0o666)
+        with source.open("rb") as original, open(temporary, "xb", opener=create) as copy:
             if target.exists():
                 _keep_access(target, temporary)
             shutil.copyfileobj(original, copy)

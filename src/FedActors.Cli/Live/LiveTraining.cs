@@ -84,7 +84,19 @@ internal sealed class LiveTraining(
     private void Save(ClusterConnection connection, RunStatus run)
     {
         string model = Path.Combine(output, ModelName), measured = Path.Combine(output, MeasuredName);
-        Array.ForEach([model, measured], File.Delete);
+        bool isMeasured = run.Committed > 0 && scenario.Run.Privacy?.Mechanism != PrivacyMechanism.Central;
+
+        // An earlier file that this run replaces must stay until then, because the new one gets its access.
+        if (run.Committed == 0)
+        {
+            File.Delete(model);
+        }
+
+        if (!isMeasured)
+        {
+            File.Delete(measured);
+        }
+
         if (run.Committed > 0)
         {
             string tensors = connection.Ask(
@@ -99,7 +111,7 @@ internal sealed class LiveTraining(
             }
         }
 
-        if (run.Committed > 0 && scenario.Run.Privacy?.Mechanism != PrivacyMechanism.Central)
+        if (isMeasured)
         {
             ResultFiles.Write(measured, connection.Ask(client => client.ScenarioAsync(run.RunId)).Settings);
         }

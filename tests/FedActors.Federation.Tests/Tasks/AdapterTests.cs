@@ -208,7 +208,8 @@ public sealed class AdapterTests : IDisposable
             using (task.Processes)
             {
                 var update = new float[3];
-                task.TrainerOf(new(0)).Train(new(1, new(1), new(0), new()), [0, 0, 0], update, TestContext.Current.CancellationToken);
+                task.TrainerOf(new(0)).Train(
+                    new(1, new(1), new(0), new()), [0, 0, 0], update, TestContext.Current.CancellationToken);
                 return update;
             }
         }

@@ -94,9 +94,10 @@ public sealed class OwnLoopTests : LibraryTest
     [InlineData(true)]
     public void Only_a_node_hides_the_random_numbers_of_a_loop(bool isAtNode)
     {
+        string assembly = typeof(Reconstruct).Assembly.Location.Replace('\\', '/');
         FederationOptions options = TabularSettings.Reader.ReadText($$"""
             name = secret, threads = 1, data { source = blobs, centres = 1 }, run.cohort = 1
-            model { kind = module, assembly = "{{typeof(Reconstruct).Assembly.Location.Replace('\\', '/')}}", class = Reconstruct }
+            model { kind = module, assembly = "{{assembly}}", class = Reconstruct }
             """, "run.conf");
         FederatedTask task = FederatedTask.Create(options with { Site = isAtNode ? new(0, "north", IsTrial: false) : null });
         using TrainerProcesses? processes = task.Processes;

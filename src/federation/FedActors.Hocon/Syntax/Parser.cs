@@ -38,7 +38,7 @@ internal sealed class Parser
         {
             // A quote or a backslash in a password breaks it into tokens, any of which the message might show.
             throw new HoconException(error.Origin, "", "found an error in a line that may hold a password, so no part of it is "
-                + "shown. Put the whole value in double quotes, and within them write \\\\ for a backslash and \\\" for a quote.");
+                + "shown. Put the whole value in double quotes. In them, write \\\\ for a backslash and \\\" for a quote.");
         }
     }
 

@@ -16,9 +16,9 @@ internal static partial class Passwords
     public static string HideInAssignment(string assignment)
     {
         // These values can have their password anywhere, if they are refused.
-        bool isSecret = assignment.Split('=', 2) is [var path, _]
-            && (path.Contains("proxy", StringComparison.Ordinal) || path.TrimEnd().EndsWith("connection", StringComparison.Ordinal));
-        return isSecret ? $"{assignment[..assignment.IndexOf('=')]}=***" : Hide(assignment);
+        string path = assignment.Split('=')[0].TrimEnd();
+        bool isSecret = path.Contains("proxy", StringComparison.Ordinal) || path.EndsWith("connection", StringComparison.Ordinal);
+        return isSecret ? $"{Hide(path)}=***" : Hide(assignment);
     }
 
     [GeneratedRegex(@"(?<before>://[^:/\s]*:).*@|(?<before>\w:)[^\s""/].*@|(?<before>(password|passwd|pwd|psw)\s*=)",

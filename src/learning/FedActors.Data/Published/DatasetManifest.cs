@@ -19,8 +19,9 @@ internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyLi
     /// Returns a copy of the manifest that points to a mirror, or null if the mirror's address is not an HTTP or HTTPS URL.
     /// </summary>
     /// <remarks>No request sends a login, and messages quote the address, so the login is left out.</remarks>
-    public DatasetManifest? At(string mirror) => LoginAddress.ParseWeb(mirror.EndsWith('/') ? mirror : $"{mirror}/") is { } address
-        ? this with { BaseAddress = new UriBuilder(address) { UserName = "", Password = "" }.Uri } : null;
+    public DatasetManifest? At(string mirror) =>
+        LoginAddress.ParseWeb(mirror.EndsWith('/') ? mirror : $"{mirror}/") is { } address
+            ? this with { BaseAddress = new UriBuilder(address) { UserName = "", Password = "" }.Uri } : null;
 
     private static DatasetFile Idx(string name, long length, string digest) => new(name, length, Sha256Digest.Parse(digest));
 }

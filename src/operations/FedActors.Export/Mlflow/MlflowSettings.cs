@@ -26,10 +26,12 @@ internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Cre
 
         if (Core.LoginAddress.ParseWeb(written) is not { } server)
         {
+            string advice =
+                written.Contains('@') ? ". Put a password into MLFLOW_TRACKING_PASSWORD, and write any other @ as %40" : "";
+
             // The address may contain a password, so the warning does not include it.
             say("This run will not be exported to MLflow: MLFLOW_TRACKING_URI must be an http or https address, for example "
-                + "http://127.0.0.1:5000" + (written.Contains('@') ? ". Put a password into MLFLOW_TRACKING_PASSWORD, and write any "
-                    + "other @ as %40" : ""));
+                + $"http://127.0.0.1:5000{advice}");
             return null;
         }
 

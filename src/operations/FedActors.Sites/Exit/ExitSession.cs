@@ -229,7 +229,7 @@ internal sealed class ExitSession(
         }
     }
 
-    /// <summary>Runs on the actor's thread. By the time that the worker logs a message, the site may have its next task.</summary>
+    /// <summary>Runs on the actor's thread. When the worker logs a message, the site may have its next task.</summary>
     private Outgoing Capture(TaskKey key)
     {
         _worker.ThrowIfFaulted();
@@ -273,8 +273,8 @@ internal sealed class ExitSession(
                 return true;
             case AggregatorMessage.TaskDeclined declined when _answered != (part, declined.Key, declined.Reason):
                 string sums = declined.OpenedSums is null ? "" : ", with the cohorts of the sums that it would unmask again";
-                isWritten = exit.Record(
-                    Request(part, declined.Key, "declined", $"reported to the seed node: {declined.Reason}{sums}", outgoing.Task));
+                string summary = $"reported to the seed node: {declined.Reason}{sums}";
+                isWritten = exit.Record(Request(part, declined.Key, "declined", summary, outgoing.Task));
                 _answered = isWritten ? (part, declined.Key, declined.Reason) : default;
                 if (TaskRefusal.Decode(declined.Reason) is { IsOfPolicy: true })
                 {

@@ -12,7 +12,7 @@ internal sealed class StagedFile : IDisposable
     /// The permissions of a new file; null uses the process's defaults. A file that replaces another gets that file's access,
     /// unless it is private and the other is open to everybody.
     /// </param>
-    /// <exception cref="IOException">The file cannot be created, or cannot get the access of the one it would replace.</exception>
+    /// <exception cref="IOException">The file cannot be created, or cannot get the access of the old one.</exception>
     public StagedFile(string path, string temporary, UnixFileMode? mode, IDisk disk)
     {
         (Path, Temporary, _disk) = (path, temporary, disk);
@@ -67,7 +67,7 @@ internal sealed class StagedFile : IDisposable
         }
     }
 
-    /// <summary>Returns the step that gives a file the access of the one at this path; null if there is nothing to keep.</summary>
+    /// <summary>Returns the step that gives a file the access of the one at this path; null if there is none.</summary>
     private static Action<FileStream>? FindAccess(string path, bool isSecret)
     {
         if (OperatingSystem.IsLinux())
