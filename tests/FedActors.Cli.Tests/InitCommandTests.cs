@@ -83,7 +83,7 @@ public sealed class InitCommandTests : IDisposable
 
         Assert.Contains("save it as study/kits/b/data.csv", init.Output, StringComparison.Ordinal);
         Assert.Contains("have approved the project own-files", init.Output, StringComparison.Ordinal);
-        Assert.Equal(["approved Record", ""], ((string[])["a", "b"]).Select(site => string.Concat(
+        Assert.Equal(["approved HoldBack", ""], ((string[])["a", "b"]).Select(site => string.Concat(
             SiteRecords.Read(_directory[$"study/kits/{site}/node.conf"], []).Requests()
                 .Select(request => $"{request.State} {request.Project!.CloseQuestions}"))));
         Assert.Contains("site b: the table", up.Errors, StringComparison.Ordinal);

@@ -36,6 +36,20 @@ public sealed class ProjectFileTests
     public void A_mistake_gets_its_fix(string setting, string fix) =>
         Assert.Contains(fix, Assert.Throws<HoconException>(() => Read(setting)).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("by the person who holds them", "HoldBack")]
+    [InlineData("by their holder", "Record")]
+    public void Only_the_project_that_an_earlier_init_wrote_is_narrowed_and_its_approval_still_covers_it(string end, string rule)
+    {
+        Project stored = Read("name = own-files, close-questions = record, "
+            + $"purpose = \"Any study of the files that were given to fedactors init, {end}\"");
+
+        Project signed = OwnFilesProject.Narrow(stored);
+
+        Assert.Equal(rule, $"{signed.CloseQuestions}");
+        Assert.True(stored.Covers(signed));
+    }
+
     private static Project Read(string more) => ProjectFile.Read(
         new ConfigSection(HoconDocument.ParseText(Complete + more, "heart.conf")),
         person => person == "anna" ? new string('a', 64) : null);

@@ -3,11 +3,15 @@ using FedActors.Core.Projects;
 namespace FedActors.Cli.Local;
 
 /// <summary>
-/// The default project of <c>init</c>. One person already holds the given files, so exact answers disclose nothing new.
+/// The default project of <c>init</c>. One person already holds the given files, so their runs need no approval. Others may read
+/// the results, so the sites still hold rows back from a close question.
 /// </summary>
 internal static class InitProject
 {
-    private const string Name = "own-files";
+    /// <summary>Says the same as <see cref="Notice"/> in one line.</summary>
+    public const string Summary = "Your runs need no approval, and your code needs no review.";
+
+    private const string Name = OwnFilesProject.Name;
     private const int Years = 5;
 
     public static string FileOf(LocalFederation federation) => Path.Combine(federation.OperatorKit, RunSigner.DefaultFile);
@@ -15,15 +19,10 @@ internal static class InitProject
     public static string Notice(DataSetRules rules, bool isConfined) =>
         $"Because you hold these data, their sites have approved the project {Name}" + (rules.RequiresPrivacy
             ? ". They still require differential privacy in every run."
-            : ": runs that you start get exact answers, and close questions are only logged. "
-                + $"A run with project = {Project.None} holds back rows instead.")
+            : ". They still hold back a few rows if two results would otherwise reveal a person.")
         + $" The sites also trust you with code: what you send {(isConfined ? "runs in their sandbox without" : "needs no")} "
         + "review, until "
         + $"`fedactors site distrust {Name}`.";
-
-    /// <summary>Says the same as <see cref="Notice"/> in one line.</summary>
-    public static string Summarise(DataSetRules rules) =>
-        $"Your runs need no approval{(rules.RequiresPrivacy ? "" : " and get exact answers")}, and your code needs no review.";
 
     /// <summary>Returns the sites that still trust the operator with code.</summary>
     public static IEnumerable<SiteRecords> Trusting(LocalFederation federation)
@@ -44,12 +43,11 @@ internal static class InitProject
         ResultFiles.Write(FileOf(federation), $"""
             # After a change, register this file with `fedactors project add`.
             name = {Name}
-            purpose = "Any study of the files that were given to fedactors init, by the person who holds them"
+            purpose = "Any study of the files that were given to fedactors init, by their holder"
             people = [{owner.Name}]
             keys.{owner.Name} = "{owner.Key}"
             sites = all, columns = all, methods = all
             ends = "{DateTime.UtcNow.AddYears(Years):yyyy-MM-dd}"
-            close-questions = record
             # A site that has not approved this project treats its runs as runs without a project.
             optional = true
 

@@ -141,7 +141,7 @@ internal sealed class InitSummary(LocalFederation federation, InitPlan plan, Ini
     {
         string[] consents =
         [
-            .. HasProject ? [InitProject.Summarise(plan.NodeOf(plan.Sites[0]).Rules)] : (string[])[],
+            .. HasProject ? [InitProject.Summary] : (string[])[],
             .. plan.Sites.Any(plan.WritesConsent) ? [ConsentNotice.InBrief] : (string[])[],
         ];
         return consents is [] ? [] :

@@ -71,7 +71,10 @@ internal sealed class RunSigner(SiteKit kit, string? usual)
     }
 
     /// <summary>Returns the projects that the kit may see, after registering its default project if that is missing.</summary>
-    public IReadOnlyList<Project> ListProjects(ClusterConnection cluster)
+    public IReadOnlyList<Project> ListProjects(ClusterConnection cluster) =>
+        [.. ListStored(cluster).Select(OwnFilesProject.Narrow)];
+
+    private IReadOnlyList<Project> ListStored(ClusterConnection cluster)
     {
         IReadOnlyList<Project> known = cluster.AskAny(client => client.ProjectsAsync());
         string file = Path.Combine(kit.Directory, DefaultFile);
