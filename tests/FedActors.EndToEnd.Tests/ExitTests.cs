@@ -51,7 +51,7 @@ public sealed partial class ExitTests
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
         [typeof(SiteStatement)] = "Consents OwnSums Removals Time",
-        [typeof(RowMemory)] = "IsLost IsUnrecognised",
+        [typeof(RowMemory)] = "HeldBackMax IsLost IsUnrecognised",
         [typeof(SiteHoldOut)] = "HasCopies HasGroups IsNeeded",
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",

@@ -61,7 +61,7 @@ internal sealed class CodedRows
             columns[Study.SeriesColumn] = NumberColumn.Wrap(series).Subset(rows);
         }
 
-        (Incomplete, HoldsBack) = (table.AllRows - rows.Length, table.HoldsBack);
+        (Incomplete, HeldBack) = (table.AllRows - rows.Length, table.HeldBack);
         IncompletePeople = table.AllPeople.Repeat ? table.AllPeople.Count(row => Array.BinarySearch(rows, row) < 0) : Incomplete;
         Data = new SiteData(rows.Length, columns)
         {
@@ -84,7 +84,7 @@ internal sealed class CodedRows
 
     public long IncompletePeople { get; }
 
-    public bool HoldsBack { get; }
+    public int HeldBack { get; }
 
     /// <summary>The number of rows with a missing value in each column of the study.</summary>
     public long[] Missing { get; }

@@ -22,6 +22,9 @@ internal static class ParticipantCount
     // and counts 1, and could not answer further queries.
     private const long LeftOut = 1L << 32;
 
+    // The field "holds back" has the bound on a site's rows plus this value. Stored counts can have this value alone.
+    private const long HoldsUnknown = 1;
+
     // The fields that have a count of people, in the order of those counts.
     private static readonly string[] OfPeople = ["analysed", "incomplete", "missing", "analysed by site", "incomplete by site"];
 
@@ -46,7 +49,8 @@ internal static class ParticipantCount
         sum.Integers("analysed by site")[data.Site] = isShown ? data.Rows : Withheld;
         sum.Integers("incomplete by site")[data.Site] = isShown && !Threshold.IsFew(rows.IncompletePeople, data.CellMin)
             ? rows.Incomplete : Withheld;
-        sum.Integers("holds back")[data.Site] = rows.HoldsBack ? 1 : 0;
+        sum.Integers("holds back")[data.Site] =
+            rows.HeldBack == 0 ? 0 : HoldsUnknown + HeldBackRows.Bound(rows.HeldBack, Math.Max(study.CellMin, data.CellMin));
 
         int cellMin = data.IsMasked ? 1 : data.CellMin;
         long? incomplete = Shown(rows.Incomplete, rows.IncompletePeople, cellMin);
@@ -164,7 +168,7 @@ internal static class ParticipantCount
         {
             Sites = [.. study.Sites.Select((site, i) => new SiteParticipants(site, analysedBySite[i], incompleteBySite[i])
             {
-                HoldsBack = holdsBack[i] > 0,
+                HoldsBack = holdsBack[i] > 0, HeldBackMax = holdsBack[i] > HoldsUnknown ? holdsBack[i] - HoldsUnknown : null,
             }).IntersectBy(tallies.SelectMany(tally => tally.Sites), each => each.Site)],
             Missing = study.Columns.Zip(missing).Where(each => each.Second != 0)
                 .ToDictionary(each => each.First.Name, each => each.Second),

@@ -55,8 +55,8 @@ internal sealed class StudyTable
     public ulong[] Fingerprints =>
         field ??= Incomplete == 0 ? _fingerprints.Value : Array.ConvertAll(CompleteRows, row => _fingerprints.Value[row]);
 
-    /// <summary>Whether <see cref="Only"/> has excluded any rows.</summary>
-    public bool HoldsBack { get; private set; }
+    /// <summary>The number of rows that <see cref="Only"/> has excluded.</summary>
+    public int HeldBack { get; private set; }
 
     /// <summary>The site's settings for reading the table.</summary>
     public required TableOptions Options { get; init; }
@@ -197,7 +197,7 @@ internal sealed class StudyTable
         }
 
         StudyTable rest = Subset([.. Enumerable.Range(0, AllRows).Where(row => !dropped.Contains(row))]);
-        rest.HoldsBack = true;
+        rest.HeldBack = HeldBack + dropped.Count;
         return rest;
     }
 

@@ -41,6 +41,12 @@ internal sealed record Participants(long? Analysed, long? Incomplete)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsBack => Sites.Any(site => site.HoldsBack);
 
+    /// <summary>The most rows that the sites hold back together; null if there are none, or a stored result lacks it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? HeldBackMax => HoldsBack && Sites.All(site => site is not { HoldsBack: true, HeldBackMax: null })
+        ? Sites.Sum(site => site.HeldBackMax)
+        : null;
+
     /// <summary>The number of missing values in each required column. Columns without missing values are not listed.</summary>
     public IReadOnlyDictionary<string, long?> Missing { get; init; } = new Dictionary<string, long?>();
 
@@ -78,4 +84,8 @@ internal sealed record SiteParticipants(string Site, long? Analysed, long? Incom
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsBack { get; init; }
+
+    /// <summary>The most rows that the site holds back; null if there are none, or a stored result lacks it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? HeldBackMax { get; init; }
 }

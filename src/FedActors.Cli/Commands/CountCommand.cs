@@ -74,7 +74,8 @@ internal static class CountCommand
                 .. GuaranteeText.Budgets(result!.Study).Select(SafeText.Line)]
             : [result is null ? "withheld: a site declined. This says nothing about the number of people at the other sites."
             : people is null ? $"withheld: fewer than {result.Study.CellMin} people can be counted {where}"
-            : result.Participants.HoldsBack ? $"at least {people} people {where}; a few were held back to protect individuals"
+            : result.Participants.HoldsBack ? $"at least {people} people {where}; the sites held back "
+                + $"{HeldBackRows.Describe(result.Participants.HeldBackMax)} to protect individuals"
             : $"{people} {(people == 1 ? "person" : "people")} {where}"]);
     }
 }

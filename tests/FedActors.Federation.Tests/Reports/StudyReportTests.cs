@@ -122,10 +122,11 @@ public sealed class StudyReportTests
     public void Held_back_rows_are_stated_in_the_first_line_the_json_and_the_methods(bool holdsBack)
     {
         StudyResult result =
-            Result(Odds) with { Participants = new(95, 0) { Sites = [new("a", 95, 0) { HoldsBack = holdsBack }] } };
+            Result(Odds) with { Participants = new(95, 0) { Sites = [new("a", 95, 0) { HoldsBack = holdsBack, HeldBackMax = holdsBack ? 4 : null }] } };
 
         Assert.All([StudyText.Lines(result).First(), StudyProse.Methods(result, OnCluster), Page(result).Split("<h2")[0]],
-            text => Assert.Equal(holdsBack, text.Contains("fewer rows than the run selected", StringComparison.Ordinal)));
+            text => Assert.Equal(holdsBack, text.Contains("the sites held back at most 4 rows", StringComparison.Ordinal)));
+        Assert.Equal(holdsBack ? 4 : null, (long?)StudyJson.ToObject(result)["participants"]!["heldBackMax"]);
         Assert.Equal(holdsBack, (bool?)StudyJson.ToObject(result)["participants"]!["holdsBack"] ?? false);
     }
 

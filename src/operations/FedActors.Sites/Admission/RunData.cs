@@ -5,6 +5,8 @@ namespace FedActors.Sites.Admission;
 /// <summary>A site's table or images as used by one run. Every run gets the present contents of the source.</summary>
 internal sealed class RunData : IDisposable
 {
+    private int _excluded;
+
     /// <summary>The table as it was read for the run; null if nothing needs it any more.</summary>
     public SiteRows? Opened { get; init; }
 
@@ -22,6 +24,9 @@ internal sealed class RunData : IDisposable
 
     /// <summary>The rows that a run of analyses uses; null for a training run.</summary>
     public SiteStudy? Study { get; set; }
+
+    /// <summary>The number of selected rows that training in rounds neither learns from nor tests on.</summary>
+    public int HeldBack => _excluded + (Rows?.SettledSides?.Count(side => side == Side.Withheld) ?? 0);
 
     /// <summary>The line numbers of the rows of a table that the run uses.</summary>
     public long[] Lines => Study?.Table.Lines ?? Rows!.Table.Lines;
@@ -113,6 +118,7 @@ internal sealed class RunData : IDisposable
     /// <summary>Restricts the data to the rows that have the given fingerprints (row hashes).</summary>
     public void Keep(ulong[] fingerprints)
     {
+        _excluded += Rows is null ? 0 : Rows.Fingerprints.Length - fingerprints.Length;
         Study = Study?.Only(fingerprints);
         Rows = Rows is null || fingerprints.Length == Rows.Fingerprints.Length ? Rows : Rows.Only(fingerprints.ToHashSet());
     }

@@ -54,7 +54,6 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
     }
 
     /// <summary>Withholds rows until neither side is within a few people of an earlier one, and records both sides.</summary>
-    /// <exception cref="DataRequestException">Withholding rows cannot make the run safe.</exception>
     public Side[] Guard(ulong[] rows, Side[] sides, RowChanges? changes = null)
     {
         using Lock.Scope turn = _gate.EnterScope();
@@ -63,13 +62,9 @@ internal sealed class HoldOutHistory(string state, RowHistory history)
 
     private Side[] Withhold(ulong[] rows, Side[] sides, Side side, string folder, RowChanges? changes)
     {
-        const string Problem = "comparing the run's training rows with those of two earlier runs could reveal a few rows "
-            + "(node.policy.cell-min). Change data.where or data.test-share";
         RowHistory earlier = history.OpenAnother(Path.Combine(_directory, folder));
         ulong[] wanted = Select(rows, sides, side);
-        ulong[] usable = earlier.Usable(wanted, filter: null, changes: changes)
-            ?? (side == Side.Test ? earlier.Reduce(wanted, changes) : null)
-            ?? throw new DataRequestException("data.split", Problem, Problem);
+        ulong[] usable = earlier.Usable(wanted, filter: null, changes: changes) ?? earlier.Reduce(wanted, changes);
         earlier.Add(usable, filter: null, changes: changes);
         if (usable.Length == wanted.Length)
         {

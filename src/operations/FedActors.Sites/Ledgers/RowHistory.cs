@@ -99,8 +99,8 @@ internal sealed class RowHistory(string directory, int cellMin)
     }
 
     /// <summary>
-    /// Withholds people from rows that are not <see cref="Usable"/>, until they are. The test rows that two models have not seen
-    /// can be close to the difference of two earlier sets without anybody's choice, so no other setting would help.
+    /// Withholds people from rows that are not <see cref="Usable"/>, until they are. A whole table or one side of a hold-out
+    /// can be close to earlier sets without anybody's choice, so no other setting would help.
     /// </summary>
     public ulong[] Reduce(ulong[] fingerprints, RowChanges? changes)
     {

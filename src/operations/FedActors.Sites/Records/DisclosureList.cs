@@ -91,7 +91,8 @@ internal static class DisclosureList
         new(SendingRuns.Exact, None, "for each numeric column, its order of magnitude and whether it holds only 0 and 1"),
         new(SendingRuns.Exact, None, Variety),
         new(new("Any run on a table", request => request.Description.Study is not null || Tables.Includes(request)), None,
-            "whether the node has lost its record of runs and, in an exact run, whether it recognises its rows"),
+            "whether the node has lost its record of runs and, in an exact run, whether it recognises its rows and roughly how "
+            + "many it holds back"),
         new(SendingRuns.Contests, None, "whether the node has the memory for its table, and otherwise the share that fits"),
         new(SendingRuns.Contests.Where("`auto` with a time column", run => run.Data.TimeColumn is not null), None,
             "the name of the site's group column"),

@@ -17,7 +17,7 @@ internal static class ParticipantsSection
         Participants rows = result.Participants;
         string source = $"Rows at {Figures.Count(StudyBasis.Read(result).Sites, "site")}"
             + (facts.Data?.Where is { } filter ? $" where {filter}" : "")
-            + (rows.HoldsBack ? ", excluding a few rows that sites withhold" : "");
+            + (rows.HoldsBack ? $", excluding {HeldBackRows.Describe(rows.HeldBackMax)} that sites hold back" : "");
         string missing = string.Concat(rows.Missing.OrderByDescending(pair => pair.Value)
             .Select(pair => $"<li>{Text(pair.Key)} missing: {(pair.Value is null ? "withheld" : Count(pair.Value))}</li>"));
         string excluded = rows.Incomplete == 0 ? "" : $"<div class=\"box out\">Excluded as incomplete {Size(rows.Incomplete)}"

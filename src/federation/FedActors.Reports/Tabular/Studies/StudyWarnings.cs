@@ -7,13 +7,14 @@ internal static class StudyWarnings
 {
     /// <summary>The sentence that opens a result for which sites hold back rows; otherwise null.</summary>
     public static string? FewerRows(Participants participants) => !participants.HoldsBack ? null
-        : "This result uses fewer rows than the run selected: a few were held back to protect individuals.";
+        : $"This result uses fewer rows than the run selected: the sites held back {HeldBackRows.Describe(participants.HeldBackMax)} "
+            + "to protect individuals.";
 
     public static IEnumerable<string> Of(Study study, Participants participants) =>
     [
         .. participants.Sites.Where(site => site.HoldsBack && !IsIdle(study, site.Site)).Select(site =>
-            $"{site.Site} withholds a few complete rows to protect them: this result, alone or compared with earlier ones, "
-            + "could otherwise reveal fewer rows than the site's disclosure threshold (node.policy.cell-min)."),
+            $"{site.Site} holds back {HeldBackRows.Describe(site.HeldBackMax)}: this result, alone or compared with earlier "
+            + "ones, could otherwise reveal fewer people than the site's disclosure threshold (node.policy.cell-min)."),
         .. participants.Sites.Where(site => site is { Analysed: 0, Incomplete: 0 or null, HoldsBack: false }).Select(site =>
             $"{site.Site} contributes no row. If that is unexpected, check how the site spells the values in data.where."),
         .. (participants.WithRareLevels ?? []).Where(column => column == study.Label)
