@@ -185,6 +185,7 @@ internal sealed class LocalStart(Job job, Site[] sites, SettingPlace place, ILog
     private RehearsedSite ReadSite(Site site)
     {
         NodeOptions node = SiteNodes.Read(site, job, Failure, _messages.WarnOnce);
+        IneffectiveSetting.RequireProtections(node.Ineffective);
         _messages.WarnAll(node.Ineffective.Select(setting => $"{site.Name}: {setting}"));
         FederationOptions own = node.Federation;
         CallerProgram? caller = job.Network?.CreateProgram(sites, own.Trainer.Threads, Failure, _messages);

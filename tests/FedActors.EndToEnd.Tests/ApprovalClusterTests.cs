@@ -34,15 +34,12 @@ public sealed class ApprovalClusterTests
         seed.Until("run-ended");
 
         OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=surgery", "--set", "data.label=ward", "--set", "data.where=\"age >= 50\"",
-            "--set", "data.ignored=[outcome, discharge]", "--kit", kit);
+            "--set", "data.ignored=[outcome]", "--kit", kit);
         hospital.Until("decision", line => line.GetProperty("decision").GetString() == "waiting" && line.GetProperty("run").GetString() == "surgery");
         Assert.Contains("age >= 50", OperatorCommand.Run("site", "pending", "--kit", approver, "--set", "node.policy.approval=manual"), StringComparison.Ordinal);
         OperatorCommand.Run("site", "approve", "surgery", "--kit", approver, "--set", "node.policy.approval=manual");
         seed.Until("run-ended", _ => seed.Said("run-ended").Length == 2);
 
-        string[] notes = [.. seed.Said("columns").Select(line => line.Json.GetProperty("text").GetString()!)];
-        string unknown = Assert.Single(notes, note => note.StartsWith("the run ignores", StringComparison.Ordinal));
-        Assert.Contains("\"discharge\", but no site has", unknown, StringComparison.Ordinal);
         JsonElement statistics = OperatorCommand.Ask("data", "statistics", "--run", "surgery", "--kit", kit);
         Assert.Equal(Enumerable.Range(0, 3).SelectMany(PatientTables.Patients).Count(patient => patient.Age >= 50), statistics.GetProperty("rows").GetInt32());
         Assert.Equal(["age", "pressure", "ward"], statistics.GetProperty("columns").EnumerateArray().Select(column => column.GetProperty("name").GetString()));

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using FedActors.Analyses.StudyResults;
+using FedActors.Computations.Agreement;
 using FedActors.Core;
+using FedActors.Core.Findings;
 using FedActors.Core.Queries;
 
 namespace FedActors.Node.Tests;
@@ -119,6 +121,37 @@ public sealed class ExclusionTests
         Assert.Equal((false, true), (sites.Trains(Exclusion), sites.Trains(null)));
         Assert.True(sites.Ask(Exclusion, With("site")).Participants.HoldsBack);
         Assert.Equal((140, true), Counts(sites.Ask(Subgroup, With("site"))));
+    }
+
+    [Theory]
+    [InlineData("place != 150", 4)]
+    [InlineData("place < 297", 4)]
+    [InlineData("place >= 2 and place < 298", 8)]
+    public void A_result_bounds_the_rows_that_are_held_back_without_giving_the_selected_ones(string where, long bound)
+    {
+        using var sites = new MaskedSites();
+        Assert.Null(sites.Ask().Participants.HeldBackMax);
+
+        Assert.Equal(bound, sites.Ask(where).Participants.HeldBackMax);
+    }
+
+    [Theory]
+    [InlineData("all-sites", "place < 299", null)]
+    [InlineData("site", "place < 299", null)]
+    [InlineData("all-sites", null, "place < 298")]
+    public void A_model_after_a_close_table_holds_rows_back_and_says_so(string scope, string? ofTable, string? ofModel)
+    {
+        using var sites = new MaskedSites(scope);
+        sites.Ask(ofTable, Table);
+
+        using SiteRun model = sites.ReviewTraining(ofModel);
+
+        Assert.True(model.IsAccepted, model.Refusal?.ForSite);
+        HashSet<long> differing = [.. Enumerable.Range(2, ofTable is null ? 100 : 99).Select(line => (long)line)];
+        differing.SymmetricExceptWith(model.Data!.Lines);
+        Assert.InRange(differing.Count, 5, 10);
+        var finding = (Finding.RowsHeldBack)Assert.Single(RowMemory.Check([("c", TableRelease.Describe(model)!)]));
+        Assert.InRange((ofModel is null ? 100 : 98) - model.Data.Lines.Length, finding.RowsMax - 4, finding.RowsMax);
     }
 
     [Fact]

@@ -85,22 +85,27 @@ internal sealed class MaskedSites : IDisposable
         _directory.Dispose();
     }
 
-    /// <summary>Returns whether site c would train on these rows.</summary>
+    /// <summary>Returns whether site c would train and, with a filter, on exactly the rows that it selects.</summary>
     public bool Trains(string? where, string? derived = null)
     {
         SiteContext site = Open("c");
         var request = new DataRequest { Where = where, Derive = derived is null ? null : new Dictionary<string, string> { ["x"] = derived } };
         using SiteRun part = Review(site, RunDescription.Of(site.Options.Federation) with { Data = request });
-        if (part.IsAccepted)
+        bool trains = part.IsAccepted && (where is null || part.Data!.HeldBack == 0);
+        if (trains)
         {
             part.PrepareUpdate();
         }
 
-        return part.IsAccepted;
+        return trains;
     }
 
     /// <summary>Returns the review of a training run at site c.</summary>
-    public SiteRun ReviewTraining() => Review(RunDescription.Of(Open("c").Options.Federation));
+    public SiteRun ReviewTraining(string? where = null)
+    {
+        var run = RunDescription.Of(Open("c").Options.Federation);
+        return Review(run with { Data = run.Data with { Where = where }, AgreesOnColumns = true });
+    }
 
     public StudyResult Ask(string? where = null, string analysis = Glm)
     {

@@ -32,6 +32,25 @@ public sealed class RefusalTests
         Assert.DoesNotContain("outc", decision.Flaw, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("aggregation.encryption=secagg", true)]
+    [InlineData("run.sites=[a, b]", true)]
+    [InlineData("aggregation.encryption=none", false)]
+    [InlineData("training.epochs=3", false)]
+    public void A_node_declines_while_its_file_has_a_protection_without_effect(string setting, bool declines)
+    {
+        SiteDecision decision = Review(DataRequest.None, setting);
+
+        Assert.Equal(declines, decision.Decision == Acceptance.Declined);
+        Assert.Equal(declines, decision.Flaw?.Contains(setting.Split('=')[0], StringComparison.Ordinal) == true);
+    }
+
+    [Theory]
+    [InlineData("pressure", false)]
+    [InlineData("hiv", true)]
+    public void A_site_that_withholds_column_names_checks_the_ignored_ones_itself(string name, bool declines) =>
+        Assert.Equal(declines, Review(new DataRequest { Ignored = [name] }, "node.policy.runs=[heart]").Flaw is not null);
+
     [Fact]
     public void An_excluded_column_is_never_suggested() => Assert.DoesNotContain(
         "pressure", Review(new DataRequest { Label = "presure" }, "data.csv.ignored=[pressure]").Flaw!, StringComparison.Ordinal);
@@ -58,7 +77,7 @@ public sealed class RefusalTests
         NodeOptions options = NodeProgram.Read(directory["node.conf"], [setting]);
         using var record = new SiteLog(Stream.Null);
         var site = new SiteContext(options, "hospitals", record, new SiteLedgers(NullLogger.Instance), HasTrainer: false);
-        RunDescription run = RunDescription.Of(options.Federation) with { Run = "heart", Data = request };
+        RunDescription run = RunDescription.Of(options.Federation) with { Run = "heart", Data = request, AgreesOnColumns = true };
         using SiteRun part = new RunReview(site, "", NullLogger.Instance).Examine(run.Run, run, hasPlace);
         return part.Decision();
     }

@@ -110,8 +110,12 @@ internal sealed record PrivateTable(IReadOnlyList<double[][]> People)
             Lines = [.. people.Values.Select(person => person.Line)], Note = string.Join("; ", notes.OfType<string>()),
             HasDoubts = hasCopies || unread.Any(count => count > 0) || cells.Any(cell => cell.HasOtherDecimal), Draws = draws,
             Offered = [.. table.Profile.Columns.Select(column => column.Name).Except(table.Options.Ignored)],
+            UnknownIgnored = IgnoredColumns.ListUnknown(table),
         };
     }
+
+    /// <inheritdoc cref="RowWarnings.UnknownIgnored"/>
+    public IReadOnlyList<string> UnknownIgnored { get; private init; } = [];
 
     /// <summary>Returns the people whose first row is on one of these lines.</summary>
     public PrivateTable Only(IReadOnlySet<long> lines) => new([.. People.Where((_, i) => lines.Contains(Lines[i]))])

@@ -20,6 +20,7 @@ internal sealed record JoinedTable(string Settings, IReadOnlyList<string> Lines)
         }
 
         string[] columns = [.. table.Layout.Names, .. data.Request.Derive?.Keys ?? []];
+        IgnoredColumns.RequireNone(IgnoredColumns.ListUnknown(table.Options, columns));
         if (SchemaFit.ListUnknownAllowed(table.Options, columns).FirstOrDefault() is { } unknown)
         {
             throw new UsageException($"{unknown}.");

@@ -108,8 +108,13 @@ internal sealed class InitEvidence
     private void RequireAllowedExist()
     {
         string[] columns = [.. Files.SelectMany(file => file.Columns).Distinct()];
-        if (_files is [{ } first, ..] && !_files.Contains(null)
-            && SchemaFit.ListUnknownAllowed(first.Options, columns).FirstOrDefault() is { } unknown)
+        if (_files is not [{ } first, ..] || _files.Contains(null))
+        {
+            return;
+        }
+
+        IgnoredColumns.RequireNone(IgnoredColumns.ListUnknown(first.Options, columns));
+        if (SchemaFit.ListUnknownAllowed(first.Options, columns).FirstOrDefault() is { } unknown)
         {
             throw new UsageException($"{unknown}.");
         }

@@ -78,7 +78,8 @@ internal static class InitTables
         using SiteRows rows = SiteRows.Open(data, request);
         RequireKindOfLabel(request, rows.Table, data);
         RequireFeature(run, rows.Table);
-        SiteTable description = SiteTable.Of(rows, node.Rules.CellMin);
+        SiteTable description = SiteTable.Of(rows, node.Rules.CellMin)
+            with { Lacks = UnknownColumns.ListLacking(request, rows.Table.Options.Unused) };
         return InitTable.Inspect(rows, rows.Table.Lines.Length, description, node.Rules.CellMin)
             with { Findings = InitFindings.Collect(data, rows) };
     }
@@ -105,7 +106,9 @@ internal static class InitTables
 
         SiteSpacing? spacing = ForecastCheck.Require(run, rows, table);
         string[] texts = [.. table.Skipped.Where(each => each.Reason == PlannedColumns.NoPermission).Select(each => each.Name)];
-        return InitTable.Inspect(rows, table.AllRows, StudyDescription.Of(table, rules.CellMin), rules.CellMin)
+        SiteTable description = StudyDescription.Of(table, rules.CellMin)
+            with { Lacks = UnknownColumns.ListLacking(request, table.Options.Unused) };
+        return InitTable.Inspect(rows, table.AllRows, description, rules.CellMin)
             with { Findings = InitFindings.Collect(data, rows) with { UnreadTexts = texts }, Spacing = spacing };
     }
 

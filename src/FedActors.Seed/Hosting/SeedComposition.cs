@@ -147,6 +147,7 @@ internal static class SeedComposition
         var network = provider.GetRequiredService<SeedNetwork>();
         var leadership = provider.GetRequiredService<LeadershipDriver>();
         FederationStore store = provider.GetRequiredService<StoreConnection>().Store;
+        BegunRun.RequireProtections(options, store);
         return new SeedServices
         {
             Options = options.HasRun ? BegunRun.Resume(options, store, provider.GetRequiredService<ILogger>()) : options,

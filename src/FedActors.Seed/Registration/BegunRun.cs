@@ -56,6 +56,16 @@ internal static class BegunRun
         }
     }
 
+    /// <summary>Refuses the file's run if a setting that restricts or protects has no effect, unless it has begun.</summary>
+    /// <exception cref="HoconException">The run must not begin.</exception>
+    public static void RequireProtections(SeedOptions options, FederationStore store)
+    {
+        if (options.Ineffective.Any(setting => setting.Protects) && store.LastEntry(options.Federation.Name) is null)
+        {
+            IneffectiveSetting.RequireProtections(options.Ineffective);
+        }
+    }
+
     /// <summary>Automatic pacing changes the default of run.late, which a run keeps for its whole life.</summary>
     private static RunOptions AsBegun(RunOptions file, RunOptions begun) =>
         new Steering(begun.MembersMin, begun.UploadsMin, begun.Pacing) { MembersExpected = file.MembersExpected }.ApplyTo(file)

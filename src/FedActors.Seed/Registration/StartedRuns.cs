@@ -103,6 +103,7 @@ internal static class StartedRuns
 
         // The start command sends the fully resolved configuration, so also accept settings that occur only in stored runs.
         IneffectiveSetting[] ineffective = IneffectiveSettings.In(SettingPlace.Start | SettingPlace.Store, root, options);
+        IneffectiveSetting.RequireProtections(ineffective);
 
         // Do not warn about each aggregation rule's attacker count: it is derived from the cohort and was not written by the user.
         log?.Warn(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));

@@ -39,12 +39,15 @@ internal static class IneffectiveSettings
         SettingPlace shared = own | SettingPlace.Seed
             | (seed.Federation.Data.Source == DataSource.Declared ? SettingPlace.None : SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Node);
         HashSet<string> runFiles = RunFilesOf(root, seed.Federation, ReferenceConfiguration.Seed);
-        return
+        IneffectiveSetting[] found =
         [
             .. seed.Federation.Reader.Module.ListIneffective(root, seed.Federation),
             .. Find([.. ListOfRun(seed.Federation), .. OfWorld, .. ReferenceConfiguration.Seed.Settings], root,
                 origin => new SettingUse(runFiles.Contains(origin.File) ? shared : own, seed.Federation, root)),
         ];
+
+        // A region's file may repeat the settings of the parent run, whose seed nodes apply and check them.
+        return own == SettingPlace.Region ? Array.ConvertAll(found, setting => setting with { Protects = false }) : found;
     }
 
     /// <summary>
@@ -97,7 +100,7 @@ internal static class IneffectiveSettings
             {
                 if (!use!.Place.HasFlag(SettingPlace.Store) && !IsDefault(path, entry, root))
                 {
-                    yield return new IneffectiveSetting(path, origin, ignored);
+                    yield return new IneffectiveSetting(path, origin, ignored) { Protects = Protects(path, entry, use) };
                 }
 
                 continue;
@@ -113,10 +116,14 @@ internal static class IneffectiveSettings
             bool contradictsRun = use.Place is SettingPlace.Node or SettingPlace.Region && !scope.Has(use.Place);
             if (contradictsRun || !IsDefault(path, entry, root))
             {
-                yield return scope.IsStrict ? throw root.Error(path, $"it {scope.Explain(use)}") : new IneffectiveSetting(path, origin, scope.Explain(use));
+                yield return scope.IsStrict ? throw root.Error(path, $"it {scope.Explain(use)}")
+                    : new IneffectiveSetting(path, origin, scope.Explain(use)) { Protects = Protects(path, entry, use) };
             }
         }
     }
+
+    private static bool Protects(string path, SettingEntry entry, SettingUse use) =>
+        entry.Protection?.Holds(use) == true && !IsDefault(path, entry, use.Root);
 
     private static IEnumerable<(string Path, SettingEntry Entry)> ListOfRun(FederationOptions options) =>
         options.Reader.RunReference.Settings;

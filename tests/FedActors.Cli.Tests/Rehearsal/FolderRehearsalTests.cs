@@ -18,7 +18,7 @@ public sealed class FolderRehearsalTests : IDisposable
     private const string Linear = "--label died --set run.rounds=4";
     private const string Glm = "--analysis glm --family binomial --formula died~age+pressure";
     private const string Private = "--label died --model logistic --epsilon 3 --confirm-public";
-    private const string Unknown = "run ignores \"kidney\", but no site has such a column. The nearest name is";
+    private const string Unknown = "data.ignored names \"kidney\", but no site offers such a column.";
 
     private readonly WorkDirectory _directory = new();
     private readonly List<string> _warnings = [];
@@ -33,10 +33,10 @@ public sealed class FolderRehearsalTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void Run_simulate_and_up_say_the_same_of_a_tiny_site_and_an_unknown_column_and_save_one_scored_model()
+    public void Run_simulate_and_up_say_the_same_of_a_tiny_site_and_save_one_scored_model()
     {
         Write("east", 4);
-        Init("--label died --model auto --set data.ignored=[kidney]");
+        Init("--label died --model auto");
 
         string[] outputs =
             [Run("run study --out ran"), Run("simulate study --out simulated"), Run("up study --exit-when-run-ends")];
@@ -46,8 +46,7 @@ public sealed class FolderRehearsalTests : IDisposable
             Assert.Contains("Candidates on 540 validation rows", output);
             Assert.Contains("scored on 60 test rows", output);
             Assert.Contains("the rows of east are not used", output);
-            Assert.Contains(Unknown, output);
-            Assert.DoesNotContain("east withholds a few", output);
+            Assert.DoesNotContain("east holds back", output);
         });
         string[] directories = ["ran", "simulated", "study/results/study"];
         Assert.Single(directories.Select(each => $"{ReadJson($"{each}/result.json")["modelDigest"]!}").Distinct());
@@ -84,16 +83,15 @@ public sealed class FolderRehearsalTests : IDisposable
     [InlineData(Trees)]
     [InlineData(Glm)]
     [InlineData(Private)]
-    public void A_rehearsal_saves_its_model_changes_no_file_and_warns_only_of_the_unknown_column(string model)
+    public void A_rehearsal_saves_its_model_changes_no_file_and_warns_of_no_setting(string model)
     {
-        Init($"{model} --set data.ignored=[kidney]");
+        Init(model);
         string before = HashFolder();
 
         foreach (string command in (string[])["run", "simulate"])
         {
             string output = Run($"{command} study --out {command}");
 
-            Assert.Contains(Unknown, output);
             Assert.Single(Regex.Matches(output, "this rehearsal assumes"));
             Assert.DoesNotMatch("does not apply|no effect|declines", output);
             Run($"predict --model {Assert.Single(Directory.GetFiles(_directory[command], "*.safetensors"))} --data north.csv");
@@ -101,6 +99,80 @@ public sealed class FolderRehearsalTests : IDisposable
 
         Assert.Equal(before, HashFolder());
         Assert.Contains("is not empty", Try("simulate study --out run").Errors);
+    }
+
+    [Theory]
+    [InlineData(Linear)]
+    [InlineData(Trees)]
+    [InlineData(Glm)]
+    [InlineData(Private)]
+    public void An_ignored_column_that_no_site_has_is_refused_but_one_that_a_single_site_has_is_not(string model)
+    {
+        Init(model);
+        Assert.Contains(Unknown, Regex.Replace(Try("simulate study --set data.ignored=[kidney]").Errors, @"\s+", " "));
+
+        string[] lines = File.ReadAllLines(_directory["east.csv"]);
+        File.WriteAllLines(_directory["east.csv"], lines.Select((line, row) => $"{line},{(row == 0 ? "kidney" : $"{row % 7}")}"));
+        Run("simulate study --set data.ignored=[kidney] --out out");
+        Run($"predict --model {Assert.Single(Directory.GetFiles(_directory["out"], "*.safetensors"))} --data north.csv");
+    }
+
+    [Theory]
+    [InlineData(Linear)]
+    [InlineData(Trees)]
+    [InlineData(Glm)]
+    [InlineData(Private)]
+    public void A_site_declines_if_its_own_settings_withhold_or_group_by_a_column_that_it_lacks(string model)
+    {
+        Init(model);
+        string file = _directory["study/kits/north/node.conf"], settings = File.ReadAllText(file);
+        foreach (string setting in (string[])["data.csv.ignored = [kidney]", "data.csv.group = kidney", "data.ignored = [kidney]"])
+        {
+            File.WriteAllText(file, $"{settings}\n{setting}\n");
+
+            CliOutcome outcome = Try("simulate study");
+
+            Assert.True(outcome.Code != 0 && outcome.Errors.Contains("north"), $"{setting}: {outcome.Errors}");
+        }
+    }
+
+    [Theory]
+    [InlineData("data.ignored=[kidney]", "no site offers such a column")]
+    [InlineData("run.sites=[north,south]", "run.sites: it has no effect")]
+    public void Init_and_up_refuse_a_restriction_without_effect(string setting, string error)
+    {
+        CliOutcome init = Try(FormatInit($"{Linear} --set {setting}"));
+        Init(Linear);
+        File.AppendAllLines(_directory["study/run.conf"], [setting]);
+
+        CliOutcome up = Try("up study --exit-when-run-ends");
+
+        Assert.All([init.Errors, up.Output + up.Errors], text => Assert.Contains(error, Regex.Replace(text, @"\s+", " ")));
+        Assert.NotEqual(0, up.Code);
+    }
+
+    [Fact]
+    public void Init_withholds_a_column_that_only_one_file_has_and_refuses_a_name_that_none_has()
+    {
+        string[] lines = File.ReadAllLines(_directory["east.csv"]);
+        File.WriteAllLines(_directory["east.csv"], lines.Select((line, row) => $"{line},{(row == 0 ? "kidney" : $"{row % 7}")}"));
+
+        Assert.Contains("\"liver\" is to be left out", Try(FormatInit($"{Glm} --set data.csv.ignored=[liver]")).Errors);
+        Init($"{Glm} --set data.csv.ignored=[kidney]");
+
+        Assert.DoesNotContain("declines", Run("simulate study"));
+    }
+
+    [Fact]
+    public void A_run_that_has_begun_only_warns_of_a_restriction_without_effect()
+    {
+        Init(Linear);
+        Run("up study --exit-when-run-ends");
+        File.AppendAllLines(_directory["study/run.conf"], ["project = heart"]);
+
+        Run("up study --exit-when-run-ends");
+
+        Assert.Contains("project has no effect", File.ReadAllText(_directory["study/logs/seed-1.log"]));
     }
 
     [Fact]
@@ -264,8 +336,10 @@ public sealed class FolderRehearsalTests : IDisposable
 
     private JsonNode ReadJson(string file) => JsonNode.Parse(File.ReadAllText(_directory[file]))!;
 
-    private void Init(string options) =>
-        Run($"init --to study --port {FreePorts.Take()} north=north.csv south=south.csv east=east.csv {options}");
+    private static string FormatInit(string options) =>
+        $"init --to study --port {FreePorts.Take()} north=north.csv south=south.csv east=east.csv {options}";
+
+    private void Init(string options) => Run(FormatInit(options));
 
     private CliOutcome Try(string command) => CliProcess.Run(_directory.Path, command.Split(' '));
 

@@ -13,7 +13,7 @@ public sealed class RehearsalParityTests
 
     // Nodes draw other batches than simulated sites, so only these findings must be equal after training in rounds.
     private static readonly Regex OnTables =
-        new("unknown-ignored|other-units|copied-rows|rare-class|scarce-class|words-left-out|label-leak|score-incomplete");
+        new("other-units|copied-rows|rare-class|scarce-class|words-left-out|label-leak|score-incomplete");
 
     public static TheoryData<int> ListSeeds()
     {

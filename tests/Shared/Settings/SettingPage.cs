@@ -36,6 +36,10 @@ internal static class SettingPage
         `data.sql`, `node.data-sets`) this is an error instead. There is no warning for a setting that repeats its default,
         or for a run file that a node includes, because the seed nodes check that file.
 
+        A setting that is marked *protects* must take effect. Otherwise the run is refused, or the node whose file has the
+        setting declines new runs. There is only a warning if the run has begun, if there is nothing to protect, if the
+        file switches the protection off, as with `privacy.mechanism = none`, or in a region's file.
+
         """;
 
     public static string Of(IReadOnlyList<SettingFile> files)
@@ -102,7 +106,7 @@ internal static class SettingPage
             string name = path + entry.Name;
             if (!entry.IsSection || entry.Sentence.Length > 0)
             {
-                text.Append($"| `{name}` | {Cell(entry.Type)} | {(entry.Default.Length > 0 ? $"`{entry.Default}`" : "")} | {Cell(entry.Sentence)} | {entry.Scope?.Words} |\n");
+                text.Append($"| `{name}` | {Cell(entry.Type)} | {(entry.Default.Length > 0 ? $"`{entry.Default}`" : "")} | {Cell(entry.Sentence)} | {entry.Scope?.Words}{(entry.Protection is null ? "" : " (*protects*)")} |\n");
             }
 
             Rows(text, entry.Inner, entry.IsSection ? $"{name}." : $"{name}[].");

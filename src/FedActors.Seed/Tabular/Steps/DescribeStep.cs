@@ -159,6 +159,11 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         {
             (string, SiteTable)[] described =
                 [.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))];
+            if (run.Options.Data.Schema is null && !sites.Any(site => site.HasTable))
+            {
+                UnknownColumns.Require(run.Options, tables: [], columns: []);
+            }
+
             agreement = described is [] ? null : ColumnAgreement.Reach(run.Options, described);
             return true;
         }

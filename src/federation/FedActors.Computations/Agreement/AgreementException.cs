@@ -16,7 +16,7 @@ internal sealed class AgreementException(string message) : Exception(message)
     /// Whether waiting for a site to correct its table would not help. The error is in the run file, or an allowance is missing,
     /// which would apply only to later runs.
     /// </summary>
-    public bool IsOfSettings => Setting is not null || WithheldColumn is not null;
+    public bool IsOfSettings { get => field || Setting is not null || WithheldColumn is not null; init; }
 
     /// <summary>The label to declare if classes that seem misspelt are in fact distinct; null for other errors.</summary>
     public SchemaLabel? DistinctLabel { get; init; }

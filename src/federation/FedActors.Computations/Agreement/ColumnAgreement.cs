@@ -14,6 +14,7 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         ModelFit.Require(run, draft.Schema);
 
         SiteTable[] tables = [.. sites.Select(site => site.Table)];
+        UnknownColumns.Require(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]);
         draft = draft with
         {
             Schema = new ScarceWords(tables).MarkUnnamed(draft.Schema),
@@ -23,7 +24,6 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         Finding[] findings =
         [
             .. draft.Findings,
-            .. UnknownColumns.Find(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]),
             .. sharesHoldOut ? new SplitAgreement(sites).CheckRounds() : [],
             .. RowMemory.Check(sites),
             .. Finding.ClippedValues.Find(

@@ -21,9 +21,9 @@ internal sealed class StudyAgreement(StudyOptions run, bool isMasked)
         }
 
         string[] features = [.. study.Columns.Select(column => column.Name).Where(name => name != study.Label)];
+        UnknownColumns.Require(run, sites.Select(site => site.Table), features);
         Finding[] findings =
         [
-            .. UnknownColumns.Find(run, sites.Select(site => site.Table), features),
             .. RowMemory.Check(sites),
             .. SiteTable.ListSamples(sites),
             .. study.Core is null ? [] : Finding.SitesIdle.Find(StudyCore.ListIdle(sites)),

@@ -44,6 +44,10 @@ internal static class Scopes
     public static SettingScope Written<T>(string path, T usual, params T[] values)
         where T : struct, Enum => SettingScope.When(Either(path, values), use => values.Contains(use.Root.Choice(path, usual)));
 
+    /// <summary>Returns a scope that applies unless the file states this value, with which a user switches something off.</summary>
+    public static SettingScope Unless(string path, string value) =>
+        SettingScope.When($"no {path} = {value}", use => !value.Equals(use.Root.String(path, ""), StringComparison.OrdinalIgnoreCase));
+
     public static SettingScope Model(params ModelKind[] kinds) => When("model.kind", o => o.Model.Kind, kinds);
 
     public static SettingScope Source(params DataSource[] sources) => When("data.source", o => o.Data.Source, sources) with

@@ -14,6 +14,11 @@ internal sealed record SettingEntry(string Name, string Sentence, string Type, s
     /// <summary>Where the setting takes effect; null for a section.</summary>
     public SettingScope? Scope { get; init; }
 
+    /// <summary>
+    /// Where a stated value restricts or protects, so that a run in which it has no effect is refused; null if it never does.
+    /// </summary>
+    public SettingScope? Protection { get; init; }
+
     /// <summary>Tests whether a configuration section gives this setting its default value.</summary>
     public Func<ConfigSection, bool>? IsDefault { get; init; }
 
@@ -22,6 +27,10 @@ internal sealed record SettingEntry(string Name, string Sentence, string Type, s
     /// </summary>
     public SettingEntry Within(SettingScope scope) =>
         IsSection ? this with { Inner = [.. Inner.Select(inner => inner.Within(scope))] } : this with { Scope = Scope is null ? scope : scope & Scope };
+
+    /// <summary>Returns a copy in which the setting, or every setting of the section, has a <see cref="Protection"/>.</summary>
+    public SettingEntry Protecting(SettingScope scope) =>
+        IsSection ? this with { Inner = [.. Inner.Select(inner => inner.Protecting(scope))] } : this with { Protection = scope };
 
     /// <summary>The setting, or all settings of the section, with their paths.</summary>
     public IEnumerable<(string Path, SettingEntry Entry)> Settings =>

@@ -48,8 +48,8 @@ internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingC
     ];
 
     /// <summary>
-    /// Whether using the setting outside its scope is an error instead of a warning. False for settings that earlier releases
-    /// accepted outside their scope.
+    /// Whether a file that uses the setting outside its scope cannot be loaded. Otherwise it gets a warning, and
+    /// <see cref="SettingEntry.Protection"/> decides whether a run may begin.
     /// </summary>
     public bool IsStrict { get; init; }
 

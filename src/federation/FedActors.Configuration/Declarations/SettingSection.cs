@@ -12,9 +12,10 @@ namespace FedActors.Configuration.Declarations;
 /// <code>.Set("test-share", Number(min: 0, below: 1), o => o.TestShare, "The fraction of rows held out for testing.")</code>
 /// Then regenerate the reference files with <c>FEDACTORS_WRITE_SETTINGS=1 dotnet FedActors.Simulation.Tests.dll --filter-class
 /// "*SettingFilesTests"</c>. Call <see cref="In"/> to declare where the setting takes effect, unless its section already does;
-/// a file that sets it elsewhere gets a warning. A setting is part of the run identity only if it differs from its default, so
-/// existing runs keep their identity. Use <see cref="CountsNever"/> for settings that do not affect committed rounds. Check
-/// constraints between settings in <see cref="Then"/> or in <see cref="SettingRules"/>.
+/// a file that sets it elsewhere gets a warning, or is refused if the setting <see cref="Protects"/>. A setting is part of the
+/// run identity only if it differs from its default, so existing runs keep their identity. Use <see cref="CountsNever"/> for
+/// settings that do not affect committed rounds. Check constraints between settings in <see cref="Then"/> or in
+/// <see cref="SettingRules"/>.
 /// </remarks>
 /// <typeparam name="TOptions">The options record that holds the values.</typeparam>
 internal sealed class SettingSection<TOptions>
@@ -142,18 +143,14 @@ internal sealed class SettingSection<TOptions>
     /// Restricts the last declaration to <paramref name="scope"/>, in addition to the scopes of the enclosing sections. Every
     /// setting needs a scope.
     /// </summary>
-    public SettingSection<TOptions> In(SettingScope scope)
-    {
-        for (int i = _latest; i < _steps.Count; i++)
-        {
-            if (_steps[i].Describe is { } describe)
-            {
-                _steps[i] = _steps[i] with { Describe = defaults => describe(defaults).Within(scope) };
-            }
-        }
+    public SettingSection<TOptions> In(SettingScope scope) => ChangeLatest(entry => entry.Within(scope));
 
-        return this;
-    }
+    /// <summary>
+    /// Declares that the last declaration restricts or protects. A run in which it has no effect is refused.
+    /// </summary>
+    /// <param name="where">Leaves out the uses in which there is nothing to protect, or the user has switched it off.</param>
+    public SettingSection<TOptions> Protects(SettingScope? where = null) =>
+        ChangeLatest(entry => entry.Protecting(where ?? Scopes.Everywhere));
 
     /// <summary>Reads all settings. Omitted settings keep their values from <paramref name="defaults"/>.</summary>
     public TOptions Read(ConfigSection section, TOptions defaults)
@@ -217,6 +214,19 @@ internal sealed class SettingSection<TOptions>
 
     private static bool IsUsual(JsonNode? value, bool isIdentity, Func<JsonNode?> usual) =>
         value is JsonObject { Count: 0 } || (!(isIdentity && value is JsonObject) && JsonNode.DeepEquals(value, usual()));
+
+    private SettingSection<TOptions> ChangeLatest(Func<SettingEntry, SettingEntry> change)
+    {
+        for (int i = _latest; i < _steps.Count; i++)
+        {
+            if (_steps[i].Describe is { } describe)
+            {
+                _steps[i] = _steps[i] with { Describe = defaults => change(describe(defaults)) };
+            }
+        }
+
+        return this;
+    }
 
     private SettingSection<TOptions> Add(Step step)
     {

@@ -4,5 +4,18 @@ namespace FedActors.Configuration.Options;
 /// <param name="Problem">Why the setting has no effect, and where it belongs.</param>
 internal sealed record IneffectiveSetting(string Path, HoconOrigin Origin, string Problem)
 {
+    /// <summary>Whether the setting was meant to restrict or protect. No run may then begin with this file.</summary>
+    public bool Protects { get; init; }
+
+    /// <exception cref="HoconException">One of the settings restricts or protects.</exception>
+    public static void RequireProtections(IEnumerable<IneffectiveSetting> settings)
+    {
+        if (settings.FirstOrDefault(setting => setting.Protects) is { } lost)
+        {
+            throw new HoconException(lost.Origin, lost.Path,
+                $"it {lost.Problem} A setting that restricts or protects must take effect, so correct or remove it.");
+        }
+    }
+
     public override string ToString() => $"{Origin}: {Path} {Problem}";
 }

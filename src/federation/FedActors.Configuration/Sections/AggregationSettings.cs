@@ -54,6 +54,7 @@ internal static class AggregationSettings
             + "model that is too large is rejected. Without training.clip-norm, masks take about 8 bits a value. In a "
             + "cluster, a cohort has at most 8192 sites and each site shares secrets with at most 400 others; a seed node "
             + "checks this at startup.")
+            .Protects(Unless("aggregation.encryption", "none"))
         .With(Hidden, o => o ?? new SecAggOptions(), (o, v) => o is null ? null : v, when: o => o is not null)
             .In(When("aggregation.encryption", o => o.Run.Encryption is not null));
 

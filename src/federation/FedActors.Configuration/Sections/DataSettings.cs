@@ -60,6 +60,7 @@ internal static class DataSettings
             .CountsNever().In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate))
         .Set("classes", Wholes(0, 9), o => o.Classes,
             "The classes to keep, renumbered in this order, for example [0, 2, 6]. An empty list keeps all ten.")
+            .Protects(Source(DataSource.Declared))
         .Then((section, o) => o.Classes.Count != 1 && o.Classes.Distinct().Count() == o.Classes.Count
             ? o
             : throw section.Error("classes",
@@ -186,6 +187,7 @@ internal static class ImageSettings
         .Set("classes", Texts, o => o.Classes,
             "The classes to use, in order. An empty list uses all class folders, sorted by name. In a cluster, the sites agree "
             + "on a common list of classes.")
+            .Protects(Source(DataSource.Declared))
         .List("spellings", SpellingsSetting.Entry, new Spelling("", ""), o => o.Spellings,
             "Maps this site's folder names to the run's class names, for example { katze = cat }.", SpellingsSetting.Read)
         .Set("broken", OneOf<BrokenImages>(), o => o.Broken,

@@ -49,7 +49,7 @@ internal static class FederationSettings
         .Set("project", TextOrNull, o => o.Project, (o, v) => o with { Project = v },
             "The project under which \"fedactors start\" signs the run. null uses the kit's default project, if it has one, and "
             + "\"none\" uses no project. See docs/reference/site-policy.md#projects.")
-            .CountsNever().In(SettingScope.Of(SettingPlace.Start))
+            .CountsNever().In(SettingScope.Of(SettingPlace.Start)).Protects(Unless("project", "none"))
         .Set("signed-request", TextOrNull, o => o.SignedRequest, (o, v) => o with { SignedRequest = v },
             "Written by \"fedactors start\": the project and the run's description, with their owner's signature.")
             .CountsNever().In(Stored)
@@ -89,7 +89,7 @@ internal static class FederationSettings
         .Section("privacy", PrivacySettings.Section, o => o.Run.Privacy, (o, v) => o with { Run = o.Run with { Privacy = v } },
             "Client-level differential privacy, which limits how much the trained models can reveal about any one site, "
             + "including whether it took part. docs/reference/masks-and-noise.md describes the guarantee and its limits.")
-            .In(RunOrRegion)
+            .In(RunOrRegion).Protects(Unless("privacy.mechanism", "none"))
         .Section("clients", Clients, o => o.Clients, "Heartbeat and retry settings for the sites.")
         .Section("export", ExportSettings.Section, o => o.Export,
             "Exports the run's metrics to other tools (docs/reference/monitoring.md).")

@@ -28,6 +28,13 @@ internal static class RunSettings
 
     private static readonly SettingScope Adaptive = When("run.adaptive-deadline.enabled = true", o => o.Run.AdaptiveDeadline.Enabled);
 
+    private static readonly SettingScope NamedSites =
+        (SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses, trees, auto or person-privacy", o => o.CanNameSites)) with
+        {
+            Advice = use => use.Options.CanNameSites ? null
+                : "To train this model at some sites only, start it in a project that lists them, or give init only their files.",
+        };
+
     private static readonly SettingScope Paced = When("run.deadline = auto", o => o.Run.IsAutoPaced);
     private static readonly SettingScope Sized = When("run.task-sizing.enabled = true", o => o.Run.TaskSizing.Enabled);
 
@@ -218,12 +225,11 @@ internal static class RunSettings
                 ? o with { Sites = sites } : throw section.Error("sites", "a site is listed twice."),
             (o, _) => o.Sites.Count == 0 ? [] : new() { ["sites"] = Texts.Json(o.Sites) },
             () => [new("sites",
-                "The sites that take part in an analysis or a run with model.kind = trees, listed by the names of their kits. "
+                "The sites that take part in an analysis, trees, auto or a private model, listed by the names of their kits. "
                 + "The run waits for all of these sites and accepts no others. Without this list, the run waits for the number "
                 + "of sites given by run.members-min. If neither is set, \"fedactors start\" uses all sites known to the seed "
                 + "node.", "list of texts, or null", "null", [])])
-            .In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses or model.kind = trees",
-                o => o.CanNameSites))
+            .In(NamedSites).Protects()
         .Set("target-accuracy", Number(above: 0, max: 1).OrNull(1), o => o.TargetAccuracy,
             "Stops the run when the test accuracy reaches this value, in (0, 1]; null sets no target.").CountsNever().In(TheRun)
         .Set("target-loss", Number(0).OrNull(0), o => o.TargetLoss,

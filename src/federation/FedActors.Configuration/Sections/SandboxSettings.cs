@@ -14,6 +14,8 @@ internal static class SandboxSettings
     private static readonly SettingScope OwnCode =
         Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare, ModelKind.Module, ModelKind.Torchscript);
 
+    private static readonly SettingScope LocalCode = SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate) & OwnCode;
+
     // `start` tries the code on the researcher's machine.
     private static readonly SettingScope Trials = SettingScope.Of(SettingPlace.Start) & Model(
         ModelKind.Python, ModelKind.Module, ModelKind.Torchscript);
@@ -30,7 +32,7 @@ internal static class SandboxSettings
             "For kind = wrapper, a program and its arguments, to which the trainer's command is appended. {code}, {scratch}, "
             + "{work} and {program} stand for the code's folder, its writable folder, its working directory and "
             + "FedActors' folder.")
-            .In(Confined)
+            .In(Confined).Protects(LocalCode)
         .Set("files", Words, o => o.Files,
             "For kind = built-in, further files and folders that the code may read, relative to this file. The site's filters "
             + "do not apply to them. The kit and the state directory stay unreadable below a listed folder. The code gets "
@@ -42,13 +44,13 @@ internal static class SandboxSettings
             .In(Confined)
         .Set("installed-code", Flag, o => o.InstalledCode,
             "Whether the script or network that this file names is also confined. Code that a run brings always is.")
-            .In(OwnCode & Trainers)
+            .In(OwnCode & Trainers).Protects(OwnCode)
         .Set("processes-max", Whole(1, 65_536), o => o.ProcessesMax,
             "Confined code is terminated if it has more processes than this, or more threads than 1024 plus 16 times this.")
-            .In(Confined)
+            .In(Confined).Protects(LocalCode)
         .Set("disk-max", Size(1 << 20, 1L << 50), o => o.DiskBytesMax,
             "Confined code is terminated if its scratch files take more space than this.")
-            .In(Confined)
+            .In(Confined).Protects(LocalCode)
         .Then(Complete);
 
     private static string? FindFlawOfVariable(string name)

@@ -119,6 +119,7 @@ internal static class TrainingSettings
             "Example-level differential privacy: each example's gradient is clipped, and noise is added at every step. It "
             + "reduces accuracy, can halve the training speed and withholds training losses. It works best with small models "
             + "and many examples.")
+            .Protects(Unless("training.example-privacy.noise-multiplier", "0"))
             .CountsWhen(o => o.ExamplePrivacy is not null)
             .In(TheRun);
 

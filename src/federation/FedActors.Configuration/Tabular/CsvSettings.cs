@@ -43,7 +43,7 @@ internal static class CsvSettings
             "The column that groups related rows, such as the visits of one patient. A group is never split between the "
             + "training and test sets, and test-share and partitioning count groups instead of rows. The column is not used as "
             + "a feature.")
-            .In(OwnTable)
+            .In(OwnTable).Protects(Source(DataSource.Declared))
         .Set("categorical", Texts, o => o.Categorical,
             "Columns to treat as categories even if they look like numbers. At a site, this also allows all their frequent "
             + "values to leave it, even those of a long list or those that look like names. `fedactors site allow` adds to it.")
@@ -60,7 +60,9 @@ internal static class CsvSettings
             "For each long list, the values that may leave the site without an allowance, such as { diagnosis = [I10, J45] }. "
             + "init lists those that it has also found in another site's file.")
             .OmittedIfUsual().In(OwnTable & Nodes)
-        .Set("ignored", Texts, o => o.Ignored, "Columns to ignore.").CountsAlways().In(OwnTable | SentToSites)
+        .Set("ignored", Texts, o => o.Ignored,
+            "Columns that no run reads. A site declines new runs if its table lacks one of them.")
+            .CountsAlways().In(OwnTable | SentToSites).Protects(Source(DataSource.Declared))
         .Set("missing-values", OneOf<MissingValues>(), o => o.MissingValues,
             "How to handle a row with a missing feature. fill: use the mean or the most frequent value. drop: skip the row. "
             + "refuse: fail at startup. Rows without a label are always skipped.")

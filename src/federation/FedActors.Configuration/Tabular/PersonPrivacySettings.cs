@@ -59,7 +59,7 @@ internal static class PersonPrivacySettings
             () => [new SettingEntry(Name,
                 "Differential privacy for each person in a model or an analysis (docs/PRIVACY.md).", "", "",
                 Inner.Describe(None))])
-        .In(TheRun);
+        .In(TheRun).Protects();
 
     /// <summary>Adds the settings to a run's plan, and checks that the plan can honour them.</summary>
     public static StudyOptions Apply(ConfigSection root, StudyOptions options)

@@ -30,7 +30,7 @@ internal static class RequestSettings
             .OmittedIfUsual().In((OwnTable & SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate)).Strictly)
         .Set("set", TextOrNull, o => o.Request.Set, (o, v) => o with { Request = o.Request with { Set = v } },
             "The name of the data set that the run requests from each site; null selects each site's default data set.")
-            .In(SentToSites.Strictly)
+            .In(SentToSites.Strictly).Protects()
         .Set("label", TextOrNull, o => o.Request.Label, (o, v) => o with { Request = o.Request with { Label = v } },
             "The column that the run predicts; null uses the label column configured for the table (data.csv.label). If the "
             + "run predicts a different column, the table's label column is used as a feature only if data.columns lists it.")
@@ -40,14 +40,15 @@ internal static class RequestSettings
             + "the table's configured label column, and means false for any other column.")
             .In(Tables)
         .Set("columns", Texts, o => o.Request.Columns, (o, v) => o with { Request = o.Request with { Columns = v } },
-            "The columns that the run uses as features. An empty list uses all available columns.").In(Tables)
+            "The columns that the run uses as features. An empty list uses all available columns.").In(Tables).Protects()
         .Set("column-order", Texts, o => o.ColumnOrder,
             "All feature columns, in the order in which the model receives them, as pretrained weights require. An empty list "
             + "leaves the order to FedActors; fedactors check prints it.")
             .In((OwnTable | (SentToSites & When("sites that agree on columns, or a schema",
                 o => o.SitesAgreeOnColumns || o.Data.SchemaInForce is not null))).Strictly)
         .Set("ignored", Texts, o => o.Request.Ignored, (o, v) => o with { Request = o.Request with { Ignored = v } },
-            "Columns that the run does not use as features. data.where can still refer to them.").In(Tables)
+            "Columns that the run does not use as features. data.where can still refer to them. The run is refused if no site "
+            + "offers one of them.").In(Tables).Protects()
         .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },
             "The fraction of rows held out for testing; null uses the test-share configured for the data source, such as "
             + "data.csv.test-share.").In((Split | SentToSites).Strictly)
@@ -64,7 +65,7 @@ internal static class RequestSettings
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
             "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. "
             + "See docs/reference/tables.md for the grammar.")
-            .In(Tables)
+            .In(Tables).Protects()
         .Set("derive", Definitions, o => o.Request.Derive, (o, v) => o with { Request = o.Request with { Derive = v } },
             "Columns to compute from others, such as { bmi = \"weight / height^2\" }. In a node's file, a definition can also "
             + "replace a column, to convert its unit or codes. See docs/reference/tables.md.")

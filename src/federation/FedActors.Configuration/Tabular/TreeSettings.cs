@@ -33,6 +33,7 @@ internal static class TreeSettings
         .Set("min-rows", Whole(1), o => o.MinRows,
             "The minimum number of training rows in a leaf. It is raised so that a leaf covers node.policy.cell-min or "
             + "data.cell-min people.")
+            .Protects(Scopes.Model(ModelKind.Trees, ModelKind.Auto))
         .Set("bins", Whole(2, TreeOptions.BinsMax), o => o.Bins,
             "The maximum number of bins per numeric column. Fewer bins mean smaller messages and coarser splits.")
         .Set("row-share", Number(0.001, 1), o => o.RowShare,

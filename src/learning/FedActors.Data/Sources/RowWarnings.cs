@@ -13,6 +13,9 @@ internal sealed record RowWarnings(IReadOnlyList<WithheldPredictor> Predictors, 
     /// <summary>The results of <see cref="SchemaFit.ListUnknownAllowed"/>.</summary>
     public IReadOnlyList<string> UnknownAllowed { get; init; } = [];
 
+    /// <summary>The site's own <see cref="IgnoredColumns"/> that its table lacks. They prevent a new run.</summary>
+    public IReadOnlyList<string> UnknownIgnored { get; init; } = [];
+
     /// <summary>Joins the sites of one process, so that each kind of warning appears once.</summary>
     public static RowWarnings Join(IEnumerable<RowWarnings> sites) => sites.Aggregate(
         None, (all, own) => new([.. all.Predictors, .. own.Predictors], all.GroupsOverlap || own.GroupsOverlap)

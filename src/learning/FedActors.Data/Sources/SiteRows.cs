@@ -342,6 +342,7 @@ internal sealed class SiteRows : IDisposable
             rows.Warnings = new(needsLabel ? WithheldPredictor.Find(table) : [], groupsOverlap)
             {
                 UnknownAllowed = [.. SchemaFit.ListUnknownAllowed(table.Options, [.. table.Layout.Names])],
+                UnknownIgnored = IgnoredColumns.ListUnknown(offered),
             };
             return rows;
         }

@@ -1,10 +1,15 @@
 namespace FedActors.Runs.Jobs;
 
-/// <summary>Warns of each setting that has no effect where the run executes.</summary>
+/// <summary>Warns of each setting that has no effect where the run executes, or refuses the run.</summary>
 internal static class SettingWarnings
 {
-    public static void Report(IEnumerable<IneffectiveSetting> settings, MessageSink messages) =>
+    /// <param name="beginsRun">False if the settings are only read, or belong to a run that has begun.</param>
+    /// <exception cref="HoconException">A run would begin without a setting that restricts or protects.</exception>
+    public static void Report(IReadOnlyList<IneffectiveSetting> settings, MessageSink messages, bool beginsRun = true)
+    {
+        IneffectiveSetting.RequireProtections(beginsRun ? settings : []);
         messages.WarnAll(settings.Select(setting => $"{setting}"));
+    }
 
     /// <param name="mode">The name of a mode that simulates several runs, and so does not cross-validate.</param>
     public static void ReportValidation(FederationOptions options, string mode, MessageSink messages)
@@ -24,7 +29,7 @@ internal static class SettingWarnings
         bool needsNoStrategy = place is SettingPlace.Start or SettingPlace.AnyFile;
         FederationOptions options =
             needsNoStrategy ? reader.ReadForCluster(root, installed) : reader.ReadAlone(root, installed);
-        Report(IneffectiveSettings.In(place, root, options), messages);
+        Report(IneffectiveSettings.In(place, root, options), messages, beginsRun: place != SettingPlace.AnyFile);
         return options;
     }
 }

@@ -34,7 +34,7 @@ internal sealed class InProcessTraining : TrainingBackend
     {
         ScenarioOverrides given = job.Overrides;
         FederationOptions options = Read(job, root);
-        SettingWarnings.Report(IneffectiveSettings.In(SettingPlace.Run, root, options), messages);
+        SettingWarnings.Report(IneffectiveSettings.In(SettingPlace.Run, root, options), messages, output?.Resumes != true);
         RunDirectory? directory = output is null ? null : RunDirectory.Prepare(output, options.Name);
         job.NoteSimulatorSettings(root, messages);
         DownloadedImages.Require(options.Data, given.DataDirectory, messages);

@@ -26,7 +26,7 @@ internal sealed class InProcessStudy(LocalJob job, ConfigSection root, InProcess
             overrides = overrides with { Ledgers = Directory.LedgersPath };
         }
 
-        var file = new StudyFile(root, overrides, SettingPlace.Run, Messages);
+        var file = new StudyFile(root, overrides, SettingPlace.Run, Messages, output?.Resumes == true);
         job.NoteSimulatorSettings(root, Messages);
         return file;
     }

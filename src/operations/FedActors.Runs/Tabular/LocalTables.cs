@@ -35,6 +35,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         if (options.PrivateStudy() is not { } study)
         {
             LocalTables exact = Read(options, needs, count, directory, sources);
+            RequireIgnored(sources);
             return exact with
             {
                 Rows = [.. exact.Sites.Select((each, site) => OwnRows.FromStudy(each.Site, FindSource(site), each.Table))],
@@ -44,6 +45,7 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
 
         DataOptions data = PrivateTable.Source(options.Data) with { Request = DataRequest.None };
         LocalTables read = Read(options with { Plan = new([]), Data = data }, new("", []), count, directory, sources);
+        RequireIgnored(sources);
         PrivateTable[] files = [.. sources.Select(source => PrivateTable.Read(source.Table, study))];
         PrivateTable[] people =
             files is [var all] ? [.. read.Sites.Select(site => all.Only(site.Table.Lines.ToHashSet()))] : files;
@@ -104,6 +106,10 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
             .Select(site => (site.Site, Table: site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))
             .Select(site => options.Plan.CountsPeople ? (site.Site, site.Table.OnePerPerson()) : site)], notes);
     }
+
+    /// <summary>The files share their settings, so one of them may lack an ignored column.</summary>
+    private static void RequireIgnored(List<SiteRows> files) => IgnoredColumns.RequireNone(
+        [.. files[0].Warnings.UnknownIgnored.Where(name => files.All(file => file.Warnings.UnknownIgnored.Contains(name)))]);
 
     /// <summary>Names each site after its file, or after the file's folder if the file names are not distinct.</summary>
     private static string[] NamesOf(IReadOnlyList<string> files)

@@ -15,14 +15,16 @@ internal sealed class StudyFile : IDisposable
 
     /// <param name="place">Where the run executes, which decides the settings that have no effect.</param>
     /// <exception cref="MalformedInputException">A table cannot be read, or too few sites accept the run.</exception>
-    public StudyFile(ConfigSection root, ScenarioOverrides changes, SettingPlace place, MessageSink messages)
+    public StudyFile(
+        ConfigSection root, ScenarioOverrides changes, SettingPlace place, MessageSink messages, bool resumes = false)
     {
         Root = root;
         StudyOptions options = StudyRun.ReadLocal(root, changes.Sites);
         options = options with { Threads = changes.Threads ?? options.Threads };
         HostSettings.RejectUnknown(root);
         SettingFile? simulator = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;
-        SettingWarnings.Report(IneffectiveSettings.In(place, root, options, simulator), messages);
+        SettingWarnings.Report(IneffectiveSettings.In(place, root, options, simulator), messages, beginsRun: !resumes);
+        RequireListedSites(root, options);
         Needs = StudyNeeds.Of(options.Plan, options.Methods);
         _regions = simulator is null ? 0 : Math.Max(0, root.Int("cluster.regions", 0));
         _kits = new SiteKits(changes.Ledgers, messages);
@@ -289,5 +291,16 @@ internal sealed class StudyFile : IDisposable
             let message = text == column ? problem : $"at character {match.Index + 1}: {problem}"
             select Place(analysis.Name, new AnalysisException(message) { Setting = setting.Key });
         return found.FirstOrDefault();
+    }
+
+    /// <summary>A program's sites review nothing, so one that the run does not list would take part.</summary>
+    private static void RequireListedSites(ConfigSection root, StudyOptions options)
+    {
+        string[] given = [.. options.Rehearsed.Select(site => site.Name)];
+        if (options.Run.Sites is [_, ..] listed && given.Except(listed).FirstOrDefault() is { } unlisted)
+        {
+            throw root.Error("run.sites", $"the list lacks {unlisted}, which is among the run's sites. Give the run only the "
+                + "listed sites, or remove this setting.");
+        }
     }
 }

@@ -61,6 +61,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
         }
 
         using SiteRows rows = StudyReview.OpenRows(run.Plan, needs, site.Own.Data, description.Data, cache: null).Retain();
+        IgnoredColumns.RequireNone(rows.Warnings.UnknownIgnored);
         StudyTable table = StudyTable.Read(rows, run.Plan, needs, permissions: site.Rules.Permissions);
         return new(site.Name, open.JoinStudy(description, table), table.Rows)
         {
@@ -110,6 +111,7 @@ internal sealed record StudyMember(string Name, SiteRun Part, long Rows)
     {
         using SiteRows? rows = study.Pictures is null ? OpenForPeople(site) : null;
         PrivateTable people = rows is null ? study.ReadSite(site.Own.Data) : PrivateTable.Read(rows.Table, study);
+        IgnoredColumns.RequireNone(people.UnknownIgnored);
         return new(site.Name, open.JoinPrivateStudy(description, study, people), rows?.Table.Lines.Length ?? people.People.Count)
         {
             Notes = [$"not private: {people.Note}"],

@@ -24,10 +24,14 @@ internal sealed class OpenSite(string name, FederationOptions own, DataSetRules 
     public SiteRun JoinTraining(RunDescription run)
     {
         NodeOptions options = Configure(rules.CellMin);
-        return new(run.Run, run, options)
+        var data = RunData.Open(options, run.Data, run.Schema?.Label, hasTrainer: false);
+        if (data.Warnings.UnknownIgnored is [_, ..] unknown)
         {
-            IsReady = true, Data = RunData.Open(options, run.Data, run.Schema?.Label, hasTrainer: false),
-        };
+            data.Dispose();
+            IgnoredColumns.RequireNone(unknown);
+        }
+
+        return new(run.Run, run, options) { IsReady = true, Data = data };
     }
 
     public SiteRun JoinScoring(RunDescription run) =>

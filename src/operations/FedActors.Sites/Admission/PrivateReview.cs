@@ -96,6 +96,11 @@ internal sealed class PrivateReview(SiteContext site, string lane, RunDescriptio
 
         PrivateTable? table = refusal is null && (approval is null || approval() == Verdict.Approved)
             ? Read(options, study, out refusal) : null;
+        if (SettingReview.ValidateWithheld(site, options, run.Run, table?.UnknownIgnored ?? []) is { } ofSettings)
+        {
+            (table, refusal) = (null, ofSettings);
+        }
+
         return new(run.Run, run, options)
         {
             Request = request, Approval = approval, IsReady = table is not null,

@@ -57,6 +57,11 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
             };
         }
 
+        if (SettingReview.Validate(site, options, run) is { } ofSettings)
+        {
+            return new(run, description, options) { Refusal = ofSettings };
+        }
+
         if (LastRun is not null)
         {
             site.Ledgers.Record(options).Expect(LastRun);
@@ -223,8 +228,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
         SiteRequest? request = description is null ? null
             : RequestOf(description, rules, data.Rows?.Table, hasRows: ofRows is null);
         request = _study?.Complete(request!, data.Study!, site.Ledgers.Studies(options), hasRows: ofRows is null) ?? request;
-        RunRefusal? outside =
-            _project?.ValidateColumns(request!) ?? ExampleReview.Validate(site.Ledgers, options, description, data);
+        RunRefusal? outside = SettingReview.ValidateWithheld(site, options, run, data.Warnings.UnknownIgnored)
+            ?? SettingReview.ValidateIgnored(site, options, description, data) ?? _project?.ValidateColumns(request!)
+            ?? ExampleReview.Validate(site.Ledgers, options, description, data);
         if (outside is not null)
         {
             data.Dispose();
@@ -350,8 +356,20 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log, Code
 
         _claim?.Dispose();
         RowChanges changes = data.Known!.Changes;
-        _claim = data.Study is { } study ? site.Ledgers.Studies(options).Claim(study.Entry, selected, filter, changes)
-            : site.Ledgers.Rows(options).Claim(selected, filter, changes: changes);
+        RowHistory history = site.Ledgers.Rows(options);
+        RowHistory.RowClaim? Claim(ulong[] rows) => data.Study is { } study
+            ? site.Ledgers.Studies(options).Claim(study.Entry, rows, filter, changes)
+            : history.Claim(rows, filter, changes: changes);
+
+        // A run without a filter has nothing to change, and a site with this scope holds rows back from close analyses too.
+        bool prefersFewerRows = filter is null || options.Rules.CellMinScope == ThresholdScope.AllSites;
+        _claim = Claim(selected);
+        if (_claim is null && prefersFewerRows && history.Reduce(selected, changes) is var fewer
+            && history.Owners.Count(fewer, cellMin) >= cellMin)
+        {
+            _claim = Claim(fewer);
+        }
+
         if (_claim?.Rows is not { } usable)
         {
             string why = people < cellMin ? $"which is below the minimum of {cellMin}{(data.Owners is null ? "" : " people")}"

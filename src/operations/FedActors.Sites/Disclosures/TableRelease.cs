@@ -33,6 +33,9 @@ internal static class TableRelease
         return DescribeForRounds(part, withSums) is { } described ? described with { SitesMin = FindSitesMin(part) } : null;
     }
 
+    /// <summary>Whether the site's policy lets it describe its table for training in rounds.</summary>
+    public static bool MayDescribe(DataSetRules rules) => rules.Metrics.Allows(SiteMetrics.Columns) && rules.ExampleBudget is null;
+
     /// <exception cref="MalformedInputException">The label has too many values to be described as classes.</exception>
     public static void RequireClasses(SiteRun part)
     {
@@ -77,8 +80,7 @@ internal static class TableRelease
     private static SiteTable? DescribeForRounds(SiteRun part, bool withSums)
     {
         DataSetRules rules = part.Rules;
-        if (!rules.Metrics.Allows(SiteMetrics.Columns) || rules.ExampleBudget is not null
-            || part.Description is { AgreesOnColumns: false })
+        if (!MayDescribe(rules) || part.Description is { AgreesOnColumns: false })
         {
             return null;
         }
@@ -97,7 +99,10 @@ internal static class TableRelease
         return table with
         {
             GivesSums = withSums && GivesSums(part), Lacks = ListLacking(part, rows.Table.Options.Unused),
-            RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson, Memory = part.Data.Known?.Memory,
+            RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson,
+            Memory = part.Data.Known is { Memory: var memory }
+                ? memory with { HeldBackMax = HeldBackRows.Bound(part.Data.HeldBack, rules.CellMin) }
+                : null,
             HasPeaks = withSums && GivesSums(part)
                 && part.Description is { Protection.IsMasked: false, Method.Model.Kind: var kind }
                 && SiteTable.FindPeaks(rows, kind, rules.CellMin, rules.RowsMin),
@@ -115,7 +120,6 @@ internal static class TableRelease
         return least > 1 ? least : null;
     }
 
-    /// <param name="known">The offered columns that <c>data.ignored</c> may name. A withheld column counts as absent.</param>
     private static string[]? ListLacking(SiteRun part, IReadOnlyList<string> known) =>
-        part.Description?.Data.Ignored.Where(name => !DataRequest.Names(known, name)).ToArray() is [_, ..] names ? names : null;
+        part.Description is { } run ? UnknownColumns.ListLacking(run.Data, known) : null;
 }

@@ -176,6 +176,7 @@ internal sealed class SettingsWatch(SiteContext site, ILogger log)
         return site.Options with
         {
             Rules = fresh.Rules, DataSets = fresh.DataSets, HasDefaultDataSet = fresh.HasDefaultDataSet,
+            Ineffective = fresh.Ineffective,
             Federation = own with { Data = fresh.Federation.Data, Trainer = own.Trainer with { Sandbox = sandbox } },
         };
     }
