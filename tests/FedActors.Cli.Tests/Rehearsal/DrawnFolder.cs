@@ -54,7 +54,7 @@ internal sealed class DrawnFolder : IDisposable
 
         // What init has not seen.
         Array.ForEach(Sites, AddErrors);
-        Append("run.conf", OneIn(3) ? "data.ignored += kidney" : null);
+        Append("run.conf", OneIn(9) ? "data.ignored += kidney" : null);
         Append($"kits/{Pick(Sites)}/node.conf", OneIn(3) ? null : Pick(Policies));
     }
 
