@@ -126,7 +126,8 @@ public sealed class FolderRehearsalTests : IDisposable
     {
         Init(model);
         string file = _directory["study/kits/north/node.conf"], settings = File.ReadAllText(file);
-        foreach (string setting in (string[])["data.csv.ignored = [kidney]", "data.csv.group = kidney", "data.ignored = [kidney]"])
+        string[] mistakes = ["data.csv.ignored = [kidney]", "data.csv.group = kidney", "data.ignored = [kidney]"];
+        foreach (string setting in mistakes)
         {
             File.WriteAllText(file, $"{settings}\n{setting}\n");
 

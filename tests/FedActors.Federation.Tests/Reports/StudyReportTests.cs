@@ -121,8 +121,8 @@ public sealed class StudyReportTests
     [InlineData(false)]
     public void Held_back_rows_are_stated_in_the_first_line_the_json_and_the_methods(bool holdsBack)
     {
-        StudyResult result =
-            Result(Odds) with { Participants = new(95, 0) { Sites = [new("a", 95, 0) { HoldsBack = holdsBack, HeldBackMax = holdsBack ? 4 : null }] } };
+        var site = new SiteParticipants("a", 95, 0) { HoldsBack = holdsBack, HeldBackMax = holdsBack ? 4 : null };
+        StudyResult result = Result(Odds) with { Participants = new(95, 0) { Sites = [site] } };
 
         Assert.All([StudyText.Lines(result).First(), StudyProse.Methods(result, OnCluster), Page(result).Split("<h2")[0]],
             text => Assert.Equal(holdsBack, text.Contains("the sites held back at most 4 rows", StringComparison.Ordinal)));

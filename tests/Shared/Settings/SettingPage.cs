@@ -106,7 +106,9 @@ internal static class SettingPage
             string name = path + entry.Name;
             if (!entry.IsSection || entry.Sentence.Length > 0)
             {
-                text.Append($"| `{name}` | {Cell(entry.Type)} | {(entry.Default.Length > 0 ? $"`{entry.Default}`" : "")} | {Cell(entry.Sentence)} | {entry.Scope?.Words}{(entry.Protection is null ? "" : " (*protects*)")} |\n");
+                string usual = entry.Default.Length > 0 ? $"`{entry.Default}`" : "";
+                string scope = entry.Scope?.Words + (entry.Protection is null ? "" : " (*protects*)");
+                text.Append($"| `{name}` | {Cell(entry.Type)} | {usual} | {Cell(entry.Sentence)} | {scope} |\n");
             }
 
             Rows(text, entry.Inner, entry.IsSection ? $"{name}." : $"{name}[].");

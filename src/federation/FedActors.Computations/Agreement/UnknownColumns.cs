@@ -27,7 +27,9 @@ internal static class UnknownColumns
             return;
         }
 
-        string nearest = Wording.FindClosest(unknown, columns) is { } near ? $" The nearest name is \"{near}\"." : "";
+        string? near = columns.FirstOrDefault(name => Wording.Key(name).Contains(Wording.Key(unknown), StringComparison.Ordinal))
+            ?? Wording.Nearest(unknown, columns);
+        string nearest = near is null ? "" : $" Did you mean \"{near}\"?";
         throw new AgreementException(
             $"data.ignored names \"{unknown}\", but no site offers such a column.{nearest} Correct the name, or remove it if the "
             + "sites lack or withhold that column.")

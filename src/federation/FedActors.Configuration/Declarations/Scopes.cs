@@ -44,9 +44,9 @@ internal static class Scopes
     public static SettingScope Written<T>(string path, T usual, params T[] values)
         where T : struct, Enum => SettingScope.When(Either(path, values), use => values.Contains(use.Root.Choice(path, usual)));
 
-    /// <summary>Returns a scope that applies unless the file states this value, with which a user switches something off.</summary>
-    public static SettingScope Unless(string path, string value) =>
-        SettingScope.When($"no {path} = {value}", use => !value.Equals(use.Root.String(path, ""), StringComparison.OrdinalIgnoreCase));
+    /// <summary>Returns a scope that applies unless the file switches something off with this value.</summary>
+    public static SettingScope Unless(string path, string value) => SettingScope.When(
+        $"no {path} = {value}", use => !value.Equals(use.Root.String(path, ""), StringComparison.OrdinalIgnoreCase));
 
     public static SettingScope Model(params ModelKind[] kinds) => When("model.kind", o => o.Model.Kind, kinds);
 

@@ -28,8 +28,8 @@ internal static class RunSettings
 
     private static readonly SettingScope Adaptive = When("run.adaptive-deadline.enabled = true", o => o.Run.AdaptiveDeadline.Enabled);
 
-    private static readonly SettingScope NamedSites =
-        (SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses, trees, auto or person-privacy", o => o.CanNameSites)) with
+    private static readonly SettingScope NamedSites = (SettingScope.Of(SettingPlace.Seed | SettingPlace.Start)
+        & When("analyses, trees, auto or person-privacy", o => o.CanNameSites)) with
         {
             Advice = use => use.Options.CanNameSites ? null
                 : "To train this model at some sites only, start it in a project that lists them, or give init only their files.",

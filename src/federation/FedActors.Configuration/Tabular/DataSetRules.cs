@@ -48,6 +48,9 @@ internal sealed record DataSetRules
     /// <summary>How many other sites may collude with the seed node in a run with <c>person-privacy</c>, if stated.</summary>
     public int? Colluders { get; init; }
 
+    /// <summary>Whether the site describes its table for training in rounds.</summary>
+    public bool DescribesTable => Metrics.Allows(SiteMetrics.Columns) && ExampleBudget is null;
+
     /// <summary>The total epsilon of noisy counts that need no approval; null if the site offers none.</summary>
     public double? CountOffer { get; init; }
 

@@ -6,7 +6,7 @@ internal static class IgnoredColumns
     public static string[] ListUnknown(Table table) =>
         ListUnknown(table.Options, [.. table.Layout.Names, .. table.Profile.Columns.Select(column => column.Name)]);
 
-    /// <summary>A drafted row of the table of columns comes from some site's file, and a missing row key has its own error.</summary>
+    /// <summary>A drafted column comes from some site's file, and a missing row key has its own error.</summary>
     public static string[] ListUnknown(TableOptions options, IReadOnlyList<string> columns) =>
     [
         .. from name in options.Ignored.ExceptBy(columns.Select(Wording.Key), Wording.Key)

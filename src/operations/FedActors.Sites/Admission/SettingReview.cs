@@ -18,7 +18,8 @@ internal static class SettingReview
     }
 
     /// <summary>Checks the columns that the site itself withholds. Their names stay at the site.</summary>
-    public static RunRefusal? ValidateWithheld(SiteContext site, NodeOptions options, string run, IReadOnlyList<string> unknown) =>
+    public static RunRefusal? ValidateWithheld(
+        SiteContext site, NodeOptions options, string run, IReadOnlyList<string> unknown) =>
         unknown is [var name, ..] && !HasJoined(site, options, run)
             ? new(DeclineCause.Policy, "its settings withhold a column that its table lacks; the site's log has the name",
                 IgnoredColumns.Explain(name).TrimEnd('.'))
@@ -27,7 +28,7 @@ internal static class SettingReview
     /// <summary>Checks <c>data.ignored</c> at a site that withholds its column names, because the seed node cannot.</summary>
     public static RunRefusal? ValidateIgnored(SiteContext site, NodeOptions options, RunDescription? run, RunData data)
     {
-        if (run is not { AgreesOnColumns: true } || data.Rows is not { } rows || TableRelease.MayDescribe(options.Rules))
+        if (run is not { AgreesOnColumns: true } || data.Rows is not { } rows || options.Rules.DescribesTable)
         {
             return null;
         }

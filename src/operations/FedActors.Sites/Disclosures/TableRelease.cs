@@ -33,9 +33,6 @@ internal static class TableRelease
         return DescribeForRounds(part, withSums) is { } described ? described with { SitesMin = FindSitesMin(part) } : null;
     }
 
-    /// <summary>Whether the site's policy lets it describe its table for training in rounds.</summary>
-    public static bool MayDescribe(DataSetRules rules) => rules.Metrics.Allows(SiteMetrics.Columns) && rules.ExampleBudget is null;
-
     /// <exception cref="MalformedInputException">The label has too many values to be described as classes.</exception>
     public static void RequireClasses(SiteRun part)
     {
@@ -80,7 +77,7 @@ internal static class TableRelease
     private static SiteTable? DescribeForRounds(SiteRun part, bool withSums)
     {
         DataSetRules rules = part.Rules;
-        if (!MayDescribe(rules) || part.Description is { AgreesOnColumns: false })
+        if (!rules.DescribesTable || part.Description is { AgreesOnColumns: false })
         {
             return null;
         }

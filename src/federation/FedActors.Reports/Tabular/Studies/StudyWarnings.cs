@@ -7,8 +7,8 @@ internal static class StudyWarnings
 {
     /// <summary>The sentence that opens a result for which sites hold back rows; otherwise null.</summary>
     public static string? FewerRows(Participants participants) => !participants.HoldsBack ? null
-        : $"This result uses fewer rows than the run selected: the sites held back {HeldBackRows.Describe(participants.HeldBackMax)} "
-            + "to protect individuals.";
+        : "This result uses fewer rows than the run selected: the sites held back "
+            + $"{HeldBackRows.Describe(participants.HeldBackMax)} to protect individuals.";
 
     public static IEnumerable<string> Of(Study study, Participants participants) =>
     [
