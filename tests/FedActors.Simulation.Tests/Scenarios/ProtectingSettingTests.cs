@@ -24,6 +24,7 @@ public sealed class ProtectingSettingTests : IDisposable
         string[] expected =
         [
             "project", "run.sites", "privacy", "person-privacy", "training.example-privacy", "aggregation.encryption",
+            "data.cell-min",
             "data.set", "data.columns", "data.ignored", "data.where", "data.csv.ignored", "data.csv.group", "data.sql.ignored",
             "data.sql.group", "data.idx.classes", "data.pictures.classes", "model.trees.min-rows", "trainer.sandbox.wrapper",
             "trainer.sandbox.installed-code", "trainer.sandbox.processes-max", "trainer.sandbox.disk-max",

@@ -27,7 +27,7 @@ internal static class RequestSettings
         .Set("cell-min", Whole(1, 1_000_000), o => o.CellMin,
             "For a run file that names its tables: the fewest people of all sites on whom a class, level or leaf of the model "
             + "may rest. Set it to 1 if the rows are not about people. Sites with kits have node.policy.cell-min instead.")
-            .OmittedIfUsual().In((OwnTable & SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate)).Strictly)
+            .OmittedIfUsual().In((OwnTable & SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate)).Strictly).Protects()
         .Set("set", TextOrNull, o => o.Request.Set, (o, v) => o with { Request = o.Request with { Set = v } },
             "The name of the data set that the run requests from each site; null selects each site's default data set.")
             .In(SentToSites.Strictly).Protects()
