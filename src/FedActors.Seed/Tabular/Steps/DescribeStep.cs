@@ -162,6 +162,11 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         {
             (string, SiteTable)[] described =
                 [.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))];
+            if (run.Options.Data.Schema is null && !sites.Any(site => site.HasTable))
+            {
+                UnknownColumns.Require(run.Options, tables: [], columns: []);
+            }
+
             agreement = described is [] ? null : ColumnAgreement.Reach(run.Options, described);
             return true;
         }
@@ -214,6 +219,7 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
         }
 
         run.Log.Event(LogLevel.Warning, "columns", warning);
+        ScarceClassCheck.CheckUncounted(run, draft, sites);
         return AgreedColumns.Unscaled(draft);
     }
 

@@ -14,12 +14,16 @@ internal sealed record ColumnAgreement(SchemaDraft Draft, SiteChecks Checks, str
         ModelFit.Require(run, draft.Schema);
 
         SiteTable[] tables = [.. sites.Select(site => site.Table)];
-        draft = draft with { Notes = [.. draft.Notes, .. KindAgreement.WarnOfUndeclared(run, tables)] };
+        UnknownColumns.Require(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]);
+        draft = draft with
+        {
+            Schema = new ScarceWords(tables).MarkUnnamed(draft.Schema),
+            Notes = [.. draft.Notes, .. KindAgreement.WarnOfUndeclared(run, tables)],
+        };
         bool sharesHoldOut = run.Data is { Split: SplitKind.Shared, TimeColumn: null };
         Finding[] findings =
         [
             .. draft.Findings,
-            .. UnknownColumns.Find(run, tables, [.. draft.Schema.Columns.Select(column => column.Name)]),
             .. sharesHoldOut ? new SplitAgreement(sites).CheckRounds() : [],
             .. RowMemory.Check(sites),
             .. Finding.ClippedValues.Find(

@@ -67,14 +67,17 @@ internal static class TableRelease
         }
 
         var layout = new ColumnLayout(draft);
-        return SumsRun.PartOf(layout, new(layout, profile, cellMin, part.Description?.Protection.IsMasked == true), filled);
+        var sums = new ColumnSums(layout, profile, cellMin, part.Description?.Protection.IsMasked == true)
+        {
+            Source = rows, PeopleMin = part.IsOpen ? null : part.Rules.CellMin,
+        };
+        return SumsRun.PartOf(layout, sums, filled);
     }
 
     private static SiteTable? DescribeForRounds(SiteRun part, bool withSums)
     {
         DataSetRules rules = part.Rules;
-        if (!rules.Metrics.Allows(SiteMetrics.Columns) || rules.ExampleBudget is not null
-            || part.Description is { AgreesOnColumns: false })
+        if (!rules.DescribesTable || part.Description is { AgreesOnColumns: false })
         {
             return null;
         }
@@ -93,7 +96,10 @@ internal static class TableRelease
         return table with
         {
             GivesSums = withSums && GivesSums(part), Lacks = ListLacking(part, rows.Table.Options.Unused),
-            RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson, Memory = part.Data.Known?.Memory,
+            RowsPerPerson = part.IsOpen ? null : table.RowsPerPerson,
+            Memory = part.Data.Known is { Memory: var memory }
+                ? memory with { HeldBackMax = HeldBackRows.Bound(part.Data.HeldBack, rules.CellMin) }
+                : null,
             HasPeaks = withSums && GivesSums(part)
                 && part.Description is { Protection.IsMasked: false, Method.Model.Kind: var kind }
                 && SiteTable.FindPeaks(rows, kind, rules.CellMin, rules.RowsMin),
@@ -111,7 +117,6 @@ internal static class TableRelease
         return least > 1 ? least : null;
     }
 
-    /// <param name="known">The offered columns that <c>data.ignored</c> may name. A withheld column counts as absent.</param>
     private static string[]? ListLacking(SiteRun part, IReadOnlyList<string> known) =>
-        part.Description?.Data.Ignored.Where(name => !DataRequest.Names(known, name)).ToArray() is [_, ..] names ? names : null;
+        part.Description is { } run ? UnknownColumns.ListLacking(run.Data, known) : null;
 }
