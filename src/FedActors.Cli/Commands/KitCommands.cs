@@ -163,6 +163,11 @@ internal static class KitCommands
         IssuedKit kit = ProvisionCommand.Open(parsed).Issue(order);
         Write(() => KitDirectory.Create(to, kit, settings), to, kit);
         string file = KitDirectory.ConfigurationFile(kit.Entry.Role);
+        if (order.Role == PeerRole.Node)
+        {
+            ResultFiles.Append(Path.Combine(to, file), OwnValueText.Setting);
+        }
+
         string[] needs = [.. new[] { kit.Key is null ? $"the kit contains {SiteKit.KeyFile}" : null, settings.RunFile is null ?
             $"you have filled in {file}" : null }.OfType<string>()];
         Print(parsed, to, kit,

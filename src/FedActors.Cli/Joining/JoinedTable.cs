@@ -7,6 +7,20 @@ internal sealed record JoinedTable(string Settings, IReadOnlyList<string> Lines)
 {
     public static JoinedTable None { get; } = new("", []);
 
+    /// <summary>The long and short lists of which values may stay at the site.</summary>
+    public IReadOnlyList<WithheldList> Lists { get; private init; } = [];
+
+    public string? Label { get; private init; }
+
+    /// <summary>Asks the steward about the lists, and writes the allowances into the kit's file.</summary>
+    public void AskForAllowances(string file, AllowanceQuestion question)
+    {
+        if (question.Ask(Lists, Label) is [_, ..] allowed)
+        {
+            new SiteAllowance(file, [], dataSet: null, Label).Allow(allowed);
+        }
+    }
+
     /// <param name="node">The site's settings, whose paths are relative to the kit.</param>
     /// <param name="stated">The same as they were written.</param>
     /// <exception cref="MalformedInputException">Several columns could be the person.</exception>
@@ -27,17 +41,31 @@ internal sealed record JoinedTable(string Settings, IReadOnlyList<string> Lines)
 
         string? person = SubjectDraft.IsStated(stated) || table.Options.Group is not null ? null : ChoosePerson(table);
         WithheldList[] lists = [.. WithheldList.Find(table, node.Rules.CellMin, data.Label).Where(list => list.Column != person)];
-        string[] lines = [.. DescribeLists(lists, data.Label, kit)];
+        WithheldList[] brief = node.Rules.OwnValues == OwnValueRule.Disclose ? []
+            : [.. WithheldList.FindShort(table, node.Rules.CellMin, data.Label).Where(list => list.Column != person)];
+        string[] lines =
+        [
+            .. DescribeLists(lists, data.Label, kit), .. OwnValueText.DescribeAll(table, node.Rules, data.Label, person),
+            .. brief is [] ? (string[])[] : [Advise(kit)],
+        ];
+        var found = new JoinedTable("", lines) { Lists = [.. lists, .. brief], Label = data.Label };
         var own = new SiteLists(table, node.Rules);
         IEnumerable<string> settings = table.Options.SharedValues.Count == 0 ? new SharedValues([own]).WriteSetting(own) : [];
         if (person is null)
         {
-            return new(HoconText.Lines(settings), lines);
+            return found with { Settings = HoconText.Lines(settings) };
         }
 
         string notice = $"{SubjectDraft.Explain(person)} If that is wrong, delete data.csv.group in the kit's node.conf.";
-        return new(HoconText.Lines(settings.Prepend(SubjectDraft.Write(person))), [SafeText.Line(notice), .. lines]);
+        return found with
+        {
+            Settings = HoconText.Lines(settings.Prepend(SubjectDraft.Write(person))), Lines = [SafeText.Line(notice), .. lines],
+        };
     }
+
+    private static string Advise(string kit) =>
+        $"To allow a column that identifies nobody: {CommandText.Of("site", "allow", "COLUMN", "--kit", kit)}. To withhold one "
+        + "from every run, list it in data.csv.ignored in the kit's node.conf.";
 
     private static IEnumerable<string> DescribeLists(WithheldList[] lists, string? label, string kit)
     {

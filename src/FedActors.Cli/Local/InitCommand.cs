@@ -81,12 +81,19 @@ internal static class InitCommand
                     parsed.GetValue(InitPrivacy.Confirm), parsed.GetValue(InitClasses.Distinct));
             }
 
-            var plan = new InitPlan(
-                federation.Name, named, job.File, job.FindOwnNetwork(), [.. chosen, .. job.CollectOverrides().Settings])
+            InitPlan CreatePlan(string[] allowed) => new(
+                federation.Name, named, job.File, job.FindOwnNetwork(), [.. chosen, .. job.CollectOverrides().Settings, .. allowed])
             {
                 HasRun = !parsed.GetValue(noRun),
             };
+            InitPlan plan = CreatePlan([]);
             (long?[] rows, Schema? schema, InitTable[] tables) = Prepare(plan, parsed.GetValue(InitClasses.Distinct));
+            if (InitAllowances.Ask(plan, tables, AllowanceQuestion.AtTerminal) is [_, ..] allowances)
+            {
+                plan = CreatePlan(allowances);
+                (rows, schema, tables) = Prepare(plan, parsed.GetValue(InitClasses.Distinct));
+            }
+
             new InitWriter(federation, plan, parsed.GetValue(port) ?? LocalFederation.DefaultPort, lifetime)
                 .Write(schema, stop.Token);
             var summary = new InitSummary(federation, plan, tables)

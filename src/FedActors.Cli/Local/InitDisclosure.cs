@@ -74,7 +74,7 @@ internal static class InitDisclosure
         string person = DescribePerson(plan, tables);
         if (isBrief && columns is not [])
         {
-            return [SummariseNames(columns, hasMarkers: markers is not []), person];
+            return [SummariseNames(columns, hasMarkers: markers is not []), .. InitAllowances.DescribeOwnValues(tables), person];
         }
 
         string[] names = [.. PublicNames.OfColumns(columns).Lines.Select(line => $"  {SafeText.Line(line)}")];

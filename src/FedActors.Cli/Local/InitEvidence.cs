@@ -10,6 +10,7 @@ internal sealed class InitEvidence
     private readonly SiteFile?[] _files;
     private readonly FederationOptions _run;
     private readonly string[] _subjects;
+    private readonly SharedValues _shared;
 
     /// <param name="nodeOf">Returns the settings of a site's node.</param>
     /// <param name="nodeSettings">The user's settings for all nodes.</param>
@@ -28,7 +29,14 @@ internal sealed class InitEvidence
         string[] named = [.. ListNamed()];
         string[] subjects = RowSubjects.Choose(Files.SelectMany(file => file.Subjects));
         _subjects = Array.Exists(subjects, name => DataRequest.Names(named, name)) ? [] : subjects;
+
+        // The user has asked for the label and the named columns, and init shows their values.
+        string[] wanted = [.. named, run.Data.Label ?? "", .. Files.Select(file => file.Options.Label ?? "")];
+        _shared = new([.. Files.Select(file => file.Lists)], column => !DataRequest.Names(wanted, column));
     }
+
+    /// <inheritdoc cref="SharedValues.Rosters"/>
+    public IReadOnlyList<string> Rosters => _shared.Rosters;
 
     /// <summary>The column that becomes the person; null if there is none, or if the user must choose.</summary>
     public string? Person => _subjects is [var only] ? only : null;
@@ -47,17 +55,17 @@ internal sealed class InitEvidence
         }
 
         IEnumerable<SiteLists> rest = others.Select(other => Read(other.PathIn(null), other.Table)).OfType<SiteLists>();
-        return new SharedValues([own, .. rest]).WriteSetting(own);
+        bool IsWithheld(string column) => others.Any(other => other.Table.FindShared(column) is not null);
+        return new SharedValues([own, .. rest], IsWithheld).WriteSetting(own);
     }
 
     /// <summary>Returns the sites with the settings that follow from the comparison.</summary>
     public InitSite[] Inform()
     {
-        var shared = new SharedValues([.. Files.Select(file => file.Lists)]);
         IEnumerable<string> ListSettings(SiteFile? file)
         {
             bool getsPerson = Person is not null && (file is null || DataRequest.Names(file.Columns, Person));
-            IEnumerable<string> lists = file is { Options.SharedValues.Count: 0 } ? shared.WriteSetting(file.Lists) : [];
+            IEnumerable<string> lists = file is { Options.SharedValues.Count: 0 } ? _shared.WriteSetting(file.Lists) : [];
             return getsPerson ? lists.Prepend(SubjectDraft.Write(Person!)) : lists;
         }
 

@@ -64,6 +64,9 @@ internal sealed class InitPlan
     /// <summary>The column that <c>init</c>, and not the user, has made the person; otherwise null.</summary>
     public string? DraftedPerson { get; private set; }
 
+    /// <inheritdoc cref="SharedValues.Rosters"/>
+    public IReadOnlyList<string> Rosters { get; private set; } = [];
+
     /// <summary>The table by which the run and the sites read; null if no site has given a table.</summary>
     public ColumnTable? Columns { get; private set; }
 
@@ -110,7 +113,7 @@ internal sealed class InitPlan
     public InitEvidence ShareEvidence()
     {
         var evidence = new InitEvidence(Run, Sites, NodeOf, NodeSettings);
-        (Sites, DraftedPerson) = (evidence.Inform(), evidence.Person);
+        (Sites, DraftedPerson, Rosters) = (evidence.Inform(), evidence.Person, evidence.Rosters);
         return evidence;
     }
 
@@ -133,7 +136,8 @@ internal sealed class InitPlan
     public string NodeText(InitSite site, string kit) =>
         (!UsesSiteData ? "" : $"\n# This site's {(HasImages ? "image folder" : "table")}. "
             + "`fedactors data show FILE` shows how it is read.\n"
-            + DataText(site, site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable, NodesIncludeRun))
+            + DataText(site, site.File is { } file ? HoconText.PathFrom(kit, file) : DefaultTable, NodesIncludeRun)
+            + (site.File is null ? OwnValueText.Setting : ""))
         + (!AwaitsCode ? "" : "\n# This site has no table. A run's code loads the files that trainer.sandbox.files lists.\n"
             + "data.source = none\n")
         + "\n# By default this site takes part in every run, and discloses no statistic that is based on fewer than five "

@@ -53,6 +53,12 @@ internal sealed class InitQuestions
             new("if each row stands alone", [SubjectDraft.None]),
         ]));
 
+    /// <summary>Asks about a list that predicts the label, but whose values only one site has.</summary>
+    public void AskAboutList(WithheldList list) => _open.Add(new([list.Column],
+        $"column \"{list.Column}\" explains {100 * list.Share:0} % of the label, but only one site has each of its values, such "
+        + $"as {WithheldListText.ListExamples(list.Withheld)}. A model's file would list them.",
+        [new("if they identify nobody", [WithheldListText.WriteAllowance(list.Column)]), LeaveOut([list.Column])]));
+
     /// <param name="other">What the other checks have found; null for nothing.</param>
     /// <exception cref="MalformedInputException">There is a question.</exception>
     public void RequireNone(string? other = null, string command = "init")

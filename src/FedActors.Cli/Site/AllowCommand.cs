@@ -19,7 +19,7 @@ internal static class AllowCommand
 
     public static Command Build()
     {
-        var command = new DocumentedCommand("allow", "Let the frequent values of a long list, such as diagnoses, leave the site "
+        var command = new DocumentedCommand("allow", "Let a column's frequent values, such as diagnoses or wards, leave the site "
             + "in later runs. Without a column, show what is withheld, and what has already left without an allowance.",
             "fedactors site allow --kit kits/anna", "fedactors site allow diagnosis --kit kits/anna")
         {
@@ -104,9 +104,11 @@ internal static class AllowCommand
                let values = same.SelectMany(list => list.Values).Distinct().Order(StringComparer.Ordinal)
                select new PublishedList(same.First().Column, [.. values]),
         ];
-        IEnumerable<string> withheld =
-            WithheldListText.Describe(lists, sites[0].Label, column => [$"to allow it: {Suggest(column, parsed)}"]);
-        JsonAnswer.Print(parsed, () => WriteJson(lists, published),
+        WithheldList[] waiting = WithheldList.Join(sites.SelectMany(site => site.Waiting));
+        IEnumerable<string> withheld = WithheldListText
+            .Describe(lists, sites[0].Label, column => [$"to allow it: {Suggest(column, parsed)}"])
+            .Concat(OwnValueText.Describe(waiting));
+        JsonAnswer.Print(parsed, () => WriteJson([.. lists, .. waiting], published),
             [.. withheld.DefaultIfEmpty("No list is withheld."), .. DescribePublished(published)]);
     }
 

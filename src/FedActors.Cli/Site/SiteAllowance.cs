@@ -21,6 +21,7 @@ internal sealed class SiteAllowance
         Label = data.Label ?? published.FindLabel(_dataSet) ?? label;
         _table = rows.Table;
         Withheld = WithheldList.Find(_table, _node.Rules.CellMin, Label);
+        Waiting = _node.Rules.OwnValues == OwnValueRule.Withhold ? WithheldList.FindShort(_table, _node.Rules.CellMin, Label) : [];
     }
 
     public string NodeFile { get; }
@@ -29,6 +30,9 @@ internal sealed class SiteAllowance
     public string? Label { get; }
 
     public IReadOnlyList<WithheldList> Withheld { get; }
+
+    /// <summary>The values of short lists that stay until another site is known to have them.</summary>
+    public IReadOnlyList<WithheldList> Waiting { get; }
 
     public IEnumerable<string> Offered => _table.Profile.Columns.Select(column => column.Name).Where(name => !Excludes(name));
 

@@ -7,6 +7,7 @@ internal sealed class BriefAnnouncer : IAnnouncer
     {
         Board = new BriefBoard(Gate, time);
         Reports = new SiteReports(Gate, Board, time);
+        Values = new ValueRelay(Gate, Board, Reports);
     }
 
     /// <summary>The refusal for all sessions while the sites describe their tables.</summary>
@@ -20,6 +21,8 @@ internal sealed class BriefAnnouncer : IAnnouncer
     public BriefBoard Board { get; }
 
     public SiteReports Reports { get; }
+
+    public ValueRelay Values { get; }
 
     /// <summary>Null until the run's rounds begin.</summary>
     public INewcomers? Newcomers { get; set; }
@@ -66,6 +69,7 @@ internal sealed class BriefAnnouncer : IAnnouncer
             if (stage is TableStage.Describing describing)
             {
                 Reports.ForgetTables(keepsMisfits: describing.IsAgain);
+                Values.Forget();
             }
 
             Board.Post(brief);

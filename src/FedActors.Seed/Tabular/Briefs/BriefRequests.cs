@@ -169,6 +169,7 @@ internal sealed class BriefRequests(BriefAnnouncer run, Func<Refusal?> notLeadin
 
         if (told.Table is { } table)
         {
+            run.Values.Hear(node.Name, table);
             run.Notes?.NoteColumns(node.Name, table);
             run.Newcomers?.Hear(node, table);
         }
@@ -226,6 +227,8 @@ internal sealed class BriefRequests(BriefAnnouncer run, Func<Refusal?> notLeadin
                 Version = brief.Version, Description = brief.Description,
             };
         }
+
+        brief = _board.Decisions.Excludes(site) ? brief : run.Values.Brief(site, brief);
 
         // A region passes on its parent's announcement, but not its sites' words.
         brief = run.Newcomers?.Brief(site, brief) ?? brief with { TakesWords = false };

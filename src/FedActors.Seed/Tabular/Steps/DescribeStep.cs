@@ -95,7 +95,8 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
             bool hasSettled = time.GetElapsedTime(changed) >= ShiftQuorum.SettleTime;
             tables.FirstShift = hasSettled && IsShift(sites, needed) ? sites : null;
             sites = successor.Admit(tables.FirstShift is null ? sites : tables.Reports.Visitors);
-            successor.RequireNewcomersFit(sites);
+            bool areCompared = !tables.Briefs.Values.IsPending(sites);
+            successor.RequireNewcomersFit(areCompared ? sites : []);
 
             // Every site of a standing federation is known, so nobody else is expected.
             bool isComplete = run.Record.SitesAtSubmission > 1
@@ -116,7 +117,7 @@ internal sealed class DescribeStep(StepContext run, RunTables tables, bool isAga
             {
                 run.Sites.Wait(new RunNotice.DecisionsPending(sites.Count), need with { Awaited = undecided });
             }
-            else if (sites.Count < run.Sites.Expected
+            else if (sites.Count < run.Sites.Expected || !areCompared
                 || (!run.Progress.IsQuorumGiven && run.Sites.Decisions.With(Acceptance.Considering) is [_, ..])
                 || KindRequest.IsPending(run, tables, sites))
             {

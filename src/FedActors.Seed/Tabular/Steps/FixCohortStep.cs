@@ -89,6 +89,7 @@ internal sealed class FixCohortStep(StepContext run, RunTables tables, StudyOpti
             Describe(promised);
         }
 
+        bool areCompared = !tables.Briefs.Values.IsPending(ready);
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
         int quorum = CountFewest(ready, isMasked);
         bool lacksClass = here.Length >= quorum && CountWithOneClass(ready, isMasked) == here.Length;
@@ -100,7 +101,7 @@ internal sealed class FixCohortStep(StepContext run, RunTables tables, StudyOpti
             _ when missing is not [] => new RunNotice.SitesMissing(missing, named.Count, IsFixed: false, options),
             _ when lacksClass => new RunNotice.OneClass(here),
             _ when here.Length < wanted => new RunNotice.TooFewSites(here, wanted, fewest),
-            _ when named.Count == 0 && OthersMayCome(here) => new RunNotice.SitesPrepare(here.Length),
+            _ when !areCompared || (named.Count == 0 && OthersMayCome(here)) => new RunNotice.SitesPrepare(here.Length),
             _ when needs is not null && KindRequest.IsPending(run, tables, ready) => new RunNotice.SitesPrepare(here.Length),
             _ => null,
         };

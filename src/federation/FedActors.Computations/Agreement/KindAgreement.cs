@@ -150,7 +150,11 @@ internal static class KindAgreement
         string[] words = [.. texts.SelectMany(own => own.Words!)];
         bool areAnswers = words.All(word => Wording.YesOrNo(word) is not null) && numbers.All(own => own.IsBinary)
             && !texts.Any(own => own.NeedsAllowance);
-        if (numbers is [] || texts is [] || areAnswers || numbers.Any(own => own.Kind != ColumnKind.Number || own.IsText))
+
+        // Words that nobody has seen could be names for the numbers.
+        bool areUnseen = texts.Any(own => own is { HasOwnValues: true, Words: [] });
+        if (numbers is [] || texts is [] || areAnswers || areUnseen
+            || numbers.Any(own => own.Kind != ColumnKind.Number || own.IsText))
         {
             return null;
         }

@@ -431,11 +431,12 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         IReadOnlyList<string> categories = CategoriesOf(group, out bool isYesNo, out string? other);
         if (numbers.Length > 0 && !(isYesNo && numbers.All(found => found.Column.IsBinary)))
         {
-            string shown = string.Join(", ", categories.Take(3).Select(word => $"\"{word}\""));
+            IEnumerable<string> named = categories.Where(word => word != other).Take(3).Select(word => $"\"{word}\"");
+            string shown = named.Any() ? $", such as {string.Join(", ", named)}" : "";
             throw new AgreementException(
                 $"column \"{group.Name}\" has {(kinds.Contains(ColumnKind.Date) ? "dates" : "numbers")} at "
-                + $"{Names(numbers.Select(found => found.Site))} and text at {Names(words.Select(found => found.Site))}, such "
-                + $"as {shown}. Correct the values, map them with data.csv.spellings, declare the column with "
+                + $"{Names(numbers.Select(found => found.Site))} and text at {Names(words.Select(found => found.Site))}"
+                + $"{shown}. Correct the values, map them with data.csv.spellings, declare the column with "
                 + "data.csv.categorical at all sites, or exclude it with data.csv.ignored.");
         }
 
@@ -501,7 +502,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         isYesNo = false;
         other = named.FirstOrDefault(word => CategoryKey.Of(word) == SchemaColumn.Other) ?? SchemaColumn.Other;
         var withheld = new WithheldValues(group.Found);
-        OnColumns.Add(ColumnTopic.RareLevels, group.Name, withheld.Exist ? withheld.Remark
+        OnColumns.Add(withheld.Topic, group.Name, withheld.Exist ? withheld.Remark
             : $": any levels with fewer than {CellMin} rows at every site become \"{other}\" (node.policy.cell-min)");
         IReadOnlyList<string> all = Distinct([.. named, other]);
         other = all.First(word => CategoryKey.Of(word) == SchemaColumn.Other);

@@ -24,6 +24,10 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsAllowance { get; init; }
 
+    /// <summary>Whether those values belong to a short list, and stay only because no other site is known to have them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOwnValues { get; init; }
+
     /// <summary>Whether the site skips the column only because it cannot read it. That matters if the run would use it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnreadable { get; init; }

@@ -148,6 +148,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// </summary>
     public IReadOnlyList<string>? Lacks { get; init; }
 
+    /// <summary>Null unless the sites compare their values.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValueOffer? Offer { get; init; }
+
     /// <summary>For a region in an analysis run, the tables of its sites by name; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, SiteTable>? Parts { get; init; }

@@ -25,7 +25,10 @@ internal sealed class StudyGrowth(StudyOptions run, Study study)
         {
             SiteColumn own = Match(column, table);
             string[] words = column.Levels is null ? [] : StudyWords.ListNew(own, column.Levels);
-            if (own.NeedsAllowance && column.OtherLevel is null)
+
+            // Without masks, a newcomer does not get the levels, so its withheld values may all be among them.
+            bool mayBeKnown = own.HasOwnValues && !study.IsMasked;
+            if (own.NeedsAllowance && column.OtherLevel is null && !mayBeKnown)
             {
                 findings.Add(new Finding.WordsLeftOut(site, $"nobody there has allowed the column \"{column.Name}\"",
                     "If it identifies nobody, the steward can allow it for later runs with `fedactors site allow`"));

@@ -231,7 +231,7 @@ internal sealed class StudyMerge
         }
 
         bool isNamed = _needs.UsesAllColumns || DataRequest.Names(Named, column.Name);
-        _onColumns.Add(isNamed ? ColumnTopic.Assumed : ColumnTopic.RareLevels, column.Name, withheld.Remark);
+        _onColumns.Add(isNamed ? ColumnTopic.Assumed : withheld.Topic, column.Name, withheld.Remark);
         (IReadOnlyList<string> levels, string other) = WithheldValues.AddOther(column.Levels);
         return column with { Levels = levels, OtherLevel = other, HoldsNumbers = false };
     }

@@ -13,7 +13,14 @@ internal sealed class WithheldValues(IReadOnlyList<(string Site, SiteColumn Colu
 
     /// <summary>What follows the column's name if the run uses the column without some of its values.</summary>
     public string Remark =>
-        $": values that {SchemaMerge.Names(_sites)} may not disclose count as \"{SchemaColumn.Other}\" ({Advice})";
+        $": values that {SchemaMerge.Names(_sites)} may not disclose count as \"{SchemaColumn.Other}\" ({Advice})"
+        + (MayBeRespelt ? ". If they are other names for the other sites' values, map them with data.csv.spellings" : "");
+
+    /// <summary>The topic of <see cref="Remark"/>, unless the run names the column.</summary>
+    public ColumnTopic Topic => MayBeRespelt ? ColumnTopic.Respelt : ColumnTopic.RareLevels;
+
+    /// <summary>Whether a site shares none of its values. The seed node cannot see whether it only spells them otherwise.</summary>
+    private bool MayBeRespelt => found.Any(each => each.Column is { HasOwnValues: true, Words: [] });
 
     public static string Reason => "its values stay at the sites until a steward allows the column";
 

@@ -26,6 +26,9 @@ internal sealed record DataSetRules
     /// <summary>Where the rows of a masked study are counted for <see cref="CellMin"/>.</summary>
     public ThresholdScope CellMinScope { get; init; }
 
+    /// <summary>What becomes of the values of short lists that no other site has.</summary>
+    public OwnValueRule OwnValues { get; init; }
+
     public ApprovalMode Approval { get; init; }
 
     /// <summary>Whether the site declines runs that no member of an approved project has signed.</summary>
@@ -87,6 +90,8 @@ internal sealed record DataSetRules
 internal enum ApprovalMode { Automatic, Manual }
 
 internal enum ThresholdScope { Site, AllSites }
+
+internal enum OwnValueRule { Disclose, Withhold }
 
 /// <summary>A site's lifetime budget for example-level privacy, across all tasks.</summary>
 /// <param name="Delta">The delta at which epsilon is computed, in (0, 1). It is set by the site, not by the task.</param>

@@ -44,6 +44,10 @@ internal static class DataSetSettings
             "Where masked analyses and trees count rows for cell-min. \"site\": a subgroup or an exclusion needs enough rows at "
             + "this site. \"all-sites\": it needs enough rows over all sites, which trusts the seed node's count and "
             + "lets small test counts into an unmasked run's pooled score. See docs/reference/data-protection.md.")
+        .Set("own-values", OneOf<OwnValueRule>(), o => o.OwnValues,
+            "What becomes of a category's value that no other site has, such as a nurse's login. \"withhold\": it counts as "
+            + "\"other\" until the column is allowed. join, provision issue and init write this into every kit whose table init "
+            + "has not read. \"disclose\": the values of short lists leave. See docs/reference/tables.md#values-of-one-site.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "How runs are approved. \"manual\": each run waits until someone at this site approves it with fedactors site "
             + "approve. \"automatic\": runs are accepted if they satisfy the other rules.")
@@ -135,7 +139,7 @@ internal static class DataSetSettings
     /// <summary>The settings of a policy that apply even without its allow list.</summary>
     private static string[] StandingRules =>
     [
-        "cell-min", "cell-min-scope", "approval", "permissions", "require-project", "colluders", "sites-per-person",
+        "cell-min", "cell-min-scope", "own-values", "approval", "permissions", "require-project", "colluders", "sites-per-person",
         "count-offer", "other-versions", "tell-machine",
     ];
 

@@ -6,18 +6,30 @@ namespace FedActors.Data.Sources;
 /// <param name="Share">See <see cref="WithheldPredictor.Share"/>. Null if there is no label, or if this is the label.</param>
 internal sealed record WithheldList(string Column, CategoryCount[] Withheld, CategoryCount[] Permitted, double? Share)
 {
+    /// <summary>Whether withholding the values costs accuracy.</summary>
+    public bool IsPredictive => Share >= WithheldPredictor.ShareMin;
+
     /// <param name="table">A table that was read with <see cref="DataOptions.GuardLists"/>.</param>
     /// <param name="cellMin">The disclosure threshold. An allowance would change nothing for rarer values.</param>
     /// <param name="label">The column for which the lists' worth is measured; null for none.</param>
-    public static WithheldList[] Find(Table table, int cellMin, string? label)
+    public static WithheldList[] Find(Table table, int cellMin, string? label) =>
+        Measure(table, [.. table.Profile.Columns.Where(column => IsWorthAllowing(column, cellMin))], cellMin, label);
+
+    /// <summary>Returns the short lists with the values that stay if no other site has them.</summary>
+    /// <inheritdoc cref="Find" path="/param"/>
+    public static WithheldList[] FindShort(Table table, int cellMin, string? label)
     {
-        ColumnProfile[] lists = [.. table.Profile.Columns.Where(column => IsWorthAllowing(column, cellMin))];
-        Dictionary<string, double> shares =
-            WithheldPredictor.Measure(table, lists, label).ToDictionary(each => each.Column.Name, each => each.Share);
-        return Array.ConvertAll(lists, column => new WithheldList(
-            column.Name, [.. FrequentLevels.ListWithheld(column, cellMin)],
-            [.. FrequentLevels.ListFrequent(column.KeepPermitted(), cellMin)],
-            shares.TryGetValue(column.Name, out double share) ? share : null));
+        ColumnProfile Guard(ColumnProfile column)
+        {
+            IEnumerable<string> frequent = FrequentLevels.ListFrequent(column, cellMin).Select(level => level.Value);
+            var own = new CategoryIndex(ShortLists.ListUnpublished(column.Name, frequent, table.Options));
+            return column with { Guard = new(value => own.Of(value) < 0) };
+        }
+
+        IEnumerable<ColumnProfile> lists = table.Profile.Columns
+            .Where(column => column is { Kind: ColumnKind.Category, Guard: null, PassedOver: null })
+            .Where(column => label is null || Wording.Key(column.Name) != Wording.Key(label));
+        return Measure(table, [.. lists.Select(Guard).Where(column => IsWorthAllowing(column, cellMin))], cellMin, label);
     }
 
     /// <summary>Joins the lists of several sites by column. A value that some site may disclose is not withheld.</summary>
@@ -26,6 +38,16 @@ internal sealed record WithheldList(string Column, CategoryCount[] Withheld, Cat
         .. lists.GroupBy(list => Wording.Key(list.Column), (_, same) => JoinColumn([.. same]))
             .Where(list => list.Withheld is not []),
     ];
+
+    private static WithheldList[] Measure(Table table, ColumnProfile[] lists, int cellMin, string? label)
+    {
+        Dictionary<string, double> shares =
+            WithheldPredictor.Measure(table, lists, label).ToDictionary(each => each.Column.Name, each => each.Share);
+        return Array.ConvertAll(lists, column => new WithheldList(
+            column.Name, [.. FrequentLevels.ListWithheld(column, cellMin)],
+            [.. FrequentLevels.ListFrequent(column.KeepPermitted(), cellMin)],
+            shares.TryGetValue(column.Name, out double share) ? share : null));
+    }
 
     private static WithheldList JoinColumn(WithheldList[] sites)
     {

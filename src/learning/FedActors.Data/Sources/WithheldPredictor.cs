@@ -7,8 +7,10 @@ namespace FedActors.Data.Sources;
 /// <param name="Share">The share of the label's variance that the withheld values explain.</param>
 internal sealed record WithheldPredictor(ColumnProfile Column, double Share)
 {
+    /// <summary>The least <see cref="Share"/> at which withholding a column costs accuracy.</summary>
+    public const double ShareMin = 0.05;
+
     private const int RowsMin = 30, RowsMax = 50_000, Shuffles = 20, Bins = 10;
-    private const double ShareMin = 0.05;
 
     /// <summary>Returns the withheld columns that predict the label well.</summary>
     public static WithheldPredictor[] Find(Table table) =>

@@ -179,6 +179,7 @@ internal sealed class StudyFile : IDisposable
         return Locate(Options, () =>
         {
             StudyMember[] sites = [.. Options.Rehearsed.OrderBy(site => site.Name, StringComparer.Ordinal).Select(Open)];
+            OwnValues.Compare(sites.Where(site => site.Accepts).Select(site => site.Part));
 
             // A column that no site has is a mistake in the run file.
             if (sites.All(site => site.Part.Refusal?.Error is DataRequestException)

@@ -103,10 +103,12 @@ internal sealed class TrainingRehearsal
             return null;
         }
 
+        Array.ForEach(Accepting, part => Ask(part, agreed: null, () => RequireClasses(part)));
+        OwnValues.Compare(Accepting);
         List<(string Site, SiteTable Table)> described = [];
         foreach (SiteRun part in Accepting)
         {
-            if (Ask(part, agreed: null, () => Describe(part)) is { } table)
+            if (Ask(part, agreed: null, () => TableRelease.Describe(part)) is { } table)
             {
                 described.Add((Name(part), table));
             }
@@ -132,10 +134,10 @@ internal sealed class TrainingRehearsal
         return Agree();
     }
 
-    private static SiteTable? Describe(SiteRun part)
+    private static SiteRun RequireClasses(SiteRun part)
     {
         TableRelease.RequireClasses(part);
-        return TableRelease.Describe(part);
+        return part;
     }
 
     /// <summary>A resumed run keeps the schema with which it began.</summary>

@@ -95,6 +95,15 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Whether the site has accepted a core, so that the run's other sites may change.</summary>
     public bool HasCore { get; set; }
 
+    /// <summary>The site's last description before it withheld its own values; null if it has sent none.</summary>
+    public SiteTable? WholeTable { get; set; }
+
+    /// <summary>The values that another site is known to have too, each with its column.</summary>
+    public HashSet<string> SharedValues { get; } = [];
+
+    /// <summary>The first <see cref="RunBrief.Levels"/> that the site has received. Further ones could test guesses.</summary>
+    public IReadOnlyDictionary<string, string[]>? StudyLevels { get; set; }
+
     /// <inheritdoc cref="RunBrief.WordRefusal"/>
     public string? WordRefusal { get; set; }
 

@@ -8,8 +8,8 @@ internal static class NewWords
     {
         { Pictures: { } pictures } data => Compare(schema, SiteTable.Of(pictures, data.PicturesByClass, part.Rules.CellMin),
             _ => part.Options.Federation.Data.Pictures.Classes),
-        { Rows: { } rows } =>
-            Compare(schema, SiteTable.Of(rows, part.Rules.CellMin), column => SchemaFit.ValuesOf(rows.Table.Options, column)),
+        { Rows: { } rows } => Compare(schema, new OwnValues(part, SiteTable.Of(rows, part.Rules.CellMin)).Withhold(),
+            column => SchemaFit.ValuesOf(rows.Table.Options, column)),
         _ => new WordOffer([]),
     };
 

@@ -7,7 +7,28 @@ internal static class TableRelease
 {
     /// <summary>Returns the site's description, or null if it may disclose none.</summary>
     /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
-    public static SiteTable? Describe(SiteRun part, bool withSums = true)
+    public static SiteTable? Describe(SiteRun part, bool withSums = true) =>
+        DescribeWhole(part, withSums) is { } whole ? new OwnValues(part, whole).Withhold() : null;
+
+    /// <summary>Returns the description with the site's part in the comparison of values, whose proofs can release some.</summary>
+    /// <inheritdoc cref="Describe" path="/param"/>
+    public static SiteTable? DescribeAndCompare(SiteRun part, bool withSums, ValueExchange exchange, ValuePeers? peers)
+    {
+        // Only the comparison has changed if the site is asked again because of its peers.
+        part.WholeTable = peers is null || part.WholeTable is null ? DescribeWhole(part, withSums) : part.WholeTable;
+        if (part.WholeTable is not { } whole)
+        {
+            return null;
+        }
+
+        var own = new OwnValues(part, whole);
+        ValueOffer? offer = exchange.Answer(own, peers, part.SharedValues);
+        return own.Withhold() with { Offer = offer };
+    }
+
+    /// <summary>Returns the description before <see cref="OwnValues"/> has withheld anything. It must not be sent.</summary>
+    /// <inheritdoc cref="Describe" path="/param"/>
+    public static SiteTable? DescribeWhole(SiteRun part, bool withSums = true)
     {
         if (part.Data?.Private is { } own)
         {

@@ -146,10 +146,8 @@ internal sealed class SiteExit(
     /// </summary>
     /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
     /// <param name="known">The version of the current step, to wait briefly for the next; -1 not to wait.</param>
-    /// <param name="levels">See <see cref="RunBrief.Levels"/>.</param>
     public Task<RunBrief?> DescribeAsync(
-        SiteRun part, bool withSums, CancellationToken cancellation, int known = -1,
-        IReadOnlyDictionary<string, string[]>? levels = null)
+        SiteRun part, RunBrief brief, ValueExchange exchange, bool withSums, int known, CancellationToken cancellation)
     {
         if (part is { IsAccepted: true, Description: not null, Data.IsDescribed: false })
         {
@@ -157,8 +155,9 @@ internal sealed class SiteExit(
         }
 
         _describedRun = part.Run;
-        SiteTable? table = TableRelease.Describe(part, withSums);
-        if (table is not null && levels is not null)
+        part.StudyLevels ??= brief.Levels;
+        SiteTable? table = TableRelease.DescribeAndCompare(part, withSums, exchange, brief.Peers);
+        if (table is not null && brief.Levels is { } levels)
         {
             table = StudyWords.Withhold(table, levels);
         }

@@ -9,6 +9,9 @@ internal sealed class StepHistory
     /// <summary>The run whose leader has this site's description.</summary>
     public SiteRun? Described { get; set; }
 
+    /// <summary>The comparison of values in the run that the site has described last.</summary>
+    public ValueExchange? Exchange { get; set; }
+
     /// <summary>The run to which the site's policy has refused the sums of its columns.</summary>
     public SiteRun? WithoutSums { get; set; }
 

@@ -38,7 +38,10 @@ internal sealed class PublishedSet
         foreach (JsonObject column in ListObjects(sent["columns"]))
         {
             string name = $"{column["name"]}";
-            Add(name, ListTexts(column["words"] ?? column["levels"]), isList: column["needsAllowance"] is not null);
+
+            // A later comparison may still release the values of a short list.
+            bool isList = column["needsAllowance"] is not null && column["hasOwnValues"] is null;
+            Add(name, ListTexts(column["words"] ?? column["levels"]), isList);
             if (isOfRun)
             {
                 Uses[Wording.Key(name)] = FindUse(column);

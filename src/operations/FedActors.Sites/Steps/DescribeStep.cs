@@ -18,7 +18,13 @@ internal sealed class DescribeStep(RunGuard run) : BriefStep(run)
         bool isAskedAgain = history.Described == part && part.Description is not null;
         history.Described = part;
         bool withSums = history.WithoutSums != part;
-        Task<RunBrief?> request = run.Exit.DescribeAsync(part, withSums, run.Host.Stopping, known, brief.Levels);
+        if (history.Exchange?.Run != part.Run)
+        {
+            SiteKit kit = run.Node.Kit;
+            history.Exchange = new(part.Run, kit.Identity.Name, kit.Certificate, kit.Anchors.IdentifyNode);
+        }
+
+        Task<RunBrief?> request = run.Exit.DescribeAsync(part, brief, history.Exchange, withSums, known, run.Host.Stopping);
         return await AnswerAsync(request) with { MayHoldObjection = isAskedAgain };
     }
 

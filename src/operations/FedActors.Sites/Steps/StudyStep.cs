@@ -50,6 +50,7 @@ internal sealed class StudyStep(RunGuard run) : BriefStep(run)
         }
 
         part.LogWarnings(Log);
+        OwnValues.Warn(part, Log, name => StudyNeeds.For(part.StudyLevels, name));
         Log.Event(LogLevel.Information, "computing",
             $"run {part.Run}: {Figures.Count(part.Data.Study.Table.Rows, "local row")}; results are summed "
             + $"{(isMasked ? "with" : "without")} secure aggregation across "

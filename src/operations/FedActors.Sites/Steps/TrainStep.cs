@@ -19,6 +19,7 @@ internal sealed class TrainStep(RunGuard run) : BriefStep(run)
 
         LogScaling(brief);
         Part.LogWarnings(Log);
+        OwnValues.Warn(Part, Log, name => NameIndex.Find(brief.Schema?.Columns ?? [], column => column.Name, name)?.Categories);
         SiteScores? scores = await TrainAsync(brief);
         History.Evaluated = (Part, ScoreRelease.KeepSummable(Part, scores));
         return EndRounds();

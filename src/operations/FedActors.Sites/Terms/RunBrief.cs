@@ -40,6 +40,9 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// </summary>
     public IReadOnlyDictionary<string, string[]>? Levels { get; init; }
 
+    /// <summary>For <see cref="RunStage.Describe"/>: the sites with which this one compares its values; null if none.</summary>
+    public ValuePeers? Peers { get; init; }
+
     /// <summary>Why this site's last <see cref="WordOffer"/> was refused; null if it was not.</summary>
     public string? WordRefusal { get; init; }
 

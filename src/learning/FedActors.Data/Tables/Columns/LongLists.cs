@@ -49,12 +49,14 @@ internal static partial class LongLists
     }
 
     /// <summary>Whether the values are bands or periods, apart from a few such as "unknown".</summary>
-    private static bool AreRanges(string[] values)
+    public static bool AreRanges(string[] values)
     {
         int othersMax = Math.Min(CodesMax, values.Length / 3);
         return values.Where(value => !IsPeriod(value)).Take(othersMax + 1).Count() <= othersMax
             || values.Length - ValueShapes.CountBands(values) <= othersMax;
     }
+
+    public static bool IsQuantityOrPeriod(string value) => SmallQuantity().IsMatch(value) || IsPeriod(value);
 
     private static bool IsPeriod(string value) => TimeOfDay().IsMatch(value)
         || Array.Exists(Periods, unit => PeriodText.Read(value, unit) is { Year: >= 1900 and <= 2100 });

@@ -59,7 +59,7 @@ internal sealed class PersonNumbers
     private bool HaveTail =>
         Math.Log(Quantile(0.98) / Quantile(0.75)) / Math.Log(Quantile(0.75) / Quantile(0.25)) is >= 0.6 and <= 4;
 
-    private bool AreRounded => 3 * _values.Count(value => value % 5 == 0 || value % 100 == 99) >= 2 * _values.Length
+    private bool AreRounded => 3 * _values.Count(IsRound) >= 2 * _values.Length
         || ListSteps(_values).CountBy(step => step).Any(same => same.Key > 1 && 4 * same.Value >= _values.Length);
 
     /// <summary>Whether the numbers may be Unix times of recent years, or begin with a year and a month or week.</summary>
@@ -72,6 +72,12 @@ internal sealed class PersonNumbers
     public static PersonNumbers? Read(string name, double[] rows, double[] sorted) =>
         sorted is [>= 0, ..] && sorted.All(double.IsInteger) && !Identifiers.NamesMeasurement(name)
         && new PersonNumbers(name, rows, sorted) is { _values.Length: > LongLists.CodesMax } numbers ? numbers : null;
+
+    /// <summary>Whether a few long whole numbers are neither prices nor years. They are too few for any further evidence.</summary>
+    /// <param name="values">The distinct numbers in ascending order.</param>
+    public static bool MayBeFewCodes(string name, double[] values) =>
+        values.Length > 1 && !values.All(IsRound) && !Identifiers.NamesMeasurement(name)
+        && !values.All(value => value is >= 1900 and <= 2100) && !new PersonNumbers(name, values, values).AreTimes;
 
     /// <param name="haveAges">See <see cref="PersonTraits"/>. It is called only if it can matter.</param>
     /// <param name="mayBeListed">Whether uneven rows may pass for a list of codes. It is called only if it can matter.</param>
@@ -103,6 +109,8 @@ internal sealed class PersonNumbers
 
         return AreCountedOff(haveAges) ? new("its values number groups of rows consecutively") : null;
     }
+
+    private static bool IsRound(double value) => value % 5 == 0 || value % 100 == 99;
 
     private static IEnumerable<double> ListSteps(double[] values) =>
         values.Zip(values.Skip(1), (before, after) => after - before);
