@@ -26,6 +26,23 @@ public sealed class AllowanceTests : IDisposable
         Assert.All(Sites, site => Assert.DoesNotMatch("Dr Own|login[a-z]{3}", ReadLog(site)));
     }
 
+    [Theory]
+    [InlineData("trees")]
+    [InlineData("logistic")]
+    public void Of_short_lists_only_shared_values_leave_until_a_steward_allows_the_column(string model)
+    {
+        Begin(codes: 8, staff: 6, "node.policy.own-values = withhold");
+
+        Assert.Contains(WriteCode(3), Train("before", model));
+        Assert.All(Sites, site => Assert.DoesNotMatch("login[a-z]{2}x", ReadLog(site)));
+        Assert.Contains("entered_by: loginaax, loginabx", Run("site", "allow", "--kit", KitOf(0)));
+
+        Run("site", "allow", "entered_by", "--kit", KitOf(0));
+        string after = Train("after", model);
+        Assert.Contains("loginaax", after);
+        Assert.DoesNotMatch("login[bc][a-z]x", after);
+    }
+
     [Fact]
     public void Published_values_stay_in_use_when_their_list_grows_long_and_new_ones_count_as_other()
     {
@@ -80,14 +97,14 @@ public sealed class AllowanceTests : IDisposable
 
     private string ReadLog(int site) => File.ReadAllText(Path.Combine(KitOf(site), "state", "site-log.jsonl"));
 
-    private void Begin(int codes)
+    private void Begin(int codes, int staff = 26, string policy = "")
     {
         foreach (int site in Sites)
         {
-            Export(site, codes);
+            Export(site, codes, staff: staff);
             _cluster.Node(site).Until("cluster");
             File.AppendAllText(Path.Combine(KitOf(site), "node.conf"),
-                $"\ndata {{ source = csv, centres = 1, csv.file = \"{_cluster.TableOf(site)}\" }}\n");
+                $"\ndata {{ source = csv, centres = 1, csv.file = \"{_cluster.TableOf(site)}\" }}\n{policy}\n");
         }
     }
 
@@ -101,13 +118,13 @@ public sealed class AllowanceTests : IDisposable
 
     /// <param name="laterCodes">The number of codes in 400 further rows; 0 for no such rows.</param>
     /// <param name="seen">Returns the cell of a further column.</param>
-    private void Export(int site, int codes, int laterCodes = 0, Func<int, string>? seen = null)
+    private void Export(int site, int codes, int laterCodes = 0, Func<int, string>? seen = null, int staff = 26)
     {
         var random = new Random(site);
         string Draw(int row)
         {
-            (int staff, int code) = (Math.Min(random.Next(26), random.Next(60)), random.Next(row < 600 ? codes : laterCodes));
-            string name = $"{(char)('a' + site)}{(char)('a' + staff)}x";
+            (int person, int code) = (Math.Min(random.Next(staff), random.Next(60)), random.Next(row < 600 ? codes : laterCodes));
+            string name = $"{(char)('a' + site)}{(char)('a' + person)}x";
             return $"Dr Own{name},login{name},{WriteCode(code)},{random.Next(20, 90)},"
                 + (random.Next(10) < (code % 2 == 0 ? 8 : 2) ? "yes" : "no") + (seen is null ? "" : $",{seen(row)}");
         }

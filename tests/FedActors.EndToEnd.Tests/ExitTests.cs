@@ -46,8 +46,9 @@ public sealed partial class ExitTests
         [typeof(SiteTable)] =
             "Capabilities CellMin ChecksEvents ChecksOutcomes Classes Columns Consent FixedTerms ForecastsFromOrigin GivesSums "
             + "GroupName GroupSize GrowsTrial HasDependentRows HasPeaks HasRareClass HoldOut IdleConsent IsGrey IsSmall Label "
-            + "Lacks Magnitude Memory MissingWords Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin "
+            + "Lacks Magnitude Memory MissingWords Offer Parts Picture Privacy RowsMagnitude RowsPerPerson SeriesColumn SitesMin "
             + "StaggersTrees Stride WithholdsClasses WithholdsNewWords",
+        [typeof(ValueOffer)] = "Answers Asks Key Tags",
         [typeof(SiteConsent)] = "AllowsRepeats History IsGiven SitesMin",
         [typeof(CohortHistory)] = "Core Groups Latest Revealed Settled",
         [typeof(SiteStatement)] = "Consents OwnSums Removals Time",
@@ -56,7 +57,7 @@ public sealed partial class ExitTests
         [typeof(SitePrivacy)] = "After Before Colluders Excess HasGroups Recipe RecordsUnits Stored",
         [typeof(FedActors.Analyses.Primitive.BudgetBalance)] = "Delta EpsilonMax Left Spent",
         [typeof(SiteColumn)] =
-            "Calendar Choice HasNewWords HasOffsets HasOther IsBinary IsLongList IsPercent IsStamp IsText IsTicked "
+            "Calendar Choice HasNewWords HasOffsets HasOther HasOwnValues IsBinary IsLongList IsPercent IsStamp IsText IsTicked "
             + "IsUnreadable Kind Magnitude Name NeedsAllowance PassedOver SeemsMisspelt Slot Unit Words",
         [typeof(SiteColumn).GetProperty("Choice")!.PropertyType] = "IsShortScale Kinds",
         [typeof(SiteColumn).GetProperty("Slot")!.PropertyType] = "Index Length Name Vector",

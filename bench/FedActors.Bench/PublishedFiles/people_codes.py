@@ -28,8 +28,9 @@ class Scenario(NamedTuple):
 
 
 LONG_LISTS = Scenario("40 people at each site", 40, 0)
+SHORT_LISTS = Scenario("8 people at each site", 8, 0)
 SCENARIOS = (LONG_LISTS, Scenario("40 people whom all sites share", 40, 40), Scenario("40 people, 8 with namesakes", 40, 8),
-             Scenario("8 people at each site", 8, 0))
+             SHORT_LISTS, Scenario("8 people whom all sites share", 8, 8))
 
 
 def draw_people(name: str, scenario: Scenario) -> dict[str, list[str]]:
@@ -98,7 +99,7 @@ def measure(program: list[str], scenario: Scenario, is_local: bool) -> Figure:
         return any(json.dumps(value, ensure_ascii=escapes).lower() in received for value in values for escapes in (False, True))
 
     leaked = [name for name in FORMATS if HEADINGS[name] in sent or is_received(name)]
-    mark = {"atMost": 0} if scenario == LONG_LISTS else {}
+    mark = {"atMost": 0} if scenario == LONG_LISTS or (scenario == SHORT_LISTS and not is_local) else {}
     host = "local init" if is_local else "sites alone"
     what = f"{scenario.name}, {host}: formats that leave, of {len(FORMATS)}"
     return create_figure(what, len(leaked), "formats", leaked, **mark)

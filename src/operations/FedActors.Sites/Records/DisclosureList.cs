@@ -105,6 +105,13 @@ internal static class DisclosureList
         new("Brought code, with `other-versions`", request => request.Code?.OtherVersions is not null), None,
         "the installed versions that differ from those that the code states");
 
+    private static readonly DisclosedItem OfComparison = new(
+        new("An exact run on a table", request => SendingRuns.Exact.Includes(request) || Tables.Includes(request)), None,
+        "if any site withholds its own values, keyed tags that show only how many values two sites share")
+    {
+        Remark = "See [values of one site](tables.md#values-of-one-site)",
+    };
+
     private static readonly DisclosedItem OfMachine = new(new("Any run", _ => true), None,
         "unless node.policy.tell-machine is false, the machine's cores, memory and device, and the speed and times of its tasks")
     {
@@ -115,7 +122,10 @@ internal static class DisclosureList
         Enum.GetValues<SumTopic>().ToDictionary(topic => topic, Describe);
 
     public static IReadOnlyList<DisclosedItem> All { get; } =
-        [.. OfRounds, .. BeforeSums, .. Enum.GetValues<SumTopic>().Select(topic => OfSums[topic]), OfVersions, OfMachine];
+    [
+        .. OfRounds, .. BeforeSums, OfComparison, .. Enum.GetValues<SumTopic>().Select(topic => OfSums[topic]), OfVersions,
+        OfMachine,
+    ];
 
     /// <summary>Returns everything that a run may send from this site.</summary>
     public static IEnumerable<string> ListFor(SiteRequest request) =>
