@@ -4,6 +4,7 @@ using FedActors.Configuration.Options;
 using FedActors.Configuration.Tabular;
 using FedActors.Data.Schemas;
 using FedActors.Network.Identity;
+using FedActors.Sites.Publishing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Shared;
 
@@ -149,6 +150,19 @@ public sealed class OwnValueTests : IDisposable
         Assert.Equal(["class-a"], NewWords.Find(schema, Open("a", ["heart", "asmith"]).Part).NewWords.Select(word => word.Word));
     }
 
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("data.csv.categorical = [x]", 2)]
+    public void The_catalogue_lists_no_value_that_still_awaits_a_comparison(string setting, int count)
+    {
+        Open("a", ["asmith", "bjones"], $"{Withholds}\n{setting}");
+        NodeOptions node = NodeProgram.Read(_directory["a.conf"], []);
+
+        PublishedDataSet entry = CataloguePublication.Of("default", node, new PublishedValues(node.State), ["x"]);
+
+        Assert.Equal(count, entry.Columns[0].Levels!.Count);
+    }
+
     [Fact]
     public void Each_site_of_a_large_federation_has_a_bounded_number_of_peers_that_have_it_as_a_peer() =>
         Assert.All(Enumerable.Range(1, 40), count => Assert.All(Enumerable.Range(0, count), place =>
@@ -207,6 +221,7 @@ public sealed class OwnValueTests : IDisposable
 
         public SiteColumn Column => Table.Find("x")!;
 
-        public void Describe(ValuePeers? peers) => Table = TableRelease.DescribeAndCompare(Part, withSums: true, Exchange, peers)!;
+        public void Describe(ValuePeers? peers) =>
+            Table = TableRelease.DescribeAndCompare(Part, withSums: true, Exchange, peers)!;
     }
 }

@@ -5,7 +5,7 @@ internal static class InitAllowances
 {
     /// <summary>Asks about each withheld list that predicts the label, and returns the settings that allow the chosen.</summary>
     /// <param name="question">Without a terminal, it allows nothing.</param>
-    /// <exception cref="MalformedInputException">Nobody can be asked, and a short list of one site predicts the label.</exception>
+    /// <exception cref="MalformedInputException">Nobody can be asked, and a short list predicts the label.</exception>
     public static string[] Ask(InitPlan plan, IReadOnlyList<InitTable> tables, AllowanceQuestion question)
     {
         WithheldList[] lists = [.. InitDisclosure.JoinLists(tables).Where(list => list.IsPredictive)];
@@ -16,7 +16,8 @@ internal static class InitAllowances
             questions.RequireNone();
         }
 
-        return [.. question.Ask(lists, plan.Run.Data.Label ?? "the label").Select(column => WithheldListText.WriteAllowance(column))];
+        string[] allowed = question.Ask(lists, plan.Run.Data.Label ?? "the label");
+        return Array.ConvertAll(allowed, column => WithheldListText.WriteAllowance(column));
     }
 
     /// <summary>Returns the values that the run makes public although only one site names them.</summary>

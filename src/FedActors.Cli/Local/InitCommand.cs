@@ -82,7 +82,8 @@ internal static class InitCommand
             }
 
             InitPlan CreatePlan(string[] allowed) => new(
-                federation.Name, named, job.File, job.FindOwnNetwork(), [.. chosen, .. job.CollectOverrides().Settings, .. allowed])
+                federation.Name, named, job.File, job.FindOwnNetwork(),
+                [.. chosen, .. job.CollectOverrides().Settings, .. allowed])
             {
                 HasRun = !parsed.GetValue(noRun),
             };

@@ -14,7 +14,7 @@ internal sealed class SharedValues
     // The keys of the shared values, for each column that is a list in some file or in all together.
     private readonly Dictionary<string, HashSet<string>> _lists;
 
-    /// <param name="mayBeRoster">Whether a short list is withheld if most of its rows have values of one site; null for no.</param>
+    /// <param name="mayBeRoster">Whether a column is withheld if most rows have values of one site; null for no.</param>
     public SharedValues(IReadOnlyList<SiteLists> sites, Predicate<string>? mayBeRoster = null)
     {
         Dictionary<string, (SiteLists Site, ColumnProfile Column)[]> columns = sites

@@ -21,7 +21,9 @@ internal sealed class SiteAllowance
         Label = data.Label ?? published.FindLabel(_dataSet) ?? label;
         _table = rows.Table;
         Withheld = WithheldList.Find(_table, _node.Rules.CellMin, Label);
-        Waiting = _node.Rules.OwnValues == OwnValueRule.Withhold ? WithheldList.FindShort(_table, _node.Rules.CellMin, Label) : [];
+        Waiting = _node.Rules.OwnValues == OwnValueRule.Withhold
+            ? WithheldList.FindShort(_table, _node.Rules.CellMin, Label)
+            : [];
     }
 
     public string NodeFile { get; }

@@ -3,10 +3,10 @@ using System.Security.Cryptography;
 
 namespace FedActors.Computations.Agreement;
 
-/// <summary>The seed node's part in finding the values that several sites have. It pairs the sites, and matches their tags.</summary>
+/// <summary>The seed node's part in finding the values that several sites have. It pairs sites and matches tags.</summary>
 internal static class ValueMatching
 {
-    /// <summary>The most sites with which one site compares its values, so that messages do not grow with the federation.</summary>
+    /// <summary>The most peers of one site, so that messages do not grow with the federation.</summary>
     public const int PeersMax = 16;
 
     private const int Half = ValueOffer.HalfLength;

@@ -8,7 +8,7 @@ namespace FedActors.Computations.Agreement;
 /// <param name="Asks">Whether the site withholds values until it has proof that another site has them.</param>
 internal sealed record ValueOffer(string Key, bool Asks)
 {
-    /// <summary>The length of each half of a tag. Both sites of a pair compute the first half, and the second is a proof.</summary>
+    /// <summary>The length of each half of a tag. A pair of sites shares the first, and the second is a proof.</summary>
     public const int HalfLength = 8;
 
     /// <summary>For each peer, the tags of the site's values, one after another in ascending order.</summary>

@@ -19,7 +19,7 @@ internal sealed class WithheldValues(IReadOnlyList<(string Site, SiteColumn Colu
     /// <summary>The topic of <see cref="Remark"/>, unless the run names the column.</summary>
     public ColumnTopic Topic => MayBeRespelt ? ColumnTopic.Respelt : ColumnTopic.RareLevels;
 
-    /// <summary>Whether a site shares none of its values. The seed node cannot see whether it only spells them otherwise.</summary>
+    /// <summary>Whether a site shares none of its values. It may only spell them differently.</summary>
     private bool MayBeRespelt => found.Any(each => each.Column is { HasOwnValues: true, Words: [] });
 
     public static string Reason => "its values stay at the sites until a steward allows the column";

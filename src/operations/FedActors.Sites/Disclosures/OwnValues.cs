@@ -52,7 +52,7 @@ internal sealed class OwnValues(SiteRun part, SiteTable whole)
         }
     }
 
-    /// <summary>Returns the values that the site compares, each with its column. They must not leave the site as they are.</summary>
+    /// <summary>Returns the values that the site compares, each with its column. They must not be sent.</summary>
     public string[] ListKeys() =>
     [
         .. from column in whole.Columns

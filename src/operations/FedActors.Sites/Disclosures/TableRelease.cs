@@ -10,7 +10,7 @@ internal static class TableRelease
     public static SiteTable? Describe(SiteRun part, bool withSums = true) =>
         DescribeWhole(part, withSums) is { } whole ? new OwnValues(part, whole).Withhold() : null;
 
-    /// <summary>Returns the description with the site's part in the comparison of values, whose proofs can release some.</summary>
+    /// <summary>Returns the description with the site's part in the comparison of values.</summary>
     /// <inheritdoc cref="Describe" path="/param"/>
     public static SiteTable? DescribeAndCompare(SiteRun part, bool withSums, ValueExchange exchange, ValuePeers? peers)
     {

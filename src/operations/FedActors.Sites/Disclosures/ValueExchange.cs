@@ -51,7 +51,7 @@ internal sealed class ValueExchange(
         return new(Key.Signed, _asks) { Tags = tags, Answers = _peers.Digest };
     }
 
-    /// <summary>Checks a peer's proofs, and returns the site's own tags for it. Their order says nothing about the values.</summary>
+    /// <summary>Checks a peer's proofs, and returns the site's own tags for it. Their order reveals nothing.</summary>
     private byte[] Compare(Pair pair, string[] values, byte[] proofs, ISet<string> shared)
     {
         (int ownAt, int peerAt) = string.CompareOrdinal(site, pair.Peer) < 0 ? (Half, 2 * Half) : (2 * Half, Half);

@@ -31,7 +31,7 @@ internal static class CataloguePublication
         People people = rows.People;
         Dictionary<string, PublishedColumn> described = new ValueReader(
                 rows.Table, [.. chosen.Where(PeopleProfile.IsReadable).Select(column => (column, (IReadOnlyList<string>?)null))])
-            .Run().ToDictionary(column => column.Name, column => Describe(column, people, rules.CellMin));
+            .Run().ToDictionary(column => column.Name, column => Describe(column, people, rules, rows.Table.Options));
         int count = people.All;
         return new(name, [.. chosen.Select(column => described.GetValueOrDefault(column.Name) ?? new(column.Name))])
         {
@@ -49,8 +49,9 @@ internal static class CataloguePublication
             : [.. offered.Where(column => names is null || DataRequest.Names(names, column.Name))];
     }
 
-    private static PublishedColumn Describe(ValueColumn column, People people, int cellMin)
+    private static PublishedColumn Describe(ValueColumn column, People people, DataSetRules rules, TableOptions options)
     {
+        int cellMin = rules.CellMin;
         ColumnProfile profile = PeopleProfile.OfColumn(column, people, cellMin);
         if (profile.Present < cellMin)
         {
@@ -58,6 +59,11 @@ internal static class CataloguePublication
         }
 
         SiteColumn shown = SiteColumn.Of(profile, cellMin);
-        return new(column.Name, SettingType.Kebab(shown.Kind), shown.IsPercent ? "%" : shown.Unit, shown.Words);
+
+        // Only a run compares the sites' values.
+        IReadOnlyList<string>? levels = rules.OwnValues == OwnValueRule.Withhold && shown.Words is { } words
+            ? [.. words.Except(ShortLists.ListUnpublished(column.Name, words, options))]
+            : shown.Words;
+        return new(column.Name, SettingType.Kebab(shown.Kind), shown.IsPercent ? "%" : shown.Unit, levels);
     }
 }

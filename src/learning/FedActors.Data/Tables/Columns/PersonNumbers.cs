@@ -73,7 +73,7 @@ internal sealed class PersonNumbers
         sorted is [>= 0, ..] && sorted.All(double.IsInteger) && !Identifiers.NamesMeasurement(name)
         && new PersonNumbers(name, rows, sorted) is { _values.Length: > LongLists.CodesMax } numbers ? numbers : null;
 
-    /// <summary>Whether a few long whole numbers are neither prices nor years. They are too few for any further evidence.</summary>
+    /// <summary>Whether a few long whole numbers are neither prices nor years. They give no further evidence.</summary>
     /// <param name="values">The distinct numbers in ascending order.</param>
     public static bool MayBeFewCodes(string name, double[] values) =>
         values.Length > 1 && !values.All(IsRound) && !Identifiers.NamesMeasurement(name)
