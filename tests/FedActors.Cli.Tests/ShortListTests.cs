@@ -1,5 +1,5 @@
+using FedActors.Cli.Commands;
 using FedActors.Cli.Joining;
-using FedActors.Cli.Site;
 using FedActors.Configuration;
 using FedActors.Configuration.Reading;
 using FedActors.Configuration.Tabular;
@@ -68,7 +68,7 @@ public sealed class ShortListTests : IDisposable
     {
         Write(isPredictive: true);
         string text = $"node.seeds = [\"https://localhost:7443\"]\ndata {{ source = csv, csv.file = \"../a.csv\" }}\n{label}"
-            + OwnValueText.Setting;
+            + KitCommands.OwnValuesSetting;
         ConfigSection stated = ConfigurationLoader.Parse(text, "--set", []);
         Directory.CreateDirectory(_directory["kit"]);
         File.WriteAllText(_directory["kit/node.conf"], text);

@@ -98,7 +98,7 @@ internal static class JoinCommand
 
     private static void Join(Invitation invitation, string kit, string file, string settings, string[] approved, bool? consents)
     {
-        string usual = invitation.Role == PeerRole.Node ? OwnValueText.Setting : "";
+        string usual = invitation.Role == PeerRole.Node ? KitCommands.OwnValuesSetting : "";
         NodeOptions? node =
             invitation.Role == PeerRole.Node ? TabularSettings.Reader.ReadNode(Parse(invitation, usual + settings)) : null;
         JoinedTable table = node is null ? JoinedTable.None : JoinedTable.Inspect(node, Parse(invitation, settings), kit);

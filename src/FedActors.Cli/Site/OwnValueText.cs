@@ -3,11 +3,6 @@ namespace FedActors.Cli.Site;
 /// <summary>Shows whoever holds the rows every list that a site would publish, and says what each waits for.</summary>
 internal static class OwnValueText
 {
-    /// <summary>The lines for a kit whose table nobody has compared with the other sites'.</summary>
-    public const string Setting =
-        "\n# A category's value that no other site has stays here, until `fedactors site allow` allows its column.\n"
-        + "node.policy.own-values = withhold\n";
-
     /// <summary>Returns all values that can leave the site as it is set up now. Yes and no are left out.</summary>
     /// <param name="person">A column that no run will read, although the table's options do not say so yet.</param>
     public static IEnumerable<string> DescribeAll(Table table, DataSetRules rules, string? label, string? person)
